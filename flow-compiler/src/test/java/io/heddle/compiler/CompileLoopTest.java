@@ -365,9 +365,11 @@ class CompileLoopTest {
           LogicalSwitchPort.newBuilder().setName("to-r").setLogicalSwitch("s1").setType("router");
       commit(Edit.transaction(Edit.put(toRouter.build())));
       await("to-r", true);
+      commit(Edit.transaction(Edit.put(toRouter.setName("to-s").setType("switch").build())));
+      await("to-s", true);
     }
     await("p1", false);
-    assertEquals(1 + 30 + 2, store.snapshot().revision());
+    assertEquals(1 + 30 + 1 + 2, store.snapshot().revision());
   }
 
   /** The port's initial status is down, although its interface existed before. */
