@@ -75,7 +75,7 @@ final class PacketOrigins {
       List.of(
           new Roots<>(Domain.keys(Topology.PORTS_IN), OfSwitch::new),
           new Roots<>(Domain.rows(LogicalRouter.class), OfRouter::new),
-          new Roots<>(Domain.keys(Topology.ROUTER_ENDS), OfRouterPort::new));
+          new Roots<>(Topology.ROUTER_ENDS, OfRouterPort::new));
 
   private final Map<Entrance, Origin> origins = new ConcurrentHashMap<>();
 

@@ -214,7 +214,7 @@ public final class Engine {
   }
 
   private void touch(Change change) {
-    graph.rows(change.kind()).touch(change.uuid());
+    graph.rows(change.kind()).touch(change);
     if (change.before().isPresent() != change.after().isPresent()) {
       graph.touch(change.kind());
     }

@@ -1,8 +1,10 @@
 package io.heddle.engine;
 
+import com.google.protobuf.Message;
 import io.heddle.model.schema.IndexKey;
 import io.heddle.model.schema.Kind;
 import io.heddle.model.schema.Row;
+import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Snapshot;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -223,6 +225,15 @@ final class Graph implements Reads {
     indexesRead.computeIfAbsent(key.kind(), k -> new HashSet<>(4)).add(key.index());
     read(key);
     return snapshot.index(key);
+  }
+
+  @Override
+  public List<Row> rows(Class<? extends Message> type, String index, String value) {
+    var key = new IndexKey(Schema.rows().kind(type), index, value);
+    read(rows(key.kind()).of(key));
+    var found = new ArrayList<Row>(1);
+    snapshot.index(key).forEach(uuid -> snapshot.row(key.kind(), uuid).ifPresent(found::add));
+    return found;
   }
 
   @Override

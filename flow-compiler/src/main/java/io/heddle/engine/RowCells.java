@@ -1,16 +1,25 @@
 package io.heddle.engine;
 
+import io.heddle.model.schema.Index;
+import io.heddle.model.schema.IndexKey;
+import io.heddle.model.schema.Row;
+import io.heddle.model.state.Change;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
 
 /** The cells of the rows of one kind. A table for each kind saves an object for each read. */
 final class RowCells {
   private final Cells cells = new Cells();
-  private final Function<UUID, Cell> create = OfRow::new;
+  private final Function<Object, Cell> create = OfRows::new;
 
-  private final class OfRow extends Cell {
-    OfRow(UUID row) {
-      super(row);
+  /** The indexes by which rows were ever read together. */
+  private final Set<String> indexes = new HashSet<>();
+
+  private final class OfRows extends Cell {
+    OfRows(Object key) {
+      super(key);
     }
 
     @Override
@@ -23,8 +32,22 @@ final class RowCells {
     return cells.get(row, create);
   }
 
-  void touch(UUID row) {
-    cells.find(row).ifPresent(Cell::touch);
+  /** One cell for all rows with a value in an index. */
+  Cell of(IndexKey rows) {
+    indexes.add(rows.index());
+    return cells.get(rows, create);
+  }
+
+  void touch(Change change) {
+    cells.find(change.uuid()).ifPresent(Cell::touch);
+    for (var index : indexes) {
+      change.before().ifPresent(row -> touch(change.kind().index(index), row));
+      change.after().ifPresent(row -> touch(change.kind().index(index), row));
+    }
+  }
+
+  private void touch(Index index, Row row) {
+    index.keys(row.value()).forEach(key -> cells.find(key).ifPresent(Cell::touch));
   }
 
   int size() {

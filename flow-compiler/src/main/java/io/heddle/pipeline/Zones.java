@@ -39,8 +39,8 @@ public final class Zones {
     @Override
     public Optional<Action.ZoneOwner> answer(Reads network) {
       var name = network.ask(new PortOf(port)).orElseThrow().name();
-      return network.index(PortBinding.class, "logical_port", name).stream()
-          .flatMap(claim -> network.get(PortBinding.class, claim).stream())
+      return network.rows(PortBinding.class, "logical_port", name).stream()
+          .map(claim -> claim.as(PortBinding.class))
           .filter(claim -> claim.getChassis().equals(chassis.toString()))
           .map(PortBinding::getCtZone)
           .filter(zone -> zone != 0)

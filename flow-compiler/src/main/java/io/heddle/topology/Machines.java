@@ -1,6 +1,5 @@
 package io.heddle.topology;
 
-import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
@@ -28,7 +27,7 @@ public final class Machines {
       Relation.inOrder(
           new Relation<Mac, Claim>(
               "MACHINES",
-              Domain.keys(Topology.MACHINE_ENDS),
+              Topology.MACHINE_ENDS,
               (uuid, network) -> {
                 var port = network.ask(new PortOf(uuid)).orElseThrow();
                 return PortAddresses.of(network.get(LogicalSwitchPort.class, uuid).orElseThrow())
@@ -44,7 +43,7 @@ public final class Machines {
   public static final Relation<UUID, UUID> SWITCHES_BY_MACHINE =
       new Relation<>(
           "SWITCHES_BY_MACHINE",
-          Domain.keys(Topology.MACHINE_ENDS),
+          Topology.MACHINE_ENDS,
           (uuid, network) -> {
             var row = network.get(LogicalSwitchPort.class, uuid).orElseThrow();
             return ServedMachines.chassis(row, network).stream()

@@ -59,15 +59,16 @@ public final class Nodes {
    * does not hold for routers that forward multicast, which they do on the sender's chassis, nor
    * for a port with the MAC address of another one, whose packets no flow sends to a gateway.
    */
-  public record AtGateway(UUID switchPort) implements Query<Boolean> {
+  public record AtGateway(UUID switchPort) implements Query.Inline<Boolean> {
     @Override
     public Boolean answer(Reads network) {
-      var at = network.ask(new Topology.PortOf(switchPort)).orElseThrow();
-      return network
-          .ask(new RouterPortBehind(switchPort))
-          .filter(port -> hasGateway(port.uuid(), network) && !relays(port.router(), network))
-          .filter(port -> Addressing.owns(at, port.mac(), network))
-          .isPresent();
+      return network.ask(new LinkAt(switchPort)).filter(Link::atGateway).isPresent();
+    }
+
+    private static boolean holds(Topology.Port at, Routing.RouterPort port, Reads network) {
+      return hasGateway(port.uuid(), network)
+          && !relays(port.router(), network)
+          && Addressing.owns(at, port.mac(), network);
     }
 
     private static boolean hasGateway(UUID port, Reads network) {
@@ -87,21 +88,21 @@ public final class Nodes {
   private record LinkAt(UUID switchPort) implements Query<Optional<Link>> {
     @Override
     public Optional<Link> answer(Reads network) {
-      var owner = network.ask(new Topology.PortOf(switchPort)).orElseThrow().logicalSwitch();
+      var at = network.ask(new Topology.PortOf(switchPort)).orElseThrow();
       return network
           .ask(new RouterPortBehind(switchPort))
           .map(
               behind ->
                   new Link(
                       switchPort,
-                      network.ask(new SwitchNode(owner)),
+                      network.ask(new SwitchNode(at.logicalSwitch())),
                       network.ask(new RouterNode(behind.router())),
-                      network.ask(new AtGateway(switchPort))));
+                      AtGateway.holds(at, behind, network)));
     }
   }
 
   private static final Facts<UUID, Optional<Link>> LINKS =
-      new Facts<>(Domain.keys(Topology.ROUTER_ENDS), LinkAt::new);
+      new Facts<>(Topology.ROUTER_ENDS, LinkAt::new);
 
   public static final Relation<Node, Node> SWITCH_LINKS =
       ofLinks("SWITCH_LINKS", link -> List.of(new Pair<>(link.logicalSwitch(), link.router())));

@@ -232,7 +232,7 @@ public final class Presence {
       return List.of(whole);
     }
     var part = new Layer.Routers(whole, port.logicalSwitch());
-    return network.ask(new IsDivided(part)) && network.ask(new Nodes.AtGateway(port.uuid()))
+    return network.ask(new Nodes.AtGateway(port.uuid())) && network.ask(new IsDivided(part))
         ? aboutRouter(port.uuid(), part, network)
         : List.of(whole);
   }

@@ -206,7 +206,7 @@ public final class Routing {
   public static final Relation<String, UUID> LEADING_TO =
       new Relation<>(
           "LEADING_TO",
-          new Facts<>(Domain.keys(Topology.ROUTER_ENDS), LinkOf::new),
+          new Facts<>(Topology.ROUTER_ENDS, LinkOf::new),
           (Link link) ->
               link instanceof Link.To to && to.end().isPresent()
                   ? List.of(new Pair<>(to.routerPort(), to.switchPort()))

@@ -1,6 +1,5 @@
 package io.heddle.topology;
 
-import io.heddle.engine.Domain;
 import io.heddle.engine.Facts;
 import io.heddle.engine.Partition;
 import io.heddle.engine.Query;
@@ -103,8 +102,7 @@ public final class Segments {
     }
   }
 
-  private static final Facts<UUID, Link> LINKS =
-      new Facts<>(Domain.keys(Topology.SWITCH_ENDS), LinkOf::new);
+  private static final Facts<UUID, Link> LINKS = new Facts<>(Topology.SWITCH_ENDS, LinkOf::new);
 
   /** Enabled ports of type "switch", each mapped to itself. */
   public static final Relation<UUID, UUID> ENDS =

@@ -24,7 +24,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -225,16 +224,15 @@ public final class Topology {
   public static final Facts<UUID, Optional<Port>> PORTS =
       new Facts<>(Domain.rows(LogicalSwitchPort.class), PortOf::new);
 
-  /** Ports that refer to a router, each mapped to itself. */
-  public static final Relation<UUID, UUID> ROUTER_ENDS = ends("ROUTER_ENDS", Port::ofRouter);
+  /** Ports that refer to a router. */
+  public static final Domain<UUID> ROUTER_ENDS = ports(Port::ofRouter);
 
-  /** Ports of type "switch", each mapped to itself. */
-  static final Relation<UUID, UUID> SWITCH_ENDS =
-      ends("SWITCH_ENDS", port -> port.behind() == Behind.SWITCH);
+  /** Ports of type "switch". */
+  static final Domain<UUID> SWITCH_ENDS = ports(port -> port.behind() == Behind.SWITCH);
 
-  /** Ports that lead to physical networks, each mapped to itself. */
-  public static final Relation<UUID, UUID> NETWORK_ENDS =
-      ends("NETWORK_ENDS", port -> port.behind() == Behind.NETWORK && port.enabled());
+  /** Ports that lead to physical networks. */
+  public static final Domain<UUID> NETWORK_ENDS =
+      ports(port -> port.behind() == Behind.NETWORK && port.enabled());
 
   /** Ports of a switch that each chassis has for itself, normally one or none. */
   public static final Relation<UUID, UUID> LOCAL_PORTS =
@@ -253,20 +251,13 @@ public final class Topology {
           (Optional<Port> port) ->
               port.map(p -> List.of(new Pair<>(p.logicalSwitch(), p.uuid()))).orElse(List.of()));
 
-  /** Ports of machines in physical networks, each mapped to itself. */
-  public static final Relation<UUID, UUID> MACHINE_ENDS =
-      ends("MACHINE_ENDS", port -> port.behind() == Behind.MACHINE && port.enabled());
+  /** Ports of machines in physical networks. */
+  public static final Domain<UUID> MACHINE_ENDS =
+      ports(port -> port.behind() == Behind.MACHINE && port.enabled());
 
   /** Some ports of switches. */
   public static Domain<UUID> ports(Predicate<Port> are) {
     return Domain.of(PORTS, port -> port.filter(are).map(Port::uuid));
-  }
-
-  /** Creates a relation of some ports, each mapped to itself. It runs no query of its own. */
-  public static Relation<UUID, UUID> ends(String name, Predicate<Port> are) {
-    Function<Optional<Port>, Collection<Pair<UUID, UUID>>> pairs =
-        port -> port.filter(are).map(p -> itself(p.uuid())).orElse(List.of());
-    return new Relation<>(name, PORTS, pairs);
   }
 
   static Collection<Pair<UUID, UUID>> itself(UUID port) {
@@ -348,6 +339,5 @@ public final class Topology {
   }
 
   /** Each after those that it reads. */
-  static final List<Relation<?, ?>> RELATIONS =
-      List.of(ROUTER_ENDS, SWITCH_ENDS, NETWORK_ENDS, LOCAL_PORTS, PORTS_IN, MACHINE_ENDS, LACKING);
+  static final List<Relation<?, ?>> RELATIONS = List.of(LOCAL_PORTS, PORTS_IN, LACKING);
 }

@@ -36,7 +36,7 @@ public final class Uplinks {
   public static final Relation<UUID, UUID> NETWORK_PORTS =
       new Relation<>(
           "NETWORK_PORTS",
-          Domain.keys(Topology.NETWORK_ENDS),
+          Topology.NETWORK_ENDS,
           (uuid, network) ->
               List.of(
                   new Pair<>(network.ask(new PortOf(uuid)).orElseThrow().logicalSwitch(), uuid)));
@@ -46,7 +46,7 @@ public final class Uplinks {
       Relation.inOrder(
           new Relation<Site, Uplink>(
               "UPLINKS",
-              Domain.keys(Topology.NETWORK_ENDS),
+              Topology.NETWORK_ENDS,
               (uuid, network) -> {
                 var port = network.ask(new PortOf(uuid)).orElseThrow();
                 boolean queued =
@@ -74,8 +74,8 @@ public final class Uplinks {
    */
   private static Stream<PortBinding> claims(Topology.Port port, Reads network) {
     var claims =
-        network.index(PortBinding.class, "logical_port", port.name()).stream()
-            .flatMap(claim -> network.get(PortBinding.class, claim).stream())
+        network.rows(PortBinding.class, "logical_port", port.name()).stream()
+            .map(claim -> claim.as(PortBinding.class))
             .toList();
     if (!network.ask(new Remotes.Any())) {
       return claims.stream();

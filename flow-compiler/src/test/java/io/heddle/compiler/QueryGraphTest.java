@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.common.collect.Multiset;
 import com.google.common.collect.Sets;
 import io.heddle.model.store.Edit;
+import io.heddle.topology.Presence;
 import io.heddle.v1.Dns;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
@@ -16,6 +17,17 @@ import org.junit.jupiter.api.Test;
 
 /** The size of the engine's graph in a {@link TenantCloud}. */
 class QueryGraphTest {
+  /** As in a large cloud, a tenant's VMs seldom share a host, and five tenants need one more. */
+  @Test
+  void aTenantNeedsAtMost500Cells() {
+    var cloud = TenantCloud.of(150, Presence.KNOWN_ROUTERS + 1);
+    int before = cloud.world().network().cells();
+    cloud.addHosts(2).addTenants(10).startVms();
+    double each = (cloud.world().network().cells() - before) / 10.0;
+    assertTrue(each <= 500, each + " cells");
+    assertEquals(List.of(), cloud.world().network().problems());
+  }
+
   @Test
   void aPortsStatusRunsNoQuery() {
     var cloud = TenantCloud.of(2, 1);

@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 class EngineTest {
@@ -318,5 +319,33 @@ class EngineTest {
     assertThrows(
         IllegalStateException.class,
         () -> step(engine, logicalSwitch("s", ""), port("a", "s", "02:00:00:00:00:01")));
+  }
+
+  record AddressesIn(String name) implements Query<String> {
+    @Override
+    public String answer(Reads reads) {
+      return reads.rows(LogicalSwitchPort.class, "name", name).stream()
+          .map(row -> row.as(LogicalSwitchPort.class).getAddresses(0))
+          .collect(Collectors.joining());
+    }
+  }
+
+  @Test
+  void rowsThatAreReadByAnIndexShareOneCell() {
+    var engine =
+        new Engine(
+            List.of(),
+            List.of(),
+            List.of(new Roots<>(new Domain.Once(), once -> new AddressesIn("p"))));
+    var mac = "02:00:00:00:00:01";
+    step(engine, logicalSwitch("s", ""));
+    assertEquals(Optional.of(mac), step(engine, port("p", "s", mac)).get(0).after());
+    assertEquals(Optional.of("unknown"), step(engine, port("p", "s", "unknown")).get(0).after());
+    assertEquals(2, engine.size(), "the root and its rows");
+    long queries = engine.queriesRun();
+    step(engine, port("q", "s", mac));
+    assertEquals(queries, engine.queriesRun());
+    assertEquals(
+        Optional.of(""), step(engine, Edit.delete(LogicalSwitchPort.class, "p")).get(0).after());
   }
 }

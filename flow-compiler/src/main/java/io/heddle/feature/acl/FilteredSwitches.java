@@ -82,9 +82,9 @@ public final class FilteredSwitches implements Feature {
         Rule.forEach(Domain.keys(SwitchNeeds.NEEDS), FilteredSwitches::emit),
         Rule.forEach(Domain.keys(BoundPorts.PORTS_AT), FilteredPorts::emitPorts),
         Rule.forEach(Domain.keys(Uplinks.UPLINKS), FilteredPorts::emitUplink),
-        Rule.forEach(Domain.keys(Topology.ROUTER_ENDS), FilteredPorts::emitRouter),
+        Rule.forEach(Topology.ROUTER_ENDS, FilteredPorts::emitRouter),
         Rule.forEach(Domain.keys(Segments.ENDS), FilteredPorts::emitLink),
-        Rule.forEach(Domain.keys(Topology.NETWORK_ENDS), FilteredPorts::emitLink),
+        Rule.forEach(Topology.NETWORK_ENDS, FilteredPorts::emitLink),
         Rule.forEach(Domain.rows(KeptNumbers.class), KeptConnections::emit),
         Rule.forEach(Domain.keys(Topology.LOCAL_PORTS), FilteredPorts::emitLocal),
         Rule.forEach(new Domain.Once(), (once, network, out) -> emitUsual(network, out)));

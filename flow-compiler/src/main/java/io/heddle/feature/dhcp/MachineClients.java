@@ -37,7 +37,7 @@ public final class MachineClients implements Feature {
   public List<Rule<?>> rules() {
     return List.of(
         Rule.forEach(Domain.keys(Machines.MACHINES), MachineClients::emit),
-        Rule.forEach(Domain.keys(Topology.MACHINE_ENDS), MachineClients::report));
+        Rule.forEach(Topology.MACHINE_ENDS, MachineClients::report));
   }
 
   private static void emit(Mac mac, Reads network, Emission.Sink out) {

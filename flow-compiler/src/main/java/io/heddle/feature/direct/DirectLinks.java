@@ -61,7 +61,7 @@ final class DirectLinks {
   static final Relation<UUID, UUID> SWITCHES_FOR =
       new Relation<>(
           "SWITCHES_FOR",
-          Domain.keys(Topology.NETWORK_ENDS),
+          Topology.NETWORK_ENDS,
           (port, network) ->
               network
                   .ask(new CarriedRouter(port))

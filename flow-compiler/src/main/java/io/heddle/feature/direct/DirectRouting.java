@@ -82,7 +82,7 @@ public final class DirectRouting implements Feature {
     return List.of(
         Rule.forEach(DirectLinks.CHASSIS, DirectRouting::emitChassis),
         Rule.forEach(Domain.keys(DirectLinks.NETWORKS), DirectRouting::emitNetwork),
-        Rule.forEach(Domain.keys(Topology.NETWORK_ENDS), DirectRouting::reportPort),
+        Rule.forEach(Topology.NETWORK_ENDS, DirectRouting::reportPort),
         Rule.forEach(
             Domain.rows(LogicalRouter.class, row -> row.containsOptions(TRANSPORT)),
             DirectRouting::reportRouter));

@@ -2,6 +2,7 @@ package io.heddle.feature.gateway;
 
 import com.google.common.collect.Lists;
 import io.heddle.engine.Domain;
+import io.heddle.engine.Facts;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
@@ -15,9 +16,9 @@ import io.heddle.model.net.ChassisMacs.Block;
 import io.heddle.topology.BoundPorts.Site;
 import io.heddle.topology.ConnectedDatapaths.RouterDomain;
 import io.heddle.topology.Presence;
+import io.heddle.topology.Routing;
 import io.heddle.topology.Routing.Attachment;
 import io.heddle.topology.Routing.RouterPort;
-import io.heddle.topology.Routing.RouterPortBehind;
 import io.heddle.topology.Routing.RouterPortOf;
 import io.heddle.topology.Topology;
 import io.heddle.topology.Topology.PortOf;
@@ -106,7 +107,7 @@ public final class LocalRouting {
   }
 
   /** The chassis that have a router's port besides the one with its address, if any may. */
-  public record RoutersAt(UUID routerPort) implements Query<List<UUID>> {
+  public record RoutersAt(UUID routerPort) implements Query.Inline<List<UUID>> {
     @Override
     public List<UUID> answer(Reads network) {
       var place = network.ask(new PlaceOf(routerPort));
@@ -137,7 +138,7 @@ public final class LocalRouting {
    * The chassis that send packets for the gateway of a router's port by its physical network
    * (ovn-nb(5), {@code redirect-type}), because they were given a MAC address for it.
    */
-  public record RedirectingAt(UUID routerPort) implements Query<List<UUID>> {
+  public record RedirectingAt(UUID routerPort) implements Query.Inline<List<UUID>> {
     @Override
     public List<UUID> answer(Reads network) {
       var row = network.get(LogicalRouterPort.class, routerPort).orElseThrow();
@@ -163,10 +164,24 @@ public final class LocalRouting {
         .map(Topology.Port::logicalSwitch);
   }
 
+  private record IfRouting(UUID routerPort) implements Query<Optional<UUID>> {
+    @Override
+    public Optional<UUID> answer(Reads network) {
+      boolean routes =
+          network.ask(new PlaceOf(routerPort)).routesIntoNetwork()
+              || !network.ask(new RedirectingAt(routerPort)).isEmpty();
+      return Optional.of(routerPort).filter(any -> routes);
+    }
+  }
+
+  /** The routers' ports by which chassis route or redirect into a physical network. */
+  public static final Domain<UUID> PORTS =
+      Domain.of(
+          new Facts<>(Routing.ports(port -> port.peer().isEmpty()), IfRouting::new), port -> port);
+
   /** Switches into whose physical network a chassis sends what it has routed. */
   static final Relation<UUID, UUID> SWITCHES_BY_ROUTING =
-      Presence.SWITCHES.part(
-          new Relation<>("SWITCHES_BY_ROUTING", LogicalRouterPort.class, LocalRouting::switches));
+      Presence.SWITCHES.part(new Relation<>("SWITCHES_BY_ROUTING", PORTS, LocalRouting::switches));
 
   private static Collection<Pair<UUID, UUID>> switches(UUID port, Reads network) {
     var to = attached(port, network);
@@ -182,17 +197,14 @@ public final class LocalRouting {
   private static final Relation<UUID, RouterPort> ROUTING_PORTS =
       new Relation<>(
           "ROUTING_PORTS",
-          Domain.keys(Topology.ROUTER_ENDS),
-          (end, network) ->
-              network
-                  .ask(new RouterPortBehind(end))
-                  .filter(port -> network.ask(new PlaceOf(port.uuid())).routesIntoNetwork())
+          PORTS,
+          (port, network) ->
+              attached(port, network)
+                  .filter(to -> network.ask(new PlaceOf(port)).routesIntoNetwork())
                   .map(
-                      port ->
+                      to ->
                           List.of(
-                              new Pair<>(
-                                  network.ask(new PortOf(end)).orElseThrow().logicalSwitch(),
-                                  port)))
+                              new Pair<>(to, network.ask(new RouterPortOf(port)).orElseThrow())))
                   .orElse(List.of()));
 
   /**

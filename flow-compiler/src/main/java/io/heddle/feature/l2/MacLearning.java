@@ -4,7 +4,6 @@ import com.google.common.hash.Hashing;
 import io.heddle.engine.Domain;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
-import io.heddle.engine.Relation;
 import io.heddle.flow.Action;
 import io.heddle.flow.ArrivalTables.TunnelInBands;
 import io.heddle.flow.Bits;
@@ -61,9 +60,8 @@ import java.util.regex.Pattern;
 public final class MacLearning implements Feature {
   private static final Pattern NUMBER = Pattern.compile("\\d{1,18}");
 
-  /** Ports of network functions, each mapped to itself. */
-  private static final Relation<UUID, UUID> FUNCTION_ENDS =
-      Topology.ends("FUNCTION_ENDS", Port::ofFunction);
+  /** Ports of network functions. */
+  private static final Domain<UUID> FUNCTION_ENDS = Topology.ports(Port::ofFunction);
 
   /** Seconds after which an address that sends nothing is forgotten; IEEE 802.1Q's default. */
   private static final int AGEING_SECONDS = 300;
@@ -114,11 +112,6 @@ public final class MacLearning implements Feature {
   }
 
   @Override
-  public List<Relation<?, ?>> relations() {
-    return List.of(FUNCTION_ENDS);
-  }
-
-  @Override
   public Coverage coverage() {
     return Coverage.MODELLED;
   }
@@ -134,7 +127,7 @@ public final class MacLearning implements Feature {
         Rule.forEach(Domain.keys(BoundPorts.UNKNOWN_CHASSIS_OF), MacLearning::emitSwitch),
         Rule.forEach(Domain.keys(Segments.LINKS_OF), MacLearning::emitLinked),
         Rule.forEach(Domain.keys(Segments.ENDS), MacLearning::emitLink),
-        Rule.forEach(Domain.keys(FUNCTION_ENDS), MacLearning::emitFunction));
+        Rule.forEach(FUNCTION_ENDS, MacLearning::emitFunction));
   }
 
   private static void report(UUID uuid, Reads network, Emission.Sink out) {

@@ -2,7 +2,6 @@ package io.heddle.feature.l2;
 
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
-import io.heddle.engine.Relation;
 import io.heddle.feature.mirror.Mirroring;
 import io.heddle.feature.security.SecuredPorts;
 import io.heddle.flow.Action;
@@ -33,17 +32,11 @@ import java.util.UUID;
  * VLAN separately, and does not answer requests for them.
  */
 public final class PortVlanTags implements Feature {
-  /** Ports whose rows restrict their VLANs, each mapped to itself. */
-  private static final Relation<UUID, UUID> VLAN_PORTS =
-      Topology.ends("VLAN_PORTS", port -> port.vlans().isPresent());
+  /** Ports whose rows restrict their VLANs. */
+  private static final Domain<UUID> VLAN_PORTS = Topology.ports(port -> port.vlans().isPresent());
 
   private static final int OWN = 110;
   private static final int TRUNKS = 100;
-
-  @Override
-  public List<Relation<?, ?>> relations() {
-    return List.of(VLAN_PORTS);
-  }
 
   @Override
   public Coverage coverage() {
@@ -52,7 +45,7 @@ public final class PortVlanTags implements Feature {
 
   @Override
   public List<Rule<?>> rules() {
-    return List.of(Rule.forEach(Domain.keys(VLAN_PORTS), PortVlanTags::emit));
+    return List.of(Rule.forEach(VLAN_PORTS, PortVlanTags::emit));
   }
 
   private static void emit(UUID uuid, Reads network, Emission.Sink out) {

@@ -88,7 +88,7 @@ public final class RouterPorts implements Feature {
                 out.flow(
                     new Layer.Pipeline(),
                     route(LINK, LINK_LENGTH, Match.ALL, move(Field.INPORT, Field.OUTPORT)))),
-        Rule.forEach(Domain.keys(Topology.ROUTER_ENDS), RouterPorts::emitEntry),
+        Rule.forEach(Topology.ROUTER_ENDS, RouterPorts::emitEntry),
         Rule.forEach(Domain.rows(LogicalRouterPort.class), RouterPorts::emit),
         Rule.forEach(Domain.keys(Routing.ROUTER_ADDRESSES), RouterPorts::emitOwn),
         Rule.forEach(Domain.keys(Routing.ROUTER_NETWORKS), RouterPorts::emitConnected),

@@ -26,7 +26,7 @@ final class DeclaredRules {
   private DeclaredRules() {}
 
   /** False for a zone that the router shares with its host. */
-  private record Declares(UUID router) implements Query<Boolean> {
+  private record Declares(UUID router) implements Query.Inline<Boolean> {
     @Override
     public Boolean answer(Reads network) {
       return network.ask(new MovingConnections())

@@ -169,7 +169,7 @@ public final class Translations {
   }
 
   /** The chassis that translate the packets of a row at a gateway port. */
-  public record ScopeOf(UUID nat, UUID gatewayPort) implements Query<Scope> {
+  public record ScopeOf(UUID nat, UUID gatewayPort) implements Query.Inline<Scope> {
     private static final Scope CENTRAL = new Scope.Gateways(Optional.empty());
 
     @Override

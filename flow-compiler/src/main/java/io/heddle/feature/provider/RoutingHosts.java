@@ -52,7 +52,6 @@ import io.heddle.topology.Topology.Port;
 import io.heddle.topology.Topology.PortOf;
 import io.heddle.topology.Uplinks;
 import io.heddle.v1.Chassis;
-import io.heddle.v1.LogicalRouterPort;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -89,7 +88,7 @@ public final class RoutingHosts implements Feature {
   @Override
   public List<Rule<?>> rules() {
     return List.of(
-        Rule.forEach(Domain.rows(LogicalRouterPort.class), RoutingHosts::emit),
+        Rule.forEach(LocalRouting.PORTS, RoutingHosts::emit),
         Rule.forEach(Domain.keys(Uplinks.UPLINKS), RoutingHosts::emitArrival),
         Rule.forEach(Domain.keys(LocalRouting.SENDERS), RoutingHosts::emitSender),
         Rule.forEach(Domain.rows(Chassis.class), RoutingHosts::report),

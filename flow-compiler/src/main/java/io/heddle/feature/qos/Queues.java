@@ -2,7 +2,6 @@ package io.heddle.feature.qos;
 
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
-import io.heddle.engine.Relation;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
 import io.heddle.flow.Match;
@@ -31,14 +30,8 @@ import java.util.UUID;
  * nothing, because its frames would have no limit.
  */
 public final class Queues implements Feature {
-  /** Ports whose rows ask for a queue, each mapped to itself. */
-  private static final Relation<UUID, UUID> QUEUED_PORTS =
-      Topology.ends("QUEUED_PORTS", Port::queued);
-
-  @Override
-  public List<Relation<?, ?>> relations() {
-    return List.of(QUEUED_PORTS);
-  }
+  /** Ports whose rows ask for a queue. */
+  private static final Domain<UUID> QUEUED_PORTS = Topology.ports(Port::queued);
 
   @Override
   public Coverage coverage() {
@@ -47,7 +40,7 @@ public final class Queues implements Feature {
 
   @Override
   public List<Rule<?>> rules() {
-    return List.of(Rule.forEach(Domain.keys(QUEUED_PORTS), Queues::report));
+    return List.of(Rule.forEach(QUEUED_PORTS, Queues::report));
   }
 
   private static void report(UUID uuid, Reads network, Emission.Sink out) {

@@ -63,8 +63,8 @@ public final class RemoteSwitches implements Feature {
               Domain.keys(Remotes.OF_SWITCH),
               (uuid, network) -> List.of(new Pair<>(network.ask(new DomainOf(uuid)), uuid))));
 
-  private static final Relation<UUID, UUID> REMOTE_PORTS =
-      Topology.ends("REMOTE_PORTS", port -> port.requested().remote());
+  private static final Domain<UUID> REMOTE_PORTS =
+      Topology.ports(port -> port.requested().remote());
 
   @Override
   public List<Relation<?, ?>> exports() {
@@ -73,7 +73,7 @@ public final class RemoteSwitches implements Feature {
 
   @Override
   public List<Relation<?, ?>> relations() {
-    return List.of(SWITCHES, REMOTE_PORTS);
+    return List.of(SWITCHES);
   }
 
   @Override
@@ -85,7 +85,7 @@ public final class RemoteSwitches implements Feature {
   public List<Rule<?>> rules() {
     return List.of(
         Rule.forEach(Domain.keys(SWITCHES), RemoteSwitches::emit),
-        Rule.forEach(Domain.keys(REMOTE_PORTS), RemoteSwitches::report));
+        Rule.forEach(REMOTE_PORTS, RemoteSwitches::report));
   }
 
   private static void emit(UUID logicalSwitch, Reads network, Emission.Sink out) {

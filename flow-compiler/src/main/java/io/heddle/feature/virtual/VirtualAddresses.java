@@ -45,9 +45,9 @@ import java.util.UUID;
  * announcement itself, also while there is no controller.
  */
 public final class VirtualAddresses implements Feature {
-  /** Addresses that several VMs share, each mapped to itself. */
-  private static final Relation<UUID, UUID> VIRTUAL_ENDS =
-      Topology.ends("VIRTUAL_ENDS", port -> port.behind() == Behind.VIRTUAL);
+  /** Addresses that several VMs share. */
+  private static final Domain<UUID> VIRTUAL_ENDS =
+      Topology.ports(port -> port.behind() == Behind.VIRTUAL);
 
   private static final int REQUEST = 1;
   private static final int REPLY = 2;
@@ -64,7 +64,7 @@ public final class VirtualAddresses implements Feature {
       Relation.inOrder(
           new Relation<Address, Claim>(
               "SHARED_ADDRESSES",
-              Domain.keys(VIRTUAL_ENDS),
+              VIRTUAL_ENDS,
               (uuid, network) -> {
                 var port = network.ask(new PortOf(uuid)).orElseThrow();
                 return VirtualPort.address(network.get(LogicalSwitchPort.class, uuid).orElseThrow())
@@ -76,7 +76,7 @@ public final class VirtualAddresses implements Feature {
 
   @Override
   public List<Relation<?, ?>> relations() {
-    return List.of(VIRTUAL_ENDS, SHARED_ADDRESSES);
+    return List.of(SHARED_ADDRESSES);
   }
 
   @Override
@@ -88,7 +88,7 @@ public final class VirtualAddresses implements Feature {
   public List<Rule<?>> rules() {
     return List.of(
         Rule.forEach(Domain.keys(SHARED_ADDRESSES), VirtualAddresses::emit),
-        Rule.forEach(Domain.keys(VIRTUAL_ENDS), VirtualAddresses::report));
+        Rule.forEach(VIRTUAL_ENDS, VirtualAddresses::report));
   }
 
   @Override

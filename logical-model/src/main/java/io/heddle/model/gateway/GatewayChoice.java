@@ -90,10 +90,10 @@ public record GatewayChoice(Origin origin, List<String> candidates) {
     return candidates.isEmpty() ? NONE : among(candidates);
   }
 
-  /** Whether the origin of a port's choice is the port or its router. Reads no candidate. */
+  /** Whether the origin of a port's choice is the port or its router. Reads no chassis. */
   public static boolean namesGateways(UUID uuid, LogicalRouterPort port, RowSource rows) {
     return port.hasHaChassisGroup()
-        || !rows.index(GatewayChassis.class, "router_ports", uuid.toString()).isEmpty()
+        || !rows.rows(GatewayChassis.class, "router_ports", uuid.toString()).isEmpty()
         || ofRouter(UUID.fromString(port.getLogicalRouter()), rows).isPresent();
   }
 
@@ -156,10 +156,9 @@ public record GatewayChoice(Origin origin, List<String> candidates) {
 
   private static List<Candidate> ofPort(UUID port, RowSource rows) {
     var all = new ArrayList<Candidate>();
-    for (var uuid : rows.index(GatewayChassis.class, "router_ports", port.toString())) {
-      rows.row(GatewayChassis.class, uuid)
-          .map(row -> row.as(GatewayChassis.class))
-          .ifPresent(row -> all.add(new Candidate(row.getPriority(), row.getChassisName())));
+    for (var found : rows.rows(GatewayChassis.class, "router_ports", port.toString())) {
+      var row = found.as(GatewayChassis.class);
+      all.add(new Candidate(row.getPriority(), row.getChassisName()));
     }
     return all;
   }

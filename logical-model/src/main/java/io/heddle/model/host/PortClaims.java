@@ -150,13 +150,9 @@ public record PortClaims(List<Row> accepted, List<Row> refused) {
       return new PortClaims(
           RemoteChassis.claim(port, requested.chassis(), rows).stream().toList(), List.of());
     }
-    var claiming = rows.index(PortBinding.class, "logical_port", port);
-    if (claiming.isEmpty()) {
+    var claims = rows.rows(PortBinding.class, "logical_port", port);
+    if (claims.isEmpty()) {
       return NONE;
-    }
-    var claims = new ArrayList<Row>(1);
-    for (var uuid : claiming) {
-      rows.row(PortBinding.class, uuid).ifPresent(claims::add);
     }
     claims.sort(NEWEST_FIRST);
     var placed =
