@@ -75,7 +75,10 @@ final class PlanFollowers {
         var added = new HashMap<Layer, Iterable<Unit>>();
         changed.forEach(layer -> added.put(layer, step.units().get(layer).set()));
         placed.gained().forEach(layer -> added.put(layer, network.units(layer)));
-        boolean mayRepeat = network.repeated().mayRepeat(chassis, Iterables.concat(added.values()));
+        boolean mayRepeat =
+            network
+                .repeated()
+                .areAmong(Iterables.concat(added.values()), chassis, network.layers(chassis));
         var layers = Maps.toMap(added.keySet(), network::units);
         var past = history.upTo(revision, chassis);
         concerned.put(

@@ -1,11 +1,15 @@
 package io.heddle.compiler;
 
+import io.heddle.flow.Flow;
 import io.heddle.plan.Layer;
 import io.heddle.plan.LongHashMap;
 import io.heddle.plan.Unit;
 import io.heddle.plan.Units;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 
 /**
@@ -17,30 +21,51 @@ final class RepeatedFlows {
   /** By cookie. Hosts have many equal flows, so their own layers are counted apart. */
   private final Map<UUID, LongHashMap> ofHosts = new HashMap<>();
 
-  private final LongHashMap shared = new LongHashMap();
+  /** The other layers with each flow, once for each unit. */
+  private final Map<Flow, List<Layer>> shared = new HashMap<>();
 
   void replace(Layer layer, Units before, Units after) {
-    var counts =
-        layer instanceof Layer.Host host
-            ? ofHosts.computeIfAbsent(host.chassis(), first -> new LongHashMap())
-            : shared;
-    after.changesSince(
-        before, (unit, sign) -> unit.flows().forEach(flow -> counts.add(flow.cookie(), sign)));
-    if (after.isEmpty() && layer instanceof Layer.Host host) {
-      ofHosts.remove(host.chassis());
+    if (layer instanceof Layer.Host host) {
+      var counts = ofHosts.computeIfAbsent(host.chassis(), first -> new LongHashMap());
+      after.changesSince(
+          before, (unit, sign) -> unit.flows().forEach(flow -> counts.add(flow.cookie(), sign)));
+      if (after.isEmpty()) {
+        ofHosts.remove(host.chassis());
+      }
+    } else {
+      var only = List.of(layer);
+      after.changesSince(
+          before,
+          (unit, sign) ->
+              unit.flows()
+                  .forEach(flow -> shared.merge(flow, only, (all, one) -> plus(all, layer, sign))));
     }
   }
 
-  /** Whether a further unit has a flow of these, and is not in the layer of another host. */
-  boolean mayRepeat(UUID chassis, Iterable<Unit> units) {
+  /** Whether a chassis with these layers has a flow of some of its units more than once. */
+  boolean areAmong(Iterable<Unit> units, UUID chassis, Set<Layer> layers) {
     var own = ofHosts.get(chassis);
     for (var unit : units) {
       for (var flow : unit.flows()) {
-        if (shared.get(flow.cookie()) + (own == null ? 0 : own.get(flow.cookie())) > 1) {
+        int inOwn = own == null ? 0 : own.get(flow.cookie());
+        var others = shared.getOrDefault(flow, List.of());
+        if (inOwn + others.size() > 1
+            && inOwn + others.stream().filter(layers::contains).count() > 1) {
           return true;
         }
       }
     }
     return false;
+  }
+
+  /** Returns null instead of an empty list. */
+  private static List<Layer> plus(List<Layer> layers, Layer layer, int sign) {
+    var all = new ArrayList<>(layers);
+    if (sign > 0) {
+      all.add(layer);
+    } else {
+      all.remove(layer);
+    }
+    return all.isEmpty() ? null : List.copyOf(all);
   }
 }

@@ -151,7 +151,7 @@ class SharedLayersTest {
     assertEquals(zones.backends().all(), host.owner.zones().backends().all());
 
     // The visits are not merely put off until the first change.
-    network.commit(TestNetwork.chassis("hv2", 9, "geneve"));
+    network.commit(TestNetwork.chassis("hv2", 9, "geneve", "vxlan"));
     network.commit(Tenants.tenant(4, false, "hv0", "hv2"));
     var next = host.owner.next();
     assertEquals(0, host.plan().filter(visited::contains).count());
