@@ -76,7 +76,9 @@ public final class Units implements Iterable<Unit> {
 
   /** Passes on each {@linkplain Flow#forEachNeed need} of the flows, and how often it occurs. */
   public void forEachNeed(ObjIntConsumer<Action> each) {
-    needs.forEach(each::accept);
+    if (!needs.isEmpty()) {
+      needs.forEach(each::accept);
+    }
   }
 
   /** The flows that {@linkplain #showsZones show zones}. */

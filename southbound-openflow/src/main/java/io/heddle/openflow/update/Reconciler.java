@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.ObjIntConsumer;
 
 /**
  * Compares the flows that one switch should have with those that it was sent. It does no input or
@@ -52,7 +51,7 @@ public final class Reconciler {
 
   /** Returns the changes since the last bundle and records them as sent. */
   public Bundle next() {
-    return complete(changes(), ZoneUses.NONE);
+    return complete(withChanges(new Bundle()), ZoneUses.NONE);
   }
 
   /**
@@ -64,22 +63,20 @@ public final class Reconciler {
   public Optional<Bundle> adopt(FlowSum reported, Meters meters, LastSession last) {
     var installed = plan.recognise(reported, last.layers());
     var uses = new ZoneUses();
-    var needed = new Meters.Needed();
+    var bundle = new Bundle();
     for (var layer : installed.orElse(List.of())) {
       layer.forEachNeed(
           (need, count) -> {
             uses.add(need, count);
-            needed.add(need);
+            bundle.needs(need);
           });
     }
-    if (installed.isEmpty() || !meters.serveAll(needed)) {
+    if (installed.isEmpty() || !meters.serveAll(bundle.meters())) {
       return Optional.empty();
     }
     zones = uses;
     refused.clear();
-    var bundle = changes();
-    forEachNeed((need, count) -> bundle.needs(need));
-    return Optional.of(complete(bundle, last.zones()));
+    return Optional.of(complete(withChanges(bundle), last.zones()));
   }
 
   /**
@@ -94,7 +91,9 @@ public final class Reconciler {
     var bundle = new Bundle();
     var used = dump.size() == 0 ? last : dump.zones();
     zones = new ZoneUses();
-    forEachNeed((need, count) -> begin(bundle, need, count, used));
+    for (var layer : plan.layers().values()) {
+      layer.forEachNeed((need, count) -> begin(bundle, need, count, used));
+    }
     used.backends().all().forEach(use -> end(bundle, use));
     boolean served = meters.serveAll(bundle.meters());
     var has = dump.index();
@@ -139,12 +138,7 @@ public final class Reconciler {
     return List.copyOf(refused.values());
   }
 
-  private void forEachNeed(ObjIntConsumer<Action> each) {
-    plan.layers().values().forEach(layer -> layer.forEachNeed(each));
-  }
-
-  private Bundle changes() {
-    var bundle = new Bundle();
+  private Bundle withChanges(Bundle bundle) {
     var changes = plan.takeChanges();
     // Additions first, so that a zone that stays in use never loses its owner.
     changes.added().forEach(unit -> send(bundle, unit, changes.flows()));
