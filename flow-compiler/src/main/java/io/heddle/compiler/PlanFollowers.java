@@ -22,7 +22,7 @@ final class PlanFollowers {
 
   private final Progress progress;
   private final Map<UUID, Set<Follower>> followers = new HashMap<>();
-  private final PlanHistory history = new PlanHistory();
+  private PlanHistory history = new PlanHistory();
 
   PlanFollowers(Progress progress) {
     this.progress = progress;
@@ -46,6 +46,7 @@ final class PlanFollowers {
 
   /** Sends the whole plans of a new network. */
   void restart(Network network) {
+    history = new PlanHistory();
     followers.keySet().stream()
         .filter(network::placed)
         .forEach(chassis -> followers.get(chassis).forEach(f -> begin(network, chassis, f)));

@@ -1,8 +1,6 @@
 package io.heddle.flow;
 
-import com.google.common.collect.Maps;
-import java.util.List;
-import java.util.Map;
+import java.util.Arrays;
 import java.util.Optional;
 
 /**
@@ -60,9 +58,6 @@ public enum Meter {
   /** The first ID of meters that limit the traffic of a switch. */
   private static final int QOS = ROWS + COMMON + SINGLE;
 
-  private static final Map<Integer, Meter> BY_ID =
-      Maps.uniqueIndex(List.of(values()), kind -> kind.id);
-
   private final int id;
   private final int rate;
   private final int burst;
@@ -82,9 +77,9 @@ public enum Meter {
    * The kind of the meter with this ID; empty if a row defines the meter or the ID is not in use.
    */
   public static Optional<Meter> of(int id) {
-    return defined(id)
-        ? Optional.empty()
-        : Optional.ofNullable(BY_ID.get(Math.floorMod(id, SPACING)));
+    return Arrays.stream(values())
+        .filter(meter -> !defined(id) && meter.id == Math.floorMod(id, SPACING))
+        .findFirst();
   }
 
   /** The limit of one share. */

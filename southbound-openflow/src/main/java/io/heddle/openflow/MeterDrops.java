@@ -10,6 +10,7 @@ import io.heddle.runtime.Scheduler;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.function.LongConsumer;
@@ -35,11 +36,6 @@ final class MeterDrops {
   private final Duration interval;
   private final LongConsumer unsampled;
 
-  /** What the meters of samples have dropped in the replies so far, and in the last reading. */
-  private long samples;
-
-  private long lastSamples;
-
   /** Transaction ID of the request without a complete reply; 0 if there is none. */
   private int awaited;
 
@@ -48,16 +44,15 @@ final class MeterDrops {
 
   private boolean possible = true;
 
-  /** Counts in the replies so far. */
-  private final Map<Meter, Long> reading = new EnumMap<>(Meter.class);
+  /** The counts other than 0 by the IDs of their meters, in this reading and the one before. */
+  private Map<Integer, Long> reading = new HashMap<>();
 
-  /** Counts in the last complete reading. */
-  private Map<Meter, Long> last = Map.of();
+  private Map<Integer, Long> last = Map.of();
 
   /** Whether there was a complete reading. The first has what was dropped before this session. */
   private boolean begun;
 
-  private Map<Meter, Long> total = Map.of();
+  private final Map<Meter, Long> total = new EnumMap<>(Meter.class);
 
   /**
    * @param interval shortest time between two readings
@@ -84,8 +79,7 @@ final class MeterDrops {
   void ask(int xid, long now) {
     awaited = xid;
     askedAt = now;
-    reading.clear();
-    samples = 0;
+    reading = new HashMap<>();
     outbox.send(Requests.meterStatistics(xid));
   }
 
@@ -101,15 +95,15 @@ final class MeterDrops {
     if (type != Protocol.MULTIPART_METER) {
       throw new IllegalArgumentException("a reply of type " + type + " to a request for meters");
     }
-    read(reply.slice(), meters);
+    read(reply.slice());
     if ((flags & Protocol.REPLY_MORE) == 0) {
       awaited = 0;
-      complete();
+      complete(meters);
     }
     return true;
   }
 
-  private void read(ByteBuffer statistics, Meters meters) {
+  private void read(ByteBuffer statistics) {
     while (statistics.hasRemaining()) {
       int at = statistics.position();
       int there = statistics.remaining();
@@ -118,12 +112,11 @@ final class MeterDrops {
         throw new IllegalArgumentException(
             "a meter of %d bytes, but only %d are left".formatted(length, there));
       }
-      var kind = meters.kind(statistics.getInt(at));
+
       for (int band = at + STATS; band + BAND <= at + length; band += BAND) {
         long dropped = statistics.getLong(band);
-        if (dropped != UNKNOWN) {
-          kind.ifPresent(meter -> reading.merge(meter, dropped, Long::sum));
-          samples += Meter.limitsSamples(statistics.getInt(at)) ? dropped : 0;
+        if (dropped != UNKNOWN && dropped != 0) {
+          reading.merge(statistics.getInt(at), dropped, Long::sum);
         }
       }
       statistics.position(at + length);
@@ -131,19 +124,17 @@ final class MeterDrops {
   }
 
   /** Meters come and go with their flows, so only increases count. */
-  private void complete() {
+  private void complete(Meters meters) {
     if (begun) {
-      var sum = new EnumMap<Meter, Long>(Meter.class);
-      sum.putAll(total);
       reading.forEach(
-          (meter, count) ->
-              sum.merge(meter, Math.max(0, count - last.getOrDefault(meter, 0L)), Long::sum));
-      total = Map.copyOf(sum);
-      unsampled.accept(Math.max(0, samples - lastSamples));
+          (id, count) -> {
+            long more = Math.max(0, count - last.getOrDefault(id, 0L));
+            meters.kind(id).ifPresent(kind -> total.merge(kind, more, Long::sum));
+            unsampled.accept(Meter.limitsSamples(id) ? more : 0);
+          });
     }
     begun = true;
-    last = Map.copyOf(reading);
-    lastSamples = samples;
+    last = reading;
   }
 
   /** Ends the reading to which the switch answered with an error; returns whether there is one. */
@@ -155,6 +146,6 @@ final class MeterDrops {
 
   /** The dropped packet-ins since the first reading, by kind. */
   Map<Meter, Long> counts() {
-    return total;
+    return Map.copyOf(total);
   }
 }

@@ -16,7 +16,7 @@ import java.util.UUID;
  * @param flows number of Heddle's flows on the switch
  * @param changes flows that were added or deleted over this connection
  * @param punts counts of packet-ins and packet-outs
- * @param lastResync when the flows were last read back and compared
+ * @param lastResync when the flows were last compared, by their totals or one by one
  * @param lastError last error on any connection of this chassis
  */
 @RecordBuilder

@@ -56,6 +56,9 @@ final class StandInSwitch {
   private long dumps;
   private long masters;
 
+  /** The value of {@link #masters} at the last summary. Further ones are periodic checks. */
+  private long summarised;
+
   StandInSwitch(long datapathId, EventLoop thread) {
     this.datapathId = datapathId;
     this.vms = new StandInVms(thread, (frame, registers) -> punt(Punt.DHCP, frame, registers));
@@ -300,7 +303,10 @@ final class StandInSwitch {
             }
             return pieces.peek();
           };
-      readBacks += type == Protocol.MULTIPART_AGGREGATE ? 1 : 0;
+      if (type == Protocol.MULTIPART_AGGREGATE && summarised != masters) {
+        summarised = masters;
+        readBacks++;
+      }
       if (type == Protocol.MULTIPART_FLOW) {
         dumps++;
         flows.dump(room);
