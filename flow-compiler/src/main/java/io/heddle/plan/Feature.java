@@ -29,7 +29,8 @@ public interface Feature {
 
   /**
    * Relations that only this feature's topic needs. They may read those of {@code topology}, all
-   * {@link #exports}, and those that precede them in the list.
+   * {@link #exports}, and those that precede them in the list. A relation that only serves as a
+   * domain needs no entry.
    */
   default List<Relation<?, ?>> relations() {
     return List.of();

@@ -1,6 +1,5 @@
 package io.heddle.topology;
 
-import static io.heddle.topology.Topology.itself;
 
 import io.heddle.engine.Domain;
 import io.heddle.engine.Facts;
@@ -127,12 +126,8 @@ public final class BoundPorts {
   public static final Facts<UUID, Whereabouts> WHEREABOUTS =
       new Facts<>(Domain.rows(LogicalSwitchPort.class), WhereaboutsOf::new);
 
-  /** Ports that further interfaces claim besides the one that has them, each mapped to itself. */
-  public static final Relation<UUID, UUID> CONTESTED_PORTS =
-      new Relation<>(
-          "CONTESTED_PORTS",
-          WHEREABOUTS,
-          (Whereabouts port) -> port.contested().map(Topology::itself).orElse(List.of()));
+  /** Ports that further interfaces claim besides the one that has them. */
+  public static final Domain<UUID> CONTESTED_PORTS = Domain.of(WHEREABOUTS, Whereabouts::contested);
 
   /** Placed ports of a switch. */
   private static final Relation<UUID, UUID> PLACED_IN =
@@ -148,10 +143,6 @@ public final class BoundPorts {
       ofInterfaces(
           "UNKNOWN_PORTS_AT",
           p -> p.port().unknown() ? List.of(new Pair<>(site(p), p.port().uuid())) : List.of());
-
-  /** Placed ports that accept frames for unknown addresses, each mapped to itself. */
-  public static final Relation<UUID, UUID> UNKNOWN_PORTS =
-      ofPlacedPorts("UNKNOWN_PORTS", p -> p.port().unknown() ? itself(p.port().uuid()) : List.of());
 
   /** Chassis with placed ports of a switch. */
   public static final Relation<UUID, UUID> CHASSIS_OF =
@@ -174,14 +165,7 @@ public final class BoundPorts {
 
   /** Each after those that it reads. */
   static final List<Relation<?, ?>> RELATIONS =
-      List.of(
-          CONTESTED_PORTS,
-          PORTS_AT,
-          UNKNOWN_PORTS_AT,
-          UNKNOWN_PORTS,
-          CHASSIS_OF,
-          UNKNOWN_CHASSIS_OF,
-          SWITCHES_OF);
+      List.of(PORTS_AT, UNKNOWN_PORTS_AT, CHASSIS_OF, UNKNOWN_CHASSIS_OF, SWITCHES_OF);
 
   /** Some of the placed ports. */
   public static Domain<UUID> placed(Predicate<Port> are) {

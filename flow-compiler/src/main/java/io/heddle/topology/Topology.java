@@ -260,10 +260,6 @@ public final class Topology {
     return Domain.of(PORTS, port -> port.filter(are).map(Port::uuid));
   }
 
-  static Collection<Pair<UUID, UUID>> itself(UUID port) {
-    return List.of(new Pair<>(port, port));
-  }
-
   public record DatapathKey(UUID logicalSwitch) implements Query<Integer> {
     @Override
     public Integer answer(Reads network) {

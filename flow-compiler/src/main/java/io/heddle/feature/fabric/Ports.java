@@ -4,7 +4,6 @@ import static io.heddle.flow.Action.load;
 import static io.heddle.flow.Action.output;
 import static io.heddle.flow.Action.resubmit;
 
-import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.feature.mirror.Mirroring;
 import io.heddle.feature.qos.PortQueues;
@@ -72,7 +71,7 @@ public final class Ports implements Feature {
   public List<Rule<?>> rules() {
     return List.of(
         Rule.forEach(BoundPorts.placed(port -> true), Ports::emit),
-        Rule.forEach(Domain.keys(BoundPorts.CONTESTED_PORTS), Ports::reportConflictingClaims));
+        Rule.forEach(BoundPorts.CONTESTED_PORTS, Ports::reportConflictingClaims));
   }
 
   private static void emit(UUID uuid, Reads network, Emission.Sink out) {

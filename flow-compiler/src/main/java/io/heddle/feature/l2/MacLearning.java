@@ -123,7 +123,7 @@ public final class MacLearning implements Feature {
             Domain.rows(LogicalSwitch.class, row -> row.containsOtherConfig(AGE)),
             MacLearning::report),
         Rule.forEach(Domain.keys(Uplinks.UPLINKS), MacLearning::emitUplink),
-        Rule.forEach(Domain.keys(BoundPorts.UNKNOWN_PORTS), MacLearning::emitPort),
+        Rule.forEach(BoundPorts.placed(Port::unknown), MacLearning::emitPort),
         Rule.forEach(Domain.keys(BoundPorts.UNKNOWN_CHASSIS_OF), MacLearning::emitSwitch),
         Rule.forEach(Domain.keys(Segments.LINKS_OF), MacLearning::emitLinked),
         Rule.forEach(Domain.keys(Segments.ENDS), MacLearning::emitLink),

@@ -1,6 +1,5 @@
 package io.heddle.feature.migration;
 
-import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.feature.fabric.Ports;
 import io.heddle.flow.Action;
@@ -63,7 +62,7 @@ public final class Migrations implements Feature {
 
   @Override
   public List<Rule<?>> rules() {
-    return List.of(Rule.forEach(Domain.keys(BoundPorts.CONTESTED_PORTS), Migrations::emit));
+    return List.of(Rule.forEach(BoundPorts.CONTESTED_PORTS, Migrations::emit));
   }
 
   @Override
