@@ -14,6 +14,7 @@ import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Store;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Plans;
+import io.heddle.plan.Plans.Follower;
 import io.heddle.punt.PuntedPacket;
 import io.heddle.runtime.Loop;
 import io.heddle.runtime.Scheduler;
@@ -231,6 +232,11 @@ public final class CompileLoop implements Plans, AutoCloseable {
 
   Scheduler scheduler() {
     return scheduler;
+  }
+
+  /** See {@link Network#arePeers}. */
+  public boolean arePeers(UUID one, UUID other) {
+    return network.arePeers(one, other);
   }
 
   /** See {@link Network#accepts}. */

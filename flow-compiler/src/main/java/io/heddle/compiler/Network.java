@@ -72,6 +72,7 @@ public final class Network {
   private final Map<Layer, Units> units = new HashMap<>();
   private final RepeatedFlows repeated = new RepeatedFlows();
   private final Map<UUID, Set<Layer>> placements = new ConcurrentHashMap<>();
+  private final Map<UUID, Placement.Layers> hosts = new ConcurrentHashMap<>();
   private final PacketOrigins origins = new PacketOrigins();
   private volatile boolean compiled;
   private boolean astray;
@@ -147,10 +148,25 @@ public final class Network {
     return !compiled || origins.accepts(layers(chassis), packet);
   }
 
+  /** Whether two chassis have flows for a tunnel between them. Any thread may call this. */
+  public boolean arePeers(UUID one, UUID other) {
+    return knows(one, other) && knows(other, one);
+  }
+
+  private boolean knows(UUID chassis, UUID other) {
+    var here = hosts.get(chassis);
+    var there = hosts.get(other);
+    return here != null
+        && there != null
+        && (there.end().hub()
+            || layers(chassis).contains(new Layer.Peer(there.asPeer(), here.end().tunnels())));
+  }
+
   /** Applies a changed answer; returns its problems. */
   private List<Problem> apply(Changed<?> changed, Map<Layer, UnitChanges> stepUnits) {
-    if (changed.root() instanceof Placement) {
+    if (changed.root() instanceof Placement own) {
       var after = changed.after().map(Placement.Layers.class::cast);
+      hosts.compute(own.chassis(), (chassis, before) -> after.orElse(null));
       return after.map(Placement.Layers::problems).orElse(List.of());
     } else if (changed.root() instanceof EmissionQuery<?> emitted) {
       var after = emission(changed.after());

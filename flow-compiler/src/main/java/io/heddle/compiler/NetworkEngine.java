@@ -4,6 +4,7 @@ import io.heddle.engine.Engine;
 import io.heddle.engine.Relation;
 import io.heddle.engine.RelationOrder;
 import io.heddle.engine.Roots;
+import io.heddle.pipeline.TunnelPeers;
 import io.heddle.plan.EmissionQuery;
 import io.heddle.plan.Feature;
 import io.heddle.topology.Presence;
@@ -35,7 +36,7 @@ final class NetworkEngine {
     var exported = new ArrayList<>(List.of(Relations.ALL));
     features.forEach(feature -> exported.add(feature.exports()));
     Relations.UNIONS.forEach(union -> exported.add(List.of(union)));
-    exported.add(Presence.RELATIONS);
+    exported.add(Relation.all(Presence.RELATIONS, TunnelPeers.RELATIONS));
     var own = features.stream().<Relation<?, ?>>flatMap(feature -> feature.relations().stream());
     var all = Stream.concat(RelationOrder.of(exported).stream(), own).distinct().toList();
     // Adds the unions of the features' own relations.

@@ -8,6 +8,7 @@ import io.heddle.engine.Roots;
 import io.heddle.model.net.DatapathCapability;
 import io.heddle.model.problem.Impact;
 import io.heddle.model.problem.Problem;
+import io.heddle.pipeline.TunnelPeers;
 import io.heddle.plan.Layer;
 import io.heddle.topology.Presence;
 import io.heddle.topology.Topology.AbilitiesOf;
@@ -18,6 +19,7 @@ import io.heddle.v1.Chassis;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 
@@ -29,26 +31,35 @@ record Placement(UUID chassis) implements Query<Placement.Layers> {
   static final List<Roots<?, ?>> ROOTS =
       List.of(
           new Roots<>(Domain.rows(Chassis.class), Placement::new),
-          new Roots<>(Domain.keys(Presence.CHASSIS), OfLayer::new));
+          new Roots<>(Domain.keys(Presence.CHASSIS), OfLayer::new),
+          new Roots<>(Domain.keys(TunnelPeers.CHASSIS), OfLayer::new));
 
   record Holders(Set<UUID> chassis) {}
 
-  /** The chassis that need a layer of a network. */
+  /** The chassis that need a layer of a network or of a peer. */
   record OfLayer(Layer layer) implements Query<Holders> {
     @Override
     public Holders answer(Reads network) {
-      return new Holders(ImmutableSet.copyOf(network.related(Presence.CHASSIS, layer)));
+      var all = layer instanceof Layer.Peer ? TunnelPeers.CHASSIS : Presence.CHASSIS;
+      return new Holders(ImmutableSet.copyOf(network.related(all, layer)));
     }
   }
 
-  record Layers(Set<Layer> layers, List<Problem> problems) {}
+  /**
+   * @param asPeer see {@link TunnelPeers#asPeer}
+   */
+  record Layers(
+      Set<Layer> layers, List<Problem> problems, TunnelPeers.End end, Optional<UUID> asPeer) {}
 
   @Override
   public Layers answer(Reads network) {
     var layers = new ArrayList<Layer>();
     layers.add(new Layer.Pipeline());
     layers.add(new Layer.Host(chassis));
-    addTunnels(chassis, network, layers);
+    var end = network.ask(new TunnelPeers.EndOf(chassis));
+    layers.addAll(end.tunnels());
+    layers.addAll(
+        TunnelPeers.addressed(network.related(Presence.VTEPS, chassis), chassis, network));
     var abilities = network.ask(new AbilitiesOf(chassis));
     for (var capability : DatapathCapability.values()) {
       boolean capable = abilities.capabilities().contains(capability);
@@ -61,23 +72,11 @@ record Placement(UUID chassis) implements Query<Placement.Layers> {
       layers.add(new Layer.Userspace());
     }
     abilities.missing().forEach(missing -> layers.add(new Layer.Lacking(missing)));
-    return new Layers(ImmutableSet.copyOf(layers), network.ask(new Unreachable(chassis)));
-  }
-
-  private static void addTunnels(UUID chassis, Reads network, List<Layer> layers) {
-    var tunnels = new ArrayList<Layer>();
-    network.ask(new Encapsulations(chassis)).forEach(type -> tunnels.add(new Layer.Tunnels(type)));
-    tunnels.addAll(Underlay.ownLayers(chassis, network));
-    network.ask(new Underlay.WaysTo(chassis)).forEach(way -> tunnels.add(way.layer()));
-    if (network.ask(new Underlay.ClearText(chassis)).isPresent()) {
-      tunnels.clear();
-    }
-    layers.addAll(tunnels);
-    tunnels.addAll(network.related(Presence.VTEPS, chassis));
-    var own = network.ask(new Underlay.Addresses(chassis));
-    if (!own.isEmpty()) {
-      tunnels.forEach(by -> layers.add(new Layer.Addressed(by, own.get(0).family())));
-    }
+    return new Layers(
+        ImmutableSet.copyOf(layers),
+        network.ask(new Unreachable(chassis)),
+        end,
+        TunnelPeers.asPeer(chassis, network));
   }
 
   /** Reports chassis without a common encapsulation. */

@@ -6,6 +6,8 @@ import io.heddle.model.net.DatapathCapability;
 import io.heddle.model.net.TunnelProtocol;
 import io.heddle.model.net.TunnelType;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 
 /** A set of flows that a chassis needs either completely or not at all. Chassis share layers. */
@@ -91,6 +93,14 @@ public sealed interface Layer {
 
   /** Flows for those of these chassis that have such ports for the type. */
   record OwnTunnels(TunnelType type, TunnelPorts ports) implements Layer {}
+
+  /**
+   * Flows of the tunnels to a chassis, for those that share a network with it.
+   *
+   * @param chassis empty for all chassis of large networks
+   * @param tunnels the layers of tunnels that the chassis with these flows have
+   */
+  record Peer(Optional<UUID> chassis, Set<Layer> tunnels) implements Layer {}
 
   /**
    * Flows for the chassis that can measure packets and have tunnels with this MTU.

@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -45,7 +46,7 @@ public final class PacketInDispatcher implements PacketInReceiver, AutoCloseable
   /** In reverse order of their start. */
   private final Deque<PacketInHandler> handlers = new ArrayDeque<>();
 
-  /** Starts handlers that know of no installed revision. */
+  /** Starts handlers that know of no installed revision, and take all chassis for peers. */
   public PacketInDispatcher(
       List<PacketIns> registered,
       Store store,
@@ -62,6 +63,7 @@ public final class PacketInDispatcher implements PacketInReceiver, AutoCloseable
         memberMessenger,
         ownership,
         new Progress(),
+        (one, other) -> true,
         scheduler);
   }
 
@@ -74,6 +76,7 @@ public final class PacketInDispatcher implements PacketInReceiver, AutoCloseable
       MemberMessenger memberMessenger,
       Function<Snapshot, Ownership> ownership,
       Progress progress,
+      BiPredicate<UUID, UUID> peers,
       Scheduler scheduler) {
     trials = new TunnelTrials(store);
     try {
@@ -90,6 +93,7 @@ public final class PacketInDispatcher implements PacketInReceiver, AutoCloseable
                 reached,
                 trials,
                 progress,
+                peers,
                 scheduler));
       }
     } catch (RuntimeException fault) {

@@ -9,6 +9,8 @@ import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Store;
 import io.heddle.runtime.Loop;
 import io.heddle.runtime.Scheduler;
+import java.util.UUID;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 
 /**
@@ -19,6 +21,7 @@ import java.util.function.Function;
  * @param switches takes packets for any connected switch
  * @param trials the tunnels that other parts want to have probed
  * @param progress the revisions that switches have
+ * @param peers whether two chassis have flows for a tunnel between them
  * @param scheduler gives time, random numbers and loops
  */
 public record PacketInServices(
@@ -30,6 +33,7 @@ public record PacketInServices(
     ConnectedSwitches switches,
     TunnelTrials trials,
     Progress progress,
+    BiPredicate<UUID, UUID> peers,
     Scheduler scheduler) {
 
   /** A new loop for delayed and periodic work. The handler closes it when it is closed. */

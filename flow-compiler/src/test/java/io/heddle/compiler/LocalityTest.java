@@ -293,7 +293,7 @@ class LocalityTest {
     world.network().observe(ran::add);
     var step = world.commit(Edit.observation(TestNetwork.chassis("new", chassis, "geneve")));
     assertEquals(1, step.placements().size(), "the tunnels of others are one layer");
-    assertTrue(ran.size() < 35, () -> "one chassis ran " + ran.size() + " queries: " + ran);
+    assertTrue(ran.size() < 40, () -> "one chassis ran " + ran.size() + " queries: " + ran);
     return ran.size();
   }
 

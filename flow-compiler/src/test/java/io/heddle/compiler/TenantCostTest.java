@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.common.collect.Sets;
 import io.heddle.flow.Flow;
 import io.heddle.model.store.Edit;
+import io.heddle.plan.Layer;
 import io.heddle.topology.Presence;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.LogicalSwitchPort;
@@ -48,9 +49,19 @@ class TenantCostTest {
 
   /** The number of flows that hv0 gets for a tenant with one of its five VMs there. */
   private int costOfOneVm(int tenant) {
-    int before = flows("hv0").size();
+    long before = besidesTunnels("hv0");
     commit(Tenants.tenant(tenant, false, "hv0", "hv1", "hv2", "hv3", "hv4"));
-    return flows("hv0").size() - before;
+    return (int) (besidesTunnels("hv0") - before);
+  }
+
+  /** The flows for a peer serve all tenants that two hosts share. */
+  private long besidesTunnels(String host) {
+    return world
+        .network()
+        .plan(world.uuid(Chassis.class, host))
+        .filter(unit -> !(unit.key().layer() instanceof Layer.Peer))
+        .mapToLong(unit -> unit.flows().size())
+        .sum();
   }
 
   @Test

@@ -1,15 +1,23 @@
 package io.heddle.packets;
 
+import com.google.common.collect.Sets;
 import io.heddle.compiler.Network;
 import io.heddle.feature.Features;
 import io.heddle.flow.Action;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
 import io.heddle.flow.Table;
+import io.heddle.model.host.RemoteChassis;
+import io.heddle.model.host.WatchedHosts;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
+import io.heddle.packet.Packet;
 import io.heddle.plan.Layer;
+import io.heddle.trace.Trace;
+import io.heddle.trace.TracedNetwork;
+import io.heddle.v1.Chassis;
+import io.heddle.v1.Mirror;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -18,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /**
  * Checks invariants before each packet or question: the incremental result of all changes equals
@@ -115,6 +124,31 @@ final class Checks implements TestScene.Witness {
             });
     before = next;
     last = Optional.of(after);
+  }
+
+  /**
+   * Scenes have few hosts, which are all hubs. So this checks that they would be peers among many.
+   */
+  @Override
+  public void sent(
+      TestScene scene, TracedNetwork.Host host, int ofport, Packet packet, Trace trace) {
+    for (var hop : trace.hops()) {
+      if (hop.tunnel().filter(by -> !wouldBePeers(by, hop.host().chassis(), scene)).isPresent()) {
+        throw new AssertionError(hop.host().name() + " shares no domain with the sender");
+      }
+    }
+  }
+
+  private static boolean wouldBePeers(Trace.Tunnelled by, UUID to, TestScene scene) {
+    var rows = scene.snapshot();
+    var shared = Sets.intersection(scene.network().layers(by.from()), scene.network().layers(to));
+    return shared.stream().anyMatch(Layer.Domain.class::isInstance)
+        || rows.rows(Mirror.class).values().stream()
+            .anyMatch(row -> row.as(Mirror.class).getMirrorKey() == by.key())
+        || Stream.of(by.from(), to)
+            .map(end -> rows.get(Chassis.class, end).orElseThrow())
+            .anyMatch(
+                end -> RemoteChassis.speaksOvn(end) || WatchedHosts.isGateway(end.getName(), rows));
   }
 
   private static Change undone(Change change) {

@@ -85,7 +85,8 @@ class LiveTraceIT extends LabTest {
       hv1.ofctl(
           "del-flows",
           "br-int",
-          "table=%d,dl_dst=0e:00:00:00:00:01".formatted(Table.SWITCH_IN_LOOKUP.number()));
+          "table=%d,dl_dst=0e:00:00:00:00:01/ff:7f:ff:ff:ff:ff"
+              .formatted(Table.SWITCH_IN_LOOKUP.number()));
       finds(1, "missing: SWITCH_IN_LOOKUP", "--seconds", "0");
       assertTrue(ping.stop().received() > 0);
     }

@@ -66,6 +66,7 @@ public final class CompilerParts implements CompilerAnswers, AutoCloseable {
                   messenger,
                   ownership,
                   progress,
+                  loop::arePeers,
                   scheduler));
       parts.add(new PortStatus(store, progress, ownership, handlers.trials()::first, scheduler));
       parts.add(

@@ -15,6 +15,7 @@ import io.heddle.model.host.TunnelPlan;
 import io.heddle.model.net.TunnelProtocol;
 import io.heddle.model.net.TunnelType;
 import io.heddle.model.problem.Impact;
+import io.heddle.pipeline.TunnelPeers;
 import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
@@ -33,9 +34,9 @@ import java.util.UUID;
  * Sends frames between chassis through tunnel ports that lead to all other chassis. Each frame has
  * the receiver's address as metadata, and receivers recognise the sender by its address.
  *
- * <p>A chassis has the flows that receive from all others as soon as it has the port. The others
- * send to it only after it has confirmed these flows ({@link TunnelPlan}). So a change of the
- * encapsulation loses no frame.
+ * <p>A chassis has the flows that receive from its {@link TunnelPeers} as soon as it has the port.
+ * The others send to it only after it has confirmed these flows ({@link TunnelPlan}). So a change
+ * of the encapsulation loses no frame.
  */
 public final class SharedTunnels implements Feature {
 
@@ -70,7 +71,7 @@ public final class SharedTunnels implements Feature {
     for (var protocol : used) {
       for (var address : addresses) {
         var layer = layer(protocol, address);
-        out.flow(layer, received(protocol, address, key));
+        TunnelPeers.emit(chassis, layer, received(protocol, address, key), network, out);
       }
     }
     var ways = network.ask(new Underlay.WaysTo(chassis));
@@ -80,7 +81,8 @@ public final class SharedTunnels implements Feature {
       var priority = band.top().plus(-i);
       var there = Match.of(Field.CHASSIS, key);
       var layer = new Layer.Addressed(way.layer(), addresses.get(0).family());
-      out.flow(layer, sent(way.protocol(), addresses.get(0), there, priority));
+      TunnelPeers.emit(
+          chassis, layer, sent(way.protocol(), addresses.get(0), there, priority), network, out);
     }
     if (!protocols.isEmpty()) {
       emitTrials(chassis, key, addresses.get(0), network, out);
@@ -92,19 +94,28 @@ public final class SharedTunnels implements Feature {
       UUID chassis, int key, IpAddress address, Reads network, Emission.Sink out) {
     for (var protocol : network.related(Underlay.SHARED, new Domain.Once())) {
       var probes = TunnelProbes.from(TunnelProbes.by(protocol)).and(Field.CHASSIS, key);
-      out.flow(
-          layer(protocol, address), sent(protocol, address, probes, TunnelOutBands.TRIALS.top()));
+      TunnelPeers.emit(
+          chassis,
+          layer(protocol, address),
+          sent(protocol, address, probes, TunnelOutBands.TRIALS.top()),
+          network,
+          out);
     }
     var own = TunnelProbes.from(TunnelProbes.BY_OWN).and(Field.CHASSIS, key);
     var types = network.ask(new Underlay.Encapsulations(chassis));
     var first = TunnelOutBands.TRIALS.top();
     for (var way : network.ask(new Underlay.OwnWaysTo(chassis))) {
       var priority = first.plus(-TunnelType.SEPARATE.indexOf(way.type()));
-      out.flow(way.layer(), Tunnels.sent(way, own, priority));
+      TunnelPeers.emit(chassis, way.layer(), Tunnels.sent(way, own, priority), network, out);
     }
     if (types.contains(TunnelProtocol.GRE.toString())) {
       var last = first.plus(-TunnelType.SEPARATE.size());
-      out.flow(layer(TunnelProtocol.GRE, address), sent(TunnelProtocol.GRE, address, own, last));
+      TunnelPeers.emit(
+          chassis,
+          layer(TunnelProtocol.GRE, address),
+          sent(TunnelProtocol.GRE, address, own, last),
+          network,
+          out);
     }
   }
 

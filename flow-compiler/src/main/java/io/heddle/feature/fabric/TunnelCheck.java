@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -50,6 +51,7 @@ final class TunnelCheck implements PacketInHandler {
   private final LossyTunnels tunnels;
   private final Function<Snapshot, Ownership> ownership;
   private final ConnectedSwitches switches;
+  private final BiPredicate<UUID, UUID> peers;
   private final TrialProbes trials;
   private final ProbeRounds rounds = new ProbeRounds(TunnelCheckLimits.PROBES);
   private final LongProbes longProbes = new LongProbes();
@@ -73,6 +75,7 @@ final class TunnelCheck implements PacketInHandler {
     this.ownership = services.ownership();
     this.switches = services.switches();
     this.trials = new TrialProbes(services, loop);
+    this.peers = services.peers();
     loop.every(TunnelCheckLimits.TICK, this::run);
   }
 
@@ -147,7 +150,8 @@ final class TunnelCheck implements PacketInHandler {
 
   private boolean exists(ChassisPair pair) {
     var there = types.getOrDefault(pair.to(), Set.of());
-    return types.getOrDefault(pair.from(), Set.of()).stream().anyMatch(there::contains);
+    return peers.test(pair.from(), pair.to())
+        && types.getOrDefault(pair.from(), Set.of()).stream().anyMatch(there::contains);
   }
 
   /** The size of the packet that a long probe stands for. */

@@ -16,6 +16,7 @@ import io.heddle.flow.Table;
 import io.heddle.flow.TransmissionTables.TransmitBands;
 import io.heddle.flow.TransmissionTables.TunnelOutBands;
 import io.heddle.model.net.TunnelType;
+import io.heddle.pipeline.TunnelPeers;
 import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
@@ -33,9 +34,8 @@ import java.util.UUID;
  * Sends frames between chassis through the tunnels of their own settings. If both chassis support
  * Geneve and VXLAN, Geneve is used. Frames for the local chassis take no tunnel.
  *
- * <p>Flow priorities alone decide which of these applies to a chassis. So all chassis with the same
- * type and kind of ports share the flows of all these tunnels, and a new chassis changes flows in
- * only one place.
+ * <p>Flow priorities alone decide which of these applies to a chassis. So all {@link TunnelPeers}
+ * of a chassis with the same types and kind of ports share the flows that lead there.
  */
 public final class Tunnels implements Feature {
 
@@ -71,10 +71,12 @@ public final class Tunnels implements Feature {
         continue;
       }
       var band = way.type() == TunnelType.GENEVE ? TunnelOutBands.GENEVE : TunnelOutBands.VXLAN;
-      out.flow(way.layer(), sent(way, Match.of(Field.CHASSIS, key), band));
+      TunnelPeers.emit(
+          chassis, way.layer(), sent(way, Match.of(Field.CHASSIS, key), band), network, out);
       // SharedTunnels has the flows that receive by a port for all chassis.
       if (way.address().isEmpty()) {
-        out.flow(way.layer(), received(way.type(), key, way.ofport()));
+        TunnelPeers.emit(
+            chassis, way.layer(), received(way.type(), key, way.ofport()), network, out);
       }
     }
   }

@@ -7,6 +7,8 @@ import static io.heddle.flow.Action.resubmit;
 
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
+import io.heddle.engine.Relation;
+import io.heddle.engine.Relation.Pair;
 import io.heddle.feature.gateway.Gateways.Watched;
 import io.heddle.flow.Action;
 import io.heddle.flow.ArrivalTables.PhysicalInBands;
@@ -20,6 +22,7 @@ import io.heddle.flow.Table;
 import io.heddle.model.net.TunnelType;
 import io.heddle.model.net.WatchPort;
 import io.heddle.pipeline.KeptPorts;
+import io.heddle.pipeline.TunnelPeers;
 import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
@@ -63,6 +66,20 @@ public final class Heartbeats implements Feature {
 
   private static final int SHARED = 19;
   private static final int OUTPORT_BITS = 16;
+
+  /** All hosts send heartbeats to all gateways. */
+  private static final Relation<UUID, UUID> WATCHED =
+      TunnelPeers.HUBS.part(
+          new Relation<>(
+              "WATCHED_GATEWAYS",
+              Chassis.class,
+              (uuid, network) ->
+                  network.ask(new Watched(uuid)) ? List.of(new Pair<>(uuid, uuid)) : List.of()));
+
+  @Override
+  public List<Relation<?, ?>> exports() {
+    return List.of(WATCHED);
+  }
 
   @Override
   public Coverage coverage() {

@@ -71,7 +71,7 @@ public final class Mirrors implements Feature {
 
   @Override
   public List<Relation<?, ?>> exports() {
-    return Mirroring.RELATIONS;
+    return Relation.all(Mirroring.RELATIONS, List.of(Sinks.HOSTS));
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.heddle.feature.mirror;
 import static io.heddle.flow.Action.load;
 import static io.heddle.flow.Action.output;
 
+import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
@@ -17,6 +18,7 @@ import io.heddle.model.host.MirrorTunnel;
 import io.heddle.model.net.AddressText;
 import io.heddle.model.net.TunnelType;
 import io.heddle.pipeline.KeptPorts;
+import io.heddle.pipeline.TunnelPeers;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Layer;
 import io.heddle.topology.BoundPorts.Binding;
@@ -97,6 +99,17 @@ final class Sinks {
                         IpAddress.of(AddressText.ip(row.getSink()).orElseThrow().getBytes()),
                         uuid));
           });
+
+  /** The hosts of the ports that get copies, which may come from any network. */
+  static final Relation<UUID, UUID> HOSTS =
+      TunnelPeers.HUBS.part(
+          new Relation<>(
+              "HOSTS_OF_SINKS",
+              Domain.rows(Mirror.class, row -> row.getType().equals("lport")),
+              (uuid, network) ->
+                  placed(network.get(Mirror.class, uuid).orElseThrow().getSink(), network).stream()
+                      .map(sink -> new Pair<>(sink.binding().chassis(), uuid))
+                      .toList()));
 
   /** Keeps the packets of GRE and ERSPAN tunnels to a sink from being copied themselves. */
   static void emitOwnPackets(IpAddress sink, Reads network, Emission.Sink out) {

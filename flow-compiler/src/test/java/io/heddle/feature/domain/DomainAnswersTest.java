@@ -325,6 +325,7 @@ class DomainAnswersTest {
             MemberMessenger.NONE,
             snapshot -> ownership,
             progress,
+            (one, other) -> true,
             time.process());
     controller.connected(chassis, this::inject);
   }

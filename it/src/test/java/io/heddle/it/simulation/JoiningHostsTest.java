@@ -16,7 +16,7 @@ class JoiningHostsTest {
   private static final int MANY = 64;
   private static final Duration SETTLING = Duration.ofSeconds(10);
 
-  private record Cost(Counts join, long work, int flows, Counts rest) {}
+  private record Cost(Counts join, long work, int flows, Counts rest, Counts oneMore) {}
 
   private static Cost cost(int hosts) {
     var cloud = new GrowingCloud();
@@ -25,7 +25,8 @@ class JoiningHostsTest {
     var join = cloud.during(() -> work.run(() -> cloud.join(hosts)));
     cloud.rest(SETTLING);
     var rest = cloud.during(() -> cloud.rest(Duration.ofSeconds(10)));
-    return new Cost(join, work.take(), cloud.flows() - flows, rest);
+    return new Cost(
+        join, work.take(), cloud.flows() - flows, rest, cloud.during(() -> cloud.join(1)));
   }
 
   @Test
@@ -42,6 +43,7 @@ class JoiningHostsTest {
         () -> assertLinear("messages", cost -> cost.join().messages(), few, many),
         () -> assertLinear("work", Cost::work, few, many),
         () -> assertTrue(many.flows() <= 2 * MANY, "flows for other hosts: " + many),
+        () -> assertTrue(many.oneMore().bundles() <= FEW, "bundles for one host: " + many),
         () -> assertOnlyHeartbeats(few.rest(), many.rest()));
   }
 

@@ -180,6 +180,9 @@ public record FormatVersion(int version, String schema) {
   /** From this version on, snapshots and checkpoints contain a running hash of the history. */
   public static final int HISTORY_HASHES = 9;
 
+  /** Hosts have tunnel flows only for their peers. Older members probe the tunnels to all hosts. */
+  public static final int TUNNEL_PEERS = 9;
+
   /** From this version on, the division names the owners of all hosts. */
   public static final int EXPLICIT_OWNERS = 9;
 

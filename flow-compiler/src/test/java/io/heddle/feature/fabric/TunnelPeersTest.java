@@ -1,0 +1,150 @@
+package io.heddle.feature.fabric;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.heddle.compiler.Network;
+import io.heddle.feature.Features;
+import io.heddle.flow.Table;
+import io.heddle.model.MemoryStore;
+import io.heddle.model.schema.FormatVersion;
+import io.heddle.packets.TestScene;
+import io.heddle.pipeline.TunnelPeers;
+import io.heddle.plan.Layer;
+import io.heddle.trace.LearnedState;
+import io.heddle.trace.Tracer;
+import io.heddle.v1.Chassis;
+import java.util.List;
+import java.util.UUID;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Hosts have tunnel flows only for their peers. The hosts h1 to h3 are hubs. */
+class TunnelPeersTest {
+  private static final String FRAME = "eth 0a:0a > 0a:0b ip 10.0.0.1 > 10.0.0.2 udp 1 > 2";
+
+  private final TestScene scene = new TestScene(new MemoryStore(), TestScene.Witness.NOBODY);
+  private int hosts;
+
+  private void start(int version, int count, String ports) {
+    scene.perform("row ClusterVersion version=" + version);
+    add(count, ports);
+    scene.perform("switch s");
+  }
+
+  private void add(int count, String ports) {
+    for (int i = 0; i < count; i++) {
+      hosts++;
+      scene.perform("host h" + hosts + " geneve 192.0.2." + hosts + ports);
+    }
+  }
+
+  private UUID host(int number) {
+    return scene.snapshot().index(Chassis.class, "name", "h" + number).iterator().next();
+  }
+
+  /** The numbers of the hosts whose flows a further host changes. */
+  private List<Integer> changedByNewHost() {
+    var before = scene.network().hashes().chassis();
+    add(1, " shared");
+    var after = scene.network().hashes().chassis();
+    return IntStream.range(1, hosts)
+        .filter(h -> !before.get(host(h)).equals(after.get(host(h))))
+        .boxed()
+        .toList();
+  }
+
+  /** Whether a probe returns; checks that the controller expects the same. */
+  private boolean probe(int from, int to) {
+    int key = scene.snapshot().get(Chassis.class, host(to)).orElseThrow().getChassisKey();
+    var probe = TunnelProbes.to(key, TunnelProbes.SHORT, 0);
+    var trace =
+        Tracer.trace(
+            scene.fabric(),
+            LearnedState.NOTHING,
+            host(from),
+            Table.TUNNEL_OUT,
+            probe.registers(),
+            probe.packet());
+    boolean returned = !trace.handovers().isEmpty();
+    assertEquals(returned, scene.network().arePeers(host(from), host(to)), from + " to " + to);
+    return returned;
+  }
+
+  @Test
+  void aNewHostWithoutPortsChangesOnlyTheHubs() {
+    start(FormatVersion.VERSION, 6, " shared");
+    scene.perform("row LogicalRouter name=r");
+    scene.perform(
+        "row LogicalRouterPort name=out logical_router=r mac=0e:01 networks=10.0.0.254/24");
+    scene.perform("row GatewayChassis name=g router_ports=out chassis_name=h5");
+    assertEquals(List.of(1, 2, 3, 5), changedByNewHost());
+    add(30, " shared");
+    IntStream.range(1, hosts).forEach(h -> scene.perform("port p" + h + " on s at h" + h));
+    assertEquals(List.of(1, 2, 3, 5), changedByNewHost());
+    assertTrue(probe(hosts, 1) && probe(5, hosts));
+    assertFalse(probe(hosts, 4));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", " shared"})
+  void hostsArePeersWhileTheyShareANetwork(String ports) {
+    start(FormatVersion.VERSION, 4, ports);
+    add(2, " shared");
+    scene.perform("port a on s at h4 addresses 0a:0a");
+    assertFalse(probe(4, 5));
+    scene.perform("port b on s at h5 addresses 0a:0b");
+    assertTrue(probe(4, 5));
+    assertEquals(List.of("h5 b: " + FRAME), scene.perform("send a " + FRAME));
+    scene.perform("move b to h6");
+    assertEquals(List.of("h6 b: " + FRAME), scene.perform("send a " + FRAME));
+    assertFalse(probe(4, 5) || probe(5, 6));
+  }
+
+  @Test
+  void theHostsOfALargeNetworkShareOneLayer() {
+    start(FormatVersion.VERSION, TunnelPeers.SMALL_DOMAIN + 6, " shared");
+    scene.perform("switch small");
+    scene.perform("port a on small at h4");
+    scene.perform("port b on small at h6");
+    IntStream.rangeClosed(6, hosts).forEach(h -> scene.perform("port p" + h + " on s at h" + h));
+    assertEquals(
+        1, scene.network().layers(host(7)).stream().filter(Layer.Peer.class::isInstance).count());
+    assertTrue(probe(6, hosts) && probe(4, 6) && probe(1, 7));
+    // h4 has the flows to send there, but h7 drops packets from its address.
+    assertFalse(probe(4, 7));
+    assertEquals(List.of(1, 2, 3), changedByNewHost());
+    scene.perform("unbind p8");
+    assertTrue(probe(6, 7) && probe(4, 6));
+    assertFalse(probe(7, 8));
+    assertEquals(Network.of(Features.ALL, scene.snapshot()).hashes(), scene.network().hashes());
+  }
+
+  @Test
+  void theSinkOfAMirrorGetsCopiesFromOtherNetworks() {
+    start(FormatVersion.VERSION, 5, " shared");
+    scene.perform("switch other");
+    scene.perform("port a on s at h4 addresses 0a:0a");
+    scene.perform("port sink on other at h5");
+    scene.perform("row Mirror name=m type=lport filter=both sink=sink");
+    scene.perform("set LogicalSwitchPort a mirror_rules=m");
+    assertTrue(scene.perform("send a " + FRAME).contains("h5 sink: " + FRAME));
+  }
+
+  @Test
+  void hostsWhoseTunnelsGetTrialsAreHubs() {
+    start(FormatVersion.VERSION, 6, " shared");
+    scene.perform("set Chassis h4 other_config.datapath-type=netdev");
+    scene.perform("row SharedTunnel chassis=h5 encapsulation=vxlan:4789 use=prepared");
+    assertTrue(probe(4, 6) && probe(5, 6));
+  }
+
+  @Test
+  void allHostsReturnTheProbesOfOlderMembers() {
+    start(FormatVersion.TUNNEL_PEERS - 1, 5, " shared");
+    assertTrue(probe(4, 5));
+  }
+}
