@@ -18,7 +18,7 @@ import java.util.concurrent.Future;
  */
 final class HostReading {
   /** How long a member waits for the owners at most, because one of their hosts may be stuck. */
-  static final Duration PATIENCE = Duration.ofMinutes(5);
+  static final Duration PATIENCE = Duration.ofMinutes(2);
 
   private final SessionContext context;
   private final OvsdbConnection connection;
@@ -84,20 +84,24 @@ final class HostReading {
 
   private void queue() {
     if (!complete) {
+      // With the newest revision of each turn, steady commits would delay every host anew.
+      long revision = context.store().snapshot().revision();
       long latest = context.nanos() + PATIENCE.toNanos();
       turn =
           Optional.of(
               context
                   .standbyReads()
-                  .add(begun -> connection.later(Duration.ZERO, () -> awaitOwners(latest))));
+                  .add(
+                      begun ->
+                          connection.later(Duration.ZERO, () -> awaitOwners(revision, latest))));
     }
   }
 
-  private void awaitOwners(long latest) {
+  private void awaitOwners(long revision, long latest) {
     if (complete) {
       return;
     }
-    var installed = context.progress().whenInstalled(context.store().snapshot().revision());
+    var installed = context.progress().whenInstalled(revision);
     owners = installed;
     BackgroundTasks.whenComplete(
         context
