@@ -48,6 +48,7 @@ final class GroupCommit {
   private record Waiting(
       byte[] bytes,
       Optional<Transaction> message,
+      boolean observation,
       CompletableFuture<Outcome> outcome,
       Executor answering) {}
 
@@ -67,6 +68,7 @@ final class GroupCommit {
   private final Log log;
   private final SpeculativeExecution speculativeExecution;
   private final Executor speculating;
+  private final BooleanSupplier leads;
   private final Duration timeout;
   private final Loop timer;
   private final Queue<Waiting> queue = new ArrayDeque<>();
@@ -89,6 +91,7 @@ final class GroupCommit {
       Log log,
       SpeculativeExecution speculativeExecution,
       Executor speculating,
+      BooleanSupplier leads,
       Duration timeout,
       Loop timer,
       LogSizes sizes) {
@@ -97,6 +100,7 @@ final class GroupCommit {
     this.log = log;
     this.speculativeExecution = speculativeExecution;
     this.speculating = speculating;
+    this.leads = leads;
     this.timeout = timeout;
     this.timer = timer;
   }
@@ -127,7 +131,9 @@ final class GroupCommit {
       }
       queuedBytes += size;
       var message = Optional.of(transaction).filter(t -> isEqualAfterParsing(t) && isKept());
-      waiting = new Waiting(bytes, message, new CompletableFuture<>(), answering);
+      waiting =
+          new Waiting(
+              bytes, message, transaction.getObservation(), new CompletableFuture<>(), answering);
       queue.add(waiting);
     }
     sendNext();
@@ -187,8 +193,10 @@ final class GroupCommit {
    * threads.
    */
   private CompletableFuture<Batch> withStateDeltas(UnderWay next) {
-    if (unanswered.size() > 1) {
-      // A follower has not applied its last batch yet, so its state is outdated.
+    // A follower's delta is useless before it has applied its last batch. Its facts usually lose
+    // the race against those of the other members.
+    if (unanswered.size() > 1
+        || (!leads.getAsBoolean() && next.waiting.stream().allMatch(Waiting::observation))) {
       return CompletableFuture.completedFuture(next.batch);
     }
     var messages = next.waiting.stream().map(Waiting::message).toList();

@@ -83,6 +83,7 @@ public final class RaftStore implements Store {
             this::append,
             speculativeExecution,
             speculating,
+            () -> membership().view().leads(),
             settings.commitTimeout(),
             answering,
             settings.sizes());

@@ -45,6 +45,7 @@ class StateDeltasIT {
       var newer = ClusterVersion.newBuilder().setVersion(FormatVersion.ALL_EFFECTS).build();
       committed(follower.commit(Edit.observation(Edit.put(row, newer))));
       committed(follower.commit(put("by-a-follower")));
+      committed(follower.commit(put("a-fact").toBuilder().setObservation(true).build()));
       var outcomes = new ArrayList<CompletableFuture<Outcome>>();
       for (int i = 0; i < 200; i++) {
         for (var member : members.stores.entrySet()) {
@@ -66,6 +67,7 @@ class StateDeltasIT {
       assertEquals(1, all.values().stream().distinct().count(), () -> "" + all);
       assertEquals(1, count(folder.resolve(leader), "too-early"));
       assertEquals(1, count(folder.resolve(leader), "by-an-early-follower"));
+      assertEquals(1, count(folder.resolve(leader), "a-fact"));
       assertEquals(2, count(folder.resolve(leader), "by-a-follower"));
       assertEquals(2, count(folder.resolve(leader), "by-the-leader"));
     }
