@@ -239,18 +239,21 @@ final class PacketResults {
         why);
   }
 
-  /** Names the switch of the packet, although switches share the flows of the usual filter. */
+  /** Names the switch or router of the packet, although the flow is one that they share. */
   private static UnitKey origin(Trace.Hit hit, Looked looked) {
     var unit = hit.origin();
-    var usual = Flag.USUAL_FILTER;
-    if (hit.key()
-        .match()
-        .get(usual.field())
-        .filter(bits -> bits.mask().overlaps(usual.bit()))
-        .isEmpty()) {
+    var match = hit.key().match();
+    if (looked.table() != Table.ROUTER_IN_UNKNOWN
+        && Stream.of(Flag.USUAL_FILTER, Flag.SILENT_ROUTER)
+            .noneMatch(
+                flag ->
+                    match
+                        .get(flag.field())
+                        .filter(bits -> bits.mask().overlaps(flag.bit()))
+                        .isPresent())) {
       return unit;
     }
-    var in = new TracedNetwork.SwitchKey(looked.registers().get(Field.DATAPATH).low());
+    var in = new TracedNetwork.DatapathKey(looked.registers().get(Field.DATAPATH).low());
     return new UnitKey(unit.feature(), unit.rule(), in, unit.layer());
   }
 }

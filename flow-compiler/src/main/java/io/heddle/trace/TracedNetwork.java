@@ -13,6 +13,7 @@ import io.heddle.plan.UnitKey;
 import io.heddle.topology.UserspaceDatapath;
 import io.heddle.v1.Acl;
 import io.heddle.v1.Chassis;
+import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalSwitch;
 import java.lang.reflect.RecordComponent;
 import java.util.Arrays;
@@ -32,8 +33,8 @@ import java.util.stream.Stream;
  * flows are the planned ones, not those that the switches actually have.
  */
 public final class TracedNetwork {
-  /** The switch in which a packet has met a flow that switches share. */
-  record SwitchKey(long key) {}
+  /** The switch or router in which a packet has met a shared flow. */
+  record DatapathKey(long key) {}
 
   /** The destination of an OpenFlow port. */
   public sealed interface Wire {
@@ -101,7 +102,7 @@ public final class TracedNetwork {
 
   private final Function<UUID, ? extends Collection<Unit>> plans;
   private final Function<UUID, Optional<Row>> rows;
-  private final Function<SwitchKey, Optional<UUID>> switches;
+  private final Function<DatapathKey, Optional<UUID>> datapaths;
   private final Map<UUID, FlowTables> rules = new ConcurrentHashMap<>();
 
   /**
@@ -125,8 +126,8 @@ public final class TracedNetwork {
       Function<UUID, Host> described,
       Function<UUID, ? extends Collection<Unit>> plans,
       Function<UUID, Optional<Row>> rows,
-      Function<SwitchKey, Optional<UUID>> switches) {
-    this.switches = switches;
+      Function<DatapathKey, Optional<UUID>> datapaths) {
+    this.datapaths = datapaths;
     this.chassis = chassis;
     this.described = described;
     this.plans = plans;
@@ -151,7 +152,9 @@ public final class TracedNetwork {
         plans,
         uuid -> row(snapshot, uuid),
         key ->
-            snapshot.index(LogicalSwitch.class, "tunnel_key", "" + key.key()).stream().findFirst());
+            Stream.of(LogicalSwitch.class, LogicalRouter.class)
+                .flatMap(type -> snapshot.index(type, "tunnel_key", "" + key.key()).stream())
+                .findFirst());
   }
 
   private static Optional<Row> row(Snapshot snapshot, UUID uuid) {
@@ -224,8 +227,8 @@ public final class TracedNetwork {
     if (subject instanceof UUID uuid) {
       return row(uuid).map(TracedNetwork::name).orElseGet(uuid::toString);
     }
-    if (subject instanceof SwitchKey key) {
-      return describe(switches.apply(key));
+    if (subject instanceof DatapathKey key) {
+      return describe(datapaths.apply(key));
     }
     if (subject instanceof Long number) {
       return "0x" + Long.toHexString(number);
