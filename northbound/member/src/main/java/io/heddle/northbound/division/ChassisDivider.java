@@ -130,7 +130,11 @@ public final class ChassisDivider implements AutoCloseable {
     var before = present.getSharesMap().keySet();
     // The first division precedes all hosts. Later ones wait until some member can serve.
     var able = before.isEmpty() ? view : serving.serving(view, snapshot);
-    var members = probation.next(before, able, member -> !serving.mayHaveRestarted(member), now);
+    var members = probation.next(before, able, member -> serving.isReady(member, snapshot), now);
+    if (members.isEmpty()) {
+      // All owners are lost, so any member that listens is better than none.
+      members = probation.next(before, able, member -> !serving.mayHaveRestarted(member), now);
+    }
     var basis = new DivisionBasis(members, serving.reports());
     boolean due =
         !members.equals(chosenFrom.members())

@@ -33,11 +33,7 @@ record DivisionBasis(Set<String> members, Map<String, ServingMembers.Report> rep
     var shares = Maps.toMap(members, member -> WHOLE);
     var before = Ownership.divided("", 0, present);
     if (FormatVersion.of(network) < FormatVersion.EXPLICIT_OWNERS) {
-      // Older members know only the hash, so all hosts of a returning member move together.
-      var whole = present.toBuilder().clearShares().putAllShares(shares).build();
-      var kept = Maps.filterKeys(present.getSharesMap(), members::contains);
-      var without = present.toBuilder().clearShares().putAllShares(kept).build();
-      return kept.isEmpty() || !isEarly(without, whole, network) ? whole : without;
+      return withShares(present, network);
     }
     var hash = Ownership.divided("", 0, shares);
     var hosts =
@@ -63,22 +59,16 @@ record DivisionBasis(Set<String> members, Map<String, ServingMembers.Report> rep
   }
 
   private NavigableSet<String> candidates(Row chassis, Optional<String> owner) {
-    var connected = members(report -> report.isConnected(chassis));
     if (owner.isEmpty()) {
+      var connected = members(report -> report.isConnected(chassis));
       return connected.isEmpty() ? new TreeSet<>(members) : connected;
     }
     boolean cutOff = owner.map(reports::get).filter(report -> report.hasLost(chassis)).isPresent();
-    if (cutOff && connected.isEmpty()) {
-      // The host is down, and may as well return to any member.
-      return with(owner.get(), members(ServingMembers.Report::current));
-    }
     var able = members(report -> report.canTake(chassis));
-    return cutOff && !able.isEmpty() ? able : with(owner.get(), able);
-  }
-
-  private static NavigableSet<String> with(String owner, NavigableSet<String> others) {
-    others.add(owner);
-    return others;
+    if (!cutOff || able.isEmpty()) {
+      able.add(owner.get());
+    }
+    return able;
   }
 
   private NavigableSet<String> members(Predicate<ServingMembers.Report> wanted) {
@@ -87,14 +77,24 @@ record DivisionBasis(Set<String> members, Map<String, ServingMembers.Report> rep
     return found;
   }
 
-  /** Whether a host would move to a member that lags, or lose the connection with its owner. */
-  private boolean isEarly(Division from, Division to, Snapshot network) {
-    var before = Ownership.divided("", 0, from);
-    var after = Ownership.divided("", 0, to);
-    var lagging = members(report -> !report.current());
-    return lagging.stream().anyMatch(member -> from.getSharesOrDefault(member, 0) < WHOLE)
-        || RemoteChassis.others(network).stream()
-            .anyMatch(row -> isMissing(row, after) && !isMissing(row, before));
+  /**
+   * Older members know only the hash, so all hosts of a returning member move together, once none
+   * would lose its connection.
+   */
+  private Division withShares(Division present, Snapshot network) {
+    var kept = Maps.filterKeys(present.getSharesMap(), members::contains);
+    var next = present.toBuilder().clearShares().putAllShares(kept);
+    for (var member : members) {
+      var before = Ownership.divided("", 0, next.build());
+      var after = Ownership.divided("", 0, next.clone().putShares(member, WHOLE).build());
+      if (kept.isEmpty()
+          || before.shares().equals(after.shares())
+          || RemoteChassis.others(network).stream()
+              .noneMatch(row -> isMissing(row, after) && !isMissing(row, before))) {
+        next.putShares(member, WHOLE);
+      }
+    }
+    return next.build();
   }
 
   private boolean isMissing(Row chassis, Ownership owners) {

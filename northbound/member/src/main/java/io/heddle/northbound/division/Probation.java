@@ -67,7 +67,9 @@ final class Probation {
     next.removeIf(member -> !stays(member, view, now));
     boolean urgent = next.isEmpty();
     view.live().stream()
-        .filter(member -> able.test(member) && (urgent || isSettled(member, now)))
+        .filter(
+            member ->
+                !next.contains(member) && (urgent || isSettled(member, now)) && able.test(member))
         .forEach(next::add);
     return next;
   }

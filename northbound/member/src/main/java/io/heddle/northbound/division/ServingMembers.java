@@ -4,6 +4,7 @@ import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.heddle.model.cluster.MemberMessenger;
 import io.heddle.model.cluster.Membership;
+import io.heddle.model.host.RemoteChassis;
 import io.heddle.model.progress.Progress;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
@@ -18,6 +19,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 
 /**
  * Which members can serve which hosts. A member takes part in Raft long before it has compiled the
@@ -156,6 +158,20 @@ final class ServingMembers implements AutoCloseable {
   boolean mayHaveRestarted(String member) {
     var report = reports.get(member);
     return report != null && scheduler.nanos() - report.at() > FRESH.toNanos();
+  }
+
+  /**
+   * Whether a member may enter the division. All commits then wait for its compiler, and the hash
+   * gives it new hosts. So it must not lag, and hosts must be able to reach it.
+   */
+  boolean isReady(String member, Snapshot network) {
+    var fresh = reports();
+    var own = fresh.get(member);
+    Predicate<Report> reached =
+        report -> RemoteChassis.others(network).stream().anyMatch(report::isConnected);
+    return own == null
+        ? !mayHaveRestarted(member)
+        : own.current() && (reached.test(own) || fresh.values().stream().noneMatch(reached));
   }
 
   /** The reports that are new enough to give hosts to their members. */

@@ -20,6 +20,7 @@ import io.heddle.runtime.VirtualTime;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Division;
+import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.Operation;
 import java.time.Duration;
 import java.util.HashSet;
@@ -37,6 +38,10 @@ class MovingHostsTest {
   private static final List<String> ALL = List.of("m1", "m2", "m3");
   private static final List<String> HOSTS = IntStream.range(0, 12).mapToObj(n -> "hv" + n).toList();
   private static final Duration LONG = Duration.ofSeconds(30);
+
+  /** The further revisions that count as compiled. */
+  private static final int AHEAD = 10;
+
   private static final Division EVEN =
       Division.newBuilder().putAllShares(Maps.toMap(ALL, any -> 100)).build();
 
@@ -44,6 +49,7 @@ class MovingHostsTest {
   private final MemoryStore store = new MemoryStore();
   private final LocalMessenger messenger = new LocalMessenger();
   private final SettableMembership leader = new SettableMembership(view("m1", ALL));
+  private final Map<String, Progress> compilers = Maps.toMap(ALL, any -> new Progress());
   private final Map<String, Set<UUID>> connected = Maps.toMap(ALL, any -> new HashSet<>());
 
   @Test
@@ -83,6 +89,30 @@ class MovingHostsTest {
     time.runFor(LONG);
     assertEquals(Set.of(host), Maps.difference(before, owners()).entriesDiffering().keySet());
     assertTrue(owners().containsValue("m3"));
+
+    var settled = division();
+    connected.values().forEach(hosts -> hosts.remove(uuid(host)));
+    time.runFor(LONG);
+    assertEquals(settled, division(), "only its owner can restore the host's controllers");
+  }
+
+  @Test
+  void aMemberThatNoHostReachesOrThatLagsStaysOut() {
+    start(FormatVersion.VERSION, EVEN);
+    live("m1", "m2");
+    connected.get("m3").clear();
+    live("m1", "m2", "m3");
+    time.runFor(LONG);
+    assertFalse(division().containsShares("m3"));
+
+    IntStream.range(0, AHEAD)
+        .forEach(n -> commit(Edit.put(LogicalSwitch.newBuilder().setName("s" + n).build())));
+    time.runFor(LONG);
+    connected.get("m3").addAll(connected.get("m1"));
+    time.runFor(LONG);
+    assertFalse(division().containsShares("m3"));
+    compilers.get("m3").compiled(Long.MAX_VALUE);
+    time.becomes(true, () -> division().containsShares("m3"), LONG);
   }
 
   @Test
@@ -113,8 +143,8 @@ class MovingHostsTest {
     commit(Edit.put(Ownership.ROW, first));
     HOSTS.forEach(name -> commit(Edit.put(Chassis.newBuilder().setName(name).build())));
     for (var member : ALL) {
-      var progress = new Progress();
-      progress.compiled(Long.MAX_VALUE);
+      var progress = compilers.get(member);
+      progress.compiled(store.snapshot().revision() + AHEAD);
       connected.get(member).addAll(store.snapshot().rows(Chassis.class).keySet());
       for (var protocol : Protocol.values()) {
         progress.hosts().listening(protocol, connected.get(member));
