@@ -4,8 +4,10 @@ import io.atomix.cluster.ClusterMembershipService;
 import io.atomix.cluster.MemberId;
 import io.atomix.protocols.raft.RaftServer;
 import io.atomix.protocols.raft.impl.RaftContext;
+import io.atomix.protocols.raft.roles.FollowerRole;
 import io.atomix.protocols.raft.storage.RaftStorage;
 import io.atomix.storage.StorageException;
+import io.atomix.utils.concurrent.Scheduled;
 import io.atomix.utils.concurrent.ThreadModel;
 import io.heddle.northbound.raft.settings.StoreSettings;
 import io.heddle.northbound.raft.state.RowsPrimitive;
@@ -153,6 +155,9 @@ abstract class ElectionContext extends RaftContext {
    */
   @Override
   public void setLeader(MemberId leader) {
+    if (leader == null && super.getRaftRole() instanceof FollowerRole follower) {
+      cancelReplacedTimer(follower);
+    }
     if (leader == null && followsBusyLeader()) {
       keepsLeader = true;
       keptSince = scheduler.nanos();
@@ -168,6 +173,33 @@ abstract class ElectionContext extends RaftContext {
     } catch (StorageException e) {
       // A member with a failed disk must still be able to step down.
       LOG.debug("The vote cannot be stored", e);
+    }
+  }
+
+  /**
+   * A follower that hears of its leader's end replaces its timer without cancelling it. That timer
+   * would cause a poll and replace the next one likewise, so the polls would never end.
+   */
+  private void cancelReplacedTimer(FollowerRole follower) {
+    var before = timer(follower);
+    if (before != null) {
+      getThreadContext()
+          .execute(
+              () -> {
+                if (timer(follower) != before) {
+                  before.cancel();
+                }
+              });
+    }
+  }
+
+  private static Scheduled timer(FollowerRole follower) {
+    try {
+      var field = FollowerRole.class.getDeclaredField("heartbeatTimer");
+      field.setAccessible(true);
+      return (Scheduled) field.get(follower);
+    } catch (ReflectiveOperationException e) {
+      throw new LinkageError("Heddle does not support this release of Atomix", e);
     }
   }
 

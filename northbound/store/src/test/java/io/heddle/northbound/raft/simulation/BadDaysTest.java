@@ -14,6 +14,7 @@ import io.heddle.northbound.raft.state.Checkpoint;
 import io.heddle.v1.LogicalSwitch;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -24,6 +25,23 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Full disks, starts without a majority, and faults that Raft assumes not to happen. */
 class BadDaysTest extends ThreeMembers {
+  @Test
+  void pollsEndOnceAKilledLeaderHasASuccessor() {
+    begin();
+    for (int round = 0; round < 5; round++) {
+      var killed = cluster.leader().name;
+      cluster.crash(killed, Disk.Crash.KEPT);
+      cluster.pass(10_000);
+      var polls = new ArrayList<Network.Message>();
+      var end = cluster.network.cut(message -> message.is("poll") && polls.add(message));
+      cluster.pass(5_000);
+      end.run();
+      assertEquals(0, polls.size(), polls::toString);
+      cluster.start(killed);
+      cluster.settle();
+    }
+  }
+
   @Test
   void aLeaderWithAFullDiskHandsOverAndReturnsByItself() {
     begin();
