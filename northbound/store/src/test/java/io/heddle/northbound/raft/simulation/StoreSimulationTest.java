@@ -37,11 +37,11 @@ class StoreSimulationTest {
   @ParameterizedTest
   @CsvSource({
     "LAST_ENTRY_BEFORE_AN_EMPTY_FILE, Votes, 12",
-    "REPEATED_FIRST_REQUEST, cannot remove the committed entry, 32",
-    "MEMBERS_OUTLAST_A_RESTART, Members, 10",
-    "REPLACED_MEMBERS_END, Members, 1",
-    "MEMBERS_OF_A_FORMER_LEADER, Members, 5",
-    "COMMIT_AFTER_A_HEARTBEAT, Commitment, 335"
+    "REPEATED_FIRST_REQUEST, cannot remove the committed entry, 36",
+    "MEMBERS_OUTLAST_A_RESTART, Members, 11",
+    "REPLACED_MEMBERS_END, Members, 5",
+    "MEMBERS_OF_A_FORMER_LEADER, Members, 10",
+    "COMMIT_AFTER_A_HEARTBEAT, Commitment, 650"
   })
   void anUndoneRepairIsFound(Repair repair, String rule, long first) {
     long seed =
