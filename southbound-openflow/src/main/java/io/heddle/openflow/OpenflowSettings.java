@@ -47,14 +47,14 @@ public record OpenflowSettings(
 
   /** The shortest time between two readings of a switch's meters. */
   Duration meterReadings() {
-    return keepalive.multipliedBy(3).dividedBy(2);
+    return keepalive.multipliedBy(3);
   }
 
   public static OpenflowSettings defaults() {
     return new OpenflowSettings(
         new InetSocketAddress(PORT),
         Optional.empty(),
-        Duration.ofSeconds(10),
+        Duration.ofSeconds(5),
         Duration.ofSeconds(20),
         Duration.ofSeconds(10),
         Duration.ofSeconds(60),

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 /** A switch without changes and packet-ins is rarely read, and is repaired nevertheless. */
 class QuietSwitchTest {
   private static final OpenflowSettings SETTINGS =
-      OpenflowSide.QUICK.withKeepalive(Duration.ofMillis(200)).withResync(Duration.ofMillis(500));
+      OpenflowSide.QUICK.withKeepalive(Duration.ofMillis(100)).withResync(Duration.ofMillis(500));
 
   /** The types of multipart requests. */
   private final Multiset<Integer> requests = ConcurrentHashMultiset.create();
