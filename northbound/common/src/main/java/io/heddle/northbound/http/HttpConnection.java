@@ -52,6 +52,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   private final OpenConnections connections;
   private final ThreadPoolExecutor workers;
   private final HttpService handler;
+  private final Duration requestTime;
   private Future<?> timer = CompletableFuture.completedFuture(null);
   private Runnable work = () -> {};
 
@@ -76,7 +77,9 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
       SocketChannel channel,
       OpenConnections connections,
       ThreadPoolExecutor workers,
-      HttpService handler) {
+      HttpService handler,
+      Duration requestTime) {
+    this.requestTime = requestTime;
     this.channel = channel;
     this.remote = channel.remoteAddress();
     this.connections = connections;
@@ -112,7 +115,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
 
   @Override
   public void channelActive(ChannelHandlerContext context) {
-    after(HttpLimits.REQUEST_TIME, this::abort);
+    after(requestTime, this::abort);
     connections.add(this);
   }
 

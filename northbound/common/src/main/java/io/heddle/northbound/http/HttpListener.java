@@ -16,6 +16,7 @@ import io.heddle.runtime.BackgroundTasks;
 import io.heddle.tls.Tls;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -33,6 +34,7 @@ public final class HttpListener implements AutoCloseable {
   private final Optional<Tls> tls;
   private final boolean anonymous;
   private final HttpService handler;
+  private final Duration requestTime;
   private final OpenConnections connections = new OpenConnections();
   private final ThreadPoolExecutor workers;
   private final EventLoopGroup io;
@@ -71,12 +73,25 @@ public final class HttpListener implements AutoCloseable {
       int requests,
       HttpService handler)
       throws IOException {
+    this(name, listen, tls, anonymous, requests, HttpLimits.REQUEST_TIME, handler);
+  }
+
+  HttpListener(
+      String name,
+      InetSocketAddress listen,
+      Optional<Tls> tls,
+      boolean anonymous,
+      int requests,
+      Duration requestTime,
+      HttpService handler)
+      throws IOException {
     if (listen.isUnresolved()) {
       throw new IOException("the address is unknown");
     }
     this.tls = tls;
     this.anonymous = anonymous;
     this.handler = handler;
+    this.requestTime = requestTime;
     // Each connection has at most one request in the queue.
     this.workers =
         new ThreadPoolExecutor(
@@ -119,7 +134,9 @@ public final class HttpListener implements AutoCloseable {
       if (anonymous) {
         engine.setWantClientAuth(true);
       }
-      channel.pipeline().addLast(new SslHandler(engine));
+      var ssl = new SslHandler(engine);
+      ssl.setHandshakeTimeoutMillis(requestTime.toMillis());
+      channel.pipeline().addLast(ssl);
     }
     var sizes =
         new HttpDecoderConfig()
@@ -128,7 +145,8 @@ public final class HttpListener implements AutoCloseable {
     channel
         .pipeline()
         .addLast(
-            new HttpServerCodec(sizes), new HttpConnection(channel, connections, workers, handler));
+            new HttpServerCodec(sizes),
+            new HttpConnection(channel, connections, workers, handler, requestTime));
   }
 
   public InetSocketAddress address() {

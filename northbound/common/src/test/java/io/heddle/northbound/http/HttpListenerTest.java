@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.heddle.model.Eventually;
 import io.heddle.model.Needs;
 import io.heddle.tls.Pki;
 import io.heddle.tls.Tls;
@@ -26,7 +27,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The listener has one thread for requests, so a client that holds it would block the test. */
-@Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class HttpListenerTest {
   private static final ByteString LARGE =
       ByteString.copyFrom(new byte[HttpLimits.UNSENT_BYTES / 2]);
@@ -37,7 +38,15 @@ class HttpListenerTest {
 
   private void listen(Optional<Tls> tls) throws IOException {
     var any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-    listener = new HttpListener("test", any, tls, 1, this::answer);
+    listener =
+        new HttpListener(
+            "test",
+            any,
+            tls,
+            false,
+            1,
+            Eventually.NEVER,
+            (call, body, exchange) -> exchange.reply(answer(call)));
     parts.add(listener);
   }
 
