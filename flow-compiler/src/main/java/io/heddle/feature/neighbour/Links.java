@@ -24,7 +24,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
 
@@ -174,7 +173,7 @@ public final class Links {
     bySwitch.clear();
     var names = new HashSet<String>();
     var switched =
-        rows(snapshot, snapshot.addresses.switchPorts().values().stream().flatMap(Set::stream))
+        rows(snapshot, snapshot.addresses.linkedPorts())
             .flatMap(row -> link(snapshot, row.as(LogicalSwitchPort.class)).stream());
     var remote =
         snapshot.index(LogicalRouterPort.class, DerivedIndexes.TRANSIT, "").stream()

@@ -242,6 +242,11 @@ public record UsedAddresses(
     return switchPorts.getOrDefault(routerPort, Set.of());
   }
 
+  /** Returns the switch ports that connect to any router port. */
+  public Stream<UUID> linkedPorts() {
+    return switchPorts.values().stream().flatMap(Set::stream);
+  }
+
   /** Adds a switch port to those that connect to its router port, if it has one. */
   UsedAddresses linked(Row port) {
     return end(port.as(LogicalSwitchPort.class))
