@@ -145,6 +145,8 @@
           <!-- Tests have separate labs and mostly wait, so several run at once. Benchmarks run alone. -->
           <forkCount>${it.processes}</forkCount>
           <argLine>${test.jvm} ${it.jvm}</argLine>
+          <!-- This module has no folder of classes, only an empty jar. -->
+          <classesDirectory combine.self="override"/>
           <!-- In this order the longest tests start first, so that no process runs alone at the end. -->
           <runOrder>alphabetical</runOrder>
         </configuration>
