@@ -106,6 +106,8 @@ class EveryFieldTest {
     field(Field.FUNCTION, "NXM_NX_REG8", Match.of(Field.FUNCTION, 7), "reg8=7");
     field(Field.PUNT, "NXM_NX_REG9", Match.of(Field.PUNT, 2), "reg9=2");
     field(Field.OWNER_MAC, "NXM_NX_REG11", Match.of(Field.OWNER_MAC, 3), "reg11=3");
+    field(Field.GATEWAY_LIST, "NXM_NX_REG11", Match.of(Field.GATEWAY_LIST, 2), "reg11=2");
+    field(Field.NAT_ZONE, "NXM_NX_REG12", Match.of(Field.NAT_ZONE, 9), "reg12=9");
     field(Field.OWNER, "NXM_NX_REG12", Match.of(Field.OWNER, 4), "reg12=4");
     field(Field.SERVICE, "NXM_NX_REG12", Match.of(Field.SERVICE, 4), "reg12=4");
     field(Field.CLASS, "OXM_OF_PKT_REG3", Match.of(Field.CLASS, 5), "xreg3=5");
