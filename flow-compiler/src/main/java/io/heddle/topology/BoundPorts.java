@@ -1,6 +1,5 @@
 package io.heddle.topology;
 
-
 import io.heddle.engine.Domain;
 import io.heddle.engine.Facts;
 import io.heddle.engine.Query;
