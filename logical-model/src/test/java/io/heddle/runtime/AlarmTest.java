@@ -16,11 +16,14 @@ class AlarmTest {
   private final List<Long> runs = new ArrayList<>();
 
   private final Alarm alarm =
-      new Alarm(
-          scheduler.loop("test"),
-          scheduler::nanos,
-          Duration.ofSeconds(1),
-          () -> runs.add(time.elapsed().toSeconds()));
+      new Alarm(scheduler.loop("test"), scheduler::nanos, Duration.ofSeconds(1), this::check);
+
+  private final List<Long> deadlines = new ArrayList<>();
+
+  private void check() {
+    runs.add(time.elapsed().toSeconds());
+    deadlines.removeIf(alarm::isDue);
+  }
 
   @Test
   void theEarliestDeadlineCausesOneRunAtItsTick() {
@@ -39,5 +42,33 @@ class AlarmTest {
     }
     time.runFor(Duration.ofMinutes(1));
     assertEquals(List.of(1L, 2L, 3L), runs);
+  }
+
+  @Test
+  void itRunsOnceForEachCheckedDeadlineUntilItEnds() {
+    List.of(60, 5, 5, 20, 900).forEach(s -> deadlines.add(alarm.after(Duration.ofSeconds(s))));
+    time.runFor(Duration.ofMinutes(10));
+    alarm.end();
+    alarm.soon();
+    time.runFor(Duration.ofMinutes(10));
+
+    assertEquals(List.of(5L, 20L, 60L), runs);
+  }
+
+  @Test
+  void alignedAlarmsOfDifferentAgesRunTogether() {
+    var loop = scheduler.loop("shared");
+    var times = new ArrayList<Duration>();
+    var alarms = new ArrayList<Alarm>();
+    for (int i = 0; i < 3; i++) {
+      alarms.add(
+          Alarm.aligned(
+              loop, scheduler::nanos, Duration.ofMinutes(1), () -> times.add(time.elapsed())));
+      time.runFor(Duration.ofSeconds(7));
+    }
+    alarms.forEach(Alarm::soon);
+    time.runFor(Duration.ofMinutes(2));
+
+    assertEquals(0, times.get(2).minus(times.get(0)).toSeconds());
   }
 }

@@ -1,5 +1,6 @@
 package io.heddle.openflow;
 
+import io.heddle.runtime.Alarm;
 import io.heddle.runtime.Scheduler;
 import java.time.Duration;
 

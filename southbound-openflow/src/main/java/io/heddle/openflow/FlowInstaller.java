@@ -128,7 +128,7 @@ final class FlowInstaller {
         board.shared().scheduler().nanos(), confirmed, reconciler.zones().backends())) {
       return;
     }
-    update.nextRepetition().ifPresent(session.alarm()::set);
+    update.nextRepetition().ifPresent(session.alarm()::at);
     if (inventory.isDue(board.shared().settings().resync(), session.alarm())) {
       if (++comparisons % OpenflowSettings.COMPARISONS == 0) {
         readBack();
@@ -319,7 +319,7 @@ final class FlowInstaller {
   private void complete() {
     if (!update.endConnections()) {
       dialogue.enter(SessionStage.CURRENT);
-      update.nextRepetition().ifPresent(session.alarm()::set);
+      update.nextRepetition().ifPresent(session.alarm()::at);
       confirm(update.delivery().revision());
       finish();
     }

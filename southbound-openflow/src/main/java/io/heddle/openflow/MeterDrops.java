@@ -6,6 +6,7 @@ import io.heddle.openflow.message.Requests;
 import io.heddle.openflow.message.SwitchError;
 import io.heddle.openflow.update.Meters;
 import io.heddle.openflow.wire.OpenflowMessage;
+import io.heddle.runtime.Alarm;
 import io.heddle.runtime.Scheduler;
 import java.nio.ByteBuffer;
 import java.time.Duration;

@@ -11,6 +11,7 @@ import io.heddle.openflow.wire.ChannelEnd;
 import io.heddle.openflow.wire.ChannelReceiver;
 import io.heddle.openflow.wire.OpenflowChannel;
 import io.heddle.openflow.wire.OpenflowMessage;
+import io.heddle.runtime.Alarm;
 import io.heddle.runtime.Scheduler;
 import java.nio.ByteBuffer;
 import java.time.Duration;

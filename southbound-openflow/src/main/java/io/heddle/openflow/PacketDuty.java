@@ -9,6 +9,7 @@ import io.heddle.openflow.wire.OpenflowChannel;
 import io.heddle.openflow.wire.OpenflowMessage;
 import io.heddle.punt.PacketInReceiver;
 import io.heddle.punt.PuntedPacket;
+import io.heddle.runtime.Alarm;
 import io.heddle.runtime.Loop;
 import io.heddle.runtime.Scheduler;
 import java.util.Optional;
@@ -81,7 +82,8 @@ final class PacketDuty {
     this.scheduler = shared.scheduler();
     this.deputies = shared.deputies();
     this.resigned = resigned;
-    this.alarm = new Alarm(shared.clock(), scheduler, this::check);
+    this.alarm =
+        Alarm.aligned(shared.clock(), scheduler::nanos, SessionResources.TICK, this::check);
     this.receipts = new Receipts(channel, scheduler);
     this.unconfirmed = new UnconfirmedPackets(scheduler.nanos());
   }
@@ -238,7 +240,7 @@ final class PacketDuty {
   synchronized void check() {
     if (duty == Duty.MASTER || duty == Duty.DEPUTY) {
       sendReceipts();
-      deputies.pulses().ifPresent(since -> alarm.set(receipts.nextPulse()));
+      deputies.pulses().ifPresent(since -> alarm.at(receipts.nextPulse()));
     } else if (duty == Duty.NONE && watching && isOverdue()) {
       duty = Duty.ASKED;
       channel.sendNow(Requests.role(XID, Protocol.ROLE_EQUAL, 0));

@@ -4,8 +4,10 @@ import io.heddle.openflow.update.LastSession;
 import io.heddle.plan.Plans;
 import io.heddle.punt.Injection;
 import io.heddle.punt.PacketInReceiver;
+import io.heddle.runtime.Alarm;
 import io.heddle.runtime.JoinQueue;
 import io.heddle.runtime.Scheduler;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -15,6 +17,9 @@ import java.util.concurrent.atomic.LongAdder;
 
 /** The objects that the sessions with all switches share. Thread-safe. */
 final class SessionResources {
+  /** The alarms of all connections share ticks of this length. */
+  static final Duration TICK = Duration.ofMillis(250);
+
   private final Plans plans;
   private final PacketDuty.Shared packets;
   private final OpenflowSettings settings;
@@ -36,7 +41,7 @@ final class SessionResources {
   }
 
   Alarm alarm(Runnable task) {
-    return new Alarm(packets.clock(), scheduler, task);
+    return Alarm.aligned(packets.clock(), scheduler::nanos, TICK, task);
   }
 
   Plans plans() {

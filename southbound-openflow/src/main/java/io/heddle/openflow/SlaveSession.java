@@ -3,6 +3,7 @@ package io.heddle.openflow;
 import io.heddle.openflow.message.Protocol;
 import io.heddle.openflow.message.Requests;
 import io.heddle.openflow.wire.OpenflowMessage;
+import io.heddle.runtime.Alarm;
 import io.heddle.runtime.Scheduler;
 
 /**

@@ -5,6 +5,7 @@ import io.heddle.openflow.update.FlowDump;
 import io.heddle.openflow.update.FlowSummary;
 import io.heddle.openflow.update.Groups;
 import io.heddle.openflow.update.Meters;
+import io.heddle.runtime.Alarm;
 import io.heddle.runtime.Scheduler;
 import java.nio.ByteBuffer;
 import java.time.Duration;

@@ -9,6 +9,7 @@ import io.heddle.openflow.message.TunnelOption;
 import io.heddle.openflow.wire.OpenflowChannel;
 import io.heddle.openflow.wire.OpenflowMessage;
 import io.heddle.plan.Plans;
+import io.heddle.runtime.Alarm;
 import io.heddle.runtime.JoinQueue;
 import java.time.Duration;
 import java.util.Map;

@@ -12,6 +12,7 @@ import io.heddle.openflow.wire.ChannelEnd;
 import io.heddle.openflow.wire.OpenflowChannel;
 import io.heddle.plan.Plans;
 import io.heddle.punt.PacketInReceiver;
+import io.heddle.runtime.Alarm;
 import io.heddle.runtime.Loop;
 import io.heddle.runtime.Scheduler;
 import io.heddle.tls.TlsPeer;
@@ -362,7 +363,7 @@ final class Switchboard {
     }
     connectionProblems.forgetOld();
     checkAbsent();
-    own.deadlines().forEach(alarm::set);
+    own.deadlines().forEach(alarm::at);
   }
 
   private void updateDeputies() {
