@@ -21,7 +21,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,55 +30,30 @@ import org.slf4j.LoggerFactory;
  */
 public final class ClusterCounters implements CounterReader, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterCounters.class);
-  private static final String QUESTIONS = "counters-of";
-  private static final String ANSWERS = "counters";
   private static final int UUID_BYTES = 2 * Long.BYTES;
 
-  private final Scheduler scheduler;
   private final CounterReader own;
-  private final Membership membership;
-  private final MemberMessenger messenger;
-  private final MemberMessenger.Listening questions;
-  private final MemberMessenger.Listening answers;
-
-  /** Awaited reports by the number of the question and by member. */
-  private final Map<Long, Map<String, CompletableFuture<CounterReport>>> open =
-      new ConcurrentHashMap<>();
+  private final MemberQuestions<CounterReport> questions;
 
   /**
    * @param own reads the switches that this member controls
    */
   public ClusterCounters(
       CounterReader own, Membership membership, MemberMessenger messenger, Scheduler scheduler) {
-    this.scheduler = scheduler;
     this.own = own;
-    this.membership = membership;
-    this.messenger = messenger;
-    this.questions = messenger.listen(QUESTIONS, (member, message) -> asked(message));
-    this.answers = messenger.listen(ANSWERS, this::answered);
+    this.questions = new MemberQuestions<>("counters", membership, messenger, scheduler);
+    questions.listen(this::asked, ClusterCounters::decode);
   }
 
   @Override
   public CompletableFuture<CounterReport> read(Set<UUID> rows) {
-    var view = membership.view();
-    var awaited = new HashMap<String, CompletableFuture<CounterReport>>();
-    view.live().stream()
-        .filter(member -> !member.equals(view.self()))
-        .forEach(member -> awaited.put(member, new CompletableFuture<>()));
-    long number = scheduler.random().nextLong();
-    if (!awaited.isEmpty()) {
-      open.put(number, awaited);
-      var question = CounterQuestion.newBuilder().setNumber(number).setRows(bytes(rows)).build();
-      messenger.send(QUESTIONS, question.toByteArray());
-    }
-    var sum = own.read(rows);
-
-    for (var report : awaited.values()) {
-      var inTime =
-          scheduler.completeOnTimeout(report, CounterReport.NONE, CounterLimits.MEMBER_TIME);
-      sum = sum.thenCombine(inTime, CounterReport::plus);
-    }
-    return sum.whenComplete((report, failure) -> open.remove(number));
+    var question = CounterQuestion.newBuilder().setRows(bytes(rows));
+    return questions
+        .ask(
+            own.read(rows),
+            number -> question.setNumber(number).build().toByteArray(),
+            CounterLimits.MEMBER_TIME)
+        .thenApply(answers -> answers.given().stream().reduce(CounterReport::plus).orElseThrow());
   }
 
   private void asked(byte[] message) {
@@ -89,25 +63,13 @@ public final class ClusterCounters implements CounterReader, AutoCloseable {
           own.read(uuids(question.getRows())),
           (report, failure) -> {
             if (failure == null) {
-              messenger.send(ANSWERS, answer(question.getNumber(), report).toByteArray());
+              questions.answer(answer(question.getNumber(), report).toByteArray());
             } else {
               LOG.error("The counters of this member's switches cannot be read", failure);
             }
           });
     } catch (InvalidProtocolBufferException e) {
       LOG.warn("Another member's request for counters is malformed", e);
-    }
-  }
-
-  private void answered(String member, byte[] message) {
-    try {
-      var answer = CounterAnswer.parseFrom(message);
-      var report = open.getOrDefault(answer.getNumber(), Map.of()).get(member);
-      if (report != null) {
-        report.complete(report(answer));
-      }
-    } catch (InvalidProtocolBufferException e) {
-      LOG.warn("The counters of member {} are malformed", member, e);
     }
   }
 
@@ -127,7 +89,9 @@ public final class ClusterCounters implements CounterReader, AutoCloseable {
     return answer.build();
   }
 
-  private static CounterReport report(CounterAnswer answer) {
+  private static Map.Entry<Long, CounterReport> decode(ByteBuffer message)
+      throws InvalidProtocolBufferException {
+    var answer = CounterAnswer.parseFrom(message);
     var rows = new HashMap<UUID, RowCount>();
     for (var counted : answer.getRowsList()) {
       var count =
@@ -138,7 +102,7 @@ public final class ClusterCounters implements CounterReader, AutoCloseable {
               counted.getReplyBytes());
       uuids(counted.getRow()).forEach(row -> rows.put(row, count));
     }
-    return new CounterReport(uuids(answer.getChassis()), rows);
+    return Map.entry(answer.getNumber(), new CounterReport(uuids(answer.getChassis()), rows));
   }
 
   private static ByteString bytes(Collection<UUID> uuids) {
@@ -161,6 +125,5 @@ public final class ClusterCounters implements CounterReader, AutoCloseable {
   @Override
   public void close() {
     questions.close();
-    answers.close();
   }
 }
