@@ -140,13 +140,11 @@ record AssumedHosts(Snapshot snapshot, TracedNetwork fabric, List<String> places
     }
 
     private Stream<LogicalSwitchPort> uplinks() {
-      return snapshot.index(LogicalSwitchPort.class, "type", ProviderPort.LOCALNET).stream()
-          .flatMap(uuid -> snapshot.get(LogicalSwitchPort.class, uuid).stream());
+      return snapshot.values(LogicalSwitchPort.class, "type", ProviderPort.LOCALNET);
     }
 
     private Stream<PortBinding> bindings(String column, String value) {
-      return snapshot.index(PortBinding.class, column, value).stream()
-          .flatMap(uuid -> snapshot.get(PortBinding.class, uuid).stream());
+      return snapshot.values(PortBinding.class, column, value);
     }
 
     private void bind(String port, String host) {

@@ -101,8 +101,8 @@ public record PacketTrace(
       throw new IllegalArgumentException("Port " + port + " is on a remote chassis.");
     }
     boolean physical =
-        snapshot.index(LogicalSwitchPort.class, "name", port).stream()
-            .flatMap(uuid -> snapshot.get(LogicalSwitchPort.class, uuid).stream())
+        snapshot
+            .values(LogicalSwitchPort.class, "name", port)
             .anyMatch(row -> row.getType().equals(ProviderPort.LOCALNET));
     if (!physical) {
       return List.of(holder);
@@ -118,8 +118,8 @@ public record PacketTrace(
             .map(UUID::toString)
             .collect(Collectors.toSet());
     var all =
-        snapshot.index(PortBinding.class, "logical_port", port).stream()
-            .flatMap(uuid -> snapshot.get(PortBinding.class, uuid).stream())
+        snapshot
+            .values(PortBinding.class, "logical_port", port)
             .sorted(
                 Comparator.comparing(
                         (PortBinding binding) -> !gateways.contains(binding.getChassis()))
@@ -129,9 +129,8 @@ public record PacketTrace(
 
   private static Row binding(Snapshot snapshot, String port) {
     var row =
-        snapshot.index(LogicalSwitchPort.class, "name", port).stream()
-            .findFirst()
-            .flatMap(uuid -> snapshot.get(LogicalSwitchPort.class, uuid))
+        snapshot
+            .byName(LogicalSwitchPort.class, port)
             .orElseThrow(
                 () -> new IllegalArgumentException("There is no logical port " + port + "."));
     return PortClaims.of(row, snapshot)

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /**
  * The only data that a query may read. Each read is recorded, also if it found nothing, and the
@@ -45,11 +46,6 @@ public interface Reads extends RowSource {
   /** All members of the node's part. An answer must not keep this set, which changes. */
   <N extends Comparable<N>> Set<N> members(Partition<N> partition, N node);
 
-  default <T extends Message> Optional<T> get(Class<T> type, UUID uuid) {
-    var row = row(type, uuid);
-    return row.isEmpty() ? Optional.empty() : Optional.of(row.get().as(type));
-  }
-
   @Override
   default Optional<Row> row(Class<? extends Message> type, UUID uuid) {
     return row(Schema.rows().kind(type), uuid);
@@ -70,5 +66,10 @@ public interface Reads extends RowSource {
 
   default Set<UUID> all(Class<? extends Message> type) {
     return all(Schema.rows().kind(type));
+  }
+
+  /** The values of all rows of a kind. */
+  default <T extends Message> Stream<T> values(Class<T> type) {
+    return all(type).stream().flatMap(uuid -> get(type, uuid).stream());
   }
 }

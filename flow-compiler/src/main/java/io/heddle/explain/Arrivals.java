@@ -33,8 +33,8 @@ final class Arrivals {
   String answered(IpAddress address) {
     var ip = AddressText.ip(address.text()).orElseThrow();
     var router =
-        snapshot.rows(LogicalRouterPort.class).values().stream()
-            .map(row -> row.as(LogicalRouterPort.class))
+        snapshot
+            .values(LogicalRouterPort.class)
             .filter(
                 port ->
                     port.getNetworksList().stream()
@@ -107,24 +107,19 @@ final class Arrivals {
     return port(at.to().logicalPort()).stream()
         .flatMap(
             port ->
-                snapshot
-                    .index(LogicalSwitchPort.class, "logical_switch", port.getLogicalSwitch())
-                    .stream())
-        .flatMap(uuid -> snapshot.get(LogicalSwitchPort.class, uuid).stream())
+                snapshot.values(LogicalSwitchPort.class, "logical_switch", port.getLogicalSwitch()))
         .map(port -> port.getOptionsOrDefault("router-port", ""))
         .flatMap(this::networks)
         .anyMatch(prefix -> prefix.contains(ip));
   }
 
   private Optional<LogicalSwitchPort> port(String name) {
-    return snapshot.index(LogicalSwitchPort.class, "name", name).stream()
-        .flatMap(uuid -> snapshot.get(LogicalSwitchPort.class, uuid).stream())
-        .findFirst();
+    return snapshot.byName(LogicalSwitchPort.class, name);
   }
 
   private Stream<Prefix> networks(String routerPort) {
-    return snapshot.index(LogicalRouterPort.class, "name", routerPort).stream()
-        .flatMap(uuid -> snapshot.get(LogicalRouterPort.class, uuid).stream())
+    return snapshot
+        .values(LogicalRouterPort.class, "name", routerPort)
         .flatMap(port -> port.getNetworksList().stream())
         .flatMap(network -> Prefix.parse(network).stream());
   }

@@ -59,8 +59,7 @@ record FunctionHosts(Snapshot snapshot, TracedNetwork network) {
   }
 
   private Stream<NetworkFunctionGroup> groups() {
-    return snapshot.rows(NetworkFunctionGroup.class).values().stream()
-        .map(row -> row.as(NetworkFunctionGroup.class));
+    return snapshot.values(NetworkFunctionGroup.class);
   }
 
   private Stream<NetworkFunction> members(NetworkFunctionGroup group) {

@@ -120,8 +120,8 @@ final class Loss {
         .filter(to -> PhysicalNetworks.uplink(host.chassis(), to, snapshot).isEmpty())
         .flatMap(
             to ->
-                snapshot.index(LogicalSwitchPort.class, "type", ProviderPort.LOCALNET).stream()
-                    .flatMap(uuid -> snapshot.get(LogicalSwitchPort.class, uuid).stream())
+                snapshot
+                    .values(LogicalSwitchPort.class, "type", ProviderPort.LOCALNET)
                     .filter(port -> port.getLogicalSwitch().equals(to))
                     .findFirst())
         .map(
@@ -203,8 +203,7 @@ final class Loss {
   private String encapsulations(String host) {
     var types =
         snapshot.index(Chassis.class, "name", host).stream()
-            .flatMap(chassis -> snapshot.index(Encap.class, "chassis", chassis.toString()).stream())
-            .flatMap(uuid -> snapshot.get(Encap.class, uuid).stream())
+            .flatMap(chassis -> snapshot.values(Encap.class, "chassis", chassis.toString()))
             .map(Encap::getType)
             .distinct()
             .sorted()

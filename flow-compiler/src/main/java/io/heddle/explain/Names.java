@@ -133,8 +133,8 @@ final class Names {
   }
 
   private List<IpAddress> routerPort(String name) {
-    return snapshot.index(LogicalRouterPort.class, "name", name).stream()
-        .flatMap(uuid -> snapshot.get(LogicalRouterPort.class, uuid).stream())
+    return snapshot
+        .values(LogicalRouterPort.class, "name", name)
         .flatMap(port -> port.getNetworksList().stream())
         .flatMap(network -> Prefix.parse(network).stream())
         .map(prefix -> IpAddress.of(prefix.address().getBytes()))
@@ -142,14 +142,11 @@ final class Names {
   }
 
   private Stream<LogicalSwitchPort> ports() {
-    return snapshot.rows(LogicalSwitchPort.class).values().stream()
-        .map(row -> row.as(LogicalSwitchPort.class));
+    return snapshot.values(LogicalSwitchPort.class);
   }
 
   private Optional<LogicalSwitchPort> port(String name) {
-    return snapshot.index(LogicalSwitchPort.class, "name", name).stream()
-        .flatMap(uuid -> snapshot.get(LogicalSwitchPort.class, uuid).stream())
-        .findFirst();
+    return snapshot.byName(LogicalSwitchPort.class, name);
   }
 
   /** The port with this name in OpenStack. */

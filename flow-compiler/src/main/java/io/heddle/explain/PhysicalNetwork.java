@@ -42,8 +42,8 @@ final class PhysicalNetwork {
 
   /** The name of the physical network that a host sent a packet into, if it did. */
   Optional<String> of(Delivery delivery) {
-    return snapshot.index(LogicalSwitchPort.class, "name", delivery.to().logicalPort()).stream()
-        .flatMap(uuid -> snapshot.get(LogicalSwitchPort.class, uuid).stream())
+    return snapshot
+        .values(LogicalSwitchPort.class, "name", delivery.to().logicalPort())
         .filter(ProviderPort::is)
         .map(port -> port.getOptionsOrDefault("network_name", ""))
         .findFirst();
@@ -107,8 +107,8 @@ final class PhysicalNetwork {
 
   /** The host of the VM that has an address as its distributed floating IP. */
   Optional<UUID> holder(IpAddress address) {
-    return snapshot.rows(Nat.class).values().stream()
-        .map(row -> row.as(Nat.class))
+    return snapshot
+        .values(Nat.class)
         .filter(nat -> nat.hasExternalMac() && nat.hasLogicalPort())
         .filter(
             nat ->
@@ -172,7 +172,6 @@ final class PhysicalNetwork {
   }
 
   private Stream<PortBinding> bindings(String port) {
-    return snapshot.index(PortBinding.class, "logical_port", port).stream()
-        .flatMap(uuid -> snapshot.get(PortBinding.class, uuid).stream());
+    return snapshot.values(PortBinding.class, "logical_port", port);
   }
 }

@@ -56,10 +56,7 @@ final class Places {
     return datapath(registers).stream()
         .flatMap(
             place ->
-                snapshot
-                    .index(LogicalSwitchPort.class, "logical_switch", place.uuid().toString())
-                    .stream())
-        .flatMap(uuid -> snapshot.get(LogicalSwitchPort.class, uuid).stream())
+                snapshot.values(LogicalSwitchPort.class, "logical_switch", place.uuid().toString()))
         .filter(port -> port.getTunnelKey() == wanted)
         .findFirst();
   }
@@ -67,15 +64,13 @@ final class Places {
   /** The host with the key in {@link Field#CHASSIS}. */
   Optional<Chassis> host(Map<Field, Bits> registers) {
     long wanted = registers.getOrDefault(Field.CHASSIS, Bits.ZERO).low();
-    return snapshot.rows(Chassis.class).values().stream()
-        .map(row -> row.as(Chassis.class))
+    return snapshot
+        .values(Chassis.class)
         .filter(chassis -> chassis.getChassisKey() == wanted)
         .findFirst();
   }
 
   Optional<Row> routerPort(String name) {
-    return snapshot.index(LogicalRouterPort.class, "name", name).stream()
-        .flatMap(uuid -> snapshot.row(LogicalRouterPort.class, uuid).stream())
-        .findFirst();
+    return snapshot.rowByName(LogicalRouterPort.class, name);
   }
 }

@@ -48,8 +48,7 @@ record PortEnd(LogicalSwitchPort port, List<Held> held, String carrier) {
     long tag = at.packet().get(Field.VLAN_TCI).orElse(Bits.ZERO).low() & 0xfff;
     return Stream.of("parent_name", "name", "virtual_parent")
         .filter(column -> !name.isEmpty())
-        .flatMap(column -> snapshot.index(LogicalSwitchPort.class, column, name).stream())
-        .flatMap(uuid -> snapshot.get(LogicalSwitchPort.class, uuid).stream())
+        .flatMap(column -> snapshot.values(LogicalSwitchPort.class, column, name))
         .filter(port -> port.getParentName().isEmpty() || port.getTag() == tag)
         .map(port -> of(snapshot, port));
   }

@@ -23,13 +23,12 @@ final class ResolvedNames {
     var name = DomainPattern.name(written).orElse("");
     var sets =
         client.port().getPortGroupsList().stream()
-            .flatMap(group -> snapshot.index(DomainSet.class, "clients", group).stream())
-            .flatMap(uuid -> snapshot.row(DomainSet.class, uuid).stream())
+            .flatMap(group -> snapshot.streamRows(DomainSet.class, "clients", group))
             .filter(set -> DomainPattern.covers(set.as(DomainSet.class), name))
             .toList();
     var addresses =
-        snapshot.index(ResolvedAddress.class, "domain", name).stream()
-            .flatMap(uuid -> snapshot.get(ResolvedAddress.class, uuid).stream())
+        snapshot
+            .values(ResolvedAddress.class, "domain", name)
             .filter(
                 row ->
                     sets.stream().anyMatch(set -> set.uuid().toString().equals(row.getDomainSet())))

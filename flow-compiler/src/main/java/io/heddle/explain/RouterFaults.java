@@ -29,10 +29,7 @@ final class RouterFaults {
       return Optional.of(link.getName() + DISABLED);
     }
     var name = link.getOptionsOrDefault("router-port", "");
-    var port =
-        snapshot.index(LogicalRouterPort.class, "name", name).stream()
-            .flatMap(uuid -> snapshot.get(LogicalRouterPort.class, uuid).stream())
-            .findFirst();
+    var port = snapshot.byName(LogicalRouterPort.class, name);
     return port.isEmpty()
         ? Optional.of(
             "%s leads to no router, because there is no router port %s"
@@ -67,8 +64,8 @@ final class RouterFaults {
               .findFirst();
     }
     var links =
-        snapshot.index(LogicalSwitchPort.class, "type", "router").stream()
-            .flatMap(uuid -> snapshot.get(LogicalSwitchPort.class, uuid).stream())
+        snapshot
+            .values(LogicalSwitchPort.class, "type", "router")
             .filter(link -> link.getOptionsOrDefault("router-port", "").equals(port.getName()))
             .toList();
     return links.isEmpty()
@@ -86,8 +83,8 @@ final class RouterFaults {
   }
 
   private Optional<String> unusedRoute(UUID router, IpAddress destination) {
-    return snapshot.index(StaticRoute.class, "logical_router", router.toString()).stream()
-        .flatMap(uuid -> snapshot.get(StaticRoute.class, uuid).stream())
+    return snapshot
+        .values(StaticRoute.class, "logical_router", router.toString())
         .filter(route -> !route.getPolicy().equals("src-ip") && route.getRouteTable().isEmpty())
         .filter(route -> has(route.getIpPrefix(), destination))
         .findFirst()

@@ -129,10 +129,8 @@ final class RouterLoss {
     return places.datapath(registers).stream()
         .flatMap(
             place ->
-                snapshot
-                    .index(LogicalRouterPort.class, "logical_router", place.uuid().toString())
-                    .stream())
-        .flatMap(uuid -> snapshot.row(LogicalRouterPort.class, uuid).stream())
+                snapshot.streamRows(
+                    LogicalRouterPort.class, "logical_router", place.uuid().toString()))
         .filter(row -> row.as(LogicalRouterPort.class).getTunnelKey() == key)
         .flatMap(row -> faults.beyond(row).stream())
         .findFirst()
@@ -189,9 +187,6 @@ final class RouterLoss {
   }
 
   private Stream<LogicalSwitchPort> ports(Places.Place ofSwitch) {
-    return snapshot
-        .index(LogicalSwitchPort.class, "logical_switch", ofSwitch.uuid().toString())
-        .stream()
-        .flatMap(uuid -> snapshot.get(LogicalSwitchPort.class, uuid).stream());
+    return snapshot.values(LogicalSwitchPort.class, "logical_switch", ofSwitch.uuid().toString());
   }
 }

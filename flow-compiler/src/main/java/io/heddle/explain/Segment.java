@@ -73,8 +73,8 @@ final class Segment {
   }
 
   private Optional<UUID> linked(LogicalSwitchPort link) {
-    return snapshot.index(LogicalSwitchPort.class, "name", link.getPeer()).stream()
-        .flatMap(uuid -> snapshot.get(LogicalSwitchPort.class, uuid).stream())
+    return snapshot
+        .values(LogicalSwitchPort.class, "name", link.getPeer())
         .map(peer -> UUID.fromString(peer.getLogicalSwitch()))
         .findFirst();
   }
@@ -90,8 +90,8 @@ final class Segment {
 
   private Stream<Router> router(LogicalSwitchPort link) {
     var name = link.getOptionsOrDefault("router-port", "");
-    return snapshot.index(LogicalRouterPort.class, "name", name).stream()
-        .flatMap(uuid -> snapshot.get(LogicalRouterPort.class, uuid).stream())
+    return snapshot
+        .values(LogicalRouterPort.class, "name", name)
         .flatMap(
             port ->
                 AddressText.mac(port.getMac()).stream()
@@ -112,8 +112,8 @@ final class Segment {
   }
 
   private Optional<Long> announced(IpAddress address) {
-    return snapshot.index(EvpnRoute.class, "ip", address.text()).stream()
-        .flatMap(uuid -> snapshot.get(EvpnRoute.class, uuid).stream())
+    return snapshot
+        .values(EvpnRoute.class, "ip", address.text())
         .filter(route -> route.getLogicalSwitch().equals(logicalSwitch.toString()))
         .max(Comparator.comparingLong(route -> Integer.toUnsignedLong(route.getSequence())))
         .flatMap(route -> AddressText.mac(route.getMac()))

@@ -55,11 +55,7 @@ public final class UnboundPorts {
     return unbound(
         last.flatMap(places::datapath).stream()
             .flatMap(
-                in ->
-                    snapshot
-                        .index(LogicalSwitchPort.class, "logical_switch", "" + in.uuid())
-                        .stream())
-            .flatMap(uuid -> snapshot.get(LogicalSwitchPort.class, uuid).stream())
+                in -> snapshot.values(LogicalSwitchPort.class, "logical_switch", "" + in.uuid()))
             .filter(port -> port.getType().isEmpty() && isFor(port, last.get(), mac)));
   }
 
@@ -72,8 +68,7 @@ public final class UnboundPorts {
   }
 
   private Stream<LogicalSwitchPort> port(String name) {
-    return snapshot.index(LogicalSwitchPort.class, "name", name).stream()
-        .flatMap(uuid -> snapshot.get(LogicalSwitchPort.class, uuid).stream());
+    return snapshot.values(LogicalSwitchPort.class, "name", name);
   }
 
   private List<LogicalSwitchPort> unbound(Stream<LogicalSwitchPort> ports) {

@@ -43,8 +43,8 @@ public record DropSamples(long collectors, long domain) {
         return NONE;
       }
       long application =
-          network.index(SamplingApp.class, "type", "drop").stream()
-              .flatMap(uuid -> network.get(SamplingApp.class, uuid).stream())
+          network
+              .values(SamplingApp.class, "type", "drop")
               .findFirst()
               .map(row -> (long) row.getId())
               .or(() -> number("debug_drop_domain_id", Byte.SIZE, network))

@@ -8,8 +8,6 @@ import io.heddle.v1.ClusterVersion;
 public record HasVersion(int version) implements Query<Boolean> {
   @Override
   public Boolean answer(Reads network) {
-    return network.all(ClusterVersion.class).stream()
-        .flatMap(uuid -> network.get(ClusterVersion.class, uuid).stream())
-        .anyMatch(row -> row.getVersion() >= version);
+    return network.values(ClusterVersion.class).anyMatch(row -> row.getVersion() >= version);
   }
 }

@@ -50,8 +50,8 @@ public final class MeterRows {
         return Definition.NONE;
       }
       var lowest =
-          network.index(MeterBand.class, "meters", named.get().toString()).stream()
-              .flatMap(uuid -> network.get(MeterBand.class, uuid).stream())
+          network
+              .values(MeterBand.class, "meters", named.get().toString())
               .min(
                   Comparator.comparingLong(Named::rate)
                       .thenComparingLong(band -> Integer.toUnsignedLong(band.getBurstSize())));

@@ -16,8 +16,8 @@ public record MovingConnections() implements Query<Boolean> {
 
   @Override
   public Boolean answer(Reads network) {
-    return network.all(ClusterVersion.class).stream()
-        .flatMap(uuid -> network.get(ClusterVersion.class, uuid).stream())
+    return network
+        .values(ClusterVersion.class)
         .anyMatch(row -> row.getVersion() >= FormatVersion.MOVING_CONNECTIONS);
   }
 }

@@ -15,8 +15,6 @@ public record StrictFilters() implements Query<Boolean> {
   @Override
   public Boolean answer(Reads network) {
     var option = network.related(GlobalOptions.OPTIONS, Strictness.OPTION).stream().findFirst();
-    return network.all(ClusterVersion.class).stream()
-        .flatMap(uuid -> network.get(ClusterVersion.class, uuid).stream())
-        .anyMatch(row -> Strictness.of(row, option));
+    return network.values(ClusterVersion.class).anyMatch(row -> Strictness.of(row, option));
   }
 }

@@ -73,9 +73,7 @@ record Assumptions(Claim claim) implements Query<List<String>> {
     @Override
     public Boolean answer(Reads network) {
       return network
-          .index(LogicalSwitchPort.class, "logical_switch", logicalSwitch.toString())
-          .stream()
-          .flatMap(port -> network.get(LogicalSwitchPort.class, port).stream())
+          .values(LogicalSwitchPort.class, "logical_switch", logicalSwitch.toString())
           .anyMatch(
               port ->
                   !network.index(LogicalSwitchPort.class, "parent_name", port.getName()).isEmpty());

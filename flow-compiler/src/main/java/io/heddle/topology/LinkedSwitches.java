@@ -56,26 +56,17 @@ public final class LinkedSwitches {
   }
 
   private static Stream<LogicalSwitchPort> ports(Snapshot snapshot, UUID logicalSwitch) {
-    return snapshot
-        .index(LogicalSwitchPort.class, "logical_switch", logicalSwitch.toString())
-        .stream()
-        .flatMap(port -> snapshot.get(LogicalSwitchPort.class, port).stream());
+    return snapshot.values(LogicalSwitchPort.class, "logical_switch", logicalSwitch.toString());
   }
 
   private static Optional<LogicalSwitchPort> peer(Snapshot snapshot, LogicalSwitchPort port) {
     return Optional.of(port)
         .filter(LinkedSwitches::works)
-        .flatMap(own -> named(snapshot, SwitchPeer.of(own)))
+        .flatMap(own -> snapshot.byName(LogicalSwitchPort.class, SwitchPeer.of(own)))
         .filter(peer -> works(peer) && SwitchPeer.of(peer).equals(port.getName()));
   }
 
   private static boolean works(LogicalSwitchPort port) {
     return port.getType().equals("switch") && (!port.hasEnabled() || port.getEnabled());
-  }
-
-  private static Optional<LogicalSwitchPort> named(Snapshot snapshot, String name) {
-    return snapshot.index(LogicalSwitchPort.class, "name", name).stream()
-        .findFirst()
-        .flatMap(uuid -> snapshot.get(LogicalSwitchPort.class, uuid));
   }
 }

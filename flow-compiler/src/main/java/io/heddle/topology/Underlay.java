@@ -39,8 +39,8 @@ public final class Underlay {
   /** The value of {@link TunnelPlan#OPTION}; empty if older members would not understand it. */
   public static String option(Reads network) {
     boolean understood =
-        network.all(ClusterVersion.class).stream()
-            .flatMap(uuid -> network.get(ClusterVersion.class, uuid).stream())
+        network
+            .values(ClusterVersion.class)
             .anyMatch(row -> row.getVersion() >= FormatVersion.SHARED_TUNNELS);
     return network.related(GlobalOptions.OPTIONS, TunnelPlan.OPTION).stream()
         .filter(value -> understood)

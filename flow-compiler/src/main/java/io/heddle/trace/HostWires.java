@@ -55,16 +55,14 @@ final class HostWires {
   Host host(UUID chassis) {
     var wires = new HashMap<Integer, Wire>();
     var row = snapshot.get(Chassis.class, chassis).orElseThrow();
-    for (var uuid : snapshot.index(PortBinding.class, "chassis", chassis.toString())) {
-      var binding = snapshot.get(PortBinding.class, uuid).orElseThrow();
+    for (var binding : snapshot.values(PortBinding.class, "chassis", chassis.toString()).toList()) {
       if (binding.getOfport() != 0) {
         wires.put(
             binding.getOfport(),
             new Wire.Interface(binding.getInterface(), binding.getLogicalPort()));
       }
     }
-    for (var uuid : snapshot.index(MirrorPort.class, "chassis", chassis.toString())) {
-      var port = snapshot.get(MirrorPort.class, uuid).orElseThrow();
+    for (var port : snapshot.values(MirrorPort.class, "chassis", chassis.toString()).toList()) {
       wires.putIfAbsent(port.getOfport(), new Wire.Interface(port.getInterface(), ""));
     }
     for (var type : types(chassis)) {
@@ -148,8 +146,7 @@ final class HostWires {
     var ports = keptPorts.get(host);
     if (ports == null) {
       ports = new HashMap<>();
-      for (var uuid : snapshot.index(KeptNumbers.class, "chassis", host.toString())) {
-        var kept = snapshot.get(KeptNumbers.class, uuid).orElseThrow();
+      for (var kept : snapshot.values(KeptNumbers.class, "chassis", host.toString()).toList()) {
         kept.getTunnelPortsMap().forEach(ports::putIfAbsent);
       }
       keptPorts.put(host, ports);
@@ -191,8 +188,8 @@ final class HostWires {
   }
 
   private Stream<Encap> encaps(UUID chassis) {
-    return snapshot.index(Encap.class, "chassis", chassis.toString()).stream()
-        .map(uuid -> snapshot.get(Encap.class, uuid).orElseThrow())
+    return snapshot
+        .values(Encap.class, "chassis", chassis.toString())
         .filter(encap -> RemoteChassis.allows(encap, snapshot));
   }
 

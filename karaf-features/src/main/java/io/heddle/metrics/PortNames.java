@@ -54,16 +54,16 @@ final class PortNames {
   private Map<Long, String> ports(Row datapath) {
     var uuid = datapath.uuid().toString();
     if (datapath.kind().type() == LogicalRouter.class) {
-      return snapshot.index(LogicalRouterPort.class, "logical_router", uuid).stream()
-          .flatMap(port -> snapshot.get(LogicalRouterPort.class, port).stream())
+      return snapshot
+          .values(LogicalRouterPort.class, "logical_router", uuid)
           .collect(
               Collectors.toMap(
                   port -> number(port.getTunnelKey()),
                   LogicalRouterPort::getName,
                   (one, other) -> one));
     }
-    return snapshot.index(LogicalSwitchPort.class, "logical_switch", uuid).stream()
-        .flatMap(port -> snapshot.get(LogicalSwitchPort.class, port).stream())
+    return snapshot
+        .values(LogicalSwitchPort.class, "logical_switch", uuid)
         .collect(
             Collectors.toMap(
                 port -> number(port.getTunnelKey()),

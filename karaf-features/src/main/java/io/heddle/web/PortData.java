@@ -34,8 +34,8 @@ final class PortData {
                 .map(Address::toString)
                 .toList())
         .addAllHosts(
-            snapshot.index(PortBinding.class, "logical_port", port.getName()).stream()
-                .flatMap(uuid -> snapshot.get(PortBinding.class, uuid).stream())
+            snapshot
+                .values(PortBinding.class, "logical_port", port.getName())
                 .flatMap(
                     at -> snapshot.row(Chassis.class, UUID.fromString(at.getChassis())).stream())
                 .sorted(Comparator.comparing(Row::name))
@@ -55,10 +55,7 @@ final class PortData {
     var text = request.text("q").strip().toLowerCase(Locale.ROOT);
     var rows =
         namespace.isEmpty()
-            ? snapshot
-                .index(LogicalSwitchPort.class, "logical_switch", request.text("switch"))
-                .stream()
-                .flatMap(uuid -> snapshot.row(LogicalSwitchPort.class, uuid).stream())
+            ? snapshot.streamRows(LogicalSwitchPort.class, "logical_switch", request.text("switch"))
             : snapshot.rows(LogicalSwitchPort.class).values().stream()
                 .filter(row -> namespace(row.as(LogicalSwitchPort.class)).equals(namespace));
     var found =

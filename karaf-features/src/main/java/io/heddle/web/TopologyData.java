@@ -1,6 +1,5 @@
 package io.heddle.web;
 
-import com.google.protobuf.Message;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.Prefix;
 import io.heddle.model.observation.RowNames;
@@ -13,7 +12,6 @@ import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -69,7 +67,8 @@ final class TopologyData {
       var sum = sums.get(place);
       switch (port.getType()) {
         case "router" ->
-            named(LogicalRouterPort.class, port.getOptionsOrDefault("router-port", ""), snapshot)
+            snapshot
+                .byName(LogicalRouterPort.class, port.getOptionsOrDefault("router-port", ""))
                 .ifPresent(
                     peer -> {
                       link.accept(place, peer.getLogicalRouter());
@@ -77,7 +76,7 @@ final class TopologyData {
                     });
         case "switch" ->
             Stream.of(port.getPeer(), port.getLinkedPort())
-                .flatMap(name -> named(LogicalSwitchPort.class, name, snapshot).stream())
+                .flatMap(name -> snapshot.byName(LogicalSwitchPort.class, name).stream())
                 .forEach(peer -> link.accept(place, peer.getLogicalSwitch()));
         case "localnet", "l2gateway" ->
             sum.physical = "physical network " + port.getOptionsOrDefault("network_name", "");
@@ -91,7 +90,8 @@ final class TopologyData {
     }
     for (var row : snapshot.rows(LogicalRouterPort.class).values()) {
       var port = row.as(LogicalRouterPort.class);
-      named(LogicalRouterPort.class, port.getPeer(), snapshot)
+      snapshot
+          .byName(LogicalRouterPort.class, port.getPeer())
           .ifPresent(
               peer -> link.accept(places.get(port.getLogicalRouter()), peer.getLogicalRouter()));
     }
@@ -132,12 +132,5 @@ final class TopologyData {
         .setPorts(sum.ports)
         .setUp(sum.up)
         .build();
-  }
-
-  private static <T extends Message> Optional<T> named(
-      Class<T> type, String name, Snapshot snapshot) {
-    return snapshot.index(type, "name", name).stream()
-        .findFirst()
-        .flatMap(uuid -> snapshot.get(type, uuid));
   }
 }

@@ -127,9 +127,9 @@ final class AddressConflicts {
 
   /** The chassis that has the address. */
   private static Optional<Row> holder(Snapshot snapshot, String address) {
-    return snapshot.index(Encap.class, "ip", address).stream()
+    return snapshot
+        .values(Encap.class, "ip", address)
         .findFirst()
-        .flatMap(encap -> snapshot.get(Encap.class, encap))
         .flatMap(encap -> snapshot.row(Chassis.class, UUID.fromString(encap.getChassis())));
   }
 

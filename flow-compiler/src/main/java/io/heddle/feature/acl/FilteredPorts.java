@@ -121,8 +121,8 @@ final class FilteredPorts {
     }
     for (var uuid : network.related(Topology.LOCAL_PORTS, logicalSwitch)) {
       var port = network.ask(new PortOf(uuid)).orElseThrow();
-      network.index(PortBinding.class, "logical_port", port.name()).stream()
-          .flatMap(claim -> network.get(PortBinding.class, claim).stream())
+      network
+          .values(PortBinding.class, "logical_port", port.name())
           .map(claim -> UUID.fromString(claim.getChassis()))
           .distinct()
           .forEach(chassis -> emitShared(port, chassis, filter, ExitBands.PORTS, network, out));

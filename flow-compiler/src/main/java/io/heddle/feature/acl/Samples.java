@@ -72,10 +72,7 @@ final class Samples {
   private record Application(String type) implements Query<Optional<Integer>> {
     @Override
     public Optional<Integer> answer(Reads network) {
-      return network.index(SamplingApp.class, "type", type).stream()
-          .flatMap(uuid -> network.get(SamplingApp.class, uuid).stream())
-          .findFirst()
-          .map(SamplingApp::getId);
+      return network.values(SamplingApp.class, "type", type).findFirst().map(SamplingApp::getId);
     }
   }
 

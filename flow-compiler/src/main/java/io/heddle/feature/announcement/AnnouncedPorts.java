@@ -200,9 +200,7 @@ final class AnnouncedPorts {
   }
 
   private Optional<LogicalSwitchPort> named(String port) {
-    return snapshot.named(Schema.rows().kind(LogicalSwitchPort.class), port).stream()
-        .findFirst()
-        .flatMap(uuid -> snapshot.get(LogicalSwitchPort.class, uuid));
+    return snapshot.byName(LogicalSwitchPort.class, port);
   }
 
   private void update(UUID switchPort) {

@@ -105,8 +105,8 @@ final class AnnouncedVms {
 
   /** The ports of all switches with a physical network. */
   static Stream<UUID> all(Snapshot snapshot) {
-    return snapshot.index(LogicalSwitchPort.class, "type", ProviderPort.LOCALNET).stream()
-        .flatMap(uuid -> snapshot.get(LogicalSwitchPort.class, uuid).stream())
+    return snapshot
+        .values(LogicalSwitchPort.class, "type", ProviderPort.LOCALNET)
         .flatMap(port -> inSwitch(port, snapshot));
   }
 
@@ -128,8 +128,7 @@ final class AnnouncedVms {
                 withIndex("name", claim.getLogicalPort(), after)
                     .flatMap(uuid -> after.get(LogicalSwitchPort.class, uuid).stream())
                     .anyMatch(AnnouncedVms::isUplink))
-        .flatMap(claim -> after.index(PortBinding.class, "chassis", claim.getChassis()).stream())
-        .flatMap(uuid -> after.get(PortBinding.class, uuid).stream())
+        .flatMap(claim -> after.values(PortBinding.class, "chassis", claim.getChassis()))
         .map(PortBinding::getLogicalPort)
         .flatMap(
             name ->

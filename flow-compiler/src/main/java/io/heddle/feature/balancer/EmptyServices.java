@@ -112,10 +112,7 @@ final class EmptyServices implements PacketInHandler {
   /** The load balancers of a switch or router. Its hosts cannot report those of others. */
   private static Stream<UUID> balancers(long datapath, Snapshot snapshot) {
     return Stream.of(LogicalSwitch.class, LogicalRouter.class)
-        .flatMap(
-            type ->
-                snapshot.index(type, "tunnel_key", "" + datapath).stream()
-                    .flatMap(uuid -> snapshot.row(type, uuid).stream()))
+        .flatMap(type -> snapshot.streamRows(type, "tunnel_key", "" + datapath))
         .flatMap(
             user ->
                 Stream.concat(

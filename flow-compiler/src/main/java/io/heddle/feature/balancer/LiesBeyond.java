@@ -91,8 +91,7 @@ record LiesBeyond(RouterPort port, IpAddress ip) implements Query<Boolean> {
     }
 
     private <T extends Message> Stream<T> rows(Class<T> type, Reads network) {
-      return network.index(type, "logical_router", router.toString()).stream()
-          .flatMap(uuid -> network.get(type, uuid).stream());
+      return network.values(type, "logical_router", router.toString());
     }
   }
 }

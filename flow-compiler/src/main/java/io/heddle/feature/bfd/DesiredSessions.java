@@ -88,8 +88,8 @@ final class DesiredSessions {
   }
 
   private void markRouter(Snapshot after, String router) {
-    after.index(LogicalRouterPort.class, "logical_router", router).stream()
-        .flatMap(port -> after.row(LogicalRouterPort.class, port).stream())
+    after
+        .streamRows(LogicalRouterPort.class, "logical_router", router)
         .forEach(port -> markPort(after, port.name()));
   }
 
@@ -168,9 +168,8 @@ final class DesiredSessions {
   /** The chassis by which a router's port reaches the physical network of its switch, if any. */
   private static Optional<UUID> uplink(Snapshot snapshot, Links.Link link) {
     var designated = PhysicalNetworks.designated(link.logicalSwitch().toString(), snapshot);
-    return snapshot.index(LogicalRouterPort.class, "name", link.name()).stream()
-        .flatMap(port -> snapshot.row(LogicalRouterPort.class, port).stream())
-        .findFirst()
+    return snapshot
+        .rowByName(LogicalRouterPort.class, link.name())
         .filter(port -> designated.isPresent())
         .map(port -> GatewayChoice.of(port.uuid(), port.as(LogicalRouterPort.class), snapshot))
         .flatMap(

@@ -42,9 +42,7 @@ public final class Monitoring {
 
   private static <M extends Message> Stream<M> rows(
       Class<M> type, String column, UUID session, RowSource rows) {
-    return rows.index(type, column, session.toString()).stream()
-        .flatMap(uuid -> rows.row(type, uuid).stream())
-        .map(row -> row.as(type));
+    return rows.values(type, column, session.toString());
   }
 
   /** Whether routes, policies or BGP depend on a session. */

@@ -102,8 +102,7 @@ final class PeerChassis {
   }
 
   private static Stream<LogicalSwitchPort> named(Snapshot snapshot, String port) {
-    return snapshot.index(LogicalSwitchPort.class, "name", port).stream()
-        .flatMap(uuid -> snapshot.get(LogicalSwitchPort.class, uuid).stream());
+    return snapshot.values(LogicalSwitchPort.class, "name", port);
   }
 
   /**
@@ -138,8 +137,8 @@ final class PeerChassis {
 
   private static HostPorts hostPorts(Snapshot snapshot, UUID logicalSwitch) {
     var hostPorts = new HostPorts();
-    snapshot.index(LogicalSwitchPort.class, "logical_switch", logicalSwitch.toString()).stream()
-        .flatMap(uuid -> snapshot.row(LogicalSwitchPort.class, uuid).stream())
+    snapshot
+        .streamRows(LogicalSwitchPort.class, "logical_switch", logicalSwitch.toString())
         .forEach(hostPorts::add);
     return hostPorts;
   }

@@ -38,8 +38,8 @@ public final class SpareExits {
                     network
                         .ask(new Translations.GatewayPortOf(nat, router))
                         .equals(Optional.of(port.uuid())))
-        && network.index(StaticRoute.class, "logical_router", router.toString()).stream()
-            .flatMap(route -> network.get(StaticRoute.class, route).stream())
+        && network
+            .values(StaticRoute.class, "logical_router", router.toString())
             .noneMatch(route -> leavesBy(route, port))
         && network.index(LearnedNextHops.class, "logical_router", router.toString()).stream()
             .filter(hops -> !isOnlyAKey(hops, network))

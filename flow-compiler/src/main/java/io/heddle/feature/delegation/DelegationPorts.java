@@ -24,8 +24,7 @@ final class DelegationPorts {
 
   /** The port by which a router requests prefixes. It needs a gateway, which gets the answers. */
   static Optional<Row> uplink(String router, RowSource rows) {
-    return rows.index(LogicalRouterPort.class, "logical_router", router).stream()
-        .flatMap(uuid -> rows.row(LogicalRouterPort.class, uuid).stream())
+    return rows.streamRows(LogicalRouterPort.class, "logical_router", router)
         .filter(row -> requests(row.as(LogicalRouterPort.class)))
         .filter(row -> row.as(LogicalRouterPort.class).getPeer().isEmpty())
         .filter(

@@ -1,6 +1,5 @@
 package io.heddle.feature.dhcp;
 
-import com.google.protobuf.Message;
 import inet.ipaddr.IPAddress;
 import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
@@ -8,7 +7,6 @@ import io.heddle.flow.Stage;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
 import io.heddle.model.net.Prefix;
-import io.heddle.model.schema.Row;
 import io.heddle.model.schema.RowSource;
 import io.heddle.packet.Datagram;
 import io.heddle.punt.Injection;
@@ -74,7 +72,8 @@ record Relay(
       return Optional.empty();
     }
     var attachment =
-        named(LogicalSwitchPort.class, name, rows).map(found -> found.as(LogicalSwitchPort.class));
+        rows.rowByName(LogicalSwitchPort.class, name)
+            .map(found -> found.as(LogicalSwitchPort.class));
     return attachment
         .flatMap(port -> end(port, rows))
         .flatMap(port -> of(row, attachment.get(), port, rows));
@@ -83,14 +82,14 @@ record Relay(
   private static Optional<LogicalRouterPort> end(LogicalSwitchPort attachment, RowSource rows) {
     return Optional.of(attachment.getOptionsOrDefault("router-port", ""))
         .filter(end -> !end.isEmpty())
-        .flatMap(end -> named(LogicalRouterPort.class, end, rows))
+        .flatMap(end -> rows.rowByName(LogicalRouterPort.class, end))
         .map(found -> found.as(LogicalRouterPort.class));
   }
 
   /** What a switch with the option, but without a relay, lacks. */
   static String lack(LogicalSwitch row, RowSource rows) {
     var selected =
-        named(LogicalSwitchPort.class, row.getOtherConfigOrDefault(OPTION, ""), rows)
+        rows.rowByName(LogicalSwitchPort.class, row.getOtherConfigOrDefault(OPTION, ""))
             .flatMap(found -> end(found.as(LogicalSwitchPort.class), rows))
             .map(Relay::selected)
             .orElse("");
@@ -150,12 +149,6 @@ record Relay(
 
   private static byte[] bytes(Address mac) {
     return Bits.of(mac.low()).bytes(6);
-  }
-
-  private static Optional<Row> named(Class<? extends Message> type, String name, RowSource rows) {
-    return rows.index(type, "name", name).stream()
-        .findFirst()
-        .flatMap(uuid -> rows.row(type, uuid));
   }
 
   /** The server's address, if the row has a valid one. */

@@ -141,8 +141,8 @@ final class AnswerReader implements PacketInHandler {
         .flatMap(uuid -> snapshot.row(LogicalSwitchPort.class, uuid))
         .filter(
             port ->
-                snapshot.index(PortBinding.class, "logical_port", port.name()).stream()
-                    .flatMap(uuid -> snapshot.get(PortBinding.class, uuid).stream())
+                snapshot
+                    .values(PortBinding.class, "logical_port", port.name())
                     .anyMatch(binding -> binding.getChassis().equals(chassis.toString())));
   }
 

@@ -71,12 +71,9 @@ public final class DrainedHosts implements Feature {
   }
 
   private static Stream<String> switchPorts(UUID chassis, Reads network) {
-    return network.index(PortBinding.class, "chassis", chassis.toString()).stream()
-        .flatMap(claim -> network.get(PortBinding.class, claim).stream())
-        .flatMap(
-            claim ->
-                network.index(LogicalSwitchPort.class, "name", claim.getLogicalPort()).stream())
-        .flatMap(port -> network.get(LogicalSwitchPort.class, port).stream())
+    return network
+        .values(PortBinding.class, "chassis", chassis.toString())
+        .flatMap(claim -> network.values(LogicalSwitchPort.class, "name", claim.getLogicalPort()))
         .filter(port -> !ON_ALL_HOSTS.contains(port.getType()))
         .map(LogicalSwitchPort::getName);
   }

@@ -137,8 +137,8 @@ public final class EvpnAnnouncements implements Feature {
    */
   private static long sequence(Port port, Own own, long mac, Reads network) {
     var ofHosts =
-        network.index(AnnouncedMac.class, "vni,mac", own.vni() + "," + Address.mac(mac)).stream()
-            .flatMap(uuid -> network.get(AnnouncedMac.class, uuid).stream())
+        network
+            .values(AnnouncedMac.class, "vni,mac", own.vni() + "," + Address.mac(mac))
             .map(
                 last ->
                     Integer.toUnsignedLong(last.getSequence())

@@ -106,8 +106,8 @@ final class OwnVteps {
   record LocalAs() implements Query<Optional<Long>> {
     @Override
     public Optional<Long> answer(Reads network) {
-      return network.all(BgpPeer.class).stream()
-          .flatMap(uuid -> network.get(BgpPeer.class, uuid).stream())
+      return network
+          .values(BgpPeer.class)
           .filter(
               peer ->
                   peer.getFamiliesList().contains(AddressFamily.EVPN.text())

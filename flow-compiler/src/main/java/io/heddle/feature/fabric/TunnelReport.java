@@ -153,8 +153,7 @@ final class TunnelReport {
   /** Returns the protocols by which a chassis can send and receive. */
   static Set<TunnelProtocol> protocols(Snapshot snapshot, TunnelPlan plan, UUID chassis) {
     var protocols = new LinkedHashSet<TunnelProtocol>();
-    for (var uuid : snapshot.index(Encap.class, "chassis", chassis.toString())) {
-      var encap = snapshot.get(Encap.class, uuid).orElseThrow();
+    for (var encap : snapshot.values(Encap.class, "chassis", chassis.toString()).toList()) {
       TunnelProtocol.parse(encap.getType())
           .filter(protocol -> TunnelType.SEPARATE.contains(protocol.type()))
           .ifPresent(protocols::add);
@@ -169,8 +168,7 @@ final class TunnelReport {
   /** The name and tunnel addresses of a chassis; adds what its tunnels use to {@code types}. */
   private String text(UUID chassis, Set<TunnelProtocol> types) {
     var addresses = new TreeSet<String>();
-    for (var uuid : snapshot.index(Encap.class, "chassis", chassis.toString())) {
-      var encap = snapshot.get(Encap.class, uuid).orElseThrow();
+    for (var encap : snapshot.values(Encap.class, "chassis", chassis.toString()).toList()) {
       addresses.add(encap.getIp());
     }
     var all = protocols(snapshot, plan, chassis);

@@ -73,8 +73,7 @@ public final class FunctionGroups {
 
   private static boolean isOnline(NetworkFunction function, RowSource rows) {
     return port(function.getOutport(), rows).stream()
-        .flatMap(port -> rows.index(ServiceMonitor.class, "logical_port", port.getName()).stream())
-        .flatMap(uuid -> rows.row(ServiceMonitor.class, uuid).stream())
+        .flatMap(port -> rows.streamRows(ServiceMonitor.class, "logical_port", port.getName()))
         .map(row -> row.as(ServiceMonitor.class))
         .anyMatch(
             monitor -> monitor.getType().equals(MONITOR) && monitor.getStatus().equals("online"));
@@ -82,15 +81,12 @@ public final class FunctionGroups {
 
   /** The row of one of a function's ports. */
   public static Optional<LogicalSwitchPort> port(String reference, RowSource rows) {
-    return rows.row(LogicalSwitchPort.class, UUID.fromString(reference))
-        .map(row -> row.as(LogicalSwitchPort.class));
+    return rows.get(LogicalSwitchPort.class, UUID.fromString(reference));
   }
 
   public static Optional<NetworkFunctionHealthCheck> healthCheck(UUID function, RowSource rows) {
-    return rows.index(NetworkFunctionHealthCheck.class, "network_functions", "" + function).stream()
-        .findFirst()
-        .flatMap(uuid -> rows.row(NetworkFunctionHealthCheck.class, uuid))
-        .map(row -> row.as(NetworkFunctionHealthCheck.class));
+    return rows.values(NetworkFunctionHealthCheck.class, "network_functions", "" + function)
+        .findFirst();
   }
 
   /** The reason why packets cannot pass through a function, if there is one. */

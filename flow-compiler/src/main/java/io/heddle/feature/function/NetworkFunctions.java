@@ -169,8 +169,8 @@ public final class NetworkFunctions implements Feature {
     @Override
     public List<Coverage.Doubt> answer(Reads network) {
       var verb = "carries the packets of other ports through a network function";
-      return network.all(NetworkFunction.class).stream()
-          .flatMap(uuid -> network.get(NetworkFunction.class, uuid).stream())
+      return network
+          .values(NetworkFunction.class)
           .flatMap(function -> Stream.of(function.getInport(), function.getOutport()))
           .flatMap(port -> network.row(LogicalSwitchPort.class, UUID.fromString(port)).stream())
           .flatMap(

@@ -68,8 +68,8 @@ record CheckedService(Check check, Optional<Place> place, String type, List<UUID
   private static Optional<CheckedService> forwarding(Row function, Snapshot snapshot) {
     Function<String, Optional<String>> options =
         name ->
-            snapshot.rows(NbGlobal.class).values().stream()
-                .map(row -> row.as(NbGlobal.class))
+            snapshot
+                .values(NbGlobal.class)
                 .filter(global -> global.containsOptions(name))
                 .map(global -> global.getOptionsOrThrow(name))
                 .findFirst();
@@ -108,9 +108,8 @@ record CheckedService(Check check, Optional<Place> place, String type, List<UUID
   }
 
   private static Optional<Place> place(Check check, Snapshot snapshot) {
-    return snapshot.index(LogicalSwitchPort.class, "name", check.target().port()).stream()
-        .findFirst()
-        .flatMap(uuid -> snapshot.get(LogicalSwitchPort.class, uuid))
+    return snapshot
+        .byName(LogicalSwitchPort.class, check.target().port())
         .filter(port -> !port.hasEnabled() || port.getEnabled())
         .flatMap(
             port ->

@@ -275,8 +275,8 @@ public final class HealthChecks {
   private record Available(Target target) implements Query<Boolean> {
     @Override
     public Boolean answer(Reads network) {
-      return network.index(ServiceMonitor.class, KEY, target.key()).stream()
-              .flatMap(uuid -> network.get(ServiceMonitor.class, uuid).stream())
+      return network
+              .values(ServiceMonitor.class, KEY, target.key())
               .allMatch(row -> !row.hasStatus() || row.getStatus().equals("online"))
           && network.index(LogicalSwitchPort.class, "name", target.port()).stream()
               .anyMatch(

@@ -58,8 +58,8 @@ final class Arrivals implements PacketInHandler {
     if (FormatVersion.of(snapshot) < FormatVersion.ARRIVALS) {
       return Optional.empty();
     }
-    return snapshot.index(PortBinding.class, "chassis", chassis.toString()).stream()
-        .flatMap(uuid -> snapshot.row(PortBinding.class, uuid).stream())
+    return snapshot
+        .streamRows(PortBinding.class, "chassis", chassis.toString())
         .filter(claim -> claim.as(PortBinding.class).getOfport() == ofport)
         .findFirst()
         .flatMap(claim -> arrived(claim, snapshot));
@@ -68,8 +68,8 @@ final class Arrivals implements PacketInHandler {
   /** Moves the port to the interface, unless the port is there already or may not be there. */
   private static Optional<Operation> arrived(Row claim, Snapshot snapshot) {
     var name = claim.as(PortBinding.class).getLogicalPort();
-    return snapshot.index(LogicalSwitchPort.class, "name", name).stream()
-        .flatMap(uuid -> snapshot.get(LogicalSwitchPort.class, uuid).stream())
+    return snapshot
+        .values(LogicalSwitchPort.class, "name", name)
         .map(port -> PortClaims.of(port, snapshot))
         .filter(claims -> waits(claim.uuid(), claims))
         .findFirst()

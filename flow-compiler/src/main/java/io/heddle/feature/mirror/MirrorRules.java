@@ -86,8 +86,8 @@ final class MirrorRules {
           .findFirst()
           .map(
               group ->
-                  network.index(LogicalSwitchPort.class, "port_groups", group.toString()).stream()
-                      .flatMap(port -> network.get(LogicalSwitchPort.class, port).stream())
+                  network
+                      .values(LogicalSwitchPort.class, "port_groups", group.toString())
                       .map(LogicalSwitchPort::getName)
                       .sorted()
                       .toList());
@@ -110,8 +110,8 @@ final class MirrorRules {
 
   /** The rules of a mirror; those that decide first come first. */
   private static List<Row> rules(UUID mirror, Reads network) {
-    return network.index(MirrorRule.class, "mirrors", mirror.toString()).stream()
-        .flatMap(rule -> network.row(MirrorRule.class, rule).stream())
+    return network
+        .streamRows(MirrorRule.class, "mirrors", mirror.toString())
         .sorted(Routing.FIRST)
         .toList();
   }

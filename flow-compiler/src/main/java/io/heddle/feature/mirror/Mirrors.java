@@ -245,8 +245,8 @@ public final class Mirrors implements Feature {
   private record Bypasses() implements Query<List<Coverage.Doubt>> {
     @Override
     public List<Coverage.Doubt> answer(Reads network) {
-      return network.all(Mirror.class).stream()
-          .flatMap(uuid -> network.get(Mirror.class, uuid).stream())
+      return network
+          .values(Mirror.class)
           .filter(mirror -> mirror.getType().equals("lport"))
           .flatMap(
               mirror -> network.index(LogicalSwitchPort.class, "name", mirror.getSink()).stream())

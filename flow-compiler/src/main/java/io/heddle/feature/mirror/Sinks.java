@@ -234,9 +234,8 @@ final class Sinks {
       return Optional.empty();
     }
     return Optional.of(
-        network.index(LogicalSwitchPort.class, "name", name).stream()
-            .findFirst()
-            .flatMap(port -> network.get(LogicalSwitchPort.class, port))
+        network
+            .byName(LogicalSwitchPort.class, name)
             .map(port -> "sink: port " + name + " " + unbound(port))
             .orElse("sink: there is no port \"" + name + "\"; create it or set sink to another"));
   }
@@ -255,8 +254,8 @@ final class Sinks {
   /** Names the hosts that lack the interface although a port with the mirror is there. */
   private static Optional<String> interfaceFault(UUID uuid, String id, Reads network) {
     var has =
-        network.index(MirrorPort.class, "mirror_id", id).stream()
-            .flatMap(port -> network.get(MirrorPort.class, port).stream())
+        network
+            .values(MirrorPort.class, "mirror_id", id)
             .map(port -> UUID.fromString(port.getChassis()))
             .collect(Collectors.toSet());
     var lacking = "interface with external_ids:mirror-id=" + id;

@@ -12,8 +12,8 @@ import io.heddle.v1.ClusterVersion;
 record LearnsAllGroups() implements Query<Boolean> {
   @Override
   public Boolean answer(Reads network) {
-    return network.all(ClusterVersion.class).stream()
-        .flatMap(uuid -> network.get(ClusterVersion.class, uuid).stream())
+    return network
+        .values(ClusterVersion.class)
         .anyMatch(row -> row.getVersion() >= FormatVersion.ALL_MEMBERSHIPS);
   }
 }

@@ -92,8 +92,8 @@ final class Querier {
   /** Asks the VMs of one chassis. */
   private void askAt(UUID chassis, Collection<Snooped> switches, Snapshot snapshot) {
     var here = new HashSet<String>();
-    snapshot.index(PortBinding.class, "chassis", chassis.toString()).stream()
-        .flatMap(claim -> snapshot.get(PortBinding.class, claim).stream())
+    snapshot
+        .values(PortBinding.class, "chassis", chassis.toString())
         .flatMap(claim -> named(claim.getLogicalPort(), snapshot))
         .forEach(port -> here.add(port.getLogicalSwitch()));
     switches.stream()
@@ -102,8 +102,7 @@ final class Querier {
   }
 
   private static Stream<LogicalSwitchPort> named(String name, Snapshot snapshot) {
-    return snapshot.index(LogicalSwitchPort.class, "name", name).stream()
-        .flatMap(port -> snapshot.get(LogicalSwitchPort.class, port).stream());
+    return snapshot.values(LogicalSwitchPort.class, "name", name);
   }
 
   private void ask(Snooped one, UUID chassis) {

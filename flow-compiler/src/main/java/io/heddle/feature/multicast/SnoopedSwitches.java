@@ -76,8 +76,8 @@ final class SnoopedSwitches {
           byKey.put(row.getTunnelKey(), uuid);
         });
     if (before.isEmpty() && now.isPresent()) {
-      snapshot.index(LogicalSwitchPort.class, "logical_switch", uuid.toString()).stream()
-          .flatMap(port -> snapshot.row(LogicalSwitchPort.class, port).stream())
+      snapshot
+          .streamRows(LogicalSwitchPort.class, "logical_switch", uuid.toString())
           .forEach(this::add);
     }
   }

@@ -333,9 +333,7 @@ public final class NatKeys {
 
   private static boolean isShared(UUID nat, Reads network) {
     var port = network.get(Nat.class, nat).orElseThrow().getLogicalPort();
-    return network.index(LogicalSwitchPort.class, "name", port).stream()
-        .flatMap(uuid -> network.get(LogicalSwitchPort.class, uuid).stream())
-        .anyMatch(VirtualPort::is);
+    return network.values(LogicalSwitchPort.class, "name", port).anyMatch(VirtualPort::is);
   }
 
   static final List<Relation<?, ?>> RELATIONS =

@@ -10,7 +10,6 @@ import io.heddle.model.net.PortAddresses;
 import io.heddle.model.net.Prefix;
 import io.heddle.model.schema.DerivedIndexes;
 import io.heddle.model.schema.Row;
-import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.LogicalRouter;
@@ -229,9 +228,7 @@ public final class Links {
 
   /** The router port with this name. */
   static Optional<LogicalRouterPort> routerPort(Snapshot snapshot, String name) {
-    return snapshot.named(Schema.rows().kind(LogicalRouterPort.class), name).stream()
-        .findFirst()
-        .flatMap(uuid -> snapshot.get(LogicalRouterPort.class, uuid));
+    return snapshot.byName(LogicalRouterPort.class, name);
   }
 
   /** The router of a neighbour, if it still exists. */

@@ -131,8 +131,8 @@ public final class MacBindings implements Feature {
 
   private static <M extends Message> List<M> bindings(
       Class<M> type, RouterPort port, Reads network) {
-    return network.index(type, "logical_port", port.name()).stream()
-        .flatMap(uuid -> network.row(type, uuid).stream())
+    return network
+        .streamRows(type, "logical_port", port.name())
         .sorted(FIRST)
         .map(row -> row.as(type))
         .toList();

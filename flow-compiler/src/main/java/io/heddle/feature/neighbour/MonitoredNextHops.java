@@ -53,9 +53,7 @@ public final class MonitoredNextHops {
 
   private static Stream<Link> links(StaticRoute route, Snapshot snapshot, Links links) {
     return snapshot
-        .index(LogicalRouterPort.class, "logical_router", route.getLogicalRouter())
-        .stream()
-        .flatMap(uuid -> snapshot.get(LogicalRouterPort.class, uuid).stream())
+        .values(LogicalRouterPort.class, "logical_router", route.getLogicalRouter())
         .flatMap(port -> links.named(snapshot, port.getName()).stream());
   }
 

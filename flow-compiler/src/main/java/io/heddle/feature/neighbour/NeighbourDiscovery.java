@@ -272,8 +272,8 @@ public final class NeighbourDiscovery implements PacketInHandler {
   /** Deletes the learned addresses of a router port that is gone. */
   private void forgetAll(Row routerPort) {
     var name = routerPort.as(LogicalRouterPort.class).getName();
-    snapshot.index(MacBinding.class, "logical_port", name).stream()
-        .flatMap(uuid -> snapshot.row(MacBinding.class, uuid).stream())
+    snapshot
+        .streamRows(MacBinding.class, "logical_port", name)
         .forEach(row -> macBindingWriter.write(neighbour(row), Optional.empty()));
   }
 
@@ -338,8 +338,8 @@ public final class NeighbourDiscovery implements PacketInHandler {
    */
   private Optional<UUID> sender(Link link) {
     var gateway =
-        snapshot.index(LogicalRouterPort.class, "name", link.name()).stream()
-            .flatMap(uuid -> snapshot.row(LogicalRouterPort.class, uuid).stream())
+        snapshot
+            .streamRows(LogicalRouterPort.class, "name", link.name())
             .map(row -> GatewayChoice.of(row.uuid(), row.as(LogicalRouterPort.class), snapshot))
             .flatMap(choice -> choice.active(snapshot).stream())
             .findFirst();

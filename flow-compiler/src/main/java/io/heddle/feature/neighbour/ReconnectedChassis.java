@@ -45,19 +45,16 @@ final class ReconnectedChassis {
     return segments.stream()
         .flatMap(one -> snapshot.get(LogicalSwitch.class, one).stream())
         .flatMap(one -> links.inSwitch(snapshot, one.getTunnelKey()).stream())
-        .flatMap(link -> snapshot.index(MacBinding.class, "logical_port", link.name()).stream())
-        .flatMap(row -> snapshot.get(MacBinding.class, row).stream())
+        .flatMap(link -> snapshot.values(MacBinding.class, "logical_port", link.name()))
         .map(row -> Neighbour.of(row.getLogicalPort(), row.getIp()))
         .toList();
   }
 
   /** The switches of which a chassis has ports. */
   private static Stream<UUID> switches(Snapshot snapshot, UUID chassis) {
-    return snapshot.index(PortBinding.class, "chassis", chassis.toString()).stream()
-        .flatMap(row -> snapshot.get(PortBinding.class, row).stream())
-        .flatMap(
-            row -> snapshot.index(LogicalSwitchPort.class, "name", row.getLogicalPort()).stream())
-        .flatMap(port -> snapshot.get(LogicalSwitchPort.class, port).stream())
+    return snapshot
+        .values(PortBinding.class, "chassis", chassis.toString())
+        .flatMap(row -> snapshot.values(LogicalSwitchPort.class, "name", row.getLogicalPort()))
         .map(port -> UUID.fromString(port.getLogicalSwitch()));
   }
 }

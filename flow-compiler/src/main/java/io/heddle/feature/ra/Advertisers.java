@@ -157,9 +157,8 @@ public final class Advertisers implements AutoCloseable {
   }
 
   private Optional<Advertiser> advertiser(Snapshot snapshot, String name) {
-    return snapshot.index(LogicalRouterPort.class, "name", name).stream()
-        .findFirst()
-        .flatMap(uuid -> snapshot.get(LogicalRouterPort.class, uuid))
+    return snapshot
+        .byName(LogicalRouterPort.class, name)
         .filter(port -> !port.hasEnabled() || port.getEnabled())
         .filter(port -> port.getPeer().isEmpty() && enabled(snapshot, port.getLogicalRouter()))
         .flatMap(port -> RouterAdvertisement.of(port, (field, why) -> {}))

@@ -142,8 +142,7 @@ public final class SenderWatch implements PacketInHandler {
       batch.keySet().stream()
           .map(Entrance::chassis)
           .distinct()
-          .flatMap(chassis -> snapshot.index(PortBinding.class, "chassis", "" + chassis).stream())
-          .flatMap(uuid -> snapshot.row(PortBinding.class, uuid).stream())
+          .flatMap(chassis -> snapshot.streamRows(PortBinding.class, "chassis", "" + chassis))
           .forEach(binding -> edit(snapshot, binding, batch, now).ifPresent(edits::add));
     }
     return edits;
@@ -152,9 +151,8 @@ public final class SenderWatch implements PacketInHandler {
   private Optional<Operation> edit(
       Snapshot snapshot, Row binding, Map<Entrance, Long> batch, long now) {
     var row = binding.as(PortBinding.class);
-    return snapshot.index(LogicalSwitchPort.class, "name", row.getLogicalPort()).stream()
-        .findFirst()
-        .flatMap(uuid -> snapshot.get(LogicalSwitchPort.class, uuid))
+    return snapshot
+        .byName(LogicalSwitchPort.class, row.getLogicalPort())
         .filter(port -> holds(binding, PortClaims.of(port, snapshot)))
         .flatMap(
             port ->

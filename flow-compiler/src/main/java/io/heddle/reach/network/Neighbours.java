@@ -66,9 +66,8 @@ public record Neighbours(Map<PortClass, Estimate> byLink, Estimate routers, Pack
         add.accept(network.get(ForwardingGroup.class, uuid).orElseThrow().getVip());
       }
       for (var link : model.links()) {
-        for (var uuid :
-            network.index(StaticMacBinding.class, "logical_port", link.router().name())) {
-          var row = network.get(StaticMacBinding.class, uuid).orElseThrow();
+        for (var row :
+            network.values(StaticMacBinding.class, "logical_port", link.router().name()).toList()) {
           var mac = new Mac(logicalSwitch, PortAddresses.macBits(row.getMac()));
           boolean held = network.ask(new HeldByAny(logicalSwitch, row.getIp()));
           if (held || !network.related(Addressing.PORTS_WITH_MAC, mac).isEmpty()) {

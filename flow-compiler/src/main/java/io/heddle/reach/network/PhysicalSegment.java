@@ -230,8 +230,8 @@ public record PhysicalSegment(String name, int tag) {
     }
 
     private static boolean hasPeer(String vrf, Reads network) {
-      return network.all(BgpPeer.class).stream()
-          .flatMap(uuid -> network.get(BgpPeer.class, uuid).stream())
+      return network
+          .values(BgpPeer.class)
           .anyMatch(peer -> (!peer.hasEnabled() || peer.getEnabled()) && peer.getVrf().equals(vrf));
     }
 

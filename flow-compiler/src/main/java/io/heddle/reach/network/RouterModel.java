@@ -91,9 +91,7 @@ public record RouterModel(
     }
 
     private <T extends Message> List<T> rows(Class<T> type, String owner, Reads network) {
-      return network.index(type, owner, router.toString()).stream()
-          .flatMap(uuid -> network.get(type, uuid).stream())
-          .toList();
+      return network.values(type, owner, router.toString()).toList();
     }
 
     private static boolean isAttached(RouterPort port, Reads network) {

@@ -27,8 +27,8 @@ public final class ExternalMarks {
   /** Describes the egress addresses of a pod. */
   public static List<String> egress(LogicalSwitchPort pod, Snapshot snapshot) {
     var policies =
-        snapshot.rows(LogicalRouterPolicy.class).values().stream()
-            .map(row -> row.as(LogicalRouterPolicy.class))
+        snapshot
+            .values(LogicalRouterPolicy.class)
             .filter(
                 one ->
                     pod.getPortGroupsList().contains(one.getExternalIdsOrDefault(EGRESS_PODS, "")))
@@ -48,8 +48,8 @@ public final class ExternalMarks {
         PortAddresses.listed(pod).stream()
             .map(ip -> ip.isIpv6() ? ",[" + ip + "]:" : "," + ip + ":")
             .toList();
-    return snapshot.rows(LoadBalancer.class).values().stream()
-        .map(row -> row.as(LoadBalancer.class))
+    return snapshot
+        .values(LoadBalancer.class)
         .filter(one -> one.containsExternalIds(PLACES))
         .filter(
             one ->

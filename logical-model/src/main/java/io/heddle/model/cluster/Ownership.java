@@ -2,7 +2,6 @@ package io.heddle.model.cluster;
 
 import io.heddle.model.schema.Kind;
 import io.heddle.model.schema.Row;
-import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Edit;
 import io.heddle.v1.Controller;
@@ -123,10 +122,7 @@ public final class Ownership {
   }
 
   private static Optional<Row> start(Snapshot snapshot, String self) {
-    var kind = Schema.rows().kind(Controller.class);
-    return snapshot.named(kind, self).stream()
-        .findFirst()
-        .flatMap(uuid -> snapshot.row(kind, uuid));
+    return snapshot.rowByName(Controller.class, self);
   }
 
   /** Returns whether changes of this kind of row may change the assignment. */

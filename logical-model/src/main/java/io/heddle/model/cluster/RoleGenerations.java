@@ -59,9 +59,7 @@ public final class RoleGenerations {
   }
 
   private static Optional<Row> row(Snapshot snapshot, UUID chassis) {
-    return snapshot.index(RoleGeneration.class, "chassis", chassis.toString()).stream()
-        .findFirst()
-        .flatMap(uuid -> snapshot.row(RoleGeneration.class, uuid));
+    return snapshot.streamRows(RoleGeneration.class, "chassis", chassis.toString()).findFirst();
   }
 
   /** The row of a chassis has the same UUID whichever member writes it first. */

@@ -6,7 +6,6 @@ import io.heddle.model.net.AddressText;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.model.net.Prefix;
 import io.heddle.model.schema.Row;
-import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitchPort;
@@ -57,7 +56,7 @@ public record AnnouncedAddresses(Address mac, List<Address> ips, Optional<Reside
   /** Returns what is announced because of a switch's port that leads to a router. */
   public static List<AnnouncedAddresses> of(LogicalSwitchPort port, Snapshot snapshot) {
     return end(port)
-        .flatMap(name -> named(name, snapshot))
+        .flatMap(name -> snapshot.rowByName(LogicalRouterPort.class, name))
         .filter(row -> row.as(LogicalRouterPort.class).getPeer().isEmpty())
         .map(row -> new Link(port, row, snapshot).announced())
         .orElse(List.of());
@@ -84,13 +83,6 @@ public record AnnouncedAddresses(Address mac, List<Address> ips, Optional<Reside
   static boolean dependsOnRouter(LogicalSwitchPort port, Row routerPort) {
     return port.containsOptions(NAT_ADDRESSES)
         || routerPort.as(LogicalRouterPort.class).containsOptions(RESIDES_ON_GATEWAY);
-  }
-
-  static Optional<Row> named(String routerPort, Snapshot snapshot) {
-    var kind = Schema.rows().kind(LogicalRouterPort.class);
-    return snapshot.named(kind, routerPort).stream()
-        .findFirst()
-        .flatMap(uuid -> snapshot.row(kind, uuid));
   }
 
   /** Whether the chassis of a VM's port translates its address. */
@@ -144,9 +136,7 @@ public record AnnouncedAddresses(Address mac, List<Address> ips, Optional<Reside
     /** The ports of the router that have a gateway of their own. */
     private List<Row> gateways() {
       return snapshot
-          .index(LogicalRouterPort.class, "logical_router", end().getLogicalRouter())
-          .stream()
-          .flatMap(uuid -> snapshot.row(LogicalRouterPort.class, uuid).stream())
+          .streamRows(LogicalRouterPort.class, "logical_router", end().getLogicalRouter())
           .filter(this::hasGateway)
           .sorted(Comparator.comparingInt(row -> row.as(LogicalRouterPort.class).getTunnelKey()))
           .toList();

@@ -36,15 +36,15 @@ public record AnnouncingPorts(Snapshot before, Snapshot after) {
       return ofSwitch(change);
     }
     if (type == ClusterVersion.class) {
-      return after.index(LogicalSwitchPort.class, "type", ProviderPort.LOCALNET).stream()
-          .flatMap(port -> after.get(LogicalSwitchPort.class, port).stream())
+      return after
+          .values(LogicalSwitchPort.class, "type", ProviderPort.LOCALNET)
           .flatMap(port -> ofRoutersIn(port.getLogicalSwitch()));
     }
     if (Drain.isToggledBy(change)) {
       return Stream.concat(
           ofGateways(GatewayChoice.all(after)),
-          after.index(LogicalSwitchPort.class, "type", ProviderPort.LOCALNET).stream()
-              .flatMap(port -> after.row(LogicalSwitchPort.class, port).stream())
+          after
+              .streamRows(LogicalSwitchPort.class, "type", ProviderPort.LOCALNET)
               .flatMap(this::inNetwork));
     }
     return Stream.concat(
@@ -87,7 +87,7 @@ public record AnnouncingPorts(Snapshot before, Snapshot after) {
     return toRouters(logicalSwitch, after)
         .flatMap(port -> after.get(LogicalSwitchPort.class, port).stream())
         .flatMap(port -> AnnouncedAddresses.end(port).stream())
-        .flatMap(name -> AnnouncedAddresses.named(name, after).stream())
+        .flatMap(name -> after.rowByName(LogicalRouterPort.class, name).stream())
         .flatMap(row -> depending(router(row)));
   }
 
@@ -122,8 +122,8 @@ public record AnnouncingPorts(Snapshot before, Snapshot after) {
 
   /** Ports whose announced addresses depend on translations or gateway ports of the router. */
   private Stream<UUID> depending(String router) {
-    return after.index(LogicalRouterPort.class, "logical_router", router).stream()
-        .flatMap(uuid -> after.row(LogicalRouterPort.class, uuid).stream())
+    return after
+        .streamRows(LogicalRouterPort.class, "logical_router", router)
         .flatMap(row -> linked(row).filter(uuid -> dependsOnRouter(uuid, row)));
   }
 

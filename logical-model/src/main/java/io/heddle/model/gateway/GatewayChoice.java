@@ -127,8 +127,7 @@ public record GatewayChoice(Origin origin, List<String> candidates) {
 
   private static GatewayChoice ofOtherPort(LogicalRouterPort port, RowSource rows) {
     var gateways =
-        rows.index(LogicalRouterPort.class, "logical_router", port.getLogicalRouter()).stream()
-            .flatMap(other -> rows.row(LogicalRouterPort.class, other).stream())
+        rows.streamRows(LogicalRouterPort.class, "logical_router", port.getLogicalRouter())
             .map(row -> own(row.uuid(), row.as(LogicalRouterPort.class), rows))
             .filter(GatewayChoice::isOfPort)
             .toList();
@@ -147,8 +146,7 @@ public record GatewayChoice(Origin origin, List<String> candidates) {
   private static List<Candidate> members(String group, RowSource rows) {
     var all = new ArrayList<Candidate>();
     for (var uuid : rows.index(HaChassis.class, "groups", group)) {
-      rows.row(HaChassis.class, uuid)
-          .map(row -> row.as(HaChassis.class))
+      rows.get(HaChassis.class, uuid)
           .ifPresent(row -> all.add(new Candidate(row.getPriority(), row.getChassisName())));
     }
     return all;
@@ -170,13 +168,11 @@ public record GatewayChoice(Origin origin, List<String> candidates) {
   public static boolean isTracking(UUID router, RowSource rows) {
     boolean tracks =
         !rows.index(Nat.class, "routers", router.toString()).isEmpty()
-            || rows.row(LogicalRouter.class, router)
-                .map(row -> row.as(LogicalRouter.class))
+            || rows.get(LogicalRouter.class, router)
                 .filter(row -> row.getLoadBalancerCount() + row.getLoadBalancerGroupCount() > 0)
                 .isPresent();
     return tracks
-        && rows.index(LogicalRouterPort.class, "logical_router", router.toString()).stream()
-            .flatMap(port -> rows.row(LogicalRouterPort.class, port).stream())
+        && rows.streamRows(LogicalRouterPort.class, "logical_router", router.toString())
             .noneMatch(row -> own(row.uuid(), row.as(LogicalRouterPort.class), rows).isOfPort());
   }
 

@@ -32,8 +32,7 @@ public final class PhysicalNetworks {
   /** Returns the chassis that are connected to the physical network of a switch. */
   public static Set<UUID> chassis(String logicalSwitch, Snapshot snapshot) {
     return links(logicalSwitch, snapshot)
-        .flatMap(port -> snapshot.index(PortBinding.class, "logical_port", port.getName()).stream())
-        .flatMap(claim -> snapshot.get(PortBinding.class, claim).stream())
+        .flatMap(port -> snapshot.values(PortBinding.class, "logical_port", port.getName()))
         .map(claim -> UUID.fromString(claim.getChassis()))
         .collect(Collectors.toSet());
   }
@@ -65,7 +64,7 @@ public final class PhysicalNetworks {
    * @param routerPort its name
    */
   public static List<UUID> gateways(String routerPort, String logicalSwitch, Snapshot rows) {
-    return AnnouncedAddresses.named(routerPort, rows)
+    return rows.rowByName(LogicalRouterPort.class, routerPort)
         .map(row -> GatewayChoice.of(row.uuid(), row.as(LogicalRouterPort.class), rows))
         .map(
             choice ->
@@ -79,7 +78,7 @@ public final class PhysicalNetworks {
 
   /** Returns whether the router's port with this name, or its router, has a gateway of its own. */
   public static boolean hasGateway(String routerPort, Snapshot rows) {
-    return AnnouncedAddresses.named(routerPort, rows)
+    return rows.rowByName(LogicalRouterPort.class, routerPort)
         .map(row -> GatewayChoice.of(row.uuid(), row.as(LogicalRouterPort.class), rows).origin())
         .filter(origin -> origin == Origin.ROUTER || origin == Origin.PORT)
         .isPresent();
@@ -131,14 +130,14 @@ public final class PhysicalNetworks {
    * same link as their requests.
    */
   public static boolean isTracked(UUID logicalSwitch, RowSource rows) {
-    return rows.row(LogicalSwitch.class, logicalSwitch)
-        .map(row -> row.as(LogicalSwitch.class))
+    return rows.get(LogicalSwitch.class, logicalSwitch)
         .filter(row -> row.getLoadBalancerCount() + row.getLoadBalancerGroupCount() > 0)
         .isPresent();
   }
 
   private static Optional<Row> end(LogicalSwitchPort port, Snapshot rows) {
-    return AnnouncedAddresses.end(port).flatMap(name -> AnnouncedAddresses.named(name, rows));
+    return AnnouncedAddresses.end(port)
+        .flatMap(name -> rows.rowByName(LogicalRouterPort.class, name));
   }
 
   private static String router(Row routerPort) {

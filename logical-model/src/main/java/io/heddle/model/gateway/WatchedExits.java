@@ -1,6 +1,5 @@
 package io.heddle.model.gateway;
 
-import com.google.protobuf.Message;
 import io.heddle.model.bgp.RoutingOptions;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
@@ -16,7 +15,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * The {@code Bfd} rows at ports of routers with {@code options:dynamic-routing}. They run without a
@@ -30,7 +28,7 @@ public final class WatchedExits {
 
   /** Whether the session's router takes part in BGP. */
   public static boolean includes(Bfd session, RowSource rows) {
-    return rows(LogicalRouterPort.class, "name", session.getLogicalPort(), rows)
+    return rows.values(LogicalRouterPort.class, "name", session.getLogicalPort())
         .flatMap(
             port ->
                 rows.row(LogicalRouter.class, UUID.fromString(port.getLogicalRouter())).stream())
@@ -39,7 +37,7 @@ public final class WatchedExits {
 
   /** The neighbours of the router port with this name that do not answer. */
   public static Set<Address> lostNeighbours(String routerPort, RowSource rows) {
-    return rows(Bfd.class, "logical_port", routerPort, rows)
+    return rows.values(Bfd.class, "logical_port", routerPort)
         .filter(session -> FAILED.contains(session.getStatus()))
         .flatMap(session -> AddressText.address(session.getDstIp()).stream())
         .collect(Collectors.toUnmodifiableSet());
@@ -71,7 +69,7 @@ public final class WatchedExits {
     var ports = new HashMap<Address, Set<String>>();
     for (var uuid : rows.index(LogicalRouterPort.class, "logical_router", router.toString())) {
       var port = rows.row(LogicalRouterPort.class, uuid).orElseThrow().as(LogicalRouterPort.class);
-      rows(Bfd.class, "logical_port", port.getName(), rows)
+      rows.values(Bfd.class, "logical_port", port.getName())
           .filter(
               session -> session.getStatus().equals("up") || FAILED.contains(session.getStatus()))
           .filter(session -> options.isPresent() && isLearningExit(uuid, port, options.get(), rows))
@@ -90,16 +88,9 @@ public final class WatchedExits {
 
   /** The next hop of only some networks or of a policy says nothing about the way out. */
   private static boolean leadsOut(String session, RowSource rows) {
-    var routes = rows(StaticRoute.class, "bfd", session, rows).toList();
+    var routes = rows.values(StaticRoute.class, "bfd", session).toList();
     return routes.stream().anyMatch(route -> route.getIpPrefix().endsWith("/0"))
         || (routes.isEmpty()
             && rows.index(LogicalRouterPolicy.class, "bfd_sessions", session).isEmpty());
-  }
-
-  private static <M extends Message> Stream<M> rows(
-      Class<M> type, String index, String value, RowSource rows) {
-    return rows.index(type, index, value).stream()
-        .flatMap(uuid -> rows.row(type, uuid).stream())
-        .map(row -> row.as(type));
   }
 }

@@ -46,8 +46,7 @@ public record HostInterface(LogicalSwitchPort port, String name) {
       names.add(hostname);
     }
     return names.stream()
-        .flatMap(name -> snapshot.index(LogicalSwitchPort.class, "host", name).stream())
-        .flatMap(uuid -> snapshot.row(LogicalSwitchPort.class, uuid).stream())
+        .flatMap(name -> snapshot.streamRows(LogicalSwitchPort.class, "host", name))
         .sorted(OLDEST_FIRST)
         .map(row -> row.as(LogicalSwitchPort.class))
         .filter(port -> port.getType().isEmpty() && port.getParentName().isEmpty())
@@ -105,9 +104,7 @@ public record HostInterface(LogicalSwitchPort port, String name) {
   /** Returns the router ports that are connected to the port's switch. */
   private List<LogicalRouterPort> routerPorts(Snapshot snapshot) {
     return snapshot
-        .index(LogicalSwitchPort.class, DerivedIndexes.ROUTER_LINKS, port.getLogicalSwitch())
-        .stream()
-        .flatMap(uuid -> snapshot.get(LogicalSwitchPort.class, uuid).stream())
+        .values(LogicalSwitchPort.class, DerivedIndexes.ROUTER_LINKS, port.getLogicalSwitch())
         .map(other -> other.getOptionsOrDefault("router-port", ""))
         .sorted()
         .flatMap(
@@ -157,9 +154,7 @@ public record HostInterface(LogicalSwitchPort port, String name) {
       return pools.stream();
     }
     return snapshot
-        .index(LogicalRouterPort.class, "logical_router", gateway.getLogicalRouter())
-        .stream()
-        .flatMap(uuid -> snapshot.get(LogicalRouterPort.class, uuid).stream())
+        .values(LogicalRouterPort.class, "logical_router", gateway.getLogicalRouter())
         .filter(other -> !other.getName().equals(gateway.getName()))
         .flatMap(other -> other.getNetworksList().stream())
         .map(Prefix::of)

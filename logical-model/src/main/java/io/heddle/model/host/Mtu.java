@@ -80,8 +80,8 @@ public final class Mtu {
   /** Returns the MTU that fits between all chassis. Empty if there are no tunnels. */
   public static OptionalInt carried(Snapshot snapshot) {
     var headers = TunnelPlan.of(snapshot).headers();
-    return snapshot.rows(Encap.class).values().stream()
-        .map(row -> row.as(Encap.class))
+    return snapshot
+        .values(Encap.class)
         .filter(encap -> limits(encap, snapshot))
         .mapToInt(encap -> carried(encap, headers))
         .min();
@@ -97,8 +97,8 @@ public final class Mtu {
 
   /** The same, for callers that ask about many chassis. */
   public static OptionalInt carried(Snapshot snapshot, UUID chassis, Headers headers) {
-    return snapshot.index(Encap.class, "chassis", chassis.toString()).stream()
-        .flatMap(uuid -> snapshot.get(Encap.class, uuid).stream())
+    return snapshot
+        .values(Encap.class, "chassis", chassis.toString())
         .mapToInt(encap -> carried(encap, headers))
         .min();
   }

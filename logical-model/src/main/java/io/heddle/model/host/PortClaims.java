@@ -139,9 +139,7 @@ public record PortClaims(List<Row> accepted, List<Row> refused) {
 
   /** Returns where the port with this name may be; empty if there is no such port. */
   static Optional<Requested> requestedFor(String port, RowSource rows) {
-    return rows.index(LogicalSwitchPort.class, "name", port).stream()
-        .flatMap(uuid -> rows.row(LogicalSwitchPort.class, uuid).stream())
-        .findFirst()
+    return rows.rowByName(LogicalSwitchPort.class, port)
         .map(row -> requested(row.as(LogicalSwitchPort.class)));
   }
 
@@ -187,11 +185,7 @@ public record PortClaims(List<Row> accepted, List<Row> refused) {
    */
   public static List<Row> locations(LogicalSwitchPort port, RowSource rows) {
     var requested = requested(port);
-    var vm =
-        rows.index(LogicalSwitchPort.class, "name", carrier(port)).stream()
-            .flatMap(uuid -> rows.row(LogicalSwitchPort.class, uuid).stream())
-            .map(row -> row.as(LogicalSwitchPort.class))
-            .findFirst();
+    var vm = rows.byName(LogicalSwitchPort.class, carrier(port));
     if (requested.chassis().size() < 2 || vm.isEmpty()) {
       return List.of();
     }
@@ -214,8 +208,7 @@ public record PortClaims(List<Row> accepted, List<Row> refused) {
    */
   static boolean isOf(String name, Row claim, RowSource rows) {
     var uuid = UUID.fromString(claim.as(PortBinding.class).getChassis());
-    return rows.row(Chassis.class, uuid)
-        .map(row -> row.as(Chassis.class))
+    return rows.get(Chassis.class, uuid)
         .filter(
             chassis ->
                 chassis.getName().equals(name)
@@ -293,9 +286,7 @@ public record PortClaims(List<Row> accepted, List<Row> refused) {
   private static Set<String> named(String column, Set<String> ports, Snapshot after) {
     var found = new HashSet<String>();
     for (var port : ports) {
-      for (var uuid : after.index(LogicalSwitchPort.class, column, port)) {
-        after.get(LogicalSwitchPort.class, uuid).ifPresent(row -> found.add(row.getName()));
-      }
+      after.values(LogicalSwitchPort.class, column, port).forEach(row -> found.add(row.getName()));
     }
     return found;
   }
@@ -313,8 +304,7 @@ public record PortClaims(List<Row> accepted, List<Row> refused) {
     var namesakes =
         names.stream().flatMap(name -> after.index(Chassis.class, "hostname", name).stream());
     Stream.concat(change.after().map(Row::uuid).stream(), namesakes)
-        .flatMap(chassis -> after.index(PortBinding.class, "chassis", chassis.toString()).stream())
-        .flatMap(claim -> after.get(PortBinding.class, claim).stream())
+        .flatMap(chassis -> after.values(PortBinding.class, "chassis", chassis.toString()))
         .forEach(claim -> ports.add(claim.getLogicalPort()));
     if (sides(change).anyMatch(RemoteChassis::is)) {
       var requested = new HashSet<>(names);

@@ -50,8 +50,7 @@ public record ProviderPort(
   /** The ports that are enabled and name a network. */
   public static List<ProviderPort> all(RowSource rows) {
     return Stream.of(LOCALNET, L2GATEWAY)
-        .flatMap(type -> rows.index(LogicalSwitchPort.class, "type", type).stream())
-        .flatMap(uuid -> rows.row(LogicalSwitchPort.class, uuid).stream())
+        .flatMap(type -> rows.streamRows(LogicalSwitchPort.class, "type", type))
         .map(row -> row.as(LogicalSwitchPort.class))
         .filter(port -> !port.hasEnabled() || port.getEnabled())
         .map(port -> of(port, rows))

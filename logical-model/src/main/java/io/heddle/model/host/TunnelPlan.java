@@ -128,11 +128,9 @@ public final class TunnelPlan {
 
   private Map<TunnelProtocol, SharedTunnel> read(UUID chassis) {
     var found = new HashMap<TunnelProtocol, SharedTunnel>();
-    for (var uuid : snapshot.index(SharedTunnel.class, "chassis", chassis.toString())) {
-      snapshot
-          .get(SharedTunnel.class, uuid)
-          .ifPresent(tunnel -> protocol(tunnel).ifPresent(protocol -> found.put(protocol, tunnel)));
-    }
+    snapshot
+        .values(SharedTunnel.class, "chassis", chassis.toString())
+        .forEach(tunnel -> protocol(tunnel).ifPresent(protocol -> found.put(protocol, tunnel)));
     return found;
   }
 

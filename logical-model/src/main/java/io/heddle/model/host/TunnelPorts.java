@@ -45,8 +45,7 @@ public enum TunnelPorts {
   public static List<TunnelProtocol> shared(UUID chassis, RowSource rows) {
     var types = new ArrayList<TunnelType>(1);
     for (var uuid : rows.index(Encap.class, "chassis", chassis.toString())) {
-      rows.row(Encap.class, uuid)
-          .map(row -> row.as(Encap.class))
+      rows.get(Encap.class, uuid)
           .filter(encap -> of(encap) == SHARED)
           .map(encap -> TunnelType.required(encap.getType()))
           .filter(TunnelType.SEPARATE::contains)

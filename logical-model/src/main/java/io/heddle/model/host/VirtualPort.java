@@ -49,8 +49,7 @@ public final class VirtualPort {
    * Returns the port with this name if it can have the address: it is a VM's port in the switch.
    */
   public static Optional<Row> parent(LogicalSwitchPort port, String name, RowSource rows) {
-    return rows.index(LogicalSwitchPort.class, "name", name).stream()
-        .flatMap(uuid -> rows.row(LogicalSwitchPort.class, uuid).stream())
+    return rows.streamRows(LogicalSwitchPort.class, "name", name)
         .filter(row -> canHave(port, row.as(LogicalSwitchPort.class)))
         .findFirst();
   }

@@ -15,8 +15,7 @@ public final class KeptZones {
 
   /** Returns the zone that a router or a container has kept on a chassis. */
   public static Optional<Integer> of(UUID chassis, UUID user, String use, RowSource rows) {
-    return rows.index(KeptZone.class, "chassis,user,use", chassis + "," + user + "," + use).stream()
-        .flatMap(uuid -> rows.row(KeptZone.class, uuid).stream())
+    return rows.streamRows(KeptZone.class, "chassis,user,use", chassis + "," + user + "," + use)
         .map(row -> row.as(KeptZone.class).getZone())
         .findFirst();
   }

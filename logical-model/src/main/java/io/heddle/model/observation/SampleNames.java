@@ -96,10 +96,7 @@ public final class SampleNames {
 
   private Optional<Row> network(int datapath) {
     return Stream.<Class<? extends Message>>of(LogicalSwitch.class, LogicalRouter.class)
-        .flatMap(
-            type ->
-                snapshot.index(type, "tunnel_key", Integer.toString(datapath)).stream()
-                    .flatMap(uuid -> snapshot.row(type, uuid).stream()))
+        .flatMap(type -> snapshot.streamRows(type, "tunnel_key", Integer.toString(datapath)))
         .findFirst();
   }
 

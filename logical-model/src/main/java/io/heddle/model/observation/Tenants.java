@@ -60,12 +60,12 @@ final class Tenants {
 
   private Stream<String> neighbours(String node, Snapshot snapshot) {
     var ofSwitch =
-        snapshot.index(LogicalSwitchPort.class, DerivedIndexes.ROUTER_LINKS, node).stream()
-            .flatMap(uuid -> snapshot.get(LogicalSwitchPort.class, uuid).stream())
+        snapshot
+            .values(LogicalSwitchPort.class, DerivedIndexes.ROUTER_LINKS, node)
             .flatMap(link -> router(link.getOptionsOrDefault("router-port", ""), snapshot));
     var ofRouter =
-        snapshot.index(LogicalRouterPort.class, "logical_router", node).stream()
-            .flatMap(uuid -> snapshot.get(LogicalRouterPort.class, uuid).stream())
+        snapshot
+            .values(LogicalRouterPort.class, "logical_router", node)
             .flatMap(
                 port ->
                     Stream.concat(
@@ -76,8 +76,8 @@ final class Tenants {
   }
 
   private static Stream<String> router(String port, Snapshot snapshot) {
-    return snapshot.index(LogicalRouterPort.class, "name", port).stream()
-        .flatMap(uuid -> snapshot.get(LogicalRouterPort.class, uuid).stream())
+    return snapshot
+        .values(LogicalRouterPort.class, "name", port)
         .map(LogicalRouterPort::getLogicalRouter);
   }
 }

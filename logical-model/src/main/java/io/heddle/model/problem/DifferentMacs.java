@@ -71,9 +71,8 @@ public final class DifferentMacs {
   }
 
   private static Optional<Problem> problem(Snapshot snapshot, String name) {
-    return snapshot.index(LogicalSwitchPort.class, "name", name).stream()
-        .findFirst()
-        .flatMap(uuid -> snapshot.get(LogicalSwitchPort.class, uuid))
+    return snapshot
+        .byName(LogicalSwitchPort.class, name)
         .filter(port -> port.getType().isEmpty() && port.getParentName().isEmpty())
         .flatMap(port -> problem(snapshot, port));
   }

@@ -208,6 +208,7 @@ public final class Snapshot implements AllRows {
     return row(Schema.rows().kind(type), uuid);
   }
 
+  @Override
   public <T extends Message> Optional<T> get(Class<T> type, UUID uuid) {
     if (!onlyValid) {
       // Most reads of the compiler take this way, which needs only one Optional.

@@ -46,9 +46,9 @@ final class Bindings {
 
   /** Returns the binding of an interface. */
   static Optional<Row> stored(UUID chassis, String name, Snapshot snapshot) {
-    return snapshot.index(PortBinding.class, "chassis,interface", chassis + "," + name).stream()
-        .findFirst()
-        .flatMap(uuid -> snapshot.row(PortBinding.class, uuid));
+    return snapshot
+        .streamRows(PortBinding.class, "chassis,interface", chassis + "," + name)
+        .findFirst();
   }
 
   /**

@@ -119,9 +119,7 @@ public record ConcernedHosts(Map<UUID, Outdated> parts, boolean all) {
   }
 
   private void addClaims(String port, Snapshot snapshot) {
-    for (var uuid : snapshot.index(PortBinding.class, "logical_port", port)) {
-      snapshot.get(PortBinding.class, uuid).ifPresent(this::addInterface);
-    }
+    snapshot.values(PortBinding.class, "logical_port", port).forEach(this::addInterface);
   }
 
   /**
@@ -149,8 +147,7 @@ public record ConcernedHosts(Map<UUID, Outdated> parts, boolean all) {
   }
 
   private static Stream<LogicalSwitchPort> ports(String index, String value, Snapshot snapshot) {
-    return snapshot.index(LogicalSwitchPort.class, index, value).stream()
-        .flatMap(uuid -> snapshot.get(LogicalSwitchPort.class, uuid).stream());
+    return snapshot.values(LogicalSwitchPort.class, index, value);
   }
 
   /** Whether a chassis becomes a gateway or stops being one. All hosts watch the gateways. */

@@ -123,8 +123,8 @@ record HostQueues(List<HostEdit> edits, List<String> faults) {
       PortBinding binding, UUID uuid, Snapshot snapshot) {
     return binding.getCtZone() == 0
         ? Optional.empty()
-        : snapshot.index(LogicalSwitchPort.class, "name", binding.getLogicalPort()).stream()
-            .flatMap(row -> snapshot.get(LogicalSwitchPort.class, row).stream())
+        : snapshot
+            .values(LogicalSwitchPort.class, "name", binding.getLogicalPort())
             .filter(PortQueue::isWanted)
             .filter(row -> !row.hasEnabled() || row.getEnabled())
             .filter(row -> isInUse(uuid, row, snapshot))
@@ -143,8 +143,8 @@ record HostQueues(List<HostEdit> edits, List<String> faults) {
   /** The network card that connects a switch with its physical network. */
   private static Optional<Port> card(
       String logicalSwitch, JoinRequest request, HostState host, Snapshot snapshot) {
-    return snapshot.index(LogicalSwitchPort.class, "type", ProviderPort.LOCALNET).stream()
-        .flatMap(uuid -> snapshot.get(LogicalSwitchPort.class, uuid).stream())
+    return snapshot
+        .values(LogicalSwitchPort.class, "type", ProviderPort.LOCALNET)
         .filter(port -> port.getLogicalSwitch().equals(logicalSwitch))
         .filter(port -> !port.hasEnabled() || port.getEnabled())
         .sorted(Comparator.comparingInt(LogicalSwitchPort::getTunnelKey))

@@ -26,11 +26,7 @@ record Ipsec(boolean required, Map<String, String> traversal) {
   private static final String MARK = "heddle-ipsec";
 
   static Ipsec of(Snapshot snapshot) {
-    var global =
-        snapshot.rows(NbGlobal.class).values().stream()
-            .map(row -> row.as(NbGlobal.class))
-            .findFirst()
-            .orElse(NbGlobal.getDefaultInstance());
+    var global = snapshot.values(NbGlobal.class).findFirst().orElse(NbGlobal.getDefaultInstance());
     return new Ipsec(global.getIpsec(), traversal(global));
   }
 

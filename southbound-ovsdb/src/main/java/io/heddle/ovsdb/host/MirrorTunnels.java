@@ -72,10 +72,7 @@ record MirrorTunnels(List<HostEdit> edits, List<String> unsettled) {
   /** Returns the mirrors of the port of a binding, and of the containers behind it. */
   static Set<String> mirrors(PortBinding binding, Snapshot snapshot) {
     return Stream.of("name", "parent_name")
-        .flatMap(
-            index ->
-                snapshot.index(LogicalSwitchPort.class, index, binding.getLogicalPort()).stream())
-        .flatMap(uuid -> snapshot.get(LogicalSwitchPort.class, uuid).stream())
+        .flatMap(index -> snapshot.values(LogicalSwitchPort.class, index, binding.getLogicalPort()))
         .flatMap(port -> port.getMirrorRulesList().stream())
         .collect(Collectors.toSet());
   }
@@ -128,8 +125,8 @@ record MirrorTunnels(List<HostEdit> edits, List<String> unsettled) {
   }
 
   private static boolean ofLinks(UUID mirror, Snapshot snapshot) {
-    return snapshot.index(LogicalSwitchPort.class, "mirror_rules", mirror.toString()).stream()
-        .flatMap(uuid -> snapshot.get(LogicalSwitchPort.class, uuid).stream())
+    return snapshot
+        .values(LogicalSwitchPort.class, "mirror_rules", mirror.toString())
         .anyMatch(port -> LINKS.contains(port.getType()));
   }
 }

@@ -4,7 +4,6 @@ import io.heddle.model.host.Mtu;
 import io.heddle.model.net.TunnelType;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
-import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Edit;
 import io.heddle.ovsdb.host.JoinRequest.Encapsulation;
@@ -112,10 +111,7 @@ public record Observation(
   }
 
   public static Optional<Row> chassis(Snapshot snapshot, String name) {
-    var kind = Schema.rows().kind(Chassis.class);
-    return snapshot.named(kind, name).stream()
-        .findFirst()
-        .flatMap(uuid -> snapshot.row(kind, uuid));
+    return snapshot.rowByName(Chassis.class, name);
   }
 
   /** Prevents overwriting a chassis that another client creates at the same time. */
@@ -204,8 +200,8 @@ public record Observation(
         return;
       }
       var stored = new TreeMap<String, Row>();
-      snapshot.index(Encap.class, "chassis", chassis.uuid().toString()).stream()
-          .flatMap(uuid -> snapshot.row(Encap.class, uuid).stream())
+      snapshot
+          .streamRows(Encap.class, "chassis", chassis.uuid().toString())
           .forEach(row -> stored.put(row.as(Encap.class).getType(), row));
       var options =
           stored.values().stream().findFirst().map(row -> row.as(Encap.class).getOptionsMap());
@@ -234,8 +230,8 @@ public record Observation(
 
     private Optional<Chassis> holder(String ip) {
       var own = chassis.uuid().toString();
-      return snapshot.index(Encap.class, "ip", ip).stream()
-          .flatMap(uuid -> snapshot.get(Encap.class, uuid).stream())
+      return snapshot
+          .values(Encap.class, "ip", ip)
           .filter(encap -> !encap.getChassis().equals(own))
           .flatMap(e -> snapshot.get(Chassis.class, UUID.fromString(e.getChassis())).stream())
           .findFirst();

@@ -164,8 +164,8 @@ public record OvnHost(HostState host, OpenVSwitch root, Bridge bridge) {
   /** Returns the edits that give ovn-controller the zones of ports that are new to it. */
   public List<HostEdit> shareZones(Row chassis, Snapshot snapshot) {
     var wanted = new HashMap<String, String>();
-    for (var uuid : snapshot.index(PortBinding.class, "chassis", chassis.uuid().toString())) {
-      var binding = snapshot.get(PortBinding.class, uuid).orElseThrow();
+    for (var binding :
+        snapshot.values(PortBinding.class, "chassis", chassis.uuid().toString()).toList()) {
       wanted.put(KeptRows.ZONE + binding.getLogicalPort(), String.valueOf(binding.getCtZone()));
       KeptRows.containers(binding, snapshot)
           .forEach((port, zone) -> wanted.put(KeptRows.ZONE + port.getName(), zone.toString()));

@@ -271,8 +271,8 @@ final class SharedPorts {
 
   private Map<TunnelProtocol, Row> rows() {
     var rows = new HashMap<TunnelProtocol, Row>();
-    for (var uuid : snapshot.index(SharedTunnel.class, "chassis", chassis.uuid().toString())) {
-      var row = snapshot.row(SharedTunnel.class, uuid).orElseThrow();
+    for (var row :
+        snapshot.streamRows(SharedTunnel.class, "chassis", chassis.uuid().toString()).toList()) {
       TunnelProtocol.parse(row.as(SharedTunnel.class).getEncapsulation())
           .ifPresent(protocol -> rows.put(protocol, row));
     }

@@ -155,8 +155,7 @@ final class TunnelMesh {
 
   /** The tunnel endpoints of a chassis. */
   static Stream<Encap> encaps(Snapshot snapshot, UUID chassis) {
-    return snapshot.index(Encap.class, "chassis", chassis.toString()).stream()
-        .flatMap(uuid -> snapshot.get(Encap.class, uuid).stream());
+    return snapshot.values(Encap.class, "chassis", chassis.toString());
   }
 
   private static Map<String, String> bfd(Row chassis, Chassis to, Encap encap, Snapshot snapshot) {

@@ -52,8 +52,8 @@ final class WorkingPorts {
 
   /** Returns the port that the interface has. No single host has that of a physical network. */
   private static Optional<LogicalSwitchPort> port(Row chassis, Interface one, Snapshot snapshot) {
-    return snapshot.index(LogicalSwitchPort.class, "name", one.logicalPort()).stream()
-        .flatMap(uuid -> snapshot.get(LogicalSwitchPort.class, uuid).stream())
+    return snapshot
+        .values(LogicalSwitchPort.class, "name", one.logicalPort())
         .filter(port -> !port.getType().equals(ProviderPort.LOCALNET))
         .filter(
             port ->
@@ -70,8 +70,8 @@ final class WorkingPorts {
    * that is up.
    */
   private static Optional<Long> additional(Row chassis, Interface one, Snapshot snapshot) {
-    for (var uuid : snapshot.index(LogicalSwitchPort.class, "name", one.logicalPort())) {
-      var row = snapshot.row(LogicalSwitchPort.class, uuid).orElseThrow();
+    for (var row :
+        snapshot.streamRows(LogicalSwitchPort.class, "name", one.logicalPort()).toList()) {
       var port = row.as(LogicalSwitchPort.class);
       if (port.getUp() && !ProviderPort.is(port)) {
         var holder = PortClaims.of(port, snapshot).holder();

@@ -127,8 +127,7 @@ final class ZoneLimits {
   }
 
   private Stream<LogicalSwitchPort> ports(String index, String value) {
-    return snapshot.index(LogicalSwitchPort.class, index, value).stream()
-        .flatMap(uuid -> snapshot.get(LogicalSwitchPort.class, uuid).stream());
+    return snapshot.values(LogicalSwitchPort.class, index, value);
   }
 
   private void add(LogicalSwitchPort port, long zone) {

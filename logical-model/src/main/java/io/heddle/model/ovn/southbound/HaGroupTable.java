@@ -36,11 +36,11 @@ final class HaGroupTable implements RowDerivation {
   }
 
   static boolean isShown(String group, Snapshot snapshot) {
-    return snapshot.index(LogicalRouterPort.class, "ha_chassis_group", group).stream()
-            .flatMap(port -> snapshot.row(LogicalRouterPort.class, port).stream())
+    return snapshot
+            .streamRows(LogicalRouterPort.class, "ha_chassis_group", group)
             .anyMatch(port -> GatewayPortTable.isGateway(port, snapshot))
-        || snapshot.index(LogicalSwitchPort.class, "ha_chassis_group", group).stream()
-            .flatMap(port -> snapshot.get(LogicalSwitchPort.class, port).stream())
+        || snapshot
+            .values(LogicalSwitchPort.class, "ha_chassis_group", group)
             .anyMatch(ServedMachines::is);
   }
 

@@ -49,8 +49,8 @@ final class IgmpGroupTable implements RowDerivation {
   private static Stream<Row> together(Row row, Snapshot snapshot) {
     var place = place(row, snapshot);
     var address = row.as(IgmpGroup.class).getAddress();
-    return snapshot.index(IgmpGroup.class, "address", address).stream()
-        .flatMap(uuid -> snapshot.row(IgmpGroup.class, uuid).stream())
+    return snapshot
+        .streamRows(IgmpGroup.class, "address", address)
         .filter(other -> place(other, snapshot).equals(place));
   }
 
@@ -110,9 +110,7 @@ final class IgmpGroupTable implements RowDerivation {
         change.kind().type() == LogicalSwitchPort.class
             ? Stream.of(change.uuid())
             : SwitchPortTable.moved(change, before, after);
-    return ports
-        .flatMap(port -> after.index(IgmpGroup.class, "port", port.toString()).stream())
-        .flatMap(uuid -> after.row(IgmpGroup.class, uuid).stream());
+    return ports.flatMap(port -> after.streamRows(IgmpGroup.class, "port", port.toString()));
   }
 
   /** The VMs join again with their next report. */

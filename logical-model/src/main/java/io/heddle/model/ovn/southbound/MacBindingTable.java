@@ -35,9 +35,8 @@ final class MacBindingTable implements RowDerivation {
 
   private static Optional<UUID> router(Row row, Snapshot snapshot) {
     var port = row.as(MacBinding.class).getLogicalPort();
-    return snapshot.named(Schema.rows().kind(LogicalRouterPort.class), port).stream()
-        .findFirst()
-        .flatMap(uuid -> snapshot.get(LogicalRouterPort.class, uuid))
+    return snapshot
+        .byName(LogicalRouterPort.class, port)
         .map(found -> UUID.fromString(found.getLogicalRouter()));
   }
 

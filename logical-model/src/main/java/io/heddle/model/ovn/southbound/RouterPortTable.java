@@ -5,7 +5,6 @@ import io.heddle.model.gateway.AnnouncedAddresses;
 import io.heddle.model.gateway.GatewayChoice;
 import io.heddle.model.relation.Datum;
 import io.heddle.model.schema.Row;
-import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.Chassis;
@@ -93,13 +92,6 @@ final class RouterPortTable implements RowDerivation {
             .map(Row::name);
   }
 
-  static Optional<Row> named(String port, Snapshot snapshot) {
-    var kind = Schema.rows().kind(LogicalRouterPort.class);
-    return snapshot.named(kind, port).stream()
-        .findFirst()
-        .flatMap(uuid -> snapshot.row(kind, uuid));
-  }
-
   @Override
   public List<Class<? extends Message>> sources() {
     return List.of(
@@ -118,7 +110,7 @@ final class RouterPortTable implements RowDerivation {
             .flatMap(Optional::stream)
             .flatMap(row -> AnnouncedAddresses.end(row.as(LogicalSwitchPort.class)).stream())
             .distinct()
-            .flatMap(name -> named(name, after).stream())
+            .flatMap(name -> after.rowByName(LogicalRouterPort.class, name).stream())
             .map(Row::uuid)
         : GatewayPortTable.affected(change, before, after);
   }

@@ -106,7 +106,7 @@ final class SwitchPortTable implements RowDerivation {
   /** Returns the name of the only chassis of the router to which a port leads, if it has one. */
   private static Optional<String> gateway(LogicalSwitchPort port, Snapshot snapshot) {
     return AnnouncedAddresses.end(port)
-        .flatMap(name -> RouterPortTable.named(name, snapshot))
+        .flatMap(name -> snapshot.rowByName(LogicalRouterPort.class, name))
         .map(row -> UUID.fromString(row.as(LogicalRouterPort.class).getLogicalRouter()))
         .flatMap(router -> GatewayChoice.ofRouter(router, snapshot));
   }
@@ -237,8 +237,8 @@ final class SwitchPortTable implements RowDerivation {
 
   private static Stream<UUID> claimed(UUID chassis, Snapshot snapshot) {
     var names =
-        snapshot.index(PortBinding.class, "chassis", chassis.toString()).stream()
-            .flatMap(claim -> snapshot.get(PortBinding.class, claim).stream())
+        snapshot
+            .values(PortBinding.class, "chassis", chassis.toString())
             .map(PortBinding::getLogicalPort)
             .collect(Collectors.toSet());
     return named(names, snapshot);

@@ -110,9 +110,7 @@ record EvpnImport(
 
   private static Set<String> routerPorts(UUID logicalSwitch, Snapshot snapshot) {
     return snapshot
-        .index(LogicalSwitchPort.class, "logical_switch", logicalSwitch.toString())
-        .stream()
-        .flatMap(uuid -> snapshot.get(LogicalSwitchPort.class, uuid).stream())
+        .values(LogicalSwitchPort.class, "logical_switch", logicalSwitch.toString())
         .filter(port -> isLink(port) && (!port.hasEnabled() || port.getEnabled()))
         .map(port -> port.getOptionsOrDefault("router-port", ""))
         .collect(Collectors.toSet());

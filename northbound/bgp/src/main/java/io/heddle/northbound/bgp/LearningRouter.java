@@ -77,9 +77,7 @@ record LearningRouter(
       return Optional.empty();
     }
     var ports =
-        snapshot.index(LogicalRouterPort.class, "logical_router", uuid.toString()).stream()
-            .flatMap(port -> snapshot.row(LogicalRouterPort.class, port).stream())
-            .toList();
+        snapshot.streamRows(LogicalRouterPort.class, "logical_router", uuid.toString()).toList();
     var bound = ports.stream().filter(port -> hasGateway(port, snapshot)).toList();
     var links =
         (bound.isEmpty() ? ports : bound)
@@ -213,9 +211,7 @@ record LearningRouter(
       owners =
           snapshot.row(LogicalRouter.class, UUID.fromString(route.getLogicalRouter())).stream();
     } else if (row.value() instanceof Bfd session) {
-      owners =
-          snapshot.index(LogicalRouterPort.class, "name", session.getLogicalPort()).stream()
-              .flatMap(port -> snapshot.row(LogicalRouterPort.class, port).stream());
+      owners = snapshot.streamRows(LogicalRouterPort.class, "name", session.getLogicalPort());
     }
     return owners.flatMap(owner -> routersOf(owner, snapshot));
   }

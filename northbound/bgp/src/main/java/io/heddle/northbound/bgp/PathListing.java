@@ -142,8 +142,8 @@ final class PathListing {
     var vrf = RoutingOptions.of(router.as(LogicalRouter.class)).map(RoutingOptions::vrf);
     var key = router.uuid() + "," + to.key().subject().map(Subnet::toString).orElse("");
     return (vrf.equals(Optional.of(to.vrf())) || to.key() instanceof EvpnNlri)
-        && snapshot.index(LearnedRoute.class, "logical_router,ip_prefix", key).stream()
-            .flatMap(uuid -> snapshot.get(LearnedRoute.class, uuid).stream())
+        && snapshot
+            .values(LearnedRoute.class, "logical_router,ip_prefix", key)
             .flatMap(
                 row ->
                     snapshot

@@ -381,8 +381,8 @@ public final class RouteLearner implements AutoCloseable {
   }
 
   private void check(EvpnRoutes.Target target, Snapshot snapshot) {
-    snapshot.index(LogicalRouterPort.class, "name", target.routerPort()).stream()
-        .flatMap(port -> snapshot.get(LogicalRouterPort.class, port).stream())
+    snapshot
+        .values(LogicalRouterPort.class, "name", target.routerPort())
         .map(port -> UUID.fromString(port.getLogicalRouter()))
         .filter(routers::containsKey)
         .forEach(router -> unchecked.add(new Route(router, target.network())));
@@ -399,8 +399,8 @@ public final class RouteLearner implements AutoCloseable {
       unchecked.add(now.get());
       evpn.networks(now.get()).forEach(network -> unchecked.add(new Route(uuid, network)));
     }
-    snapshot.index(LearnedRoute.class, "logical_router", uuid.toString()).stream()
-        .flatMap(row -> snapshot.row(LearnedRoute.class, row).stream())
+    snapshot
+        .streamRows(LearnedRoute.class, "logical_router", uuid.toString())
         .forEach(row -> unchecked.add(Route.of(row)));
   }
 

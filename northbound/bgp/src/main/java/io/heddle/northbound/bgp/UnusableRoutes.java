@@ -125,8 +125,8 @@ final class UnusableRoutes {
 
   private boolean hasRoute(UUID router, Subnet network) {
     return new LearnedRows(snapshot).row(router, network).isPresent()
-        || snapshot.index(StaticRoute.class, "logical_router", router.toString()).stream()
-            .flatMap(uuid -> snapshot.get(StaticRoute.class, uuid).stream())
+        || snapshot
+            .values(StaticRoute.class, "logical_router", router.toString())
             .anyMatch(route -> Subnet.parse(route.getIpPrefix()).equals(Optional.of(network)));
   }
 }

@@ -16,9 +16,7 @@ import java.util.UUID;
 /** What the {@link Identity} rows of one revision allow. */
 record Identities(Snapshot snapshot) {
   List<Identity> all() {
-    return snapshot.rows(Identity.class).values().stream()
-        .map(row -> row.as(Identity.class))
-        .toList();
+    return snapshot.values(Identity.class).toList();
   }
 
   Optional<Identity> named(String name) {

@@ -21,9 +21,6 @@ public final class SortedRows {
   /** The rows whose field refers to the target. */
   static List<Row> referring(
       RowSource rows, Class<? extends Message> type, String field, Row target) {
-    return rows.index(type, field, target.uuid().toString()).stream()
-        .flatMap(uuid -> rows.row(type, uuid).stream())
-        .sorted(ORDER)
-        .toList();
+    return rows.streamRows(type, field, target.uuid().toString()).sorted(ORDER).toList();
   }
 }

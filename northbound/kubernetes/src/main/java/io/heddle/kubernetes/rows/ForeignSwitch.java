@@ -150,13 +150,10 @@ final class ForeignSwitch {
   /** Returns the addresses of the routers in a switch, those of the oldest port first. */
   private static List<Address> routers(Row logicalSwitch, Snapshot snapshot) {
     return snapshot
-        .index(LogicalSwitchPort.class, "logical_switch", logicalSwitch.uuid().toString())
-        .stream()
-        .flatMap(uuid -> snapshot.get(LogicalSwitchPort.class, uuid).stream())
+        .values(LogicalSwitchPort.class, "logical_switch", logicalSwitch.uuid().toString())
         .filter(port -> port.getType().equals("router"))
         .map(port -> port.getOptionsOrDefault("router-port", ""))
-        .flatMap(name -> snapshot.index(LogicalRouterPort.class, "name", name).stream())
-        .flatMap(uuid -> snapshot.row(LogicalRouterPort.class, uuid).stream())
+        .flatMap(name -> snapshot.streamRows(LogicalRouterPort.class, "name", name))
         .sorted(Comparator.comparingLong(Row::created).thenComparing(Row::uuid))
         .flatMap(row -> row.as(LogicalRouterPort.class).getNetworksList().stream())
         .flatMap(network -> Prefix.parse(network).stream())

@@ -59,9 +59,8 @@ final class NodeKeys {
     for (var name : outdated) {
       rows.remove(owner(name));
       var note =
-          snapshot.index(Chassis.class, "name", name).stream()
-              .findFirst()
-              .flatMap(uuid -> snapshot.row(Chassis.class, uuid))
+          snapshot
+              .rowByName(Chassis.class, name)
               .flatMap(
                   chassis -> nodes.get(name).flatMap(node -> publish(node, chassis, snapshot)));
       notes.replace(NodeRows.id(owner(name)), note.stream().toList());
@@ -84,8 +83,8 @@ final class NodeKeys {
       rows.replace(new Part(owner(name), Optional.of(subject), Map.of(), List.of(fault)));
     }
     var endpoint =
-        snapshot.index(Encap.class, "chassis", chassis.uuid().toString()).stream()
-            .flatMap(uuid -> snapshot.get(Encap.class, uuid).stream())
+        snapshot
+            .values(Encap.class, "chassis", chassis.uuid().toString())
             .map(Encap::getIp)
             .findFirst();
     var addresses =

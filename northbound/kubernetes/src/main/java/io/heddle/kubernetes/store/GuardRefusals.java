@@ -37,8 +37,8 @@ final class GuardRefusals {
   }
 
   private static boolean limitsDeletions(GuardResult guard, Snapshot snapshot) {
-    return snapshot.rows(Guard.class).values().stream()
-        .map(row -> row.as(Guard.class))
+    return snapshot
+        .values(Guard.class)
         .anyMatch(
             row ->
                 row.getName().equals(guard.getGuard()) && row.getRule().equals("deletes-at-most"));

@@ -19,8 +19,8 @@ final class NodeChassis {
   /** Returns the chassis of a node's port, unless it has ports of other clients. */
   static Optional<Row> of(Row port, Snapshot snapshot) {
     var host = port.as(LogicalSwitchPort.class).getHost();
-    return snapshot.index(Chassis.class, "name", host).stream()
-        .flatMap(uuid -> snapshot.row(Chassis.class, uuid).stream())
+    return snapshot
+        .streamRows(Chassis.class, "name", host)
         .filter(chassis -> isMarked(chassis.as(Chassis.class)))
         .filter(chassis -> ports(chassis, snapshot).allMatch(OwnedRows::isOwned))
         .findFirst();
@@ -32,11 +32,10 @@ final class NodeChassis {
   }
 
   private static Stream<Row> ports(Row chassis, Snapshot snapshot) {
-    return snapshot.index(PortBinding.class, "chassis", chassis.uuid().toString()).stream()
-        .flatMap(uuid -> snapshot.get(PortBinding.class, uuid).stream())
+    return snapshot
+        .values(PortBinding.class, "chassis", chassis.uuid().toString())
         .flatMap(
             binding ->
-                snapshot.index(LogicalSwitchPort.class, "name", binding.getLogicalPort()).stream())
-        .flatMap(uuid -> snapshot.row(LogicalSwitchPort.class, uuid).stream());
+                snapshot.streamRows(LogicalSwitchPort.class, "name", binding.getLogicalPort()));
   }
 }

@@ -96,6 +96,6 @@ final class AssumedHosts {
   }
 
   private static <T extends Message> List<T> rows(Snapshot snapshot, Class<T> type) {
-    return snapshot.valid().rows(type).values().stream().map(row -> row.as(type)).toList();
+    return snapshot.valid().values(type).toList();
   }
 }

@@ -293,6 +293,6 @@ final class Recovery {
   }
 
   private static List<Identity> identities(Snapshot rows) {
-    return rows.rows(Identity.class).values().stream().map(row -> row.as(Identity.class)).toList();
+    return rows.values(Identity.class).toList();
   }
 }

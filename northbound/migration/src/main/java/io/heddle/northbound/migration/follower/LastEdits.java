@@ -95,8 +95,7 @@ public final class LastEdits {
     for (var row : snapshot.rows(LogicalRouterPort.class).values()) {
       cleared.put(row, row.as(LogicalRouterPort.class).toBuilder().removeOptions(key).build());
     }
-    for (var uuid : snapshot.index(LogicalSwitchPort.class, "type", "router")) {
-      var row = snapshot.row(LogicalSwitchPort.class, uuid).orElseThrow();
+    for (var row : snapshot.streamRows(LogicalSwitchPort.class, "type", "router").toList()) {
       cleared.put(row, row.as(LogicalSwitchPort.class).toBuilder().removeOptions(key).build());
     }
     cleared.entrySet().removeIf(port -> port.getKey().value().equals(port.getValue()));

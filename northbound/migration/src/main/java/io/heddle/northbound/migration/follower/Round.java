@@ -69,9 +69,7 @@ final class Round {
 
   /** Returns Heddle's row with this value in a unique index. */
   Optional<Row> find(Class<? extends Message> type, String index, String value) {
-    return snapshot.index(type, index, value).stream()
-        .findFirst()
-        .flatMap(uuid -> snapshot.row(type, uuid));
+    return snapshot.streamRows(type, index, value).findFirst();
   }
 
   Optional<LogicalSwitchPort> port(String name) {
