@@ -187,7 +187,8 @@ final class AnnouncedPorts {
       return AnnouncingPorts.toRouters(logicalSwitch, snapshot);
     }
     var own =
-        Stream.concat(change.before().stream(), change.after().stream())
+        change
+            .sides()
             .map(row -> UUID.fromString(row.as(PortBinding.class).getChassis()))
             .map(chassis -> new Uplink(logicalSwitch, Optional.of(chassis)));
     return Stream.concat(own, Stream.of(Uplink.any(logicalSwitch)))
@@ -195,8 +196,7 @@ final class AnnouncedPorts {
   }
 
   private Stream<UUID> ofVms(Change change) {
-    return Stream.concat(change.before().stream(), change.after().stream())
-        .flatMap(row -> byVm.getOrDefault(row.name(), Set.of()).stream());
+    return change.sides().flatMap(row -> byVm.getOrDefault(row.name(), Set.of()).stream());
   }
 
   private Optional<LogicalSwitchPort> named(String port) {

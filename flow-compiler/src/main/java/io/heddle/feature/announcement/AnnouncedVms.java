@@ -112,7 +112,7 @@ final class AnnouncedVms {
 
   /** The ports whose chassis may have got or lost a physical network with a change. */
   static Stream<UUID> connected(Change change, Snapshot after) {
-    var sides = Stream.concat(change.before().stream(), change.after().stream());
+    var sides = change.sides();
     if (change.kind().type() == LogicalSwitchPort.class) {
       return sides
           .map(row -> row.as(LogicalSwitchPort.class))

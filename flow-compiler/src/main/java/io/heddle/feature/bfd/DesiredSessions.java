@@ -7,7 +7,6 @@ import io.heddle.model.gateway.GatewayChoice;
 import io.heddle.model.gateway.PhysicalNetworks;
 import io.heddle.model.gateway.WatchedExits;
 import io.heddle.model.schema.FormatVersion;
-import io.heddle.model.schema.Row;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.Bfd;
@@ -24,7 +23,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.stream.Stream;
 
 /**
  * The sessions that rows ask for. After a change, only the rows that depend on it are read again.
@@ -63,12 +61,14 @@ final class DesiredSessions {
     } else if (type == Chassis.class) {
       markDependents(new SessionDependency.Host(change.uuid()));
     } else if (type == StaticRoute.class) {
-      versions(change)
+      change
+          .sides()
           .map(row -> row.as(StaticRoute.class).getBfd())
           .filter(session -> !session.isEmpty())
           .forEach(session -> outdated.add(UUID.fromString(session)));
     } else if (type == LogicalRouterPolicy.class) {
-      versions(change)
+      change
+          .sides()
           .flatMap(row -> row.as(LogicalRouterPolicy.class).getBfdSessionsList().stream())
           .forEach(session -> outdated.add(UUID.fromString(session)));
     } else if (type == LogicalRouter.class) {
@@ -77,10 +77,6 @@ final class DesiredSessions {
       change.before().flatMap(Links::routerPort).ifPresent(port -> markPort(after, port));
       change.after().flatMap(Links::routerPort).ifPresent(port -> markPort(after, port));
     }
-  }
-
-  private static Stream<Row> versions(Change change) {
-    return Stream.concat(change.before().stream(), change.after().stream());
   }
 
   private void markDependents(SessionDependency sessionDependency) {

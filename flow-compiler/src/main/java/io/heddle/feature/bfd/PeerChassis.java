@@ -50,17 +50,13 @@ final class PeerChassis {
           .before()
           .ifPresent(row -> hostPorts(row).ifPresent(hostPorts -> hostPorts.remove(row)));
       change.after().ifPresent(row -> hostPorts(row).ifPresent(hostPorts -> hostPorts.add(row)));
-      versions(change).forEach(row -> touch(after, row.as(LogicalSwitchPort.class), touched));
+      change.sides().forEach(row -> touch(after, row.as(LogicalSwitchPort.class), touched));
     } else {
       PortClaims.moved(after, change).stream()
           .flatMap(name -> named(after, name))
           .forEach(port -> touch(after, port, touched));
     }
     return touched;
-  }
-
-  private static Stream<Row> versions(Change change) {
-    return Stream.concat(change.before().stream(), change.after().stream());
   }
 
   /** Whether at most {@code up} changed, as in most changes of ports. */

@@ -45,7 +45,6 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
-import java.util.stream.Stream;
 
 /**
  * Checks the services on the chassis of this member, and writes the results to {@link
@@ -132,8 +131,7 @@ final class ServiceWatch implements PacketInHandler {
           .map(ServiceWatch::options)
           .equals(change.after().map(ServiceWatch::options));
     } else if (type == LogicalSwitchPort.class) {
-      return Stream.concat(change.before().stream(), change.after().stream())
-          .anyMatch(row -> ports.contains(row.name()));
+      return change.sides().anyMatch(row -> ports.contains(row.name()));
     }
     return Ownership.dependsOn(change.kind())
         || type == Migration.class

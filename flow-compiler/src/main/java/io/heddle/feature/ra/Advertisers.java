@@ -20,7 +20,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.stream.Stream;
 
 /**
  * The router ports that advertise themselves, by switch. Commits keep this index up to date, so
@@ -106,7 +105,7 @@ public final class Advertisers implements AutoCloseable {
         change.before().flatMap(Advertisers::routerPort).ifPresent(names::add);
         change.after().flatMap(Advertisers::routerPort).ifPresent(names::add);
       } else if (type == LogicalRouterPort.class) {
-        versions(change).map(Advertisers::name).forEach(names::add);
+        change.sides().map(Advertisers::name).forEach(names::add);
       } else if (type == LogicalRouter.class) {
         after
             .index(LogicalRouterPort.class, "logical_router", change.uuid().toString())
@@ -120,10 +119,6 @@ public final class Advertisers implements AutoCloseable {
     }
     names.forEach(name -> update(after, name));
     changed.ifPresent(all -> all.addAll(names));
-  }
-
-  private static Stream<Row> versions(Change change) {
-    return Stream.concat(change.before().stream(), change.after().stream());
   }
 
   private static String name(Row routerPort) {

@@ -23,11 +23,12 @@ public record AnnouncingPorts(Snapshot before, Snapshot after) {
   public Stream<UUID> affected(Change change) {
     var type = change.kind().type();
     if (type == LogicalSwitchPort.class) {
-      return sides(change).flatMap(this::inNetwork);
+      return change.sides().flatMap(this::inNetwork);
     } else if (type == LogicalRouterPort.class) {
       return ofRouterPort(change);
     } else if (type == Nat.class) {
-      return sides(change)
+      return change
+          .sides()
           .flatMap(row -> row.as(Nat.class).getRoutersList().stream())
           .distinct()
           .flatMap(this::depending);
@@ -57,10 +58,6 @@ public record AnnouncingPorts(Snapshot before, Snapshot after) {
     return routerPorts.stream()
         .flatMap(port -> after.row(LogicalRouterPort.class, port).stream())
         .flatMap(row -> Stream.concat(linked(row), depending(router(row))));
-  }
-
-  private static Stream<Row> sides(Change change) {
-    return Stream.concat(change.before().stream(), change.after().stream());
   }
 
   /** Ports to routers in a switch that gets or loses a port to a physical network. */
@@ -98,12 +95,13 @@ public record AnnouncingPorts(Snapshot before, Snapshot after) {
 
   /** What a router announces at other ports depends on its gateway ports. */
   private Stream<UUID> ofRouterPort(Change change) {
-    var linked = sides(change).flatMap(this::linked);
+    var linked = change.sides().flatMap(this::linked);
     boolean gateway =
         change.before().filter(row -> isGateway(row, before)).isPresent()
             || change.after().filter(row -> isGateway(row, after)).isPresent();
     return gateway
-        ? Stream.concat(linked, sides(change).map(AnnouncingPorts::router).flatMap(this::depending))
+        ? Stream.concat(
+            linked, change.sides().map(AnnouncingPorts::router).flatMap(this::depending))
         : linked;
   }
 

@@ -2,7 +2,6 @@ package io.heddle.model.gateway;
 
 import io.heddle.model.host.RemoteChassis;
 import io.heddle.model.schema.DerivedIndexes;
-import io.heddle.model.schema.Row;
 import io.heddle.model.schema.RowSource;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
@@ -246,19 +245,21 @@ public record GatewayChoice(Origin origin, List<String> candidates) {
       ports = ofRouterChange(after, change);
     } else if (type == GatewayChassis.class) {
       ports =
-          sides(change)
+          change
+              .sides()
               .flatMap(row -> row.as(GatewayChassis.class).getRouterPortsList().stream())
               .map(UUID::fromString);
     } else if (type == HaChassis.class) {
       ports =
-          sides(change)
+          change
+              .sides()
               .flatMap(row -> row.as(HaChassis.class).getGroupsList().stream())
               .flatMap(group -> ports(after, GROUP, group));
     } else if (type == LostGateway.class
         || Drain.isToggledBy(change)
         || (type == Chassis.class
-            && isRenamed(change)
-            && sides(change).anyMatch(row -> isNamed(row.name(), after)))) {
+            && change.changesName()
+            && change.sides().anyMatch(row -> isNamed(row.name(), after)))) {
       return all(after);
     }
     return ports.collect(Collectors.toSet());
@@ -290,7 +291,8 @@ public record GatewayChoice(Origin origin, List<String> candidates) {
 
   private static Stream<UUID> ofRouterChange(Snapshot after, Change change) {
     var names =
-        sides(change)
+        change
+            .sides()
             .map(row -> row.as(LogicalRouter.class).getOptionsOrDefault("chassis", ""))
             .toList();
     boolean same = names.size() == 2 && names.get(0).equals(names.get(1));
@@ -301,10 +303,6 @@ public record GatewayChoice(Origin origin, List<String> candidates) {
   private static boolean isNamed(String chassis, Snapshot snapshot) {
     return isCandidate(chassis, snapshot)
         || !snapshot.index(LogicalRouter.class, DerivedIndexes.ROUTER_CHASSIS, chassis).isEmpty();
-  }
-
-  private static boolean isRenamed(Change change) {
-    return !change.before().map(Row::name).equals(change.after().map(Row::name));
   }
 
   /** Returns all router ports with a gateway of their own or of their router. */
@@ -325,9 +323,5 @@ public record GatewayChoice(Origin origin, List<String> candidates) {
 
   private static Stream<UUID> ports(Snapshot snapshot, String index, String value) {
     return snapshot.index(LogicalRouterPort.class, index, value).stream();
-  }
-
-  private static Stream<Row> sides(Change change) {
-    return Stream.concat(change.before().stream(), change.after().stream());
   }
 }

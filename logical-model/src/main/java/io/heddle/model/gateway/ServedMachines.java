@@ -1,6 +1,5 @@
 package io.heddle.model.gateway;
 
-import io.heddle.model.schema.Row;
 import io.heddle.model.schema.RowSource;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
@@ -12,7 +11,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Ports of type "external" (ovn-nb(5)): machines in a physical network, such as VMs with SR-IOV and
@@ -43,7 +41,8 @@ public final class ServedMachines {
   public static Set<UUID> affected(Snapshot after, Change change) {
     var type = change.kind().type();
     if (type == HaChassis.class) {
-      return sides(change)
+      return change
+          .sides()
           .flatMap(row -> row.as(HaChassis.class).getGroupsList().stream())
           .flatMap(
               group -> after.index(LogicalSwitchPort.class, "ha_chassis_group", group).stream())
@@ -52,17 +51,12 @@ public final class ServedMachines {
     boolean any =
         type == LostGateway.class
             || Drain.isToggledBy(change)
-            || (type == Chassis.class
-                && !change.before().map(Row::name).equals(change.after().map(Row::name)));
+            || (type == Chassis.class && change.changesName());
     return any ? all(after) : Set.of();
   }
 
   /** Returns the ports of all machines. */
   public static Set<UUID> all(Snapshot snapshot) {
     return snapshot.index(LogicalSwitchPort.class, "type", TYPE);
-  }
-
-  private static Stream<Row> sides(Change change) {
-    return Stream.concat(change.before().stream(), change.after().stream());
   }
 }

@@ -245,14 +245,15 @@ public record PortClaims(List<Row> accepted, List<Row> refused) {
     var type = change.kind().type();
     if (type == PortBinding.class) {
       return withDependents(
-          sides(change)
+          change
+              .sides()
               .map(row -> row.as(PortBinding.class).getLogicalPort())
               .collect(Collectors.toSet()),
           after);
     } else if (type == LogicalSwitchPort.class) {
       return change.before().map(PortClaims::place).equals(change.after().map(PortClaims::place))
           ? Set.of()
-          : dependents(sides(change).map(Row::name).collect(Collectors.toSet()), after);
+          : dependents(change.sides().map(Row::name).collect(Collectors.toSet()), after);
     }
     return type == Chassis.class ? withDependents(renamed(after, change), after) : Set.of();
   }
@@ -299,16 +300,16 @@ public record PortClaims(List<Row> accepted, List<Row> refused) {
     if (change.before().map(PortClaims::names).equals(change.after().map(PortClaims::names))) {
       return Set.of();
     }
-    var names = sides(change).map(Row::name).collect(Collectors.toSet());
+    var names = change.sides().map(Row::name).collect(Collectors.toSet());
     var ports = new HashSet<String>();
     var namesakes =
         names.stream().flatMap(name -> after.index(Chassis.class, "hostname", name).stream());
     Stream.concat(change.after().map(Row::uuid).stream(), namesakes)
         .flatMap(chassis -> after.values(PortBinding.class, "chassis", chassis.toString()))
         .forEach(claim -> ports.add(claim.getLogicalPort()));
-    if (sides(change).anyMatch(RemoteChassis::is)) {
+    if (change.sides().anyMatch(RemoteChassis::is)) {
       var requested = new HashSet<>(names);
-      sides(change).forEach(row -> requested.add(row.as(Chassis.class).getHostname()));
+      change.sides().forEach(row -> requested.add(row.as(Chassis.class).getHostname()));
       ports.addAll(named(RequestedChassis.INDEX, requested, after));
       ports.addAll(named(RemoteChassis.BINDING, requested, after));
     }
@@ -318,9 +319,5 @@ public record PortClaims(List<Row> accepted, List<Row> refused) {
   private static List<Object> names(Row chassis) {
     return List.of(
         chassis.name(), chassis.as(Chassis.class).getHostname(), RemoteChassis.is(chassis));
-  }
-
-  private static Stream<Row> sides(Change change) {
-    return Stream.concat(change.before().stream(), change.after().stream());
   }
 }

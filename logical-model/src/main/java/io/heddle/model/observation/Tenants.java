@@ -29,7 +29,7 @@ final class Tenants {
   void follow(List<Change> changes) {
     boolean relinked =
         changes.stream()
-            .flatMap(change -> Stream.concat(change.before().stream(), change.after().stream()))
+            .flatMap(change -> change.sides())
             .anyMatch(
                 row ->
                     row.value() instanceof LogicalRouterPort

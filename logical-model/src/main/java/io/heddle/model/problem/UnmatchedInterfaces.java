@@ -66,9 +66,9 @@ public final class UnmatchedInterfaces {
       var type = change.kind().type();
       if (type == PortBinding.class) {
         check(after, change.uuid(), chassis);
-      } else if (type == LogicalSwitchPort.class && isRenamed(change)) {
+      } else if (type == LogicalSwitchPort.class && change.changesName()) {
         names(change).forEach(renamed::add);
-      } else if (type == Chassis.class && isRenamed(change)) {
+      } else if (type == Chassis.class && change.changesName()) {
         chassis.add(change.uuid());
       }
     }
@@ -87,12 +87,8 @@ public final class UnmatchedInterfaces {
         : Optional.empty();
   }
 
-  private static boolean isRenamed(Change change) {
-    return !change.before().map(Row::name).equals(change.after().map(Row::name));
-  }
-
   private static Stream<String> names(Change change) {
-    return Stream.concat(change.before().stream(), change.after().stream()).map(Row::name);
+    return change.sides().map(Row::name);
   }
 
   private static boolean exists(Snapshot snapshot, String port) {

@@ -91,7 +91,7 @@ final class UnsupportedFeatures {
     if (before.isEmpty() && after.isEmpty()) {
       return false;
     }
-    boolean renamed = !change.before().map(Row::name).equals(change.after().map(Row::name));
+    boolean renamed = change.changesName();
     for (var what : before) {
       if (!after.contains(what)) {
         var matter = new Matter(change.kind(), what);

@@ -1,5 +1,6 @@
 package io.heddle.model.state;
 
+import com.google.protobuf.Message;
 import io.heddle.model.schema.IndexKey;
 import io.heddle.model.schema.Kind;
 import io.heddle.model.schema.Row;
@@ -7,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** Change of one row by a commit; at least one of the two sides is present. */
 public record Change(Kind kind, UUID uuid, Optional<Row> before, Optional<Row> after) {
@@ -30,6 +32,20 @@ public record Change(Kind kind, UUID uuid, Optional<Row> before, Optional<Row> a
 
   private static long bytes(Optional<Row> row) {
     return row.isPresent() ? row.get().value().getSerializedSize() : 0;
+  }
+
+  /** The row before and after the change, as far as it exists. */
+  public Stream<Row> sides() {
+    return Stream.concat(before.stream(), after.stream());
+  }
+
+  public <T extends Message> Stream<T> sides(Class<T> type) {
+    return sides().map(row -> row.as(type));
+  }
+
+  /** Whether the row was created, deleted or renamed. */
+  public boolean changesName() {
+    return !before.map(Row::name).equals(after.map(Row::name));
   }
 
   /** Returns the change that undoes this one. */

@@ -78,20 +78,21 @@ public record ConcernedHosts(Map<UUID, Outdated> parts, boolean all) {
     var type = change.kind().type();
     if (type == Chassis.class) {
       of(change.uuid()).addInfrastructure();
-      rows(change).forEach(row -> addNamesakes(row.as(Chassis.class), after));
+      change.sides().forEach(row -> addNamesakes(row.as(Chassis.class), after));
       PortClaims.moved(after, change).forEach(port -> addRivals(port, after));
     } else if (type == PortBinding.class) {
-      for (var binding : rows(change).map(row -> row.as(PortBinding.class)).toList()) {
+      for (var binding : change.sides(PortBinding.class).toList()) {
         addInterface(binding);
         addRivals(binding.getLogicalPort(), after);
       }
     } else if (type == LogicalSwitchPort.class) {
-      rows(change).forEach(row -> addPort(row.as(LogicalSwitchPort.class), after));
+      change.sides().forEach(row -> addPort(row.as(LogicalSwitchPort.class), after));
     } else if (type == PortGroup.class && !notes(change.before()).equals(notes(change.after()))) {
       ports("port_groups", change.uuid().toString(), after).forEach(port -> addPort(port, after));
     } else if (OF_ONE.contains(type)) {
       var chassis = change.kind().column("chassis");
-      rows(change)
+      change
+          .sides()
           .forEach(row -> of(UUID.fromString(chassis.text(row.value()))).addInfrastructure());
     } else if (ZoneLimits.changesSwitch(change)) {
       ports("logical_switch", change.uuid().toString(), after)
@@ -154,7 +155,8 @@ public record ConcernedHosts(Map<UUID, Outdated> parts, boolean all) {
   private static boolean changesGateways(Change change, Snapshot before, Snapshot after) {
     var type = change.kind().type();
     return (type == GatewayChassis.class || type == HaChassis.class)
-        && rows(change)
+        && change
+            .sides()
             .map(
                 row ->
                     row.value() instanceof HaChassis member
@@ -213,10 +215,10 @@ public record ConcernedHosts(Map<UUID, Outdated> parts, boolean all) {
       return !hosts(change.before()).equals(hosts(change.after()));
     } else if (type.equals(LogicalSwitch.class)) {
       // Patch ports carry the switch's tags inside their own.
-      return rows(change).map(ConcernedHosts::tagging).distinct().count() > 1;
+      return change.sides().map(ConcernedHosts::tagging).distinct().count() > 1;
     }
     return (type.equals(LogicalSwitchPort.class)
-            && rows(change).anyMatch(row -> ProviderPort.is(row.as(LogicalSwitchPort.class))))
+            && change.sides().anyMatch(row -> ProviderPort.is(row.as(LogicalSwitchPort.class))))
         || MirrorTunnels.concernsAllHosts(change)
         || OF_ALL.contains(type);
   }
@@ -238,9 +240,5 @@ public record ConcernedHosts(Map<UUID, Outdated> parts, boolean all) {
 
   private static String tagging(Row logicalSwitch) {
     return logicalSwitch.as(LogicalSwitch.class).getOtherConfigOrDefault("vlan-passthru", "");
-  }
-
-  private static Stream<Row> rows(Change change) {
-    return Stream.concat(change.before().stream(), change.after().stream());
   }
 }

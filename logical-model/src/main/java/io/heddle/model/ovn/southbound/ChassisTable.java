@@ -87,9 +87,7 @@ final class ChassisTable implements RowDerivation {
 
   /** Returns the chassis of an encapsulation that was added, removed or changed. */
   static Stream<UUID> ofEncap(Change change) {
-    return Stream.of(change.before(), change.after())
-        .flatMap(Optional::stream)
-        .map(row -> UUID.fromString(row.as(Encap.class).getChassis()));
+    return change.sides().map(row -> UUID.fromString(row.as(Encap.class).getChassis()));
   }
 
   @Override

@@ -74,7 +74,7 @@ final class HaChassisTable implements RowDerivation {
     if (type == LogicalSwitchPort.class) {
       return HaGroupTable.ofMachines(change).flatMap(group -> members(group, after)).distinct();
     } else if (type == LogicalRouterPort.class) {
-      return SouthboundData.sides(change).flatMap(row -> members(row, after)).distinct();
+      return change.sides().flatMap(row -> members(row, after)).distinct();
     }
     var ofRouters =
         GatewayPortTable.affected(change, before, after)
@@ -87,7 +87,7 @@ final class HaChassisTable implements RowDerivation {
   private static Stream<UUID> naming(Change change, Snapshot before, Snapshot after) {
     var names =
         change.kind().type() == Chassis.class
-            ? SouthboundData.sides(change).map(Row::name)
+            ? change.sides().map(Row::name)
             : change.kind().type() == Encap.class
                 ? ChassisTable.appeared(change, before, after)
                     .flatMap(chassis -> after.get(Chassis.class, chassis).stream())

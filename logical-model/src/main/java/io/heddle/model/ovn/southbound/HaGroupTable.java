@@ -46,8 +46,8 @@ final class HaGroupTable implements RowDerivation {
 
   /** Returns the groups of a switch port before and after a change. */
   static Stream<String> ofMachines(Change change) {
-    return SouthboundData.sides(change)
-        .map(row -> row.as(LogicalSwitchPort.class))
+    return change
+        .sides(LogicalSwitchPort.class)
         .filter(LogicalSwitchPort::hasHaChassisGroup)
         .map(LogicalSwitchPort::getHaChassisGroup);
   }
@@ -71,7 +71,8 @@ final class HaGroupTable implements RowDerivation {
   @Override
   public Stream<UUID> touched(Change change, Snapshot before, Snapshot after) {
     if (change.kind().type() == HaChassis.class) {
-      return SouthboundData.sides(change)
+      return change
+          .sides()
           .flatMap(row -> row.as(HaChassis.class).getGroupsList().stream())
           .map(UUID::fromString);
     } else if (change.kind().type() == LogicalSwitchPort.class) {
@@ -79,7 +80,7 @@ final class HaGroupTable implements RowDerivation {
     }
     var ports =
         change.kind().type() == LogicalRouterPort.class
-            ? SouthboundData.sides(change)
+            ? change.sides()
             : GatewayPortTable.affected(change, before, after)
                 .flatMap(port -> after.row(LogicalRouterPort.class, port).stream());
     return ports

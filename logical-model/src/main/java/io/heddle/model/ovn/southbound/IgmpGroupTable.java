@@ -104,7 +104,7 @@ final class IgmpGroupTable implements RowDerivation {
 
   private static Stream<Row> changed(Change change, Snapshot before, Snapshot after) {
     if (change.kind().type() == IgmpGroup.class) {
-      return SouthboundData.sides(change);
+      return change.sides();
     }
     var ports =
         change.kind().type() == LogicalSwitchPort.class

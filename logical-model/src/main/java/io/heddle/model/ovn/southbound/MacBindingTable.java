@@ -59,8 +59,8 @@ final class MacBindingTable implements RowDerivation {
 
   @Override
   public Stream<UUID> touched(Change change, Snapshot before, Snapshot after) {
-    return Stream.of(change.before(), change.after())
-        .flatMap(Optional::stream)
+    return change
+        .sides()
         .map(Row::name)
         .distinct()
         .flatMap(name -> after.index(MacBinding.class, "logical_port", name).stream());

@@ -92,7 +92,7 @@ final class PortLocations {
             .before()
             .map(PortLocations::names)
             .equals(change.after().map(PortLocations::names))) {
-      chassis = SouthboundData.sides(change);
+      chassis = change.sides();
     }
     return chassis
         .flatMap(row -> names(row).stream())

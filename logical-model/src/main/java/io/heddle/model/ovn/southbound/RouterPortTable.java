@@ -106,8 +106,8 @@ final class RouterPortTable implements RowDerivation {
   @Override
   public Stream<UUID> touched(Change change, Snapshot before, Snapshot after) {
     return change.kind().type() == LogicalSwitchPort.class
-        ? Stream.of(change.before(), change.after())
-            .flatMap(Optional::stream)
+        ? change
+            .sides()
             .flatMap(row -> AnnouncedAddresses.end(row.as(LogicalSwitchPort.class)).stream())
             .distinct()
             .flatMap(name -> after.rowByName(LogicalRouterPort.class, name).stream())

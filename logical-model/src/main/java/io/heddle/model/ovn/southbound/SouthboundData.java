@@ -3,8 +3,6 @@ package io.heddle.model.ovn.southbound;
 import io.heddle.model.relation.Atom;
 import io.heddle.model.relation.Datum;
 import io.heddle.model.relation.UuidSets;
-import io.heddle.model.schema.Row;
-import io.heddle.model.state.Change;
 import io.vavr.collection.TreeMap;
 import io.vavr.collection.TreeSet;
 import java.util.Collection;
@@ -12,7 +10,6 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.stream.Stream;
 
 /** Converts values of rows to OVSDB data. */
 final class SouthboundData {
@@ -75,10 +72,5 @@ final class SouthboundData {
 
   private static String text(Atom atom) {
     return ((Atom.Text) atom).value();
-  }
-
-  /** Returns the row of a change before and after it, as far as it existed. */
-  static Stream<Row> sides(Change change) {
-    return Stream.concat(change.before().stream(), change.after().stream());
   }
 }

@@ -135,8 +135,7 @@ record EvpnImport(
   static boolean changesEnds(Change change) {
     var type = change.kind().type();
     if (type == LogicalSwitchPort.class) {
-      return Stream.concat(change.before().stream(), change.after().stream())
-          .anyMatch(row -> isLink(row.as(LogicalSwitchPort.class)));
+      return change.sides().anyMatch(row -> isLink(row.as(LogicalSwitchPort.class)));
     }
     return type == Encap.class || type == Chassis.class || type == ClusterVersion.class;
   }

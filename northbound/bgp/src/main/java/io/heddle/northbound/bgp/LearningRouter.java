@@ -191,7 +191,7 @@ record LearningRouter(
 
   /** The routers that take part in BGP and may learn in another way after a change. */
   static Stream<UUID> affected(Snapshot before, Snapshot after, Change change) {
-    var sides = Stream.concat(change.before().stream(), change.after().stream());
+    var sides = change.sides();
     var ofGateways =
         GatewayChoice.affected(before, after, change).stream()
             .flatMap(port -> after.row(LogicalRouterPort.class, port).stream());

@@ -17,7 +17,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * Gives all nodes the public WireGuard key that each one reports in its chassis. Only the node's
@@ -42,9 +41,10 @@ final class NodeKeys {
 
   void changed(Change change) {
     if (change.kind().type() == Chassis.class) {
-      versions(change).forEach(row -> outdated.add(row.name()));
+      change.sides().forEach(row -> outdated.add(row.name()));
     } else if (change.kind().type() == Encap.class) {
-      versions(change)
+      change
+          .sides()
           .forEach(row -> movedChassis.add(UUID.fromString(row.as(Encap.class).getChassis())));
     }
   }
@@ -95,10 +95,6 @@ final class NodeKeys {
             .distinct()
             .toList();
     return Optional.of(Notes.wireguard(name, report.group(1), endpoint, addresses));
-  }
-
-  private static Stream<Row> versions(Change change) {
-    return Stream.concat(change.before().stream(), change.after().stream());
   }
 
   private static String owner(String node) {
