@@ -54,7 +54,7 @@ record PortEnd(LogicalSwitchPort port, List<Held> held, String carrier) {
   }
 
   static Stream<Known> addresses(LogicalSwitchPort port) {
-    return PortAddresses.of(port).stream().filter(Known.class::isInstance).map(Known.class::cast);
+    return PortAddresses.known(port);
   }
 
   static Stream<Held> held(Known known) {

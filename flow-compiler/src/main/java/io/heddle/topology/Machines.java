@@ -30,10 +30,8 @@ public final class Machines {
               Topology.MACHINE_ENDS,
               (uuid, network) -> {
                 var port = network.ask(new PortOf(uuid)).orElseThrow();
-                return PortAddresses.of(network.get(LogicalSwitchPort.class, uuid).orElseThrow())
-                    .stream()
-                    .filter(PortAddresses.Known.class::isInstance)
-                    .map(known -> ((PortAddresses.Known) known).mac())
+                return PortAddresses.known(network.get(LogicalSwitchPort.class, uuid).orElseThrow())
+                    .map(known -> known.mac())
                     .distinct()
                     .map(mac -> new Pair<>(new Mac(port.logicalSwitch(), mac), Claim.of(port)))
                     .toList();

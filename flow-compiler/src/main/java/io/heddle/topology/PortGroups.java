@@ -1,15 +1,18 @@
 package io.heddle.topology;
 
 import com.google.common.collect.Lists;
+import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
 import io.heddle.topology.Topology.Port;
+import io.heddle.v1.Acl;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Port groups and their ports; see also {@link GroupSets}. */
 public final class PortGroups {
@@ -96,5 +99,15 @@ public final class PortGroups {
           };
         };
     return new Relation<>(name, Topology.PORTS, pairs);
+  }
+
+  /** The switches that an ACL applies to, directly or through port groups. */
+  public static Stream<UUID> switches(Acl rule, Reads network) {
+    return Stream.concat(
+            rule.getSwitchesList().stream().map(UUID::fromString),
+            rule.getPortGroupsList().stream()
+                .map(UUID::fromString)
+                .flatMap(group -> network.related(SWITCHES_WITH, group).stream()))
+        .distinct();
   }
 }

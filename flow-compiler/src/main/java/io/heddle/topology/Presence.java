@@ -291,4 +291,9 @@ public final class Presence {
         || !network.related(BoundPorts.PORTS_AT, new Site(in, holder.chassis())).isEmpty()
         || !network.related(Topology.LOCAL_PORTS, in).isEmpty();
   }
+
+  /** The layers for flows about the frames of a port. */
+  public static List<Layer> ofFrames(Topology.Port port, Reads network) {
+    return about(port, ConnectedDatapaths.ofFrames(port.logicalSwitch(), network), network);
+  }
 }

@@ -1,6 +1,7 @@
 package io.heddle.topology;
 
 import com.google.common.collect.ImmutableSet;
+import com.google.protobuf.Message;
 import inet.ipaddr.mac.MACAddress;
 import io.heddle.engine.Domain;
 import io.heddle.engine.Facts;
@@ -19,6 +20,7 @@ import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitchPort;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -37,6 +39,17 @@ public final class Routing {
       Comparator.comparingLong(Row::created).thenComparing(Row::uuid);
 
   private Routing() {}
+
+  /** The row that wins a conflict. A single row is not read, so its changes run no query. */
+  public static Optional<UUID> oldest(
+      Class<? extends Message> type, Collection<UUID> rivals, Reads network) {
+    return rivals.size() == 1
+        ? Optional.of(rivals.iterator().next())
+        : rivals.stream()
+            .flatMap(uuid -> network.row(type, uuid).stream())
+            .min(FIRST)
+            .map(Row::uuid);
+  }
 
   /** The fields of a router that flows need. */
   public record Router(UUID uuid, int datapath, boolean enabled) {}
@@ -216,14 +229,19 @@ public final class Routing {
   public record Attachment(String routerPort) implements Query.Inline<Optional<UUID>> {
     @Override
     public Optional<UUID> answer(Reads network) {
-      var leading = network.related(LEADING_TO, routerPort);
-      return leading.size() < 2
-          ? leading.stream().findFirst()
-          : leading.stream()
-              .flatMap(uuid -> network.row(LogicalSwitchPort.class, uuid).stream())
-              .min(FIRST)
-              .map(Row::uuid);
+      return oldest(LogicalSwitchPort.class, network.related(LEADING_TO, routerPort), network);
     }
+  }
+
+  /** The fields of a router port's {@link Attachment}. */
+  public static Optional<Topology.Port> attached(String routerPort, Reads network) {
+    return network.ask(new Attachment(routerPort)).flatMap(at -> network.ask(new PortOf(at)));
+  }
+
+  /** The working router ports that a switch is connected to. */
+  public static Stream<RouterPort> portsAt(UUID logicalSwitch, Reads network) {
+    return network.related(Nodes.ROUTER_PORTS_OF, logicalSwitch).stream()
+        .flatMap(end -> network.ask(new RouterPortBehind(end)).stream());
   }
 
   /** The switch that a router's port leads to. */
@@ -332,14 +350,7 @@ public final class Routing {
   public static <K> RouterPort owner(
       Reads network, Relation<K, UUID> relation, K key, Conflicts out) {
     var ports = network.related(relation, key);
-    var first =
-        ports.size() == 1
-            ? ports.iterator().next()
-            : ports.stream()
-                .flatMap(uuid -> network.row(LogicalRouterPort.class, uuid).stream())
-                .min(FIRST)
-                .map(Row::uuid)
-                .orElseThrow();
+    var first = oldest(LogicalRouterPort.class, ports, network).orElseThrow();
     var owner = network.ask(new RouterPortOf(first)).orElseThrow();
     for (var uuid : ports) {
       if (!uuid.equals(first)

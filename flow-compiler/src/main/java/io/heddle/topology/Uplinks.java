@@ -103,4 +103,11 @@ public final class Uplinks {
           (site, network) -> List.of(new Pair<>(site.logicalSwitch(), site.chassis())));
 
   static final List<Relation<?, ?>> RELATIONS = List.of(NETWORK_PORTS, UPLINKS, CONNECTED_CHASSIS);
+
+  /** Whether a router's port leads to a switch with a physical network. */
+  public static boolean leadsOut(UUID routerPort, Reads network) {
+    return Routing.switchBehind(routerPort, network)
+        .filter(to -> !network.related(NETWORK_PORTS, to).isEmpty())
+        .isPresent();
+  }
 }

@@ -27,9 +27,8 @@ final class PortData {
         .setType(port.getType())
         .setState(state(port))
         .addAllAddresses(
-            PortAddresses.of(port).stream()
-                .filter(PortAddresses.Known.class::isInstance)
-                .flatMap(known -> ((PortAddresses.Known) known).ips().stream())
+            PortAddresses.known(port)
+                .flatMap(known -> known.ips().stream())
                 .limit(WebLimits.VALUES)
                 .map(Address::toString)
                 .toList())

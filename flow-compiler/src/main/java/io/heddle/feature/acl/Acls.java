@@ -38,7 +38,6 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Queries about access rules: what they mean, for which ports, and which packets they match. */
 public final class Acls {
@@ -291,13 +290,7 @@ public final class Acls {
 
   /** The rule that decides if several have the same match and priority: the oldest. */
   static UUID decider(Set<UUID> rivals, Reads network) {
-    return rivals.size() == 1
-        ? rivals.iterator().next()
-        : rivals.stream()
-            .flatMap(uuid -> network.row(Acl.class, uuid).stream())
-            .min(Routing.FIRST)
-            .orElseThrow()
-            .uuid();
+    return Routing.oldest(Acl.class, rivals, network).orElseThrow();
   }
 
   /**
@@ -352,12 +345,7 @@ public final class Acls {
   /** The switches where a rule applies. */
   private static Set<UUID> switches(UUID acl, Reads network) {
     var row = network.get(Acl.class, acl).orElseThrow();
-    return Stream.concat(
-            row.getSwitchesList().stream().map(UUID::fromString),
-            row.getPortGroupsList().stream()
-                .map(UUID::fromString)
-                .flatMap(group -> network.related(PortGroups.SWITCHES_WITH, group).stream()))
-        .collect(Collectors.toSet());
+    return PortGroups.switches(row, network).collect(Collectors.toSet());
   }
 
   /** What is wrong with each rule in any of its scopes. */

@@ -24,7 +24,6 @@ import io.heddle.topology.Addressing;
 import io.heddle.topology.BoundPorts;
 import io.heddle.topology.BoundPorts.Site;
 import io.heddle.topology.BoundPorts.WhereaboutsOf;
-import io.heddle.topology.ConnectedDatapaths;
 import io.heddle.topology.Presence;
 import io.heddle.topology.Topology;
 import io.heddle.topology.Topology.Port;
@@ -232,12 +231,8 @@ final class FilteredPorts {
     if (filter.has(Need.TRACKING)) {
       Answers.emitStandbys(port, network, out);
     }
-    layers(port, network).forEach(layer -> emitRouter(port, filter, layer, network, out));
-  }
-
-  private static List<Layer> layers(Port port, Reads network) {
-    return Presence.about(
-        port, ConnectedDatapaths.ofFrames(port.logicalSwitch(), network), network);
+    Presence.ofFrames(port, network)
+        .forEach(layer -> emitRouter(port, filter, layer, network, out));
   }
 
   private static void emitRouter(
@@ -279,7 +274,7 @@ final class FilteredPorts {
     }
     var filter = network.ask(new FilterOf(port.logicalSwitch()));
     if (!port.groups().isEmpty() || zoneOfLink(port, filter, network).isPresent()) {
-      for (var layer : layers(port, network)) {
+      for (var layer : Presence.ofFrames(port, network)) {
         emitPort(port, filter, ExitBands.PORTS, ofLink(port, filter, network), layer, out);
       }
     }

@@ -55,10 +55,7 @@ final class AnnouncedVms {
   }
 
   private static Optional<PortAddresses.Known> first(LogicalSwitchPort port) {
-    return PortAddresses.of(port).stream()
-        .filter(PortAddresses.Known.class::isInstance)
-        .map(PortAddresses.Known.class::cast)
-        .findFirst();
+    return PortAddresses.known(port).findFirst();
   }
 
   private static Optional<IpAddress> ipv4(PortAddresses.Known known) {

@@ -114,12 +114,6 @@ final class Backends {
 
   /** The load balancer that has a service if several rows contain it: the oldest. */
   static UUID decider(Collection<UUID> rivals, Reads network) {
-    return rivals.size() == 1
-        ? rivals.iterator().next()
-        : rivals.stream()
-            .flatMap(uuid -> network.row(LoadBalancer.class, uuid).stream())
-            .min(Routing.FIRST)
-            .orElseThrow()
-            .uuid();
+    return Routing.oldest(LoadBalancer.class, rivals, network).orElseThrow();
   }
 }

@@ -11,12 +11,12 @@ import io.heddle.feature.gateway.Passages;
 import io.heddle.feature.nat.Gate;
 import io.heddle.feature.nat.Gate.At;
 import io.heddle.flow.IpAddress;
-import io.heddle.model.gateway.GatewayChoice;
 import io.heddle.plan.Layer;
 import io.heddle.topology.BoundPorts.Site;
 import io.heddle.topology.Endpoint;
 import io.heddle.topology.Presence;
 import io.heddle.topology.Residence.ChassisWith;
+import io.heddle.topology.Routing;
 import io.heddle.topology.Routing.RouterPortOf;
 import io.heddle.topology.Topology;
 import io.heddle.topology.Uplinks;
@@ -128,7 +128,7 @@ public final class LocalBackends {
       return hosts.isEmpty()
           ? List.of()
           : network.index(LogicalRouterPort.class, "logical_router", router.toString()).stream()
-              .filter(port -> isGateway(port, network))
+              .filter(port -> Gate.hasOwnGateway(port, network))
               .flatMap(
                   port ->
                       hosts.stream()
@@ -137,11 +137,6 @@ public final class LocalBackends {
               .sorted(Comparator.comparing(At::port).thenComparing(At::chassis))
               .toList();
     }
-  }
-
-  private static boolean isGateway(UUID port, Reads network) {
-    var row = network.get(LogicalRouterPort.class, port).orElseThrow();
-    return GatewayChoice.written(port, row, network).isOfPort();
   }
 
   private static boolean connected(UUID port, UUID chassis, Reads network) {
@@ -153,7 +148,7 @@ public final class LocalBackends {
   private static Optional<UUID> behind(UUID port, Reads network) {
     return network
         .ask(new RouterPortOf(port))
-        .flatMap(found -> Gate.attached(found, network))
+        .flatMap(found -> Routing.attached(found.name(), network))
         .map(Topology.Port::logicalSwitch);
   }
 

@@ -33,6 +33,7 @@ import io.heddle.model.gateway.GatewayChoice;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature.Rule;
 import io.heddle.topology.ConnectedDatapaths.RouterDomain;
+import io.heddle.topology.Routing;
 import io.heddle.topology.Routing.OwnAddress;
 import io.heddle.topology.Routing.PortTowards;
 import io.heddle.topology.Routing.RouterPort;
@@ -87,7 +88,7 @@ final class OutlyingServices {
     }
     return towards.map(List::of).orElse(ports).stream()
         .flatMap(port -> network.ask(new RouterPortOf(port)).stream())
-        .filter(port -> Gate.attached(port, network).isPresent())
+        .filter(port -> Routing.attached(port.name(), network).isPresent())
         .filter(port -> ServiceSources.first(port, ip.family()).isPresent())
         .min(
             Comparator.comparing((RouterPort port) -> !Gate.hasOwnGateway(port.uuid(), network))
@@ -96,7 +97,7 @@ final class OutlyingServices {
 
   private static void emit(Held held, Reads network, Emission.Sink out) {
     var port = network.ask(new RouterPortOf(held.port())).orElseThrow();
-    var at = Gate.attached(port, network).orElseThrow();
+    var at = Routing.attached(port.name(), network).orElseThrow();
     var family = held.ip().family();
     var source = ServiceSources.first(port, family).orElseThrow();
     var gates =

@@ -14,6 +14,7 @@ import io.heddle.feature.nat.Gate.At;
 import io.heddle.feature.nat.Gate.GatesOf;
 import io.heddle.feature.nat.HeldAddress;
 import io.heddle.feature.nat.HeldAddress.Reason;
+import io.heddle.feature.nat.NatKeys;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
 import io.heddle.flow.IpAddress;
@@ -28,12 +29,10 @@ import io.heddle.rule.Templates;
 import io.heddle.topology.Addressing;
 import io.heddle.topology.Addressing.Address;
 import io.heddle.topology.ConnectedDatapaths.RouterDomain;
-import io.heddle.topology.Nodes;
 import io.heddle.topology.Routing;
 import io.heddle.topology.Routing.OwnAddress;
 import io.heddle.topology.Routing.PortTowards;
 import io.heddle.topology.Routing.RouterAddress;
-import io.heddle.topology.Routing.RouterPortBehind;
 import io.heddle.topology.Routing.RouterPortOf;
 import io.heddle.v1.LoadBalancer;
 import io.heddle.v1.LogicalRouterPort;
@@ -217,7 +216,7 @@ final class ServiceAddresses {
           (held, network) ->
               network
                   .ask(new RouterPortOf(held.port()))
-                  .flatMap(port -> Gate.attached(port, network))
+                  .flatMap(port -> Routing.attached(port.name(), network))
                   .map(at -> new Pair<>(new Address(at.logicalSwitch(), held.ip()), held.port()))
                   .stream()
                   .toList());
@@ -227,16 +226,9 @@ final class ServiceAddresses {
       new Relation<>("SERVICE_ROUTES", Domain.keys(HELD), ServiceAddresses::routes);
 
   private static Collection<Pair<RouterAddress, UUID>> routes(Held held, Reads network) {
-    var port = network.ask(new RouterPortOf(held.port()));
-    var attached = port.flatMap(p -> Gate.attached(p, network));
-    if (attached.isEmpty() || network.related(HELD, held).stream().noneMatch(Need::routed)) {
-      return List.of();
-    }
-    return network.related(Nodes.ROUTER_PORTS_OF, attached.get().logicalSwitch()).stream()
-        .flatMap(end -> network.ask(new RouterPortBehind(end)).stream())
-        .filter(other -> !other.router().equals(port.get().router()))
-        .map(other -> new Pair<>(new RouterAddress(other.router(), held.ip()), other.uuid()))
-        .toList();
+    return network.related(HELD, held).stream().anyMatch(Need::routed)
+        ? NatKeys.routes(held.port(), held.ip(), network)
+        : List.of();
   }
 
   static final List<Relation<?, ?>> RELATIONS = List.of(HELD, HOLDERS, ROUTES);
@@ -277,7 +269,7 @@ final class ServiceAddresses {
     if (place.isGateway() && network.ask(new Gate.ZoneOf(port.router())).isEmpty()) {
       return;
     }
-    var at = Gate.attached(port, network).orElseThrow();
+    var at = Routing.attached(port.name(), network).orElseThrow();
     var held = new HeldAddress(address.ip(), port.mac(), port.router(), at, Reason.SERVICE);
     var needs = network.related(HELD, new Held(port.uuid(), address.ip()));
     boolean replies = needs.stream().anyMatch(Need::replies);
@@ -315,7 +307,7 @@ final class ServiceAddresses {
    */
   private static void emitInner(Held held, Reads network, Emission.Sink out) {
     var port = network.ask(new RouterPortOf(held.port()));
-    var at = port.flatMap(p -> Gate.attached(p, network));
+    var at = port.flatMap(p -> Routing.attached(p.name(), network));
     if (at.isEmpty() || network.ask(new PlaceOf(held.port())).isGateway()) {
       return;
     }

@@ -240,7 +240,7 @@ final class ServiceSources {
   /** The router has the address in the network that contains it. */
   static void emitHolder(Address address, Reads network, Emission.Sink out) {
     var port = Routing.owner(network, HOLDERS, address, out::problem);
-    var at = Gate.attached(port, network).orElseThrow();
+    var at = Routing.attached(port.name(), network).orElseThrow();
     new HeldAddress(address.ip(), port.mac(), port.router(), at, Reason.SOURCE)
         .emit(Optional.empty(), network, out);
   }

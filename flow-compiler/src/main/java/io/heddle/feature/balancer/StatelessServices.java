@@ -93,14 +93,9 @@ final class StatelessServices {
     public Boolean answer(Reads network) {
       return GatewayChoice.ofRouter(router, network).isEmpty()
           && network.index(LogicalRouterPort.class, "logical_router", router.toString()).stream()
-                  .filter(port -> isGateway(port, network))
+                  .filter(port -> Gate.hasOwnGateway(port, network))
                   .count()
               > 1;
-    }
-
-    private static boolean isGateway(UUID port, Reads network) {
-      var row = network.get(LogicalRouterPort.class, port).orElseThrow();
-      return GatewayChoice.written(port, row, network).isOfPort();
     }
   }
 

@@ -78,9 +78,8 @@ final class HostPorts {
   }
 
   static Set<IpAddress> ips(LogicalSwitchPort port) {
-    return PortAddresses.of(port).stream()
-        .filter(PortAddresses.Known.class::isInstance)
-        .flatMap(known -> ((PortAddresses.Known) known).ips().stream())
+    return PortAddresses.known(port)
+        .flatMap(known -> known.ips().stream())
         .map(Addressing::ip)
         .collect(Collectors.toSet());
   }

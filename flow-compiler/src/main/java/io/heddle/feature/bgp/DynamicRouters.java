@@ -103,23 +103,12 @@ final class DynamicRouters {
       var physical =
           ports(router, network).stream()
               .flatMap(port -> network.ask(new Routing.RouterPortOf(port)).stream())
-              .filter(port -> isPhysical(port, network))
+              .filter(port -> Uplinks.leadsOut(port.uuid(), network))
               .sorted(Comparator.comparing(RouterPort::name))
               .toList();
-      var bound = physical.stream().filter(port -> hasGateway(port.uuid(), network)).toList();
+      var bound =
+          physical.stream().filter(port -> GatewayChoice.hasGateway(port.uuid(), network)).toList();
       return bound.isEmpty() ? physical : bound;
-    }
-
-    private static boolean isPhysical(RouterPort port, Reads network) {
-      return Routing.switchBehind(port.uuid(), network)
-          .filter(to -> !network.related(Uplinks.NETWORK_PORTS, to).isEmpty())
-          .isPresent();
-    }
-
-    private static boolean hasGateway(UUID port, Reads network) {
-      var choice =
-          GatewayChoice.of(port, network.get(LogicalRouterPort.class, port).orElseThrow(), network);
-      return choice.isOfPort() || choice.origin() == GatewayChoice.Origin.ROUTER;
     }
   }
 

@@ -10,7 +10,6 @@ import io.heddle.topology.Addressing;
 import io.heddle.v1.LogicalSwitchPort;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * The addresses that the clients behind a port get by DHCP. Each MAC address in the port's row has
@@ -21,13 +20,13 @@ final class ClientAddresses {
 
   /** The MAC addresses (48 bits) of the clients that are answered. */
   static List<Long> macs(LogicalSwitchPort port) {
-    return known(port).map(Known::mac).distinct().toList();
+    return PortAddresses.known(port).map(Known::mac).distinct().toList();
   }
 
   /** The first address of a client in a network. */
   static Optional<byte[]> of(LogicalSwitchPort port, byte[] mac, Prefix network) {
     long client = Bits.of(mac).low();
-    return known(port)
+    return PortAddresses.known(port)
         .filter(known -> known.mac() == client)
         .flatMap(known -> known.ips().stream())
         .filter(ip -> contains(network, ip))
@@ -44,10 +43,6 @@ final class ClientAddresses {
       }
     }
     return false;
-  }
-
-  private static Stream<Known> known(LogicalSwitchPort port) {
-    return PortAddresses.of(port).stream().filter(Known.class::isInstance).map(Known.class::cast);
   }
 
   static boolean contains(Prefix network, Address ip) {

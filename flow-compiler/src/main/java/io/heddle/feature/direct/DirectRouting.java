@@ -38,7 +38,6 @@ import io.heddle.topology.Conflicts;
 import io.heddle.topology.ConnectedDatapaths.RouterDomain;
 import io.heddle.topology.GlobalOptions;
 import io.heddle.topology.Routing;
-import io.heddle.topology.Routing.Attachment;
 import io.heddle.topology.Routing.RouterNetwork;
 import io.heddle.topology.Routing.RouterOf;
 import io.heddle.topology.Routing.RouterPort;
@@ -46,7 +45,6 @@ import io.heddle.topology.Topology;
 import io.heddle.topology.Topology.ChassisKey;
 import io.heddle.topology.Topology.DatapathKey;
 import io.heddle.topology.Topology.Port;
-import io.heddle.topology.Topology.PortOf;
 import io.heddle.topology.Uplinks;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalSwitchPort;
@@ -158,8 +156,7 @@ public final class DirectRouting implements Feature {
     if (!port.peer().isEmpty() || !network.ask(new PlaceOf(port.uuid())).everywhere()) {
       return;
     }
-    var at =
-        network.ask(new Attachment(port.name())).flatMap(uuid -> network.ask(new PortOf(uuid)));
+    var at = Routing.attached(port.name(), network);
     if (at.isEmpty()) {
       return;
     }

@@ -10,9 +10,7 @@ import io.heddle.pipeline.PortShare;
 import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
-import io.heddle.plan.Layer;
 import io.heddle.topology.Addressing;
-import io.heddle.topology.ConnectedDatapaths;
 import io.heddle.topology.Nodes;
 import io.heddle.topology.Presence;
 import io.heddle.topology.Segments;
@@ -46,16 +44,11 @@ public final class RoutedQueries implements Feature {
     // VXLAN does not carry the port that a packet came in by.
     var unknown = Match.of(Field.DATAPATH, port.datapath()).and(Field.INPORT, 0);
     var known = List.of(load(Field.INPORT, port.key()));
-    for (var layer : layers(port, network)) {
+    for (var layer : Presence.ofFrames(port, network)) {
       Addressing.macs(port, network)
           .forEach(
               mac -> DnsQueries.emitQueries(unknown.and(Field.ETH_SRC, mac), known, layer, out));
     }
-  }
-
-  private static List<Layer> layers(Port port, Reads network) {
-    return Presence.about(
-        port, ConnectedDatapaths.ofFrames(port.logicalSwitch(), network), network);
   }
 
   private static void emitLink(UUID uuid, Reads network, Emission.Sink out) {
@@ -66,7 +59,7 @@ public final class RoutedQueries implements Feature {
 
   private static void emit(Port port, Reads network, Emission.Sink out) {
     var from = Match.of(Field.DATAPATH, port.datapath()).and(Field.INPORT, port.key());
-    for (var layer : layers(port, network)) {
+    for (var layer : Presence.ofFrames(port, network)) {
       DnsQueries.emitClient(port, PortShare.withoutZone(port), from, layer, network, out);
     }
   }

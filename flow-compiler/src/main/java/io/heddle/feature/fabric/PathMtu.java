@@ -32,14 +32,13 @@ import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
 import io.heddle.rule.RulePlaces;
 import io.heddle.topology.ConnectedDatapaths.RouterDomain;
-import io.heddle.topology.Routing.Attachment;
+import io.heddle.topology.Routing;
 import io.heddle.topology.Routing.RouterPort;
 import io.heddle.topology.Routing.RouterPortOf;
 import io.heddle.topology.Topology.AbilitiesOf;
 import io.heddle.topology.Topology.ChassisKey;
 import io.heddle.topology.Topology.ChassisName;
 import io.heddle.topology.Topology.Port;
-import io.heddle.topology.Topology.PortOf;
 import io.heddle.topology.Underlay;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.Encap;
@@ -192,8 +191,7 @@ public final class PathMtu implements Feature {
               port.mtu().ifPresent(mtu -> emitMeasured(port, mtu, layer, network, out));
               Optional.of(port)
                   .filter(p -> p.peer().isEmpty())
-                  .flatMap(p -> network.ask(new Attachment(p.name())))
-                  .flatMap(at -> network.ask(new PortOf(at)))
+                  .flatMap(p -> Routing.attached(p.name(), network))
                   .ifPresent(at -> out.flow(layer, backIntoRouter(port, at)));
             });
     var row = network.get(LogicalRouterPort.class, uuid).orElseThrow();

@@ -11,10 +11,9 @@ import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.topology.BoundPorts;
-import io.heddle.topology.Routing.Attachment;
+import io.heddle.topology.Routing;
 import io.heddle.topology.Topology;
 import io.heddle.topology.Topology.ChassisName;
-import io.heddle.topology.Topology.PortOf;
 import io.heddle.topology.Underlay;
 import io.heddle.topology.Uplinks;
 import io.heddle.v1.Chassis;
@@ -128,12 +127,7 @@ public final class PromisedMtus implements Feature {
         number(row.getIpv6RaConfigsOrDefault("mtu", ""))
             .filter(mtu -> mtu >= Mtu.LEAST_IPV6 && row.containsIpv6RaConfigs("address_mode"));
     Supplier<Stream<UUID>> switches =
-        () ->
-            network
-                .ask(new Attachment(row.getName()))
-                .flatMap(at -> network.ask(new PortOf(at)))
-                .map(Topology.Port::logicalSwitch)
-                .stream();
+        () -> Routing.attached(row.getName(), network).map(Topology.Port::logicalSwitch).stream();
     fault("ipv6_ra_configs:mtu", promised, switches, network)
         .ifPresent(why -> out.problem(Impact.DEGRADED, "LogicalRouterPort", row.getName(), why));
   }

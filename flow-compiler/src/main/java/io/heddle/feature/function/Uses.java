@@ -57,17 +57,10 @@ public final class Uses {
     var row = network.get(Acl.class, uuid).orElseThrow();
     return FunctionGroups.of(row).stream()
         .filter(group -> network.get(NetworkFunctionGroup.class, group).isPresent())
-        .flatMap(group -> switches(row, network).map(in -> new Pair<>(new Use(in, group), uuid)))
+        .flatMap(
+            group ->
+                PortGroups.switches(row, network).map(in -> new Pair<>(new Use(in, group), uuid)))
         .toList();
-  }
-
-  private static Stream<UUID> switches(Acl rule, Reads network) {
-    return Stream.concat(
-            rule.getSwitchesList().stream().map(UUID::fromString),
-            rule.getPortGroupsList().stream()
-                .map(UUID::fromString)
-                .flatMap(group -> network.related(PortGroups.SWITCHES_WITH, group).stream()))
-        .distinct();
   }
 
   private static Collection<Pair<UUID, Ends>> members(Use use, Reads network) {

@@ -8,9 +8,8 @@ import io.heddle.model.gateway.GatewayChoice.Origin;
 import io.heddle.model.net.Quoted;
 import io.heddle.model.problem.Impact;
 import io.heddle.plan.Emission;
-import io.heddle.topology.Routing.Attachment;
+import io.heddle.topology.Routing;
 import io.heddle.topology.Routing.RouterPort;
-import io.heddle.topology.Topology.PortOf;
 import io.heddle.topology.Uplinks;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.GatewayChassis;
@@ -64,10 +63,7 @@ final class GatewayFaults {
 
   /** The names of the physical networks that the port's switch leads to, normally one. */
   private static String physicalNetworks(RouterPort port, Reads network) {
-    return network
-        .ask(new Attachment(port.name()))
-        .flatMap(at -> network.ask(new PortOf(at)))
-        .stream()
+    return Routing.attached(port.name(), network).stream()
         .flatMap(at -> network.related(Uplinks.NETWORK_PORTS, at.logicalSwitch()).stream())
         .flatMap(uuid -> network.get(LogicalSwitchPort.class, uuid).stream())
         .map(row -> row.getOptionsOrDefault("network_name", ""))

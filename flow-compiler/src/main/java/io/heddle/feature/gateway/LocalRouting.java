@@ -17,11 +17,9 @@ import io.heddle.topology.BoundPorts.Site;
 import io.heddle.topology.ConnectedDatapaths.RouterDomain;
 import io.heddle.topology.Presence;
 import io.heddle.topology.Routing;
-import io.heddle.topology.Routing.Attachment;
 import io.heddle.topology.Routing.RouterPort;
 import io.heddle.topology.Routing.RouterPortOf;
 import io.heddle.topology.Topology;
-import io.heddle.topology.Topology.PortOf;
 import io.heddle.topology.Uplinks;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.LogicalRouterPort;
@@ -159,8 +157,7 @@ public final class LocalRouting {
     return network
         .ask(new RouterPortOf(routerPort))
         .filter(port -> port.peer().isEmpty())
-        .flatMap(port -> network.ask(new Attachment(port.name())))
-        .flatMap(at -> network.ask(new PortOf(at)))
+        .flatMap(port -> Routing.attached(port.name(), network))
         .map(Topology.Port::logicalSwitch);
   }
 

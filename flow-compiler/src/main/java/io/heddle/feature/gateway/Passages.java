@@ -18,11 +18,10 @@ import io.heddle.topology.BoundPorts.Site;
 import io.heddle.topology.ConnectedDatapaths.DomainOf;
 import io.heddle.topology.ConnectedDatapaths.RouterDomain;
 import io.heddle.topology.Presence;
-import io.heddle.topology.Routing.Attachment;
+import io.heddle.topology.Routing;
 import io.heddle.topology.Routing.RouterPort;
 import io.heddle.topology.Routing.RouterPortOf;
 import io.heddle.topology.Topology.Port;
-import io.heddle.topology.Topology.PortOf;
 import io.heddle.v1.LogicalRouterPort;
 import java.util.List;
 import java.util.Optional;
@@ -79,11 +78,7 @@ public final class Passages {
     }
 
     private Exit exit(RouterPort port, GatewayList list, Reads network) {
-      var at =
-          network
-              .ask(new Attachment(port.name()))
-              .flatMap(to -> network.ask(new PortOf(to)))
-              .orElseThrow();
+      var at = Routing.attached(port.name(), network).orElseThrow();
       return new Exit(
           port,
           at,

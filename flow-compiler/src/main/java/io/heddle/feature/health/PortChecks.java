@@ -82,9 +82,8 @@ public record PortChecks(List<Check> checks, List<String> faults) {
   }
 
   private static boolean has(LogicalSwitchPort port, IpAddress ip) {
-    return PortAddresses.of(port).stream()
-        .filter(PortAddresses.Known.class::isInstance)
-        .flatMap(known -> ((PortAddresses.Known) known).ips().stream())
+    return PortAddresses.known(port)
+        .flatMap(known -> known.ips().stream())
         .anyMatch(own -> own.toString().equals(ip.text()));
   }
 }

@@ -31,7 +31,7 @@ final class LinkLocalHops {
             .toList();
     var found = where(ports, port -> lists(port, nexthop, network));
     if (found.isEmpty()) {
-      found = where(ports, port -> leadsOut(port, network));
+      found = where(ports, port -> Uplinks.leadsOut(port.uuid(), network));
     }
     return found.size() == 1 ? Optional.of(found.get(0)) : Optional.empty();
   }
@@ -49,11 +49,5 @@ final class LinkLocalHops {
         || Routing.switchBehind(port.uuid(), network)
             .filter(in -> !network.related(Addressing.PORTS_WITH_IP, new Address(in, ip)).isEmpty())
             .isPresent();
-  }
-
-  private static boolean leadsOut(RouterPort port, Reads network) {
-    return Routing.switchBehind(port.uuid(), network)
-        .filter(in -> !network.related(Uplinks.NETWORK_PORTS, in).isEmpty())
-        .isPresent();
   }
 }

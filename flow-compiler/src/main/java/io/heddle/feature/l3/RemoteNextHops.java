@@ -22,15 +22,13 @@ import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
 import io.heddle.topology.ConnectedDatapaths.RouterDomain;
-import io.heddle.topology.Routing.Attachment;
+import io.heddle.topology.Routing;
 import io.heddle.topology.Routing.RouterPortOf;
 import io.heddle.topology.Topology.Port;
-import io.heddle.topology.Topology.PortOf;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
 
 /**
  * Flows for packets whose IPv6 next hop another chassis has to resolve. The address does not fit
@@ -76,11 +74,7 @@ public final class RemoteNextHops implements Feature {
   private static void emit(HopIpv6 hop, int key, Reads network, Emission.Sink out) {
     var port = network.ask(new RouterPortOf(hop.routerPort())).orElseThrow();
     var attached =
-        port.peer().isEmpty()
-            ? network
-                .ask(new Attachment(port.name()))
-                .flatMap((UUID uuid) -> network.ask(new PortOf(uuid)))
-            : Optional.<Port>empty();
+        port.peer().isEmpty() ? Routing.attached(port.name(), network) : Optional.<Port>empty();
     if (attached.isEmpty()) {
       return;
     }

@@ -12,11 +12,10 @@ import io.heddle.flow.Field;
 import io.heddle.flow.Flag;
 import io.heddle.flow.Register;
 import io.heddle.flow.Stage;
-import io.heddle.topology.Routing.Attachment;
+import io.heddle.topology.Routing;
 import io.heddle.topology.Routing.RouteTable;
 import io.heddle.topology.Routing.RouterPort;
 import io.heddle.topology.Routing.TableNumber;
-import io.heddle.topology.Topology.PortOf;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -34,9 +33,7 @@ public final class RouterEntrance {
             .ask(new TableNumber(new RouteTable(port.router(), port.routeTable())))
             .orElseThrow();
     var copies =
-        network
-            .ask(new Attachment(port.name()))
-            .flatMap(from -> network.ask(new PortOf(from)))
+        Routing.attached(port.name(), network)
             .map(from -> Mirroring.received(from, network))
             .orElse(List.of());
     var entering =

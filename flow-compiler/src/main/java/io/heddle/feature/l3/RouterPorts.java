@@ -39,7 +39,6 @@ import io.heddle.topology.ConnectedDatapaths.EntryLayer;
 import io.heddle.topology.ConnectedDatapaths.RouterDomain;
 import io.heddle.topology.Presence;
 import io.heddle.topology.Routing;
-import io.heddle.topology.Routing.Attachment;
 import io.heddle.topology.Routing.PeerOf;
 import io.heddle.topology.Routing.RouterAddress;
 import io.heddle.topology.Routing.RouterNetwork;
@@ -186,9 +185,7 @@ public final class RouterPorts implements Feature {
     if (peer.isPresent()) {
       PeerLinks.emit(port, peer.get(), table, layer, network, out);
     } else if (port.peer().isEmpty()) {
-      network
-          .ask(new Attachment(port.name()))
-          .flatMap(switchPort -> network.ask(new PortOf(switchPort)))
+      Routing.attached(port.name(), network)
           .ifPresent(
               to ->
                   out.flow(

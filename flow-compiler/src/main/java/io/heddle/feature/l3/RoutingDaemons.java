@@ -139,10 +139,7 @@ public final class RoutingDaemons implements Feature {
   /** Empty unless the daemon's port is in the switch of the router's port, and has a protocol. */
   private static Optional<Redirect> redirect(UUID uuid, Reads network) {
     var row = row(uuid, network);
-    var link =
-        network
-            .ask(new Routing.Attachment(row.getName()))
-            .flatMap(at -> network.ask(new PortOf(at)));
+    var link = Routing.attached(row.getName(), network);
     return network
         .index(LogicalSwitchPort.class, "name", row.getOptionsOrDefault(PORT, ""))
         .stream()

@@ -35,11 +35,10 @@ import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
 import io.heddle.topology.GlobalOptions;
-import io.heddle.topology.Routing.Attachment;
+import io.heddle.topology.Routing;
 import io.heddle.topology.Routing.RouterPort;
 import io.heddle.topology.Routing.RouterPortOf;
 import io.heddle.topology.Routing.TableNumber;
-import io.heddle.topology.Topology.PortOf;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.Nat;
 import io.heddle.v1.StaticRoute;
@@ -345,7 +344,7 @@ public final class SymmetricReplies implements Feature {
 
   private static void emitKnown(UUID uuid, Reads network, Emission.Sink out) {
     var port = network.ask(new RouterPortOf(uuid)).orElseThrow();
-    var at = network.ask(new Attachment(port.name())).flatMap(to -> network.ask(new PortOf(to)));
+    var at = Routing.attached(port.name(), network);
     var layer = layer(port, network);
     if (at.isEmpty() || layer.isEmpty()) {
       return;

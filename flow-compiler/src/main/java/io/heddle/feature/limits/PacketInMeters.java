@@ -18,12 +18,11 @@ import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
 import io.heddle.topology.Nodes;
-import io.heddle.topology.Routing.Attachment;
+import io.heddle.topology.Routing;
 import io.heddle.topology.Routing.RouterPort;
 import io.heddle.topology.Routing.RouterPortOf;
 import io.heddle.topology.Topology.DatapathKey;
 import io.heddle.topology.Topology.Port;
-import io.heddle.topology.Topology.PortOf;
 import io.heddle.v1.LogicalRouterPort;
 import java.util.Arrays;
 import java.util.List;
@@ -86,9 +85,7 @@ public final class PacketInMeters implements Feature {
         .filter(port -> port.peer().isEmpty())
         .ifPresent(
             port -> {
-              network
-                  .ask(new Attachment(port.name()))
-                  .flatMap(at -> network.ask(new PortOf(at)))
+              Routing.attached(port.name(), network)
                   .ifPresent(at -> emitAttached(at, port, network, out));
               ProtocolMeters.emitSearches(port, network, out);
             });

@@ -100,11 +100,7 @@ public final class Migrations implements Feature {
     var port = other.port();
     var protocols = port.requested().announcements();
     var row = network.get(LogicalSwitchPort.class, port.uuid()).orElseThrow();
-    var addresses =
-        PortAddresses.of(row).stream()
-            .filter(PortAddresses.Known.class::isInstance)
-            .map(PortAddresses.Known.class::cast)
-            .toList();
+    var addresses = PortAddresses.known(row).toList();
     var reported = new LinkedHashSet<Match>();
     if (protocols.isEmpty()) {
       addresses.forEach(

@@ -19,6 +19,8 @@ import io.heddle.flow.ReservedPorts;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
 import io.heddle.model.problem.Impact;
+import io.heddle.model.schema.FormatVersion;
+import io.heddle.pipeline.HasVersion;
 import io.heddle.pipeline.PortShare;
 import io.heddle.pipeline.ProtocolLimit;
 import io.heddle.pipeline.ProtocolLimit.Protocol;
@@ -133,7 +135,9 @@ public final class MulticastSnooping implements Feature {
 
   private static void emitLookup(
       Match here, Snooping settings, Stage next, Layer layer, Reads network, Emission.Sink out) {
-    var ranges = network.ask(new LearnsAllGroups()) ? Groups.FLOODED : Groups.UNROUTED;
+    // Before this version, more groups may have receivers that no row names.
+    boolean learnsAll = network.ask(new HasVersion(FormatVersion.ALL_MEMBERSHIPS));
+    var ranges = learnsAll ? Groups.FLOODED : Groups.UNROUTED;
     var flooded = ranges.stream().map(range -> range.to(here));
     int others = settings.floodsUnregistered() ? ReservedPorts.FLOOD : ReservedPorts.MEMBERS;
     Messages.queries(here).forEach(match -> out.flow(layer, flood(QUERIES, match)));

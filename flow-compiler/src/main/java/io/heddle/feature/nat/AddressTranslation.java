@@ -36,6 +36,7 @@ import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
 import io.heddle.punt.PacketIns;
 import io.heddle.topology.Addressing;
+import io.heddle.topology.Routing;
 import io.heddle.topology.Routing.OwnAddress;
 import io.heddle.topology.Routing.RouterPortOf;
 import io.heddle.v1.LogicalRouterPort;
@@ -152,7 +153,10 @@ public final class AddressTranslation implements Feature {
                 });
       }
       var port = places.port().get();
-      if (network.ask(new RouterPortOf(port)).flatMap(p -> Gate.attached(p, network)).isEmpty()
+      if (network
+              .ask(new RouterPortOf(port))
+              .flatMap(p -> Routing.attached(p.name(), network))
+              .isEmpty()
           && network.ask(new PeerLinks.GatewayOf(port)).isEmpty()) {
         var end = network.get(LogicalRouterPort.class, port).orElseThrow().getName();
         faults.add("has no effect: port " + end + " leads to no switch; connect it with one");

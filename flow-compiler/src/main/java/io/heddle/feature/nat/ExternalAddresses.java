@@ -55,7 +55,7 @@ final class ExternalAddresses {
     if (port.isEmpty() || network.ask(new Gate.ZoneOf(port.get().router())).isEmpty()) {
       return;
     }
-    Gate.attached(port.get(), network)
+    Routing.attached(port.get().name(), network)
         .filter(at -> holds(external, port.get(), at, network, out))
         .ifPresent(at -> emit(external, port.get(), at, network, out));
   }

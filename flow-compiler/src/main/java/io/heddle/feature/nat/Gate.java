@@ -24,11 +24,10 @@ import io.heddle.flow.Translation;
 import io.heddle.model.gateway.GatewayChoice;
 import io.heddle.model.migration.KeptZones;
 import io.heddle.plan.Layer;
-import io.heddle.topology.Routing.Attachment;
+import io.heddle.topology.Routing;
 import io.heddle.topology.Routing.RouterPort;
 import io.heddle.topology.Routing.RouterPortOf;
 import io.heddle.topology.Topology.Port;
-import io.heddle.topology.Topology.PortOf;
 import io.heddle.topology.UserspaceDatapath;
 import io.heddle.v1.KeptZone;
 import io.heddle.v1.LogicalRouter;
@@ -187,7 +186,7 @@ public record Gate(RouterPort port, Optional<Port> inSwitch, Zone zone, At at, b
 
   public static Optional<Gate> of(At at, Reads network) {
     var port = network.ask(new RouterPortOf(at.port()));
-    var attached = port.flatMap(p -> attached(p, network));
+    var attached = port.flatMap(p -> Routing.attached(p.name(), network));
     var zone = port.flatMap(p -> network.ask(new ZoneOf(p.router())));
     boolean linked =
         port.filter(p -> !p.peer().isEmpty()).isPresent()
@@ -215,10 +214,6 @@ public record Gate(RouterPort port, Optional<Port> inSwitch, Zone zone, At at, b
   public static boolean hasOwnGateway(UUID port, Reads network) {
     var row = network.get(LogicalRouterPort.class, port).orElseThrow();
     return GatewayChoice.written(port, row, network).isOfPort();
-  }
-
-  public static Optional<Port> attached(RouterPort port, Reads network) {
-    return network.ask(new Attachment(port.name())).flatMap(to -> network.ask(new PortOf(to)));
   }
 
   /** The switch's port at the other end, which every gate of a distributed router has. */

@@ -20,12 +20,11 @@ import io.heddle.model.host.VirtualPort;
 import io.heddle.topology.Addressing;
 import io.heddle.topology.Addressing.Address;
 import io.heddle.topology.Addressing.Mac;
-import io.heddle.topology.Nodes;
+import io.heddle.topology.Routing;
 import io.heddle.topology.Routing.OwnAddress;
 import io.heddle.topology.Routing.PortTowards;
 import io.heddle.topology.Routing.RouterAddress;
 import io.heddle.topology.Routing.RouterPort;
-import io.heddle.topology.Routing.RouterPortBehind;
 import io.heddle.topology.Routing.RouterPortOf;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitchPort;
@@ -124,7 +123,8 @@ public final class NatKeys {
       ofExternals(
           "NAT_HOLDERS",
           (port, ip, network) ->
-              Gate.attached(port, network).map(to -> new Address(to.logicalSwitch(), ip)));
+              Routing.attached(port.name(), network)
+                  .map(to -> new Address(to.logicalSwitch(), ip)));
 
   /** Own addresses of routers that are external addresses as well. */
   static final Relation<RouterAddress, UUID> SHARED =
@@ -145,21 +145,20 @@ public final class NatKeys {
           (uuid, places, rule, network) ->
               addsRoute(uuid, network)
                   ? holders(uuid, places, rule, network).stream()
-                      .flatMap(
-                          at -> routes(new External(at.port(), rule.external()), network).stream())
+                      .flatMap(at -> routes(at.port(), rule.external(), network).stream())
                       .toList()
                   : List.of());
 
-  private static List<Pair<RouterAddress, UUID>> routes(External external, Reads network) {
-    var port = network.ask(new RouterPortOf(external.port()));
-    var attached = port.flatMap(p -> Gate.attached(p, network));
+  public static List<Pair<RouterAddress, UUID>> routes(
+      UUID routerPort, IpAddress ip, Reads network) {
+    var port = network.ask(new RouterPortOf(routerPort));
+    var attached = port.flatMap(p -> Routing.attached(p.name(), network));
     if (attached.isEmpty()) {
       return List.of();
     }
-    return network.related(Nodes.ROUTER_PORTS_OF, attached.get().logicalSwitch()).stream()
-        .flatMap(end -> network.ask(new RouterPortBehind(end)).stream())
+    return Routing.portsAt(attached.get().logicalSwitch(), network)
         .filter(other -> !other.router().equals(port.get().router()))
-        .map(other -> new Pair<>(new RouterAddress(other.router(), external.ip()), other.uuid()))
+        .map(other -> new Pair<>(new RouterAddress(other.router(), ip), other.uuid()))
         .toList();
   }
 
@@ -310,7 +309,7 @@ public final class NatKeys {
               places.scope() instanceof Scope.OfPort own
                   ? network
                       .ask(new RouterPortOf(places.port().orElseThrow()))
-                      .flatMap(port -> Gate.attached(port, network))
+                      .flatMap(port -> Routing.attached(port.name(), network))
                       .map(to -> new Mac(to.logicalSwitch(), own.mac()))
                       .stream()
                       .toList()

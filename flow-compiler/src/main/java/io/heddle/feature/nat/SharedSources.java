@@ -12,6 +12,7 @@ import io.heddle.plan.Decision;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature.Rule;
 import io.heddle.topology.ConnectedDatapaths.RouterDomain;
+import io.heddle.topology.Routing;
 import io.heddle.topology.Routing.RouterPortOf;
 import java.util.List;
 
@@ -29,7 +30,7 @@ final class SharedSources {
 
   private static void emit(SharedSource shared, Reads network, Emission.Sink out) {
     var port = network.ask(new RouterPortOf(shared.port()));
-    var attached = port.flatMap(own -> Gate.attached(own, network));
+    var attached = port.flatMap(own -> Routing.attached(own.name(), network));
     if (attached.isEmpty()) {
       return;
     }

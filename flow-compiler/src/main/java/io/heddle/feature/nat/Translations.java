@@ -17,12 +17,10 @@ import io.heddle.model.gateway.GatewayChoice;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.model.net.Prefix;
 import io.heddle.topology.BoundPorts.Site;
-import io.heddle.topology.Nodes;
 import io.heddle.topology.Residence;
 import io.heddle.topology.Routing;
 import io.heddle.topology.Routing.PortTowards;
 import io.heddle.topology.Routing.RouterPort;
-import io.heddle.topology.Routing.RouterPortBehind;
 import io.heddle.topology.Routing.RouterPortOf;
 import io.heddle.topology.Topology.ChassisName;
 import io.heddle.topology.Topology.PortOf;
@@ -90,18 +88,11 @@ public final class Translations {
       return ports.stream()
           .filter(port -> isGateway(port, network))
           .min(
-              Comparator.<UUID, Boolean>comparing(port -> !leadsOut(port, network))
+              Comparator.<UUID, Boolean>comparing(port -> !Uplinks.leadsOut(port, network))
                   .thenComparing(
                       port ->
                           network.get(LogicalRouterPort.class, port).orElseThrow().getTunnelKey()));
     }
-  }
-
-  /** Whether a router's port leads into a switch with a physical network. */
-  private static boolean leadsOut(UUID port, Reads network) {
-    return Routing.switchBehind(port, network)
-        .filter(to -> !network.related(Uplinks.NETWORK_PORTS, to).isEmpty())
-        .isPresent();
   }
 
   /**
@@ -180,7 +171,7 @@ public final class Translations {
           row.getType().equals("dnat_and_snat")
               && row.hasLogicalPort()
               && row.hasExternalMac()
-              && (leadsOut(gatewayPort, network) || leadsToEdge(gatewayPort, network));
+              && (Uplinks.leadsOut(gatewayPort, network) || leadsToEdge(gatewayPort, network));
       if (!distributed
           || GatewayChoice.ofRouter(UUID.fromString(port.getLogicalRouter()), network)
               .isPresent()) {
@@ -203,7 +194,7 @@ public final class Translations {
           Routing.switchBehind(gatewayPort, network)
               .flatMap(to -> network.first(Uplinks.UPLINKS, new Site(to, chassis)))
               .isPresent();
-      if (!connected && leadsOut(gatewayPort, network)) {
+      if (!connected && Uplinks.leadsOut(gatewayPort, network)) {
         return new Scope.Gateways(
             Optional.of(
                 "port "
@@ -222,8 +213,7 @@ public final class Translations {
     private Optional<String> elsewhere(UUID chassis, UUID vm, Reads network) {
       var router = network.ask(new RouterPortOf(gatewayPort)).map(RouterPort::router);
       var in = network.ask(new PortOf(vm)).orElseThrow().logicalSwitch();
-      return network.related(Nodes.ROUTER_PORTS_OF, in).stream()
-          .flatMap(end -> network.ask(new RouterPortBehind(end)).stream())
+      return Routing.portsAt(in, network)
           .filter(port -> router.equals(Optional.of(port.router())))
           .filter(port -> !network.ask(new LocalRouting.Here(port.uuid(), chassis)))
           .min(Comparator.comparing(RouterPort::name))

@@ -23,9 +23,8 @@ import io.heddle.plan.Layer;
 import io.heddle.topology.ConnectedDatapaths.DomainOf;
 import io.heddle.topology.ConnectedDatapaths.RouterDomain;
 import io.heddle.topology.GlobalOptions;
-import io.heddle.topology.Nodes;
+import io.heddle.topology.Routing;
 import io.heddle.topology.Routing.RouterOf;
-import io.heddle.topology.Routing.RouterPortBehind;
 import io.heddle.topology.Topology.DatapathKey;
 import io.heddle.v1.LogicalSwitch;
 import java.util.ArrayList;
@@ -61,8 +60,7 @@ public final class Observation implements Feature {
           "OBSERVED_ROUTERS",
           Domain.keys(SWITCHES),
           (uuid, network) ->
-              network.related(Nodes.ROUTER_PORTS_OF, uuid).stream()
-                  .flatMap(link -> network.ask(new RouterPortBehind(link)).stream())
+              Routing.portsAt(uuid, network)
                   .map(port -> new Relation.Pair<>(port.router(), uuid))
                   .distinct()
                   .toList());

@@ -43,7 +43,7 @@ import io.heddle.plan.Feature.Rule;
 import io.heddle.plan.Layer;
 import io.heddle.topology.BoundPorts.Site;
 import io.heddle.topology.DuplicateAddresses;
-import io.heddle.topology.Routing.Attachment;
+import io.heddle.topology.Routing;
 import io.heddle.topology.Routing.RouterPort;
 import io.heddle.topology.Routing.RouterPortOf;
 import io.heddle.topology.Topology.ChassisName;
@@ -98,9 +98,7 @@ public final class RoutingHosts implements Feature {
 
   private static void emit(UUID uuid, Reads network, Emission.Sink out) {
     var port = network.ask(new RouterPortOf(uuid));
-    var at =
-        port.flatMap(p -> network.ask(new Attachment(p.name())))
-            .flatMap(to -> network.ask(new PortOf(to)));
+    var at = port.flatMap(p -> Routing.attached(p.name(), network));
     if (at.isEmpty()) {
       return;
     }

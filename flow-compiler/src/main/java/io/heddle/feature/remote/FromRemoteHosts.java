@@ -29,12 +29,11 @@ import io.heddle.plan.Feature;
 import io.heddle.plan.Feature.Rule;
 import io.heddle.plan.Layer;
 import io.heddle.topology.Remotes;
-import io.heddle.topology.Routing.Attachment;
+import io.heddle.topology.Routing;
 import io.heddle.topology.Routing.PeerOf;
 import io.heddle.topology.Routing.RouterPort;
 import io.heddle.topology.Routing.RouterPortOf;
 import io.heddle.topology.Topology.Port;
-import io.heddle.topology.Topology.PortOf;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitchPort;
 import java.util.ArrayList;
@@ -99,10 +98,7 @@ public final class FromRemoteHosts implements Feature {
         .ifPresent(
             port -> {
               network.ask(new PeerOf(uuid)).ifPresent(peer -> emitPeer(port, peer, network, out));
-              network
-                  .ask(new Attachment(port.name()))
-                  .flatMap(at -> network.ask(new PortOf(at)))
-                  .ifPresent(at -> emitFrames(at, network, out));
+              Routing.attached(port.name(), network).ifPresent(at -> emitFrames(at, network, out));
             });
   }
 

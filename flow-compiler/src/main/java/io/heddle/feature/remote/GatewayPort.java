@@ -7,11 +7,10 @@ import io.heddle.flow.Match;
 import io.heddle.model.host.RemoteChassis;
 import io.heddle.topology.Addressing;
 import io.heddle.topology.Remotes;
-import io.heddle.topology.Routing.Attachment;
+import io.heddle.topology.Routing;
 import io.heddle.topology.Routing.RouterPort;
 import io.heddle.topology.Routing.RouterPortOf;
 import io.heddle.topology.Topology.Port;
-import io.heddle.topology.Topology.PortOf;
 import io.heddle.v1.LogicalRouterPort;
 import java.util.List;
 import java.util.Optional;
@@ -33,9 +32,7 @@ record GatewayPort(RouterPort port, Port at, List<UUID> gateways, OptionalInt re
         .filter(port -> !gateways.isEmpty() && port.peer().isEmpty())
         .flatMap(
             port ->
-                network
-                    .ask(new Attachment(port.name()))
-                    .flatMap(at -> network.ask(new PortOf(at)))
+                Routing.attached(port.name(), network)
                     .filter(at -> Addressing.owns(at, port.mac(), network))
                     .map(at -> new GatewayPort(port, at, gateways, redirect)));
   }

@@ -91,13 +91,13 @@ final class LearnableRoutes {
   private static List<Hop> hops(UUID router, RoutingOptions options, Reads network) {
     var ports =
         new TreeSet<>(network.index(LogicalRouterPort.class, "logical_router", router.toString()));
-    boolean bound = ports.stream().anyMatch(port -> hasGateway(port, network));
+    boolean bound = ports.stream().anyMatch(port -> GatewayChoice.hasGateway(port, network));
     var hops = new ArrayList<Hop>();
     for (var port : ports) {
       var behind = Routing.switchBehind(port, network);
       if (options.at(network.get(LogicalRouterPort.class, port).orElseThrow()).learns()
           && (!bound
-              || hasGateway(port, network)
+              || GatewayChoice.hasGateway(port, network)
               || behind.flatMap(in -> EvpnSwitches.of(in, network)).isPresent())) {
         hops.add(new Hop(port, Optional.empty()));
         hops.add(new Hop(port, Optional.of(STRANGER)));
@@ -109,11 +109,5 @@ final class LearnableRoutes {
       }
     }
     return hops;
-  }
-
-  private static boolean hasGateway(UUID port, Reads network) {
-    var row = network.get(LogicalRouterPort.class, port).orElseThrow();
-    var choice = GatewayChoice.of(port, row, network);
-    return choice.isOfPort() || choice.origin() == GatewayChoice.Origin.ROUTER;
   }
 }

@@ -129,15 +129,11 @@ public sealed interface Party {
     @Override
     public Collection<UUID> findSwitches(Reads network) {
       return network.index(LogicalRouterPort.class, "logical_router", router.toString()).stream()
-          .filter(port -> !network.ask(new RouterModel.IsOuter(port)) || !leadsOut(port, network))
+          .filter(
+              port ->
+                  !network.ask(new RouterModel.IsOuter(port)) || !Uplinks.leadsOut(port, network))
           .flatMap(port -> Routing.switchBehind(port, network).stream())
           .toList();
-    }
-
-    private static boolean leadsOut(UUID port, Reads network) {
-      return Routing.switchBehind(port, network)
-          .filter(in -> !network.related(Uplinks.NETWORK_PORTS, in).isEmpty())
-          .isPresent();
     }
 
     @Override

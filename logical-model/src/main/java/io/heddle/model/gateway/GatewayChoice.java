@@ -324,4 +324,10 @@ public record GatewayChoice(Origin origin, List<String> candidates) {
   private static Stream<UUID> ports(Snapshot snapshot, String index, String value) {
     return snapshot.index(LogicalRouterPort.class, index, value).stream();
   }
+
+  /** Whether a router port has gateways of its own, or belongs to a gateway router. */
+  public static boolean hasGateway(UUID port, RowSource rows) {
+    var choice = of(port, rows.get(LogicalRouterPort.class, port).orElseThrow(), rows);
+    return choice.isOfPort() || choice.origin() == Origin.ROUTER;
+  }
 }

@@ -70,7 +70,7 @@ public record HostInterface(LogicalSwitchPort port, String name) {
   }
 
   private Stream<Known> known() {
-    return PortAddresses.of(port).stream().filter(Known.class::isInstance).map(Known.class::cast);
+    return PortAddresses.known(port);
   }
 
   /**

@@ -264,4 +264,9 @@ public sealed interface PortAddresses {
     }
     return words.isEmpty() ? List.of("") : words;
   }
+
+  /** Those addresses of a port that have a MAC address. */
+  static Stream<Known> known(LogicalSwitchPort port) {
+    return of(port).stream().filter(Known.class::isInstance).map(Known.class::cast);
+  }
 }

@@ -2,7 +2,6 @@ package io.heddle.model.problem;
 
 import io.heddle.model.host.PortClaims;
 import io.heddle.model.net.PortAddresses;
-import io.heddle.model.net.PortAddresses.Known;
 import io.heddle.model.net.Quoted;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Change;
@@ -115,10 +114,7 @@ public final class DifferentMacs {
   }
 
   private static Set<Long> macs(LogicalSwitchPort port) {
-    return PortAddresses.of(port).stream()
-        .filter(Known.class::isInstance)
-        .map(known -> ((Known) known).mac())
-        .collect(Collectors.toSet());
+    return PortAddresses.known(port).map(known -> known.mac()).collect(Collectors.toSet());
   }
 
   private static Problem problem(
