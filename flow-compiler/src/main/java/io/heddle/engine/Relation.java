@@ -7,7 +7,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * An index over derived facts. Each subject, such as each row of a kind, contributes pairs; a key's
@@ -122,6 +124,31 @@ public final class Relation<K, V> {
   public static <K, V> Relation<K, V> derived(String name, List<Derivation<K, V>> derivations) {
     return new Relation<>(
         Relation.<K, V>union(name), Optional.empty(), Optional.empty(), List.copyOf(derivations));
+  }
+
+  @SafeVarargs
+  @SuppressWarnings("varargs") // The list copies the array.
+  public static <K, V> Relation<K, V> derived(String name, Derivation<K, V>... derivations) {
+    return derived(name, List.of(derivations));
+  }
+
+  /** Creates a relation that maps each subject to its values. */
+  public static <S, V> Relation<S, V> ofSubjects(
+      String name, Domain<S> of, BiFunction<S, Reads, Stream<V>> values) {
+    return new Relation<>(
+        name, of, (one, reads) -> values.apply(one, reads).map(v -> new Pair<>(one, v)).toList());
+  }
+
+  /** Creates a relation that finds each subject by its keys. */
+  public static <K, S> Relation<K, S> toSubjects(
+      String name, Domain<S> of, BiFunction<S, Reads, Stream<K>> keys) {
+    return new Relation<>(
+        name, of, (one, reads) -> keys.apply(one, reads).map(k -> new Pair<>(k, one)).toList());
+  }
+
+  /** Creates a relation that has all subjects under a single key. */
+  public static <S> Relation<Domain.Once, S> listing(String name, Domain<S> of) {
+    return new Relation<>(name, of, (one, reads) -> List.of(new Pair<>(new Domain.Once(), one)));
   }
 
   /** Creates a relation that maps each key of a domain to itself. */

@@ -2,9 +2,9 @@ package io.heddle.pipeline;
 
 import com.google.protobuf.Message;
 import io.heddle.engine.Derivation;
+import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
-import io.heddle.engine.Relation.Pair;
 import io.heddle.flow.Action;
 import io.heddle.flow.Limit;
 import io.heddle.flow.Punt;
@@ -67,18 +67,15 @@ public record ProtocolLimit(UUID datapath, Protocol protocol) {
       users("LIMITS_OF_ROUTERS", LogicalRouter.class);
 
   private static final Relation<UUID, UUID> ALL =
-      Relation.derived("LIMITS", List.of(Derivation.all(OF_SWITCHES), Derivation.all(OF_ROUTERS)));
+      Relation.derived("LIMITS", Derivation.all(OF_SWITCHES), Derivation.all(OF_ROUTERS));
 
   public static final List<Relation<?, ?>> RELATIONS = List.of(OF_SWITCHES, OF_ROUTERS, ALL);
 
   private static Relation<UUID, UUID> users(String name, Class<? extends Message> type) {
-    return new Relation<>(
+    return Relation.toSubjects(
         name,
-        Copp.class,
-        (copp, network) ->
-            network.index(type, "copp", copp.toString()).stream()
-                .map(user -> new Pair<>(user, copp))
-                .toList());
+        Domain.rows(Copp.class),
+        (copp, network) -> network.index(type, "copp", copp.toString()).stream());
   }
 
   /** The limit; empty if the built-in one applies. */

@@ -4,7 +4,6 @@ import io.heddle.engine.Domain;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
-import io.heddle.engine.Relation.Pair;
 import io.heddle.flow.Stage;
 import java.util.Set;
 import java.util.UUID;
@@ -67,11 +66,8 @@ public final class SwitchNeeds {
   public static Relation<UUID, Need> of(
       String name, Domain<UUID> switches, BiFunction<UUID, Reads, Set<Need>> needs) {
     return NEEDS.part(
-        new Relation<>(
-            name,
-            switches,
-            (uuid, network) ->
-                needs.apply(uuid, network).stream().map(need -> new Pair<>(uuid, need)).toList()));
+        Relation.ofSubjects(
+            name, switches, (uuid, network) -> needs.apply(uuid, network).stream()));
   }
 
   private record SortsRouted(UUID logicalSwitch) implements Query<Boolean> {

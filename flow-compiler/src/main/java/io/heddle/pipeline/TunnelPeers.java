@@ -127,16 +127,13 @@ public final class TunnelPeers {
   private static final Relation<UUID, Layer> DOMAINS =
       Relation.derived(
           "DOMAINS_OF_CHASSIS",
-          List.of(
-              Derivation.each(
-                  Presence.CHASSIS,
-                  (layer, chassis) ->
-                      layer instanceof Layer.Domain
-                          ? List.of(new Pair<>(chassis, layer))
-                          : List.of())));
+          Derivation.each(
+              Presence.CHASSIS,
+              (layer, chassis) ->
+                  layer instanceof Layer.Domain ? List.of(new Pair<>(chassis, layer)) : List.of()));
 
   private static final Relation<Layer, End> IN_DOMAIN =
-      Relation.derived("ENDS_IN_DOMAINS", List.of(Derivation.join(DOMAINS, OTHER_ENDS, Pair::new)));
+      Relation.derived("ENDS_IN_DOMAINS", Derivation.join(DOMAINS, OTHER_ENDS, Pair::new));
 
   private static final Relation<Layer, Layer> LARGE =
       new Relation<>(
@@ -150,8 +147,7 @@ public final class TunnelPeers {
   private static final Relation<UUID, Boolean> IN_LARGE =
       Relation.derived(
           "CHASSIS_IN_LARGE_DOMAINS",
-          List.of(
-              Derivation.join(LARGE, IN_DOMAIN, (domain, end) -> new Pair<>(end.chassis, true))));
+          Derivation.join(LARGE, IN_DOMAIN, (domain, end) -> new Pair<>(end.chassis, true)));
 
   private static final Relation<Layer, Optional<UUID>> PEERS_IN =
       new Relation<>(
@@ -176,9 +172,8 @@ public final class TunnelPeers {
   public static final Relation<Layer, UUID> CHASSIS =
       Relation.derived(
           "CHASSIS_WITH_PEERS",
-          List.of(
-              Derivation.join(PEERS_IN, IN_DOMAIN, TunnelPeers::holding),
-              Derivation.join(PEERS, HUB_ENDS, TunnelPeers::holding)));
+          Derivation.join(PEERS_IN, IN_DOMAIN, TunnelPeers::holding),
+          Derivation.join(PEERS, HUB_ENDS, TunnelPeers::holding));
 
   /** They follow those of {@link Presence}. */
   public static final List<Relation<?, ?>> RELATIONS =

@@ -5,6 +5,7 @@ import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.punt.PacketIns;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * One function of the network, expressed as flows. A feature consists of pure functions from the
@@ -57,6 +58,11 @@ public interface Feature {
   record Rule<K>(Domain<K> domain, Emitter<K> emitter) {
     public static <K> Rule<K> forEach(Domain<K> domain, Emitter<K> emitter) {
       return new Rule<>(domain, emitter);
+    }
+
+    /** Returns a rule whose flows are the same in every network. */
+    public static Rule<Domain.Once> fixed(Consumer<Emission.Sink> emitter) {
+      return new Rule<>(new Domain.Once(), (once, network, out) -> emitter.accept(out));
     }
 
     /** Returns a rule that hands this rule's output to the finishers. */

@@ -13,7 +13,6 @@ import io.heddle.topology.Addressing;
 import io.heddle.topology.Addressing.Addresses;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Function;
@@ -52,11 +51,10 @@ final class GroupAddresses {
   static final Relation<Bucket, IpAddress> DIVIDED =
       Relation.derived(
           "ADDRESSES_IN_BUCKETS",
-          List.of(
-              Derivation.join(
-                  LARGE,
-                  ALL,
-                  (ports, ip) -> new Pair<>(new Bucket(ports, AddressBuckets.bucket(ip)), ip))));
+          Derivation.join(
+              LARGE,
+              ALL,
+              (ports, ip) -> new Pair<>(new Bucket(ports, AddressBuckets.bucket(ip)), ip)));
 
   static boolean isLarge(Family ports, Reads network) {
     return network.ask(new IfLarge(ports)).isPresent();

@@ -29,22 +29,17 @@ public final class EvpnSwitches {
 
   /** The settings of each switch that is connected. */
   public static final Relation<UUID, EvpnSwitch> CONNECTED =
-      new Relation<>(
+      Relation.ofSubjects(
           "EVPN_SWITCHES",
           REQUESTING,
           (uuid, network) ->
               EvpnSwitch.of(row(uuid, network))
                   .filter(own -> obstacle(uuid, network).isEmpty())
-                  .stream()
-                  .map(own -> new Pair<>(uuid, own))
-                  .toList());
+                  .stream());
 
   /** The switches that are connected. */
   public static final Relation<Domain.Once, UUID> ALL =
-      new Relation<>(
-          "ALL_EVPN_SWITCHES",
-          Domain.keys(CONNECTED),
-          (uuid, network) -> List.of(new Pair<>(new Domain.Once(), uuid)));
+      Relation.listing("ALL_EVPN_SWITCHES", Domain.keys(CONNECTED));
 
   static final List<Relation<?, ?>> RELATIONS = List.of(CLAIMS, CONNECTED, ALL);
 

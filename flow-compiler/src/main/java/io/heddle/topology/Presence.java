@@ -62,49 +62,44 @@ public final class Presence {
   private static final Relation<UUID, UUID> IN_SWITCH =
       Relation.derived(
           "CHASSIS_IN_SWITCHES",
-          List.of(
-              Derivation.inverse(BoundPorts.SWITCHES_OF),
-              Derivation.inverse(Machines.SWITCHES_BY_MACHINE),
-              Derivation.inverse(SWITCHES)));
+          Derivation.inverse(BoundPorts.SWITCHES_OF),
+          Derivation.inverse(Machines.SWITCHES_BY_MACHINE),
+          Derivation.inverse(SWITCHES));
 
   private static final Relation<UUID, Layer> BY_SWITCH =
-      new Relation<>(
+      Relation.ofSubjects(
           "LAYERS_BY_SWITCH",
           Domain.keys(IN_SWITCH),
-          (uuid, network) ->
-              layers(uuid, network).stream().map(layer -> new Pair<>(uuid, layer)).toList());
+          (uuid, network) -> layers(uuid, network).stream());
 
   /** The chassis that need each layer, apart from the needs of their domains. */
   private static final Relation<Layer, UUID> DIRECT =
       Relation.derived(
           "CHASSIS_IN_LAYERS",
-          List.of(
-              Derivation.join(BY_SWITCH, IN_SWITCH, Pair::new),
-              Derivation.inverse(LAYERS),
-              Derivation.inverse(GATEWAY_LAYERS)));
+          Derivation.join(BY_SWITCH, IN_SWITCH, Pair::new),
+          Derivation.inverse(LAYERS),
+          Derivation.inverse(GATEWAY_LAYERS));
 
   /** The hosts that translate or balance at a router's port for their own VMs. */
   private static final Relation<UUID, UUID> PASSING =
       Relation.derived(
           "HOSTS_AT_GATEWAY_PORTS",
-          List.of(
-              Derivation.each(
-                  LAYERS,
-                  (chassis, layer) ->
-                      layer instanceof Layer.GatewayPort at
-                          ? List.of(new Pair<>(at.routerPort(), chassis))
-                          : List.of())));
+          Derivation.each(
+              LAYERS,
+              (chassis, layer) ->
+                  layer instanceof Layer.GatewayPort at
+                      ? List.of(new Pair<>(at.routerPort(), chassis))
+                      : List.of()));
 
   private static final Relation<Layer, Layer> BY_DOMAIN =
-      new Relation<>(
+      Relation.ofSubjects(
           "LAYERS_BY_DOMAIN",
           Domain.keys(DOMAIN_SWITCHES),
           (domain, network) ->
               network.related(DOMAIN_SWITCHES, domain).stream()
                   .flatMap(
-                      uuid -> Stream.concat(layers(uuid, network).stream(), choices(uuid, network)))
-                  .map(layer -> new Pair<>(domain, layer))
-                  .toList());
+                      uuid ->
+                          Stream.concat(layers(uuid, network).stream(), choices(uuid, network))));
 
   /** The layers of provider networks with more than {@link #KNOWN_ROUTERS}, with their parts. */
   private static final Relation<Layer, Layer.Routers> DIVIDED =
@@ -124,9 +119,7 @@ public final class Presence {
   private static final Relation<Holder, UUID> HOLDERS =
       Relation.derived(
           "HOLDERS_OF_DIVIDED_LAYERS",
-          List.of(
-              Derivation.join(
-                  DIVIDED, DIRECT, (part, one) -> new Pair<>(new Holder(part, one), one))));
+          Derivation.join(DIVIDED, DIRECT, (part, one) -> new Pair<>(new Holder(part, one), one)));
 
   /**
    * The hosts that find routers like other machines of the physical network. A port for unknown
@@ -179,26 +172,24 @@ public final class Presence {
   public static final Relation<Layer, UUID> CHASSIS =
       Relation.derived(
           "CHASSIS_WITH_LAYERS",
-          List.of(
-              Derivation.all(DIRECT),
-              Derivation.all(WITH_ROUTERS),
-              Derivation.join(BY_DOMAIN, DIRECT, Pair::new),
-              Derivation.join(DOMAIN_LAYERS, DIRECT, Pair::new),
-              Derivation.each(
-                  PortGroups.SETS_AT,
-                  (chassis, set) -> List.of(new Pair<>(new Layer.Groups(set), chassis)))));
+          Derivation.all(DIRECT),
+          Derivation.all(WITH_ROUTERS),
+          Derivation.join(BY_DOMAIN, DIRECT, Pair::new),
+          Derivation.join(DOMAIN_LAYERS, DIRECT, Pair::new),
+          Derivation.each(
+              PortGroups.SETS_AT,
+              (chassis, set) -> List.of(new Pair<>(new Layer.Groups(set), chassis))));
 
   /** The layers of VTEPs that each chassis needs. */
   public static final Relation<UUID, Layer.Vteps> VTEPS =
       Relation.derived(
           "VTEP_LAYERS",
-          List.of(
-              Derivation.each(
-                  CHASSIS,
-                  (layer, chassis) ->
-                      layer instanceof Layer.Vteps vteps
-                          ? List.of(new Pair<>(chassis, vteps))
-                          : List.of())));
+          Derivation.each(
+              CHASSIS,
+              (layer, chassis) ->
+                  layer instanceof Layer.Vteps vteps
+                      ? List.of(new Pair<>(chassis, vteps))
+                      : List.of()));
 
   /** The relations that are updated after the unions. */
   public static final List<Relation<?, ?>> RELATIONS =

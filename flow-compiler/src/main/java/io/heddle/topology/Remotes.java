@@ -51,10 +51,7 @@ public final class Remotes {
 
   /** The same chassis under one key, which exists only if there are any. */
   public static final Relation<Domain.Once, UUID> ALL =
-      new Relation<>(
-          "ALL_OVN_CHASSIS",
-          Domain.keys(CHASSIS),
-          (uuid, network) -> List.of(new Pair<>(new Domain.Once(), uuid)));
+      Relation.listing("ALL_OVN_CHASSIS", Domain.keys(CHASSIS));
 
   /** Whether there is such a chassis. */
   public record Any() implements Query<Boolean> {
@@ -66,13 +63,10 @@ public final class Remotes {
 
   /** Those of these chassis that have ports of a switch. */
   public static final Relation<UUID, UUID> OF_SWITCH =
-      new Relation<>(
+      Relation.toSubjects(
           "OVN_CHASSIS_OF_SWITCH",
           Domain.keys(CHASSIS),
-          (uuid, network) ->
-              network.related(BoundPorts.SWITCHES_OF, uuid).stream()
-                  .map(logicalSwitch -> new Pair<>(logicalSwitch, uuid))
-                  .toList());
+          (uuid, network) -> network.related(BoundPorts.SWITCHES_OF, uuid).stream());
 
   /** Whether such a chassis has a port of a switch, or of one that is linked with it. */
   public record InSegment(UUID logicalSwitch) implements Query<Boolean> {

@@ -318,13 +318,10 @@ public final class Topology {
 
   /** Chassis whose hosts have reported that their datapath lacks a capability. */
   private static final Relation<DatapathCapability, UUID> LACKING =
-      new Relation<>(
+      Relation.toSubjects(
           "LACKING",
-          Chassis.class,
-          (uuid, network) ->
-              network.ask(new AbilitiesOf(uuid)).missing().stream()
-                  .map(capability -> new Pair<>(capability, uuid))
-                  .toList());
+          Domain.rows(Chassis.class),
+          (uuid, network) -> network.ask(new AbilitiesOf(uuid)).missing().stream());
 
   /** Whether any chassis has reported that its datapath lacks a capability. */
   public record AnyLacks(DatapathCapability capability) implements Query<Boolean> {

@@ -248,10 +248,7 @@ public final class Underlay {
 
   /** The different sets of encapsulations that chassis have. */
   public static final Relation<Domain.Once, Set<String>> COMBINATIONS =
-      new Relation<>(
-          "ENCAPSULATIONS",
-          Domain.keys(CHASSIS_WITH),
-          (types, network) -> List.of(new Pair<>(new Domain.Once(), types)));
+      Relation.listing("ENCAPSULATIONS", Domain.keys(CHASSIS_WITH));
 
   /** The protocols for which any chassis has a port that leads to all others. */
   public static final Relation<Domain.Once, TunnelProtocol> SHARED =

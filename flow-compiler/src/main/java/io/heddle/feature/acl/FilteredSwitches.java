@@ -78,7 +78,7 @@ public final class FilteredSwitches implements Feature {
   @Override
   public List<Rule<?>> rules() {
     return List.of(
-        Rule.forEach(new Domain.Once(), (once, network, out) -> emitPassed(out)),
+        Rule.fixed(FilteredSwitches::emitPassed),
         Rule.forEach(Domain.keys(SwitchNeeds.NEEDS), FilteredSwitches::emit),
         Rule.forEach(Domain.keys(BoundPorts.PORTS_AT), FilteredPorts::emitPorts),
         Rule.forEach(Domain.keys(Uplinks.UPLINKS), FilteredPorts::emitUplink),

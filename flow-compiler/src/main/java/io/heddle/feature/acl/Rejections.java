@@ -81,7 +81,7 @@ public final class Rejections implements Feature {
   @Override
   public List<Rule<?>> rules() {
     return List.of(
-        Rule.forEach(new Domain.Once(), (once, network, out) -> emit(out)),
+        Rule.fixed(Rejections::emit),
         Rule.forEach(
             Domain.pairs(
                 SwitchNeeds.NEEDS,

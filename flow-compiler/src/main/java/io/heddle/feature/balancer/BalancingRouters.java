@@ -35,20 +35,14 @@ public final class BalancingRouters {
 
   /** The routers that have the services of a source. */
   public static final Relation<Source, UUID> ROUTERS =
-      new Relation<>(
+      Relation.toSubjects(
           "ROUTERS_WITH_SOURCE",
           Domain.keys(SOURCES),
-          (router, network) ->
-              network.related(SOURCES, router).stream()
-                  .map(source -> new Pair<>(source, router))
-                  .toList());
+          (router, network) -> network.related(SOURCES, router).stream());
 
   /** These routers, under one key. */
   private static final Relation<Domain.Once, UUID> ALL =
-      new Relation<>(
-          "BALANCING_ROUTERS",
-          Domain.keys(SOURCES),
-          (router, network) -> List.of(new Pair<>(new Domain.Once(), router)));
+      Relation.listing("BALANCING_ROUTERS", Domain.keys(SOURCES));
 
   /** Where services come from that a chassis balances as a gateway. */
   static final Relation<UUID, Source> SOURCES_AT =

@@ -5,7 +5,6 @@ import static io.heddle.flow.Action.clear;
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
-import io.heddle.engine.Relation.Pair;
 import io.heddle.feature.balancer.LocalBackends.GatesOf;
 import io.heddle.feature.balancer.Services.Offer;
 import io.heddle.feature.balancer.Services.Source;
@@ -80,15 +79,11 @@ final class LocalServices {
   }
 
   private static <K> Relation<K, Offer> ofServices(String name, Keys<K> keys) {
-    return new Relation<>(
+    return Relation.toSubjects(
         name,
         Domain.keys(Services.OFFERS),
         (offer, network) ->
-            gates(offer, network)
-                .flatMap(at -> keys.of(at, offer, network))
-                .distinct()
-                .map(key -> new Pair<>(key, offer))
-                .toList());
+            gates(offer, network).flatMap(at -> keys.of(at, offer, network)).distinct());
   }
 
   /** The gateway ports at which the chassis of a service balances connections by itself. */

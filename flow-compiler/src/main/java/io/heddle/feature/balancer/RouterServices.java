@@ -82,7 +82,7 @@ public final class RouterServices implements Feature {
   public List<Rule<?>> rules() {
     return Stream.of(
             List.of(
-                Rule.forEach(new Domain.Once(), (once, network, out) -> emit(out)),
+                Rule.fixed(RouterServices::emit),
                 Rule.forEach(Domain.keys(BalancingRouters.SOURCES), RouterServices::emitRouter),
                 Rule.forEach(Domain.keys(Services.SIZES), RouterServices::emitChoice),
                 Rule.forEach(Domain.keys(Services.OFFERS), RouterServices::emitBackends),

@@ -3,7 +3,6 @@ package io.heddle.feature.balancer;
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
-import io.heddle.engine.Relation.Pair;
 import io.heddle.feature.balancer.Services.Source;
 import io.heddle.feature.l3.RouterZones;
 import io.heddle.pipeline.SwitchNeeds;
@@ -34,10 +33,7 @@ final class ServiceNeeds {
 
   private static final Relation<UUID, UUID> ZONES =
       RouterZones.TRANSLATING.part(
-          new Relation<>(
-              "ZONES_FOR_SERVICES",
-              Domain.keys(BalancingRouters.SOURCES),
-              (router, network) -> List.of(new Pair<>(router, router))));
+          Relation.of("ZONES_FOR_SERVICES", Domain.keys(BalancingRouters.SOURCES)));
 
   static final List<Relation<?, ?>> RELATIONS = List.of(OF_SWITCHES, GROUPS, OF_GATEWAYS, ZONES);
 
@@ -69,13 +65,9 @@ final class ServiceNeeds {
 
   private static Relation<UUID, Layer> layers(
       String name, Relation<UUID, Source> sources, Function<Source, Stream<Layer>> layers) {
-    return new Relation<>(
+    return Relation.ofSubjects(
         name,
         Domain.keys(sources),
-        (user, network) ->
-            network.related(sources, user).stream()
-                .flatMap(layers)
-                .map(layer -> new Pair<>(user, layer))
-                .toList());
+        (user, network) -> network.related(sources, user).stream().flatMap(layers));
   }
 }

@@ -6,7 +6,6 @@ import io.heddle.engine.Domain;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
-import io.heddle.engine.Relation.Pair;
 import io.heddle.feature.balancer.Services.Frontend;
 import io.heddle.feature.balancer.Services.Offer;
 import io.heddle.feature.balancer.Services.Source;
@@ -52,7 +51,7 @@ final class StatelessServices {
   private record Reply(At at, Endpoint from, int protocol) {}
 
   private static final Relation<Reply, Offer> REPLY =
-      new Relation<>(
+      Relation.toSubjects(
           "STATELESS_REPLIES",
           Domain.keys(Services.OFFERS),
           (offer, network) ->
@@ -60,9 +59,7 @@ final class StatelessServices {
                   .flatMap(router -> network.ask(new GatesOf(router)).stream())
                   .filter(at -> offer.chassis().filter(c -> !c.equals(at.chassis())).isEmpty())
                   .flatMap(at -> replies(at, offer, network))
-                  .distinct()
-                  .map(reply -> new Pair<>(reply, offer))
-                  .toList());
+                  .distinct());
 
   static final List<Relation<?, ?>> RELATIONS = List.of(REPLY);
 

@@ -89,7 +89,7 @@ public final class SwitchServices implements Feature {
   public List<Rule<?>> rules() {
     var rules =
         List.<Rule<?>>of(
-            Rule.forEach(new Domain.Once(), (once, network, out) -> emit(out)),
+            Rule.fixed(SwitchServices::emit),
             Rule.forEach(Domain.keys(Services.SOURCES_IN), SwitchServices::emitSwitch),
             Rule.forEach(
                 Domain.keys(Services.SIZES),

@@ -55,7 +55,7 @@ final class UnlistedHairpins {
 
   static final List<Rule<?>> RULES =
       List.of(
-          Rule.forEach(new Domain.Once(), (once, network, out) -> emit(out)),
+          Rule.fixed(UnlistedHairpins::emit),
           Rule.forEach(Domain.keys(LOOPS), UnlistedHairpins::emitRequests),
           Rule.forEach(Domain.keys(Services.BACKENDS), UnlistedHairpins::emitReplies));
 

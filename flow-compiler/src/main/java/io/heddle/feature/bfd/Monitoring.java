@@ -2,10 +2,10 @@ package io.heddle.feature.bfd;
 
 import com.google.protobuf.Message;
 import inet.ipaddr.IPAddressString;
+import io.heddle.engine.Domain;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
-import io.heddle.engine.Relation.Pair;
 import io.heddle.feature.neighbour.NeighbourMacs.Neighbour;
 import io.heddle.model.gateway.WatchedExits;
 import io.heddle.model.schema.RowSource;
@@ -59,14 +59,13 @@ public final class Monitoring {
    * several spellings.
    */
   public static final Relation<Neighbour, UUID> SESSIONS =
-      new Relation<>(
+      Relation.toSubjects(
           "BFD_SESSIONS",
-          Bfd.class,
+          Domain.rows(Bfd.class),
           (uuid, network) ->
               Optional.of(uuid)
                   .filter(session -> network.ask(new Used(session)))
                   .flatMap(session -> network.get(Bfd.class, session))
-                  .map(row -> new Pair<>(Neighbour.of(row.getLogicalPort(), row.getDstIp()), uuid))
-                  .stream()
-                  .toList());
+                  .map(row -> Neighbour.of(row.getLogicalPort(), row.getDstIp()))
+                  .stream());
 }

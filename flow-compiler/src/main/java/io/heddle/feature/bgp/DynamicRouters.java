@@ -4,7 +4,6 @@ import io.heddle.engine.Domain;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
-import io.heddle.engine.Relation.Pair;
 import io.heddle.feature.gateway.Gateways;
 import io.heddle.model.bgp.RoutingOptions;
 import io.heddle.model.gateway.GatewayChoice;
@@ -62,19 +61,12 @@ final class DynamicRouters {
   static final Domain<UUID> ROUTERS =
       Domain.rows(LogicalRouter.class, row -> RoutingOptions.of(row).isPresent());
 
-  static final Relation<Domain.Once, UUID> ALL =
-      new Relation<>(
-          "ALL_DYNAMIC_ROUTERS",
-          ROUTERS,
-          (uuid, network) -> List.of(new Pair<>(new Domain.Once(), uuid)));
+  static final Relation<Domain.Once, UUID> ALL = Relation.listing("ALL_DYNAMIC_ROUTERS", ROUTERS);
 
   /** Their ports, each with its router. */
   static final Relation<UUID, UUID> PORTS =
-      new Relation<>(
-          "DYNAMIC_PORTS",
-          ROUTERS,
-          (router, network) ->
-              ports(router, network).stream().map(port -> new Pair<>(port, router)).toList());
+      Relation.toSubjects(
+          "DYNAMIC_PORTS", ROUTERS, (router, network) -> ports(router, network).stream());
 
   static Set<UUID> ports(UUID router, Reads network) {
     return network.index(LogicalRouterPort.class, "logical_router", router.toString());

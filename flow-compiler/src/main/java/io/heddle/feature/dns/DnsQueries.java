@@ -87,7 +87,7 @@ public final class DnsQueries implements Feature {
   @Override
   public List<Rule<?>> rules() {
     return List.of(
-        Rule.forEach(new Domain.Once(), (once, network, out) -> emit(out)),
+        Rule.fixed(DnsQueries::emit),
         Rule.forEach(BoundPorts.placedIn(HasNames.SWITCHES), DnsQueries::emitPort),
         Rule.forEach(Domain.rows(Dns.class), DnsQueries::report));
   }

@@ -82,13 +82,11 @@ public final class DomainAnswers implements Feature {
 
   /** The ports of these groups, with their groups. */
   private static final Relation<UUID, UUID> CLIENTS =
-      new Relation<>(
+      Relation.toSubjects(
           "DNS_CLIENTS",
           Domain.keys(SERVERS),
           (group, network) ->
-              network.index(LogicalSwitchPort.class, "port_groups", group.toString()).stream()
-                  .map(port -> new Pair<>(port, group))
-                  .toList());
+              network.index(LogicalSwitchPort.class, "port_groups", group.toString()).stream());
 
   /** Has one key while there are sets, so that other networks get no flows for heartbeats. */
   private static final Relation<Boolean, UUID> IN_USE =

@@ -78,13 +78,11 @@ final class OwnVteps {
 
   /** The same as pairs, each mapped to its chassis. */
   static final Relation<Site, UUID> SITES =
-      new Relation<>(
+      Relation.toSubjects(
           "EVPN_SITES",
           Domain.keys(SWITCHES_AT),
           (chassis, network) ->
-              network.related(SWITCHES_AT, chassis).stream()
-                  .map(uuid -> new Pair<>(new Site(uuid, chassis), chassis))
-                  .toList());
+              network.related(SWITCHES_AT, chassis).stream().map(uuid -> new Site(uuid, chassis)));
 
   private static final Relation<UUID, UUID> HOSTS =
       new Relation<>(

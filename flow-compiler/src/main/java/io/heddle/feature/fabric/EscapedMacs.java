@@ -37,7 +37,7 @@ public final class EscapedMacs implements Feature {
   @Override
   public List<Rule<?>> rules() {
     return List.of(
-        Rule.forEach(new Domain.Once(), (once, network, out) -> emit(out)),
+        Rule.fixed(EscapedMacs::emit),
         Rule.forEach(Domain.rows(Chassis.class), EscapedMacs::emitOwn));
   }
 

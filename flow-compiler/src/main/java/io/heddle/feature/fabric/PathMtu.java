@@ -75,7 +75,7 @@ public final class PathMtu implements Feature {
   @Override
   public List<Rule<?>> rules() {
     return List.of(
-        Rule.forEach(new Domain.Once(), (once, network, out) -> emit(out)),
+        Rule.fixed(PathMtu::emit),
         Rule.forEach(
             Domain.keys(Underlay.CARRIED),
             (once, network, out) -> emitTunnels(network.related(Underlay.CARRIED, once), out)),

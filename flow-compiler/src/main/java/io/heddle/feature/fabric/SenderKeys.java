@@ -52,7 +52,7 @@ public final class SenderKeys implements Feature {
   @Override
   public List<Rule<?>> rules() {
     return List.of(
-        Rule.forEach(new Domain.Once(), (once, network, out) -> emitOthers(out)),
+        Rule.fixed(SenderKeys::emitOthers),
         Rule.forEach(Domain.rowsWhile(HIDING, LogicalSwitchPort.class), SenderKeys::emit));
   }
 

@@ -2,7 +2,6 @@ package io.heddle.feature.fabric;
 
 import static io.heddle.flow.Action.load;
 
-import io.heddle.engine.Domain;
 import io.heddle.flow.Action;
 import io.heddle.flow.ArrivalTables.TunnelInBands;
 import io.heddle.flow.Bits;
@@ -65,7 +64,7 @@ public final class TunnelProbes implements Feature {
 
   @Override
   public List<Rule<?>> rules() {
-    return List.of(Rule.forEach(new Domain.Once(), (once, network, out) -> emit(out)));
+    return List.of(Rule.fixed(TunnelProbes::emit));
   }
 
   @Override

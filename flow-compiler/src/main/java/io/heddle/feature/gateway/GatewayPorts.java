@@ -77,7 +77,7 @@ public final class GatewayPorts implements Feature {
   @Override
   public List<Rule<?>> rules() {
     return List.of(
-        Rule.forEach(new Domain.Once(), (once, network, out) -> emitDeparture(out)),
+        Rule.fixed(GatewayPorts::emitDeparture),
         Rule.forEach(Domain.keys(Passages.SWITCHES_BY_GATEWAY), GatewayPorts::emitGateway),
         Rule.forEach(Domain.rows(LogicalRouterPort.class), GatewayPorts::emit),
         Rule.forEach(Domain.keys(Passages.ANY_CHOICE), (once, network, out) -> emitChoice(out)),

@@ -89,7 +89,7 @@ public final class Heartbeats implements Feature {
   @Override
   public List<Rule<?>> rules() {
     return List.of(
-        Rule.forEach(new Domain.Once(), (once, network, out) -> emitReturn(out)),
+        Rule.fixed(Heartbeats::emitReturn),
         Rule.forEach(Domain.keys(Remotes.ALL), (once, network, out) -> TunnelSessions.emit(out)),
         Rule.forEach(Domain.rows(Chassis.class), Heartbeats::emit));
   }

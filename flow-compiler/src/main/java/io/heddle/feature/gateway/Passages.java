@@ -26,7 +26,6 @@ import io.heddle.v1.LogicalRouterPort;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -108,11 +107,12 @@ public final class Passages {
       ofChoices("GATEWAY_CHOICES", exit -> List.of(new Pair<>(exit.list, exit.at.logicalSwitch())));
 
   static final Relation<UUID, GatewayList> CHOICES_IN =
-      Relation.derived("GATEWAY_CHOICES_IN", List.of(Derivation.inverse(CHOICES)));
+      Relation.derived("GATEWAY_CHOICES_IN", Derivation.inverse(CHOICES));
 
   static final Relation<Domain.Once, UUID> ANY_CHOICE =
-      derived(
-          "ANY_GATEWAY_CHOICE", CHOICES, (list, to) -> List.of(new Pair<>(new Domain.Once(), to)));
+      Relation.derived(
+          "ANY_GATEWAY_CHOICE",
+          Derivation.each(CHOICES, (list, to) -> List.of(new Pair<>(new Domain.Once(), to))));
 
   static final Relation<Long, String> LISTS_BY_HASH =
       new Relation<>(
@@ -143,22 +143,21 @@ public final class Passages {
 
   /** The gateways of the routers' ports in a switch. */
   public static final Relation<UUID, UUID> GATEWAYS_OF =
-      derived(
+      Relation.derived(
           "GATEWAYS_OF",
-          MEMBERS,
-          (list, chassis) -> List.of(new Pair<>(list.logicalSwitch().orElseThrow(), chassis)));
+          Derivation.each(
+              MEMBERS,
+              (list, chassis) -> List.of(new Pair<>(list.logicalSwitch().orElseThrow(), chassis))));
 
   /** Switches that a chassis is a gateway to, or from. */
   public static final Relation<UUID, UUID> SWITCHES_BY_GATEWAY =
       Presence.SWITCHES.part(
-          Relation.derived("SWITCHES_BY_GATEWAY", List.of(Derivation.inverse(GATEWAYS_OF))));
+          Relation.derived("SWITCHES_BY_GATEWAY", Derivation.inverse(GATEWAYS_OF)));
 
   private static final Relation<UUID, Passage> ON_GATEWAYS =
       Relation.derived(
           "PASSAGES_OF_GATEWAYS",
-          List.of(
-              Derivation.join(
-                  MEMBERS, EXITS, (chassis, exit) -> new Pair<>(chassis, exit.passage))));
+          Derivation.join(MEMBERS, EXITS, (chassis, exit) -> new Pair<>(chassis, exit.passage)));
 
   /** The passages on each host of floating addresses. */
   public static final Relation<UUID, Passage> ON_HOSTS = Relation.union("PASSAGES_OF_HOSTS");
@@ -173,10 +172,9 @@ public final class Passages {
   static final Relation<Layer, UUID> CHASSIS_IN =
       Relation.derived(
           "CHASSIS_IN_DOMAINS",
-          List.of(
-              Derivation.join(DOMAINS, BoundPorts.CHASSIS_OF, Pair::new),
-              Derivation.each(ON_GATEWAYS, Passages::sides),
-              Derivation.each(ON_HOSTS, Passages::sides)));
+          Derivation.join(DOMAINS, BoundPorts.CHASSIS_OF, Pair::new),
+          Derivation.each(ON_GATEWAYS, Passages::sides),
+          Derivation.each(ON_HOSTS, Passages::sides));
 
   static final List<Relation<?, ?>> RELATIONS =
       List.of(
@@ -191,31 +189,35 @@ public final class Passages {
           SWITCHES_BY_GATEWAY,
           ON_GATEWAYS,
           Presence.GATEWAYS.part(
-              derived(
+              Relation.derived(
                   "SITES_OF_GATEWAYS",
-                  GATEWAYS_OF,
-                  (to, chassis) -> List.of(new Pair<>(new Site(to, chassis), chassis)))),
+                  Derivation.each(
+                      GATEWAYS_OF,
+                      (to, chassis) -> List.of(new Pair<>(new Site(to, chassis), chassis))))),
           Presence.GATEWAY_LAYERS.part(
-              derived(
+              Relation.derived(
                   "LAYERS_BY_GATEWAY",
-                  ON_GATEWAYS,
-                  (chassis, at) ->
-                      on(
-                          chassis,
-                          at.inside,
-                          new Layer.GatewayPort(at.routerPort),
-                          new Layer.Gateways(at.routerPort)))),
+                  Derivation.each(
+                      ON_GATEWAYS,
+                      (chassis, at) ->
+                          on(
+                              chassis,
+                              at.inside,
+                              new Layer.GatewayPort(at.routerPort),
+                              new Layer.Gateways(at.routerPort))))),
           ON_HOSTS,
           Presence.SWITCHES.part(
-              derived(
+              Relation.derived(
                   "SWITCHES_BY_PASSAGE",
-                  ON_HOSTS,
-                  (chassis, at) -> List.of(new Pair<>(chassis, at.logicalSwitch)))),
+                  Derivation.each(
+                      ON_HOSTS, (chassis, at) -> List.of(new Pair<>(chassis, at.logicalSwitch))))),
           Presence.LAYERS.part(
-              derived(
+              Relation.derived(
                   "LAYERS_BY_PASSAGE",
-                  ON_HOSTS,
-                  (chassis, at) -> on(chassis, at.inside, new Layer.GatewayPort(at.routerPort)))),
+                  Derivation.each(
+                      ON_HOSTS,
+                      (chassis, at) ->
+                          on(chassis, at.inside, new Layer.GatewayPort(at.routerPort))))),
           DOMAINS,
           CHASSIS_IN);
 
@@ -244,10 +246,5 @@ public final class Passages {
         FACTS,
         (Optional<Exit> found) ->
             found.filter(exit -> exit.list.isChoice()).map(pairs).orElse(List.of()));
-  }
-
-  private static <A, B, K, V> Relation<K, V> derived(
-      String name, Relation<A, B> source, BiFunction<A, B, List<Pair<K, V>>> pairs) {
-    return Relation.derived(name, List.of(Derivation.each(source, pairs)));
   }
 }

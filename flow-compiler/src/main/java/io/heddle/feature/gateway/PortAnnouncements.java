@@ -91,16 +91,14 @@ public final class PortAnnouncements implements Feature {
 
   private static final Relation<Batch, Frame> FRAMES =
       Relation.derived(
-          "ANNOUNCEMENTS",
-          List.of(Derivation.join(PORTS, GatewayPeers.SEATS, PortAnnouncements::frame)));
+          "ANNOUNCEMENTS", Derivation.join(PORTS, GatewayPeers.SEATS, PortAnnouncements::frame));
 
   /** The batches of each gateway, counted once for each of their ports. */
   private static final Relation<UUID, Integer> SIZES =
       Relation.derived(
           "ANNOUNCED_BATCHES",
-          List.of(
-              Derivation.each(
-                  FRAMES, (batch, frame) -> List.of(new Pair<>(batch.gateway(), batch.number())))));
+          Derivation.each(
+              FRAMES, (batch, frame) -> List.of(new Pair<>(batch.gateway(), batch.number()))));
 
   /** A relation, so that a new port does not concern all readers of {@link Paced}. */
   private static final Relation<UUID, Boolean> PACED =

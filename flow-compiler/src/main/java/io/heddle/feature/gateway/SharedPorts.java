@@ -71,7 +71,7 @@ public final class SharedPorts implements Feature {
   @Override
   public List<Rule<?>> rules() {
     return List.of(
-        Rule.forEach(new Domain.Once(), (once, network, out) -> emitSpeech(out)),
+        Rule.fixed(SharedPorts::emitSpeech),
         GatewayPeers.forEachSeat(SharedPorts::emit),
         Rule.forEach(Domain.keys(ArpProxy.MACS), SharedPorts::emitProxy),
         Rule.forEach(Domain.keys(GatewayPeers.SHARED_PORTS), SharedPorts::emitSite));

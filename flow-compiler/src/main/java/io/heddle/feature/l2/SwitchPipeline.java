@@ -3,7 +3,6 @@ package io.heddle.feature.l2;
 import static io.heddle.flow.Action.load;
 import static io.heddle.flow.Action.resubmit;
 
-import io.heddle.engine.Domain;
 import io.heddle.flow.ArrivalTables.TunnelInBands;
 import io.heddle.flow.Bits;
 import io.heddle.flow.EgressTables.DeliverBands;
@@ -40,7 +39,7 @@ public final class SwitchPipeline implements Feature {
 
   @Override
   public List<Rule<?>> rules() {
-    return List.of(Rule.forEach(new Domain.Once(), (once, network, out) -> emit(out)));
+    return List.of(Rule.fixed(SwitchPipeline::emit));
   }
 
   private static void emit(Emission.Sink out) {

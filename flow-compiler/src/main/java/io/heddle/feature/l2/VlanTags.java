@@ -48,7 +48,7 @@ public final class VlanTags implements Feature {
   @Override
   public List<Rule<?>> rules() {
     return List.of(
-        Rule.forEach(new Domain.Once(), (once, network, out) -> emitDrops(out)),
+        Rule.fixed(VlanTags::emitDrops),
         Rule.forEach(Domain.rows(LogicalSwitch.class, PortVlans::passes), VlanTags::emitPassing));
   }
 

@@ -1,6 +1,5 @@
 package io.heddle.feature.l3;
 
-import io.heddle.engine.Domain;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
 import io.heddle.flow.IpAddress;
@@ -33,7 +32,7 @@ public final class Martians implements Feature {
 
   @Override
   public List<Rule<?>> rules() {
-    return List.of(Rule.forEach(new Domain.Once(), (once, network, out) -> emit(out)));
+    return List.of(Rule.fixed(Martians::emit));
   }
 
   private static void emit(Emission.Sink out) {

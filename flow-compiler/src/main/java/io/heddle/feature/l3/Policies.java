@@ -1,5 +1,6 @@
 package io.heddle.feature.l3;
 
+import io.heddle.engine.Domain;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
@@ -251,16 +252,14 @@ public final class Policies {
 
   /** The policies for each case; there should be only one. */
   public static final Relation<Case, UUID> CASES =
-      new Relation<>(
+      Relation.toSubjects(
           "CASES",
-          LogicalRouterPolicy.class,
+          Domain.rows(LogicalRouterPolicy.class),
           (uuid, network) ->
               all(uuid, network).stream()
                   .flatMap(
                       policy ->
-                          IntStream.range(0, policy.products().size()).mapToObj(policy::decided))
-                  .map(decided -> new Pair<>(decided, uuid))
-                  .toList());
+                          IntStream.range(0, policy.products().size()).mapToObj(policy::decided)));
 
   /**
    * The policy that decides a case: the oldest, first of those for all chassis. A policy whose next

@@ -3,7 +3,6 @@ package io.heddle.feature.l3;
 import static io.heddle.flow.Action.load;
 import static io.heddle.flow.Action.move;
 
-import io.heddle.engine.Domain;
 import io.heddle.feature.fabric.NextHopMacs;
 import io.heddle.flow.Action;
 import io.heddle.flow.ArrivalTables.TunnelInBands;
@@ -61,7 +60,7 @@ public final class RouterPipeline implements Feature {
 
   @Override
   public List<Rule<?>> rules() {
-    return List.of(Rule.forEach(new Domain.Once(), (once, network, out) -> emit(out)));
+    return List.of(Rule.fixed(RouterPipeline::emit));
   }
 
   /** The replies to all packet-ins that ask for an ICMP error or a TCP reset, of any feature. */

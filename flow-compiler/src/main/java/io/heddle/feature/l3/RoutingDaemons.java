@@ -85,12 +85,10 @@ public final class RoutingDaemons implements Feature {
 
   /** The router ports of each daemon's port. */
   private static final Relation<UUID, UUID> DAEMONS =
-      new Relation<>(
+      Relation.toSubjects(
           "ROUTING_DAEMONS",
           REQUESTING,
-          (uuid, network) ->
-              redirect(uuid, network).map(to -> new Pair<>(to.daemon().uuid(), uuid)).stream()
-                  .toList());
+          (uuid, network) -> redirect(uuid, network).map(to -> to.daemon().uuid()).stream());
 
   /** Packets from another router of the switch need the daemon's port on each of its hosts. */
   private static final Relation<Layer, UUID> IN_DOMAINS =

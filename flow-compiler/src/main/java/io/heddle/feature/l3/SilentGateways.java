@@ -3,7 +3,6 @@ package io.heddle.feature.l3;
 import static io.heddle.flow.Action.clear;
 import static io.heddle.flow.Action.set;
 
-import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.flow.Action;
@@ -52,7 +51,7 @@ public final class SilentGateways implements Feature {
 
   @Override
   public List<Rule<?>> rules() {
-    return List.of(Rule.forEach(new Domain.Once(), (once, network, out) -> emit(out)));
+    return List.of(Rule.fixed(SilentGateways::emit));
   }
 
   /** The action for packets that enter a router. */

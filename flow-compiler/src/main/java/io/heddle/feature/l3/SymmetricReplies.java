@@ -9,7 +9,6 @@ import io.heddle.engine.Domain;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
-import io.heddle.engine.Relation.Pair;
 import io.heddle.feature.gateway.Gateways.PlaceOf;
 import io.heddle.feature.l3.Routes.Hop;
 import io.heddle.feature.l3.Routes.HopOf;
@@ -145,22 +144,17 @@ public final class SymmetricReplies implements Feature {
       Domain.rows(StaticRoute.class, row -> row.containsOptions(OPTION));
 
   private static final Relation<Range, UUID> RANGES =
-      new Relation<>(
+      Relation.toSubjects(
           "SYMMETRIC_RANGES",
           ROWS,
           (uuid, network) ->
-              network.ask(new WayOf(uuid)).port().stream()
-                  .map(port -> new Pair<>(range(uuid, port, network), uuid))
-                  .toList());
+              network.ask(new WayOf(uuid)).port().stream().map(port -> range(uuid, port, network)));
 
   private static final Relation<UUID, UUID> PORTS =
-      new Relation<>(
+      Relation.toSubjects(
           "SYMMETRIC_PORTS",
           ROWS,
-          (uuid, network) ->
-              network.ask(new WayOf(uuid)).port().stream()
-                  .map(port -> new Pair<>(port.uuid(), uuid))
-                  .toList());
+          (uuid, network) -> network.ask(new WayOf(uuid)).port().stream().map(port -> port.uuid()));
 
   private static Range range(UUID route, RouterPort port, Reads network) {
     var key = Routes.key(network.get(StaticRoute.class, route).orElseThrow());

@@ -48,7 +48,7 @@ public final class PacketInMeters implements Feature {
   @Override
   public List<Rule<?>> rules() {
     return List.of(
-        Rule.forEach(new Domain.Once(), (once, network, out) -> emitShared(out)),
+        Rule.fixed(PacketInMeters::emitShared),
         Rule.forEach(Domain.keys(Nodes.ROUTER_PORTS_OF), PacketInMeters::emitSwitch),
         Rule.forEach(Domain.rows(LogicalRouterPort.class), PacketInMeters::emitPort));
   }

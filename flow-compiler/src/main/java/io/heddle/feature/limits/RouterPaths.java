@@ -46,15 +46,14 @@ public final class RouterPaths {
 
   /** Routers with those of their ports that have an MTU of their own. */
   private static final Relation<Node, UUID> CHECKING =
-      new Relation<>(
+      Relation.toSubjects(
           "CHECKING",
           Routing.ports(port -> port.mtu().isPresent()),
           (uuid, network) ->
               network
                   .ask(new RouterPortOf(uuid))
-                  .map(port -> new Pair<>(network.ask(new RouterNode(port.router())), uuid))
-                  .stream()
-                  .toList());
+                  .map(port -> network.ask(new RouterNode(port.router())))
+                  .stream());
 
   /** These routers, by the first of the nodes that they are connected with. */
   private static final Relation<Node, Node> CHECKING_IN =

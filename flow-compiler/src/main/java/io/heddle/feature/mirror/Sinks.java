@@ -103,13 +103,12 @@ final class Sinks {
   /** The hosts of the ports that get copies, which may come from any network. */
   static final Relation<UUID, UUID> HOSTS =
       TunnelPeers.HUBS.part(
-          new Relation<>(
+          Relation.toSubjects(
               "HOSTS_OF_SINKS",
               Domain.rows(Mirror.class, row -> row.getType().equals("lport")),
               (uuid, network) ->
                   placed(network.get(Mirror.class, uuid).orElseThrow().getSink(), network).stream()
-                      .map(sink -> new Pair<>(sink.binding().chassis(), uuid))
-                      .toList()));
+                      .map(sink -> sink.binding().chassis())));
 
   /** Keeps the packets of GRE and ERSPAN tunnels to a sink from being copied themselves. */
   static void emitOwnPackets(IpAddress sink, Reads network, Emission.Sink out) {

@@ -61,7 +61,7 @@ public final class MulticastRelay implements Feature {
   @Override
   public List<Rule<?>> rules() {
     return List.of(
-        Rule.forEach(new Domain.Once(), (once, network, out) -> emitExpired(out)),
+        Rule.fixed(MulticastRelay::emitExpired),
         Rule.forEach(Domain.keys(Relays.OF_SWITCH), MulticastRelay::emitEntry),
         Rule.forEach(Domain.keys(Relays.OF_ROUTER), MulticastRelay::emitRouter),
         Rule.forEach(Domain.keys(Relays.MEMBERS), MulticastRelay::emitGroup),

@@ -102,7 +102,7 @@ public final class AddressTranslation implements Feature {
   public List<Rule<?>> rules() {
     return Stream.of(
             List.of(
-                Rule.forEach(new Domain.Once(), (once, network, out) -> emitTranslated(out)),
+                Rule.fixed(AddressTranslation::emitTranslated),
                 Rule.forEach(Domain.rows(Nat.class), AddressTranslation::report),
                 Rule.forEach(Domain.keys(NatKeys.GATEWAYS), AddressTranslation::emitGateway),
                 Rule.forEach(Domain.keys(NatKeys.CASES), AddressTranslation::emitCase),

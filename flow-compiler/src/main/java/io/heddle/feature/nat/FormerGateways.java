@@ -37,7 +37,7 @@ final class FormerGateways {
 
   static final List<Rule<?>> RULES =
       List.of(
-          Rule.forEach(new Domain.Once(), (once, network, out) -> emitEnd(out)),
+          Rule.fixed(FormerGateways::emitEnd),
           Rule.forEach(Domain.keys(Passages.CHOICES), FormerGateways::emitList));
 
   private FormerGateways() {}

@@ -57,9 +57,9 @@ public final class GatewayConnections {
 
   /** Rows that translate the destinations of connections, by their logical address. */
   private static final Relation<RouterAddress, UUID> TARGETS =
-      new Relation<>(
+      Relation.toSubjects(
           "NAT_TARGETS",
-          Nat.class,
+          Domain.rows(Nat.class),
           (nat, network) ->
               network
                   .ask(new Written(nat))
@@ -69,9 +69,7 @@ public final class GatewayConnections {
                   .flatMap(
                       rule ->
                           Nats.routers(nat, network).stream()
-                              .map(router -> new RouterAddress(router, rule.logical())))
-                  .map(target -> new Pair<>(target, nat))
-                  .toList());
+                              .map(router -> new RouterAddress(router, rule.logical()))));
 
   static final List<Relation<?, ?>> RELATIONS =
       List.of(

@@ -183,9 +183,8 @@ public final class NatKeys {
   static final Relation<At, Integer> LENGTHS =
       Relation.derived(
           "NAT_LENGTHS",
-          List.of(
-              Derivation.each(
-                  INSIDES, (inside, nat) -> List.of(new Pair<>(inside.at(), inside.length())))));
+          Derivation.each(
+              INSIDES, (inside, nat) -> List.of(new Pair<>(inside.at(), inside.length()))));
 
   /** Logical addresses for which the router's ICMP errors may need another source. */
   static final Relation<Inside, UUID> ANSWERED =

@@ -265,10 +265,9 @@ public final class Translations {
   static final Relation<UUID, UUID> SPECIAL_HOSTS =
       Relation.derived(
           "NAT_SPECIAL_HOSTS",
-          List.of(
-              Derivation.all(RESIDENTS),
-              Derivation.each(
-                  PASSAGES, (chassis, at) -> List.of(new Pair<>(at.routerPort(), chassis)))));
+          Derivation.all(RESIDENTS),
+          Derivation.each(
+              PASSAGES, (chassis, at) -> List.of(new Pair<>(at.routerPort(), chassis))));
 
   private static Stream<UUID> ports(UUID nat, Reads network) {
     return Nats.routers(nat, network).stream()

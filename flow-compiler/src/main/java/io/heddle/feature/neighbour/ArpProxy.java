@@ -145,11 +145,7 @@ public final class ArpProxy implements Feature {
 
   /** A host that did not know the address of a router would answer with the proxy's. */
   private static final Relation<UUID, UUID> SWITCHES =
-      Presence.KNOWING_ROUTERS.part(
-          new Relation<>(
-              "SWITCHES_WITH_PROXIES",
-              Domain.keys(LENGTHS),
-              (uuid, network) -> List.of(new Pair<>(uuid, uuid))));
+      Presence.KNOWING_ROUTERS.part(Relation.of("SWITCHES_WITH_PROXIES", Domain.keys(LENGTHS)));
 
   private static <K> Relation<K, Claim> ofPorts(
       String name, BiFunction<Port, Option, Stream<K>> keys) {

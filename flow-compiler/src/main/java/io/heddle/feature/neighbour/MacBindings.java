@@ -84,7 +84,7 @@ public final class MacBindings implements Feature {
   @Override
   public List<Rule<?>> rules() {
     return List.of(
-        Rule.forEach(new Domain.Once(), (once, network, out) -> emitEnd(out)),
+        Rule.fixed(MacBindings::emitEnd),
         Rule.forEach(Domain.rows(LogicalRouterPort.class), MacBindings::emitLearning),
         Rule.forEach(Domain.keys(NeighbourMacs.STATIC_BINDINGS), MacBindings::emitStatic),
         Rule.forEach(Domain.rows(MacBinding.class), MacBindings::emitLearned));

@@ -1,6 +1,7 @@
 package io.heddle.feature.neighbour;
 
 import inet.ipaddr.IPAddressString;
+import io.heddle.engine.Domain;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
@@ -45,15 +46,14 @@ public final class NeighbourMacs {
    * address has several spellings.
    */
   public static final Relation<Neighbour, UUID> STATIC_BINDINGS =
-      new Relation<>(
+      Relation.toSubjects(
           "STATIC_BINDINGS",
-          StaticMacBinding.class,
+          Domain.rows(StaticMacBinding.class),
           (uuid, network) ->
               network
                   .get(StaticMacBinding.class, uuid)
-                  .map(row -> new Pair<>(Neighbour.of(row.getLogicalPort(), row.getIp()), uuid))
-                  .stream()
-                  .toList());
+                  .map(row -> Neighbour.of(row.getLogicalPort(), row.getIp()))
+                  .stream());
 
   /** A learned MAC address of a neighbour; the oldest comes first. */
   public record Learned(long created, UUID row, long mac) implements Comparable<Learned> {

@@ -56,14 +56,10 @@ public final class Observation implements Feature {
 
   /** These switches by their routers. */
   private static final Relation<UUID, UUID> ROUTERS =
-      new Relation<>(
+      Relation.toSubjects(
           "OBSERVED_ROUTERS",
           Domain.keys(SWITCHES),
-          (uuid, network) ->
-              Routing.portsAt(uuid, network)
-                  .map(port -> new Relation.Pair<>(port.router(), uuid))
-                  .distinct()
-                  .toList());
+          (uuid, network) -> Routing.portsAt(uuid, network).map(port -> port.router()).distinct());
 
   private record Options() implements Query<ObservationOptions> {
     @Override

@@ -1,9 +1,9 @@
 package io.heddle.feature.qos;
 
+import io.heddle.engine.Domain;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
-import io.heddle.engine.Relation.Pair;
 import io.heddle.expression.BadExpression;
 import io.heddle.expression.Expression;
 import io.heddle.expression.Product;
@@ -147,13 +147,10 @@ public final class QosPackets {
   }
 
   static final Relation<Applied, UUID> APPLIED =
-      new Relation<>(
+      Relation.toSubjects(
           "APPLIED_QOS",
-          Qos.class,
-          (uuid, network) ->
-              network.ask(new AppliedOf(uuid)).stream()
-                  .map(applied -> new Pair<>(applied, uuid))
-                  .toList());
+          Domain.rows(Qos.class),
+          (uuid, network) -> network.ask(new AppliedOf(uuid)).stream());
 
   /** The packets that a rule matches in one switch. */
   record PacketsOf(Applied applied) implements Query<RulePackets> {

@@ -48,13 +48,10 @@ public final class RemoteSwitches implements Feature {
    * These switches and those that are linked with them, each with the switch that is the reason.
    */
   private static final Relation<UUID, UUID> SWITCHES =
-      new Relation<>(
+      Relation.toSubjects(
           "SWITCHES_WITH_OVN_CHASSIS",
           Domain.keys(Remotes.OF_SWITCH),
-          (uuid, network) ->
-              network.ask(new Segments.Members(uuid)).stream()
-                  .map(member -> new Pair<>(member, uuid))
-                  .toList());
+          (uuid, network) -> network.ask(new Segments.Members(uuid)).stream());
 
   private static final Relation<Layer, UUID> BY_DOMAIN =
       Presence.DOMAIN_SWITCHES.part(

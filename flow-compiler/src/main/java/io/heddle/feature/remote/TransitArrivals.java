@@ -50,16 +50,14 @@ import java.util.UUID;
 final class TransitArrivals {
   /** The ports of transit routers that are not remote, with their router. */
   static final Relation<UUID, UUID> LOCAL_PORTS =
-      new Relation<>(
+      Relation.toSubjects(
           "LOCAL_TRANSIT_PORTS",
           Domain.keys(TransitRouters.REMOTE_PORTS),
           (router, network) ->
               network.index(LogicalRouterPort.class, "logical_router", router.toString()).stream()
                   .filter(
                       port -> !network.related(TransitRouters.REMOTE_PORTS, router).contains(port))
-                  .filter(port -> network.ask(new RouterPortOf(port)).isPresent())
-                  .map(port -> new Pair<>(port, router))
-                  .toList());
+                  .filter(port -> network.ask(new RouterPortOf(port)).isPresent()));
 
   /** Any host of the router may get frames for the switch behind a port without a gateway. */
   static final Relation<Layer, UUID> SWITCHES =

@@ -7,7 +7,6 @@ import io.heddle.engine.Domain;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
-import io.heddle.engine.Relation.Pair;
 import io.heddle.feature.neighbour.MacBindings;
 import io.heddle.feature.neighbour.TransitAnswers;
 import io.heddle.flow.Action;
@@ -56,21 +55,18 @@ import java.util.UUID;
 public final class TransitRouters implements Feature {
   /** The ports whose other end is in another zone, with their chassis. */
   private static final Relation<UUID, UUID> CHASSIS =
-      new Relation<>(
+      Relation.ofSubjects(
           "TRANSIT_CHASSIS",
           Domain.rows(
               LogicalRouterPort.class, row -> row.containsOptions(RemoteChassis.TRANSIT_KEY)),
-          (uuid, network) ->
-              requested(uuid, network).map(at -> new Pair<>(uuid, at)).stream().toList());
+          (uuid, network) -> requested(uuid, network).stream());
 
   /** Those of these ports that work, by their router. */
   static final Relation<UUID, UUID> REMOTE_PORTS =
-      new Relation<>(
+      Relation.toSubjects(
           "TRANSIT_PORTS",
           Domain.keys(CHASSIS),
-          (uuid, network) ->
-              working(uuid, network).map(port -> new Pair<>(port.router(), uuid)).stream()
-                  .toList());
+          (uuid, network) -> working(uuid, network).map(port -> port.router()).stream());
 
   @Override
   public List<Relation<?, ?>> exports() {

@@ -1,6 +1,5 @@
 package io.heddle.feature.sender;
 
-import io.heddle.engine.Domain;
 import io.heddle.flow.Action;
 import io.heddle.flow.Bits;
 import io.heddle.flow.ControlTables.ControlBands;
@@ -43,7 +42,7 @@ public final class Senders implements Feature {
 
   @Override
   public List<Rule<?>> rules() {
-    return List.of(Rule.forEach(new Domain.Once(), (once, network, out) -> emitCopies(out)));
+    return List.of(Rule.fixed(Senders::emitCopies));
   }
 
   @Override
