@@ -24,7 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Finds out why a packet or a reply did not arrive. */
 final class Loss {
@@ -134,18 +133,12 @@ final class Loss {
 
   /** The registers at the last look-up in the table that dropped the packet. */
   private Map<Field, Bits> registers(Drop drop) {
-    return looked(trace)
+    return trace
+        .lookups()
         .filter(looked -> drop.table().filter(looked.table()::equals).isPresent())
         .map(Looked::registers)
         .reduce((earlier, later) -> later)
         .orElse(Map.of());
-  }
-
-  private static Stream<Looked> looked(Trace trace) {
-    return trace.hops().stream()
-        .flatMap(Trace.Hop::allSteps)
-        .filter(Looked.class::isInstance)
-        .map(Looked.class::cast);
   }
 
   private String plainly(Drop drop, Map<Field, Bits> registers) {
@@ -277,7 +270,8 @@ final class Loss {
     var packet = start.packet().with(Field.IP_TTL, Bits.of(CIRCLE));
     var chassis = start.host().chassis();
     var routers =
-        looked(Tracer.trace(network, LearnedState.NOTHING, chassis, start.ofport(), packet))
+        Tracer.trace(network, LearnedState.NOTHING, chassis, start.ofport(), packet)
+            .lookups()
             .flatMap(looked -> places.datapath(looked.registers()).stream())
             .filter(place -> place.kind() == StepKind.ROUTER)
             .map(Places.Place::name)

@@ -9,7 +9,6 @@ import io.heddle.packet.Packet;
 import io.heddle.trace.LearnedState;
 import io.heddle.trace.Trace;
 import io.heddle.trace.Trace.Delivery;
-import io.heddle.trace.Trace.Looked;
 import io.heddle.trace.TracedNetwork;
 import io.heddle.trace.Tracer;
 import io.heddle.v1.GatewayChassis;
@@ -123,18 +122,11 @@ final class PhysicalNetwork {
   private static boolean accepted(Trace trace) {
     return trace.delivered()
         || trace.hops().size() > 1
-        || looked(trace).anyMatch(looked -> looked.table() == Table.ROUTER_IN_ROUTING);
+        || trace.lookups().anyMatch(looked -> looked.table() == Table.ROUTER_IN_ROUTING);
   }
 
   private static long length(Trace trace) {
-    return looked(trace).count();
-  }
-
-  private static Stream<Looked> looked(Trace trace) {
-    return trace.hops().stream()
-        .flatMap(Trace.Hop::allSteps)
-        .filter(Looked.class::isInstance)
-        .map(Looked.class::cast);
+    return trace.lookups().count();
   }
 
   /** The ports by which hosts are connected to the network, the most promising ones first. */

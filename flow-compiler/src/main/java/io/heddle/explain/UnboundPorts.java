@@ -6,7 +6,6 @@ import io.heddle.model.host.PortClaims;
 import io.heddle.model.host.ProviderPort;
 import io.heddle.model.state.Snapshot;
 import io.heddle.trace.Trace;
-import io.heddle.trace.Trace.Looked;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.PortBinding;
 import java.util.List;
@@ -45,10 +44,9 @@ public final class UnboundPorts {
   public List<LogicalSwitchPort> receivers(Trace trace) {
     var places = new Places(snapshot);
     var last =
-        trace.hops().stream()
-            .flatMap(Trace.Hop::allSteps)
-            .filter(Looked.class::isInstance)
-            .map(step -> ((Looked) step).registers())
+        trace
+            .lookups()
+            .map(step -> step.registers())
             .reduce((earlier, later) -> later)
             .filter(any -> !trace.delivered());
     var mac = trace.hops().get(0).packet().get(Field.ETH_DST).orElseThrow().low();

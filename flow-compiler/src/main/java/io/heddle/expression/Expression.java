@@ -30,6 +30,15 @@ public sealed interface Expression {
     return ExpressionReader.read(text);
   }
 
+  /** Parses a text of Heddle's own, which must be valid. */
+  static Expression builtIn(String text) {
+    try {
+      return parse(text);
+    } catch (BadExpression e) {
+      throw new IllegalStateException(text, e);
+    }
+  }
+
   /**
    * Why the text is not a valid expression, or why flows can never match it; empty if they can.
    * Text with a template ({@code ^vip}) is not checked, because its value differs between chassis

@@ -204,30 +204,23 @@ final class Symbols {
   }
 
   private static void bits(String name, Field field, int low, int width, String prerequisite) {
-    ALL.put(name, new Symbol.Numeric(name, field, low, width, true, parsed(prerequisite)));
+    ALL.put(
+        name, new Symbol.Numeric(name, field, low, width, true, Expression.builtIn(prerequisite)));
   }
 
   /** A number that identifies something, such as a type, so that its order has no meaning. */
   private static void kind(String name, Field field, String prerequisite) {
-    var needs = parsed(prerequisite);
+    var needs = Expression.builtIn(prerequisite);
     ALL.put(name, new Symbol.Numeric(name, field, 0, field.width(), false, needs));
   }
 
   private static void predicate(String name, String meaning) {
-    ALL.put(name, new Symbol.Predicate(name, parsed(meaning)));
+    ALL.put(name, new Symbol.Predicate(name, Expression.builtIn(meaning)));
   }
 
   private static void internal(String prefix, String... names) {
     for (var name : names) {
       INTERNAL.add(prefix + name);
-    }
-  }
-
-  private static Expression parsed(String text) {
-    try {
-      return Expression.parse(text);
-    } catch (BadExpression e) {
-      throw new IllegalStateException(text, e);
     }
   }
 }

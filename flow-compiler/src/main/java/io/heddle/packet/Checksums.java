@@ -108,7 +108,7 @@ final class Checksums {
     return (int) ~folded & 0xffff;
   }
 
-  private static void put(byte[] bytes, int at, int word) {
+  static void put(byte[] bytes, int at, int word) {
     bytes[at] = (byte) (word >> 8);
     bytes[at + 1] = (byte) word;
   }

@@ -62,8 +62,8 @@ public final class QuotedPacket {
   /** Returns the error with other ports in this packet. */
   public QuotedPacket withPorts(int source, int destination) {
     var ports = new byte[4];
-    put(ports, 0, source);
-    put(ports, 2, destination);
+    Checksums.put(ports, 0, source);
+    Checksums.put(ports, 2, destination);
     return transport + ports.length > frame.length ? this : replaced(transport, ports, false);
   }
 
@@ -112,12 +112,7 @@ public final class QuotedPacket {
     while (sum > 0xffff) {
       sum = (sum & 0xffff) + (sum >>> 16);
     }
-    put(frame, at, ~sum & 0xffff);
-  }
-
-  private static void put(byte[] frame, int at, int word) {
-    frame[at] = (byte) (word >>> 8);
-    frame[at + 1] = (byte) word;
+    Checksums.put(frame, at, ~sum & 0xffff);
   }
 
   /** The ICMP error. */

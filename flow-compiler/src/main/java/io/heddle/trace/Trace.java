@@ -241,4 +241,12 @@ public record Trace(List<Hop> hops, LearnedState learned) {
         .filter(looked -> !looked.conflicts().isEmpty())
         .toList();
   }
+
+  /** The lookups in flow tables on all hosts. */
+  public Stream<Looked> lookups() {
+    return hops.stream()
+        .flatMap(Hop::allSteps)
+        .filter(Looked.class::isInstance)
+        .map(Looked.class::cast);
+  }
 }

@@ -3,6 +3,7 @@ package io.heddle.feature.acl;
 import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
 import io.heddle.flow.IpAddress;
+import io.heddle.model.net.Quoted;
 import io.heddle.model.schema.Row;
 import io.heddle.packet.HeaderOffsets;
 import io.heddle.packet.Packet;
@@ -54,27 +55,13 @@ final class LogLine {
       char c = name.charAt(i);
       if (c == '"' || c == '\\') {
         text.append('\\').append(c);
-      } else if (printable(c)) {
+      } else if (Quoted.isVisible(c)) {
         text.append(c);
       } else {
         text.append(String.format(Locale.ROOT, "\\u%04x", (int) c));
       }
     }
     return text.append('"').toString();
-  }
-
-  private static boolean printable(char c) {
-    return switch (Character.getType(c)) {
-      case Character.CONTROL,
-          Character.FORMAT,
-          Character.LINE_SEPARATOR,
-          Character.PARAGRAPH_SEPARATOR,
-          Character.SURROGATE,
-          Character.PRIVATE_USE,
-          Character.UNASSIGNED ->
-          false;
-      default -> true;
-    };
   }
 
   /** The packet's headers with the names that ovs-ofctl(8) gives them. */

@@ -32,19 +32,12 @@ import java.util.UUID;
 
 /** Queries about Qos rows: which packets they match, and what happens to these. */
 public final class QosPackets {
-  private static final List<Expression> IP = List.of(expression("ip4"), expression("ip6"));
+  private static final List<Expression> IP =
+      List.of(Expression.builtIn("ip4"), Expression.builtIn("ip6"));
 
   private static final long HIGHEST_DSCP = 63;
 
   private QosPackets() {}
-
-  private static Expression expression(String text) {
-    try {
-      return Expression.parse(text);
-    } catch (BadExpression e) {
-      throw new IllegalStateException(text, e);
-    }
-  }
 
   /**
    * The columns of a rule besides its match.

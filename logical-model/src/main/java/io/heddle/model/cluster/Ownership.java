@@ -4,13 +4,13 @@ import io.heddle.model.schema.Kind;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Edit;
+import io.heddle.runtime.Sha256;
 import io.heddle.v1.Controller;
 import io.heddle.v1.Division;
 import io.heddle.v1.Precondition;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
@@ -40,8 +40,7 @@ public final class Ownership {
       UUID.nameUUIDFromBytes("Division".getBytes(StandardCharsets.UTF_8));
 
   /** A new digest costs more than its use. */
-  private static final ThreadLocal<MessageDigest> DIGEST =
-      ThreadLocal.withInitial(Ownership::sha256);
+  private static final ThreadLocal<MessageDigest> DIGEST = ThreadLocal.withInitial(Sha256::create);
 
   private final String self;
   private final long division;
@@ -200,14 +199,6 @@ public final class Ownership {
     digest.update((byte) 0);
     long bits = ByteBuffer.wrap(digest.digest(name)).getLong();
     return ((bits >>> 11) + 0.5) * UNIT;
-  }
-
-  private static MessageDigest sha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java has SHA-256", e);
-    }
   }
 
   @Override

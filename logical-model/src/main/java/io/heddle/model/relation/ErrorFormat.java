@@ -5,14 +5,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Formats values and types in error messages like ovsdb-server. */
-final class ErrorFormat {
+public final class ErrorFormat {
   private static final Pattern PLAIN = Pattern.compile("[A-Za-z_][A-Za-z0-9_.-]*");
   private static final Pattern UUID =
       Pattern.compile("[0-9a-fA-F]{8}(-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}");
 
   private ErrorFormat() {}
 
-  static String of(ColumnType type) {
+  public static String of(ColumnType type) {
     var key = type.key().type().text();
     if (type.isScalar()) {
       return key;

@@ -1,12 +1,11 @@
 package io.heddle.model.schema;
 
 import io.heddle.model.net.PortAddresses;
+import io.heddle.runtime.Sha256;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.EffectProto;
 import io.heddle.v1.SnapshotProto;
 import io.heddle.v1.TransactionProto;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.Optional;
@@ -237,19 +236,15 @@ public record FormatVersion(int version, String schema) {
 
   /** Hashes the descriptors, which contain no comments. */
   private static String fingerprint() {
-    try {
-      var digest = MessageDigest.getInstance("SHA-256");
-      Schema.rows().kinds().stream()
-          .map(kind -> kind.descriptor().getFile())
-          .distinct()
-          .sorted(Comparator.comparing(file -> file.getFullName()))
-          .forEach(file -> digest.update(file.toProto().toByteArray()));
-      digest.update(TransactionProto.getDescriptor().toProto().toByteArray());
-      digest.update(SnapshotProto.getDescriptor().toProto().toByteArray());
-      digest.update(EffectProto.getDescriptor().toProto().toByteArray());
-      return HexFormat.of().formatHex(digest.digest(), 0, Long.BYTES);
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java has SHA-256", e);
-    }
+    var digest = Sha256.create();
+    Schema.rows().kinds().stream()
+        .map(kind -> kind.descriptor().getFile())
+        .distinct()
+        .sorted(Comparator.comparing(file -> file.getFullName()))
+        .forEach(file -> digest.update(file.toProto().toByteArray()));
+    digest.update(TransactionProto.getDescriptor().toProto().toByteArray());
+    digest.update(SnapshotProto.getDescriptor().toProto().toByteArray());
+    digest.update(EffectProto.getDescriptor().toProto().toByteArray());
+    return HexFormat.of().formatHex(digest.digest(), 0, Long.BYTES);
   }
 }

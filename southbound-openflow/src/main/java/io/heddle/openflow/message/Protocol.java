@@ -126,7 +126,6 @@ public final class Protocol {
   public static final int ONF_BUNDLE_CONTROL = 2300;
   public static final int ONF_BUNDLE_ADD = 2301;
   public static final int BUNDLE_OPEN = 0;
-  public static final int BUNDLE_OPENED = 1;
   public static final int BUNDLE_COMMIT = 4;
   public static final int BUNDLE_COMMITTED = 5;
   public static final int BUNDLE_DISCARD = 6;

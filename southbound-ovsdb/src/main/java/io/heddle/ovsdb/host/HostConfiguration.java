@@ -8,10 +8,9 @@ import io.heddle.ovsdb.host.HostRows.Controller;
 import io.heddle.ovsdb.host.HostRows.OpenVSwitch;
 import io.heddle.ovsdb.wire.RowValues;
 import io.heddle.ovsdb.wire.SocketAddresses;
+import io.heddle.runtime.Sha256;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -205,14 +204,9 @@ public record HostConfiguration(
    * connection.
    */
   private static String datapathId(Row chassis, String bridge) {
-    try {
-      var hash =
-          MessageDigest.getInstance("SHA-256")
-              .digest((chassis.name() + "\n" + bridge).getBytes(StandardCharsets.UTF_8));
-      return String.format("%016x", ByteBuffer.wrap(hash).getLong() | 1);
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java has SHA-256", e);
-    }
+    var hash =
+        Sha256.create().digest((chassis.name() + "\n" + bridge).getBytes(StandardCharsets.UTF_8));
+    return String.format("%016x", ByteBuffer.wrap(hash).getLong() | 1);
   }
 
   private static Optional<HostEdit> bridge(Bridge bridge, JoinRequest request) {

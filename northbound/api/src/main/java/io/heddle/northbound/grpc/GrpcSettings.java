@@ -60,10 +60,6 @@ public record GrpcSettings(
     return new GrpcSettings(host, port, tls, access, limits, otherProgram, enrolment);
   }
 
-  public GrpcSettings withHost(String otherHost) {
-    return new GrpcSettings(otherHost, port, tls, access, limits, program, enrolment);
-  }
-
   public GrpcSettings withPort(int otherPort) {
     return new GrpcSettings(host, otherPort, tls, access, limits, program, enrolment);
   }

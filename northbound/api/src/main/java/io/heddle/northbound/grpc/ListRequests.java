@@ -158,12 +158,6 @@ final class ListRequests {
     }
   }
 
-  int held() {
-    synchronized (held) {
-      return held.size();
-    }
-  }
-
   private static long checksum(ListRequest query) {
     var crc = new CRC32C();
     crc.update(query.toByteArray());

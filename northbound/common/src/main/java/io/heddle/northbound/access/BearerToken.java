@@ -1,8 +1,8 @@
 package io.heddle.northbound.access;
 
+import io.heddle.runtime.Sha256;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
 import java.util.Base64;
 import java.util.HexFormat;
@@ -90,12 +90,8 @@ public record BearerToken(String name, String text) {
   }
 
   private Hash hash() {
-    try {
-      var digest = MessageDigest.getInstance("SHA-256");
-      return new Hash(digest.digest(text.getBytes(StandardCharsets.UTF_8)));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java runtime has SHA-256", e);
-    }
+    var digest = Sha256.create();
+    return new Hash(digest.digest(text.getBytes(StandardCharsets.UTF_8)));
   }
 
   /** Omits the secret, because this appears in logs. */

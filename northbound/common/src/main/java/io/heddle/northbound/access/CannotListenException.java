@@ -1,5 +1,6 @@
 package io.heddle.northbound.access;
 
+import com.google.common.base.Throwables;
 import java.net.InetSocketAddress;
 
 /**
@@ -30,10 +31,7 @@ public final class CannotListenException extends Exception {
   }
 
   private static String reason(Throwable cause) {
-    var root = cause;
-    while (root.getCause() != null) {
-      root = root.getCause();
-    }
+    var root = Throwables.getRootCause(cause);
     return root.getMessage() == null ? root.toString() : root.getMessage();
   }
 }

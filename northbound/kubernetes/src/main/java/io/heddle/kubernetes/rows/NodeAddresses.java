@@ -103,10 +103,6 @@ final class NodeAddresses {
     return network.hostBits() >= 3;
   }
 
-  List<Cidr> networks() {
-    return pools.stream().map(pool -> pool.network).toList();
-  }
-
   /** Takes one of these addresses in each network; empty if one is missing or in use. */
   Optional<List<Address>> claim(List<Address> wished) {
     if (wished.isEmpty()) {

@@ -13,6 +13,7 @@ import io.heddle.model.relation.Operation;
 import io.heddle.northbound.ovsdb.json.Json;
 import io.heddle.northbound.ovsdb.json.JsonRpcMessage;
 import io.heddle.northbound.ovsdb.json.OperationWriter;
+import io.heddle.runtime.BackgroundTasks;
 import io.heddle.tls.Tls;
 import java.io.EOFException;
 import java.io.FilterInputStream;
@@ -45,7 +46,7 @@ final class ReplicaConnection implements AutoCloseable {
    * Writes may block, and must not stop the reader or outlast {@link OvsdbClientLimits#SILENCE}.
    */
   private final ExecutorService writer =
-      Executors.newSingleThreadExecutor(task -> daemon(task, "heddle-ovn-writer"));
+      Executors.newSingleThreadExecutor(BackgroundTasks.daemon("heddle-ovn-writer"));
 
   private final Map<Long, CompletableFuture<JsonElement>> calls = new ConcurrentHashMap<>();
   private long lastId;
@@ -62,13 +63,7 @@ final class ReplicaConnection implements AutoCloseable {
     this.stream = ByteStream.open(address, tls);
     this.updates = updates;
     this.ended = ended;
-    daemon(this::read, "heddle-ovn-reader").start();
-  }
-
-  private static Thread daemon(Runnable task, String name) {
-    var thread = new Thread(task, name);
-    thread.setDaemon(true);
-    return thread;
+    BackgroundTasks.daemon("heddle-ovn-reader").newThread(this::read).start();
   }
 
   /** Returns the result of a request. */

@@ -8,6 +8,7 @@ import io.heddle.model.relation.Clause;
 import io.heddle.model.relation.Clause.Function;
 import io.heddle.model.relation.ColumnSchema;
 import io.heddle.model.relation.ColumnType;
+import io.heddle.model.relation.ErrorFormat;
 import io.heddle.model.relation.Mutation;
 import io.heddle.model.relation.Mutation.Mutator;
 import io.heddle.model.relation.OvsdbError;
@@ -176,25 +177,7 @@ public final class ClauseReader {
             + "\" operator may not be applied to column "
             + column.name()
             + " of type "
-            + inWords(column.type())
+            + ErrorFormat.of(column.type())
             + ".");
-  }
-
-  private static String inWords(ColumnType type) {
-    var key = type.key().type().text();
-    if (type.isScalar()) {
-      return key;
-    }
-    String count;
-    if (type.max() == ColumnType.UNLIMITED) {
-      count = type.min() == 0 ? " of" : " of " + type.min() + " or more";
-    } else if (type.min() == 0) {
-      count = " of up to " + type.max();
-    } else {
-      count = " of " + type.min() + " to " + type.max();
-    }
-    return type.value()
-        .map(value -> "map" + count + " (" + key + ", " + value.type().text() + ") pairs")
-        .orElse("set" + count + " " + key + "s");
   }
 }

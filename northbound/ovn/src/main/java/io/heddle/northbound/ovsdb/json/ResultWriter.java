@@ -3,9 +3,7 @@ package io.heddle.northbound.ovsdb.json;
 import com.google.common.collect.Iterators;
 import com.google.gson.JsonElement;
 import com.google.gson.stream.JsonWriter;
-import io.heddle.model.relation.Datum;
 import io.heddle.model.relation.OperationResult;
-import io.vavr.collection.Map;
 import java.io.IOException;
 import java.util.Iterator;
 import java.util.List;
@@ -48,17 +46,9 @@ public final class ResultWriter {
     }
     return Iterators.concat(
         Iterators.singletonIterator(to -> to.beginObject().name("rows").beginArray()),
-        Iterators.transform(selected.rows().iterator(), row -> to -> write(row, to)),
+        Iterators.transform(
+            selected.rows().iterator(), row -> to -> new OperationWriter(to).row(row)),
         Iterators.singletonIterator(to -> to.endArray().endObject()));
-  }
-
-  private static void write(Map<String, Datum> row, JsonWriter to) throws IOException {
-    to.beginObject();
-    for (var column : row) {
-      to.name(column._1);
-      new DatumWriter(to).write(column._2);
-    }
-    to.endObject();
   }
 
   private static void write(OperationResult result, JsonWriter to) throws IOException {
