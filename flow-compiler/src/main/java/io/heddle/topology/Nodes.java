@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Switches and routers as nodes of a graph, and the links between them through routers. */
 public final class Nodes {
@@ -164,4 +165,10 @@ public final class Nodes {
 
   static final List<Relation<?, ?>> RELATIONS =
       List.of(SWITCH_LINKS, DISTRIBUTED_LINKS, ROUTER_LINKS, ROUTER_PORTS_OF, ROUTER_COUNT);
+
+  /** The working router ports that a switch is connected to. */
+  public static Stream<Routing.RouterPort> routerPorts(UUID logicalSwitch, Reads network) {
+    return network.related(ROUTER_PORTS_OF, logicalSwitch).stream()
+        .flatMap(end -> network.ask(new Routing.RouterPortBehind(end)).stream());
+  }
 }

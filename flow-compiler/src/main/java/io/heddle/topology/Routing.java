@@ -238,12 +238,6 @@ public final class Routing {
     return network.ask(new Attachment(routerPort)).flatMap(at -> network.ask(new PortOf(at)));
   }
 
-  /** The working router ports that a switch is connected to. */
-  public static Stream<RouterPort> portsAt(UUID logicalSwitch, Reads network) {
-    return network.related(Nodes.ROUTER_PORTS_OF, logicalSwitch).stream()
-        .flatMap(end -> network.ask(new RouterPortBehind(end)).stream());
-  }
-
   /** The switch that a router's port leads to. */
   public static Optional<UUID> switchBehind(UUID routerPort, Reads network) {
     return network

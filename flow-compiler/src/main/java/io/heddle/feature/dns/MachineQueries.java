@@ -13,7 +13,7 @@ import io.heddle.plan.Feature;
 import io.heddle.plan.Layer;
 import io.heddle.topology.Addressing.Mac;
 import io.heddle.topology.Machines;
-import io.heddle.topology.Routing;
+import io.heddle.topology.Nodes;
 import io.heddle.topology.Topology.PortOf;
 import io.heddle.v1.LogicalSwitchPort;
 import java.util.List;
@@ -65,7 +65,7 @@ public final class MachineQueries implements Feature {
   private static List<UUID> reached(LogicalSwitchPort row, Reads network) {
     var logicalSwitch = UUID.fromString(row.getLogicalSwitch());
     var gateways =
-        Routing.portsAt(logicalSwitch, network)
+        Nodes.routerPorts(logicalSwitch, network)
             .flatMap(port -> network.ask(new PlaceOf(port.uuid())).chassis(network).stream());
     return Stream.concat(ServedMachines.chassis(row, network).stream(), gateways)
         .distinct()

@@ -11,7 +11,7 @@ import io.heddle.plan.Coverage;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Feature;
 import io.heddle.plan.Feature.Rule;
-import io.heddle.topology.Routing;
+import io.heddle.topology.Nodes;
 import io.heddle.topology.Routing.RouterPort;
 import io.heddle.topology.Topology;
 import io.heddle.v1.Chassis;
@@ -79,7 +79,7 @@ public final class DrainedHosts implements Feature {
 
   private static Stream<String> routerPorts(UUID chassis, Reads network) {
     return network.related(Passages.SWITCHES_BY_GATEWAY, chassis).stream()
-        .flatMap(logicalSwitch -> Routing.portsAt(logicalSwitch, network))
+        .flatMap(logicalSwitch -> Nodes.routerPorts(logicalSwitch, network))
         .filter(port -> network.ask(new Gateways.Active(port.uuid())).equals(Optional.of(chassis)))
         .filter(port -> !SpareExits.contain(port, network))
         .map(RouterPort::name);

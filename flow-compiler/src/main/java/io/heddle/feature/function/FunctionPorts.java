@@ -27,7 +27,7 @@ import io.heddle.plan.Layer;
 import io.heddle.topology.BoundPorts.Placed;
 import io.heddle.topology.BoundPorts.WhereaboutsOf;
 import io.heddle.topology.ConnectedDatapaths;
-import io.heddle.topology.Routing;
+import io.heddle.topology.Nodes;
 import io.heddle.topology.Topology.Port;
 import java.util.ArrayList;
 import java.util.List;
@@ -121,7 +121,7 @@ final class FunctionPorts {
   }
 
   private static List<Long> routers(Port port, Reads network) {
-    return Routing.portsAt(port.logicalSwitch(), network)
+    return Nodes.routerPorts(port.logicalSwitch(), network)
         .filter(router -> network.ask(new PlaceOf(router.uuid())).everywhere())
         .map(router -> router.mac())
         .distinct()

@@ -20,6 +20,7 @@ import io.heddle.model.host.VirtualPort;
 import io.heddle.topology.Addressing;
 import io.heddle.topology.Addressing.Address;
 import io.heddle.topology.Addressing.Mac;
+import io.heddle.topology.Nodes;
 import io.heddle.topology.Routing;
 import io.heddle.topology.Routing.OwnAddress;
 import io.heddle.topology.Routing.PortTowards;
@@ -156,7 +157,7 @@ public final class NatKeys {
     if (attached.isEmpty()) {
       return List.of();
     }
-    return Routing.portsAt(attached.get().logicalSwitch(), network)
+    return Nodes.routerPorts(attached.get().logicalSwitch(), network)
         .filter(other -> !other.router().equals(port.get().router()))
         .map(other -> new Pair<>(new RouterAddress(other.router(), ip), other.uuid()))
         .toList();

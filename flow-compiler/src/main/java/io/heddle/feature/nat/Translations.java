@@ -17,6 +17,7 @@ import io.heddle.model.gateway.GatewayChoice;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.model.net.Prefix;
 import io.heddle.topology.BoundPorts.Site;
+import io.heddle.topology.Nodes;
 import io.heddle.topology.Residence;
 import io.heddle.topology.Routing;
 import io.heddle.topology.Routing.PortTowards;
@@ -213,7 +214,7 @@ public final class Translations {
     private Optional<String> elsewhere(UUID chassis, UUID vm, Reads network) {
       var router = network.ask(new RouterPortOf(gatewayPort)).map(RouterPort::router);
       var in = network.ask(new PortOf(vm)).orElseThrow().logicalSwitch();
-      return Routing.portsAt(in, network)
+      return Nodes.routerPorts(in, network)
           .filter(port -> router.equals(Optional.of(port.router())))
           .filter(port -> !network.ask(new LocalRouting.Here(port.uuid(), chassis)))
           .min(Comparator.comparing(RouterPort::name))

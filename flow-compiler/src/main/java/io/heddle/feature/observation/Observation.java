@@ -23,7 +23,7 @@ import io.heddle.plan.Layer;
 import io.heddle.topology.ConnectedDatapaths.DomainOf;
 import io.heddle.topology.ConnectedDatapaths.RouterDomain;
 import io.heddle.topology.GlobalOptions;
-import io.heddle.topology.Routing;
+import io.heddle.topology.Nodes;
 import io.heddle.topology.Routing.RouterOf;
 import io.heddle.topology.Topology.DatapathKey;
 import io.heddle.v1.LogicalSwitch;
@@ -59,7 +59,8 @@ public final class Observation implements Feature {
       Relation.toSubjects(
           "OBSERVED_ROUTERS",
           Domain.keys(SWITCHES),
-          (uuid, network) -> Routing.portsAt(uuid, network).map(port -> port.router()).distinct());
+          (uuid, network) ->
+              Nodes.routerPorts(uuid, network).map(port -> port.router()).distinct());
 
   private record Options() implements Query<ObservationOptions> {
     @Override
