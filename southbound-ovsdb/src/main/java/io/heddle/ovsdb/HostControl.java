@@ -42,6 +42,9 @@ final class HostControl {
   /** The store's revision when the oldest update arrived that no comparison has covered. */
   private long changedAfter = Long.MAX_VALUE;
 
+  /** Whether the wait of {@link #checkLater} has ended since a standby's last comparison. */
+  private volatile boolean waited;
+
   /**
    * @param dialled whether Heddle connected to the host
    * @param open whether the session still runs
@@ -107,6 +110,9 @@ final class HostControl {
     if (!ownership.owns(name)) {
       standBy(
           name, members, ownership.owner(name).filter(o -> Handover.isExpected(name, snapshot)));
+      if (reading.readAllLater()) {
+        prepareTakeover(name, request, snapshot, members);
+      }
       return;
     }
     if (!reading.readAll()) {
@@ -129,14 +135,30 @@ final class HostControl {
    * managers if it is missing.
    */
   private void standBy(String name, MemberTargets members, Optional<String> owner) {
-    comparison.forget();
-    reading.readAllLater();
+
     if (editsManagers()) {
       owner.ifPresent(o -> configurator.apply(Managers.owner(comparison.host(), members, o)));
     }
     changedAfter = Long.MAX_VALUE;
     status.show(name, OvsdbHost.State.STANDBY, 0);
     status.publish(Optional.of(name), new HostProblems());
+  }
+
+  /**
+   * Compares the host without acting on the result, so that a takeover compares only the last
+   * changes. The delay lets a burst of changes share one comparison.
+   */
+  private void prepareTakeover(
+      String name, JoinRequest request, Snapshot snapshot, MemberTargets members) {
+    if (!waited) {
+      checkLater(context.settings().timing().settling());
+      return;
+    }
+    waited = false;
+    if (comparison.observe(name, request, snapshot).operations().isEmpty()) {
+      var chassis = Observation.chassis(snapshot, name).orElseThrow();
+      comparison.configure(chassis, request, snapshot, members.controllers().values());
+    }
   }
 
   private boolean editsManagers() {
@@ -213,6 +235,7 @@ final class HostControl {
       context.later(
           wait,
           () -> {
+            waited = true;
             laterCheckDue.set(false);
             check.run();
           });

@@ -54,12 +54,13 @@ final class HostReading {
     return current;
   }
 
-  /** The first delay lets the host reach its owner too. */
-  void readAllLater() {
+  /** Returns whether all tables have come. The first delay lets the host reach its owner too. */
+  boolean readAllLater() {
     if (!deferred) {
       deferred = true;
       connection.later(context.settings().timing().settling(), this::queue);
     }
+    return complete && current;
   }
 
   void received() {

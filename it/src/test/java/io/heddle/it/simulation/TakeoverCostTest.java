@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.compiler.Network;
 import io.heddle.compiler.Tenants;
+import io.heddle.model.Work;
 import io.heddle.model.cluster.Ownership;
 import io.heddle.model.schema.Row;
 import io.heddle.v1.Chassis;
@@ -60,6 +61,33 @@ class TakeoverCostTest {
     int flows = host.bridge().flows();
     cloud.addTenants(1);
     assertTrue(host.bridge().flows() > flows);
+  }
+
+  /** Comparing an interface allocates several kilobytes. */
+  @Test
+  void aNewOwnerComparesNoInterfaceThatItKnewAsAStandby() {
+    var host = cluster.hosts().get(Tenants.GATEWAYS);
+    // The first takeover also loads classes.
+    bytesToTakeOver(host);
+    long few = bytesToTakeOver(host);
+    int interfaces = 500;
+    for (int i = 0; i < interfaces; i++) {
+      host.plug("spare" + i);
+    }
+    cloud.rest(Duration.ofSeconds(20));
+
+    long each = (bytesToTakeOver(host) - few) / interfaces;
+
+    assertTrue(each < 2_000, each + " bytes for each interface");
+  }
+
+  private long bytesToTakeOver(SimulatedHost host) {
+    var work = new Work();
+    var owner = cluster.owner(host).orElseThrow();
+    work.run(() -> cloud.lose(owner));
+    owner.start(SimulatedCluster.QUICK_START);
+    cloud.rest(Duration.ofSeconds(40));
+    return work.take();
   }
 
   private void assertFree(List<SimulatedMember> members, Runnable takeover) {
