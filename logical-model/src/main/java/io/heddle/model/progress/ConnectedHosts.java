@@ -48,7 +48,7 @@ public final class ConnectedHosts {
     }
     return Optional.of(
         network.rows(Chassis.class).values().stream()
-            .filter(row -> !RemoteChassis.is(row) && isMissing(row))
+            .filter(row -> isMissing(row) && !RemoteChassis.is(row))
             .map(Row::uuid)
             .collect(Collectors.toUnmodifiableSet()));
   }

@@ -41,7 +41,11 @@ final class Probation {
     }
     for (var member : Set.copyOf(liveSince.keySet())) {
       if (!view.live().contains(member)) {
-        memberLost(member, now);
+        long lived = now - liveSince.remove(member);
+        // Without a majority, this member is probably the one that is cut off or has paused.
+        if (view.majority()) {
+          memberLost(member, lived);
+        }
       }
     }
     probation.keySet().retainAll(view.members());
@@ -49,8 +53,7 @@ final class Probation {
   }
 
   /** After a long time live, earlier losses no longer count. */
-  private void memberLost(String member, long now) {
-    long lived = now - liveSince.remove(member);
+  private void memberLost(String member, long lived) {
     var before = lived > pace.longest().toNanos() ? null : probation.get(member);
     var next = before == null ? pace.settling() : before.multipliedBy(2);
     probation.put(member, next.compareTo(pace.longest()) < 0 ? next : pace.longest());

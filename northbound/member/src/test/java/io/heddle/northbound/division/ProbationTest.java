@@ -89,6 +89,18 @@ class ProbationTest {
   }
 
   @Test
+  void aMemberThatWasCutOffItselfDoesNotBlameTheOthers() {
+    for (int i = 0; i < 5; i++) {
+      pass(1, "m1", "m2", "m3");
+      pass(3, "m1");
+    }
+
+    pass(6, "m1", "m2", "m3");
+
+    assertEquals(Set.of("m1", "m2", "m3"), current);
+  }
+
+  @Test
   void memberWithAShareMayStartLate() {
     current = Set.of("m1", "m2", "m3");
     pass(8, "m1", "m2");
