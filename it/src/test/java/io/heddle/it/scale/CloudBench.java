@@ -108,8 +108,10 @@ class CloudBench {
         quiet(AUDIT, members, standIns);
       }
       for (int i = 0; MEMBERS > 1 && i < FAILOVERS; i++) {
+        if (i > 0) {
+          bringBack(members, standIns);
+        }
         loseLeader(members, standIns);
-        bringBack(members, standIns);
       }
       compareAll("all members are killed and start again", members::restart, members, standIns);
       // Last, because it stops each member for seconds.
