@@ -49,9 +49,7 @@ final class Backends {
     }
     int number = Choice.number(backends.size(), options);
     found.add(load(Field.SERVICE, service.number(number)));
-    offers
-        .hairpin(frontend)
-        .ifPresent(ip -> found.addAll(Action.loadWide(Field.HAIRPIN_ADDRESS, ip.bits())));
+    found.addAll(Hairpins.source(offer, network));
     for (var sought : service.sought()) {
       out.flow(service.layer(), Flow.of(Table.SERVICE_OF, service.priority(), sought, found));
     }

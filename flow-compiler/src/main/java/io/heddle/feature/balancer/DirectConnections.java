@@ -95,7 +95,7 @@ final class DirectConnections {
     }
     var layer = Balancing.SWITCH.layer(backend);
     int priority = PRIORITY + (backend.chassis().isPresent() ? 1 : 0);
-    var found = load(Field.SERVICE, Choice.DIRECT);
+    var found = List.of(load(Field.SERVICE, Choice.DIRECT), Hairpins.keep(ip.family()));
     packets.forEach(match -> out.flow(layer, Flow.of(Table.SERVICE_OF, priority, match, found)));
   }
 }

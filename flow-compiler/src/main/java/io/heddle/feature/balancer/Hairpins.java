@@ -48,9 +48,23 @@ final class Hairpins {
 
   private Hairpins() {}
 
-  /** Keeps the packet's destination for its way back. */
+  /**
+   * Keeps the packet's destination for its way back. Each destination then needs its own megaflows,
+   * so this is not for all packets.
+   */
   static Action keep(Family family) {
     return new Action.Move(family.destination(), 0, Field.HAIRPIN_ADDRESS, 0, family.width());
+  }
+
+  /** Sets the source address for hairpins of a service, where the look-up has found it. */
+  static List<Action> source(Services.Offer offer, Reads network) {
+    var frontend = offer.frontend();
+    return offer.source() instanceof Source.OfRouter
+        ? List.of()
+        : Backends.offers(offer, network)
+            .hairpin(frontend)
+            .map(ip -> Action.loadWide(Field.HAIRPIN_ADDRESS, ip.bits()))
+            .orElse(List.of(keep(frontend.endpoint().ip().family())));
   }
 
   /** Restores the destination from before {@link #keep}. */
@@ -143,6 +157,9 @@ final class Hairpins {
             Match.of(Field.DATAPATH, placed.port().datapath())
                 .and(Field.INPORT, placed.port().key()));
     var requests = here.and(family.destination(), ip.bits());
+    var unbalanced = requests.and(Field.SERVICE, 0);
+    out.flow(
+        layer, Flow.of(Table.SWITCH_IN_SERVICE_TRACK, 101, unbalanced, keep(family)).proceed());
     out.flow(layer, exempt(requests));
     out.flow(
         layer,

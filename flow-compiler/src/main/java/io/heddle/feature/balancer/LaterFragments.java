@@ -51,9 +51,9 @@ final class LaterFragments {
       number =
           Choice.number(
               offers.services().get(offer.frontend()).size(), offers.options(offer.frontend()));
-      offers
-          .hairpin(offer.frontend())
-          .ifPresent(ip -> found.addAll(Action.loadWide(Field.HAIRPIN_ADDRESS, ip.bits())));
+      found.addAll(Hairpins.source(offer, network));
+    } else if (!ofRouter) {
+      found.add(Hairpins.keep(address.ip().family()));
     }
     found.add(load(Field.SERVICE, service.number(number)));
     var sought = match(address, network).and(Field.SERVICE_SOURCE, service.key());

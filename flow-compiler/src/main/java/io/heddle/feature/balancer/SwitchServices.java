@@ -134,6 +134,14 @@ public final class SwitchServices implements Feature {
       var error = family.packets().and(Field.CT_STATE, RELATED, RELATED);
       var translate = IcmpErrors.translate(Action.Zone.In.REGISTER, Table.SWITCH_IN_CHOOSE);
       out.flow(layer, Flow.of(Table.SWITCH_IN_SERVICE_TRACK, 120, error, translate));
+      out.flow(
+          layer,
+          Flow.of(
+              Table.SWITCH_IN_SERVICE_TRACK,
+              121,
+              error.and(others),
+              Hairpins.keep(family),
+              translate));
 
       var reply = family.packets().and(Field.CT_STATE, REPLY, REPLY);
       var back = new ArrayList<>(Hairpins.back());
@@ -197,7 +205,7 @@ public final class SwitchServices implements Feature {
             .and(Field.ETH_DST, Bits.ZERO, GROUP);
     var lookUps = lookUps(network.related(Services.SOURCES_IN, logicalSwitch), network);
     for (var family : Family.values()) {
-      var actions = new ArrayList<Action>(List.of(load(Field.SERVICE, 0), Hairpins.keep(family)));
+      var actions = new ArrayList<Action>(List.of(load(Field.SERVICE, 0)));
       actions.addAll(lookUps);
       out.flow(
           new Layer.Datapath(logicalSwitch),
