@@ -9,6 +9,8 @@ import io.heddle.model.progress.Progress;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
+import io.heddle.model.store.BatchWriter;
+import io.heddle.model.store.BatchWriter.Batches;
 import io.heddle.model.store.Edit;
 import io.heddle.model.store.Store;
 import io.heddle.runtime.BackgroundTasks;
@@ -19,6 +21,7 @@ import io.heddle.v1.Division;
 import io.heddle.v1.HaChassis;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.LostGateway;
+import io.heddle.v1.Operation;
 import io.heddle.v1.PortBinding;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,9 +36,6 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.function.Predicate;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Writes which ports are up: ports whose chassis has confirmed a revision in which they are bound
@@ -46,8 +46,6 @@ import org.slf4j.LoggerFactory;
  * chassis writes its status; one member writes the status of all ports without a chassis.
  */
 public final class PortStatus implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(PortStatus.class);
-  private static final Duration RETRY = Duration.ofSeconds(1);
 
   /** How long commits are collected before their ports are checked. */
   private static final Duration TOGETHER = Duration.ofMillis(5);
@@ -77,6 +75,7 @@ public final class PortStatus implements AutoCloseable {
   private final Function<Snapshot, Ownership> ownership;
   private final Scheduler scheduler;
   private final Loop thread;
+  private final BatchWriter<UUID> writer;
   private final Store.Subscription subscription;
   private final long startedAt;
 
@@ -106,11 +105,6 @@ public final class PortStatus implements AutoCloseable {
    */
   private final Set<UUID> leftToOthers = new HashSet<>();
 
-  /** Ports to check now. */
-  private final Set<UUID> unchecked = new HashSet<>();
-
-  private boolean writing;
-
   /**
    * @param probed completes when the tunnels from a chassis to those of a revision have carried
    *     their first packets
@@ -127,6 +121,8 @@ public final class PortStatus implements AutoCloseable {
     this.store = store.valid();
     this.progress = progress;
     this.ownership = ownership;
+    var batches = new Batches<UUID>(PORTS_AT_ONCE, BatchWriter.NO_DELAY);
+    this.writer = new BatchWriter<>("the status of ports", this.store, scheduler, thread, batches);
 
     this.subscription = this.store.subscribe(this::arrived);
     this.startedAt = subscription.from().revision();
@@ -229,61 +225,23 @@ public final class PortStatus implements AutoCloseable {
   }
 
   private void check(Collection<UUID> ports) {
-    unchecked.addAll(ports);
-    write();
+    ports.forEach(port -> writer.put(port, snapshot -> edit(snapshot, port)));
+    writer.flush();
   }
 
-  /** Writes one transaction at a time; further ports wait for the next one. */
-  private void write() {
-    if (writing || unchecked.isEmpty()) {
-      return;
-    }
-    var snapshot = store.snapshot();
-    var owners = ownership.apply(snapshot);
-    var known = new HashMap<String, Boolean>();
-    Predicate<String> isOwn = chassis -> known.computeIfAbsent(chassis, owners::owns);
-    var checked = unchecked.stream().limit(PORTS_AT_ONCE).toList();
-    checked.forEach(unchecked::remove);
-    checked.forEach(leftToOthers::remove);
-    var edits = new ArrayList<io.heddle.v1.Operation>();
-    for (var uuid : checked) {
-      var port = snapshot.get(LogicalSwitchPort.class, uuid);
-      var up = port.flatMap(p -> up(snapshot, owners.epoch(), isOwn, uuid, p));
-      up.filter(u -> !port.get().hasUp() || port.get().getUp() != u)
-          .map(u -> LogicalSwitchPort.newBuilder().setUp(u).build())
-          .ifPresent(status -> edits.add(Edit.update(uuid, status, "up")));
-    }
-    if (!edits.isEmpty()) {
-      writing = true;
-      BackgroundTasks.whenComplete(
-          store.commit(Edit.observation(edits)),
-          (outcome, fault) -> thread.execute(() -> written(checked, fault)));
-    } else if (!unchecked.isEmpty()) {
-      thread.execute(this::write);
-    }
-  }
-
-  private void written(List<UUID> ports, Throwable fault) {
-    if (fault == null) {
-      writing = false;
-      write();
-      return;
-    }
-    LOG.warn("could not write the status of ports, trying again: {}", fault.toString());
-    unchecked.addAll(ports);
-    thread.after(
-        RETRY,
-        () -> {
-          writing = false;
-          write();
-        });
+  private Optional<Operation> edit(Snapshot snapshot, UUID uuid) {
+    leftToOthers.remove(uuid);
+    var port = snapshot.get(LogicalSwitchPort.class, uuid);
+    return port.flatMap(row -> up(snapshot, ownership.apply(snapshot), uuid, row))
+        .filter(up -> !port.get().hasUp() || port.get().getUp() != up)
+        .map(up -> Edit.update(uuid, LogicalSwitchPort.newBuilder().setUp(up).build(), "up"));
   }
 
   /** Returns whether the port is up; empty if its status stays the same. */
   private Optional<Boolean> up(
-      Snapshot snapshot, long epoch, Predicate<String> isOwn, UUID uuid, LogicalSwitchPort port) {
+      Snapshot snapshot, Ownership owners, UUID uuid, LogicalSwitchPort port) {
     Function<Boolean, Optional<Boolean>> written =
-        up -> isOwn.test(NOWHERE) ? Optional.of(up) : leave(uuid, port, up);
+        up -> owners.owns(NOWHERE) ? Optional.of(up) : leave(uuid, port, up);
     if (Set.of("router", "switch", ProviderPort.LOCALNET).contains(port.getType())) {
       // Links and physical networks exist on several chassis, so no confirmation is needed.
       return written.apply(true);
@@ -299,16 +257,11 @@ public final class PortStatus implements AutoCloseable {
         UUID.fromString(binding.get().as(PortBinding.class).getChassis()), snapshot)) {
       return written.apply(true);
     }
-    return up(snapshot, epoch, isOwn, uuid, port, binding.get());
+    return up(snapshot, owners, uuid, port, binding.get());
   }
 
   private Optional<Boolean> up(
-      Snapshot snapshot,
-      long epoch,
-      Predicate<String> isOwn,
-      UUID uuid,
-      LogicalSwitchPort port,
-      Row binding) {
+      Snapshot snapshot, Ownership owners, UUID uuid, LogicalSwitchPort port, Row binding) {
     long created = snapshot.row(LogicalSwitchPort.class, uuid).map(Row::created).orElse(0L);
     // A later change of the binding, such as the arrival of a migrating VM, takes no port down.
     long claimed = port.getUp() ? binding.created() : binding.version();
@@ -316,7 +269,7 @@ public final class PortStatus implements AutoCloseable {
     var chassis = UUID.fromString(binding.as(PortBinding.class).getChassis());
     var name = snapshot.get(Chassis.class, chassis).map(Chassis::getName).orElse("");
     boolean local = port.getType().equals("localport");
-    if (!isOwn.test(name)) {
+    if (!owners.owns(name)) {
       movedBy.remove(uuid);
       return leave(uuid, port, !local);
     }
@@ -336,7 +289,7 @@ public final class PortStatus implements AutoCloseable {
     }
     // The host may still have OVN's flows for the port.
     boolean bound =
-        needed > Math.max(startedAt, epoch)
+        needed > Math.max(startedAt, owners.epoch())
             && !(port.getUp() && RemoteChassis.speaksOvn(chassis, snapshot));
     return bound || !port.hasUp() ? Optional.of(false) : Optional.empty();
   }

@@ -2,7 +2,6 @@ package io.heddle.feature.bfd;
 
 import io.heddle.feature.bfd.BfdFrames.ReceivedDatagram;
 import io.heddle.feature.bfd.DesiredSession.Watch;
-import io.heddle.feature.bfd.StatusWriter.Verdict;
 import io.heddle.flow.IpAddress;
 import io.heddle.model.cluster.MemberMessenger;
 import io.heddle.model.cluster.Ownership;
@@ -11,6 +10,9 @@ import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
+import io.heddle.model.store.BatchWriter;
+import io.heddle.model.store.BatchWriter.Batches;
+import io.heddle.model.store.Edit;
 import io.heddle.model.store.Store;
 import io.heddle.punt.ConnectedSwitches;
 import io.heddle.punt.Injector;
@@ -23,6 +25,7 @@ import io.heddle.runtime.Timer;
 import io.heddle.v1.Bfd;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.Migration;
+import io.heddle.v1.Operation;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -46,6 +49,10 @@ import org.slf4j.LoggerFactory;
 public final class NextHopWatch implements PacketInHandler {
   private static final Logger LOG = LoggerFactory.getLogger(NextHopWatch.class);
   private static final String SOURCE = "bfd";
+  private static final Batches<UUID> BATCHES = new Batches<>(256, BfdLimits.TICK);
+
+  /** Interval between checks of states that may have to be written later. */
+  private static final Duration AGAIN = Duration.ofMillis(100);
 
   /** The source of received packets: the router port that they came by, and their address. */
   private record PacketSource(long datapath, long port, IpAddress from) {}
@@ -61,7 +68,7 @@ public final class NextHopWatch implements PacketInHandler {
   private final MemberMessenger memberMessenger;
   private final Function<Snapshot, Ownership> ownership;
   private final ConnectedSwitches switches;
-  private final StatusWriter statuses;
+  private final BatchWriter<UUID> statuses;
   private final Store.Subscription subscription;
   private final MemberMessenger.Listening listening;
   private final RandomGenerator random;
@@ -74,6 +81,12 @@ public final class NextHopWatch implements PacketInHandler {
   private final Map<UUID, RunningSession> running = new HashMap<>();
   private final DependencyIndex<UUID, PacketSource> sources = new DependencyIndex<>();
   private Snapshot snapshot;
+
+  /** The states of rows that this member writes although they have no session. */
+  private final Map<UUID, BfdState> idle = new HashMap<>();
+
+  /** Rows whose status may differ from their state. */
+  private final Set<UUID> unchecked = new HashSet<>();
 
   /** Whether chassis may have other owners since the last update. */
   private boolean ownersChanged;
@@ -90,7 +103,7 @@ public final class NextHopWatch implements PacketInHandler {
     this.ownership = services.ownership();
     this.switches = services.switches();
     var valid = services.store().valid();
-    this.statuses = new StatusWriter(valid);
+    this.statuses = new BatchWriter<>("BFD statuses", valid, scheduler, loop, BATCHES);
     synchronized (this) {
       this.subscription = valid.subscribe(this::committed);
       this.snapshot = subscription.from();
@@ -140,7 +153,7 @@ public final class NextHopWatch implements PacketInHandler {
 
   private void noteState(UUID uuid, RunningSession session, long now) {
     if (session.damping().setState(session.session().state(), now)) {
-      statuses.mark(uuid);
+      unchecked.add(uuid);
       wake(now);
     }
   }
@@ -190,12 +203,12 @@ public final class NextHopWatch implements PacketInHandler {
       synchronized (this) {
         tick(scheduler.nanos());
       }
-      statuses.write(this::verdict, this::replaced);
+      statuses.flush();
     } catch (RuntimeException fault) {
       LOG.error("could not process BFD sessions", fault);
     } finally {
       synchronized (this) {
-        scheduleNext();
+        running.values().forEach(k -> k.session().due().ifPresent(this::wake));
       }
     }
   }
@@ -214,13 +227,8 @@ public final class NextHopWatch implements PacketInHandler {
           k.session().tick(now).ifPresent(packet -> send(k, packet));
           noteState(uuid, k, now);
         });
-  }
-
-  private void scheduleNext() {
-    running.values().forEach(k -> k.session().due().ifPresent(this::wake));
-    if (statuses.pending()) {
-      wake(scheduler.nanos() + StatusWriter.AGAIN.toNanos());
-    }
+    unchecked.forEach(uuid -> statuses.put(uuid, current -> edit(uuid, current)));
+    unchecked.clear();
   }
 
   /** Starts and ends sessions after changes of rows or of the owners of chassis. */
@@ -259,6 +267,7 @@ public final class NextHopWatch implements PacketInHandler {
 
   private void apply(UUID uuid, Ownership owners, long now) {
     var desiredSession = desiredSessions.of(uuid);
+    idle.remove(uuid);
     if (sessionLimit.has(uuid)) {
       keep(uuid, (Watch) desiredSession.orElseThrow(), now);
       return;
@@ -269,9 +278,8 @@ public final class NextHopWatch implements PacketInHandler {
         ? sessionLimit.requested(uuid)
         : desiredSession.isPresent() && owners.owns(uuid.toString())) {
       boolean unused = desiredSession.get() instanceof DesiredSession.Unused;
-      statuses.markIdle(uuid, unused ? BfdState.ADMIN_DOWN : BfdState.DOWN);
-    } else {
-      statuses.remove(uuid);
+      idle.put(uuid, unused ? BfdState.ADMIN_DOWN : BfdState.DOWN);
+      unchecked.add(uuid);
     }
   }
 
@@ -298,7 +306,7 @@ public final class NextHopWatch implements PacketInHandler {
     var link = watch.link();
     sources.put(
         uuid, Set.of(new PacketSource(link.routerDatapath(), link.routerPort(), watch.peer())));
-    statuses.mark(uuid);
+    unchecked.add(uuid);
   }
 
   private BfdSession session(UUID uuid, Watch watch, long now) {
@@ -330,16 +338,25 @@ public final class NextHopWatch implements PacketInHandler {
                         .formatted(tooMany + BfdLimits.SESSIONS, BfdLimits.SESSIONS))));
   }
 
-  private synchronized Optional<Verdict> verdict(UUID uuid, String written) {
-    return Optional.ofNullable(running.get(uuid))
-        .map(k -> new Verdict(k.session().state(), k.damping().due(written, scheduler.nanos())));
-  }
-
-  private synchronized void replaced(UUID uuid, String written) {
-    if (written.equals(BfdState.UP.status())) {
-      Optional.ofNullable(running.get(uuid))
-          .ifPresent(k -> k.damping().wentDown(scheduler.nanos()));
+  /** Updates a row's status unless flap damping delays that. It is checked until it is correct. */
+  private synchronized Optional<Operation> edit(UUID uuid, Snapshot current) {
+    var kept = running.get(uuid);
+    var state = kept == null ? idle.get(uuid) : kept.session().state();
+    var written = current.get(Bfd.class, uuid).map(Bfd::getStatus);
+    if (state == null || written.isEmpty() || written.get().equals(state.status())) {
+      return Optional.empty();
     }
+    long now = scheduler.nanos();
+    unchecked.add(uuid);
+    wake(now + AGAIN.toNanos());
+    if (kept != null && !kept.damping().due(written.get(), now)) {
+      return Optional.empty();
+    }
+    if (kept != null && written.get().equals(BfdState.UP.status())) {
+      kept.damping().wentDown(now);
+    }
+    var row = Bfd.newBuilder().setStatus(state.status()).build();
+    return Optional.of(Edit.update(uuid, row, "status"));
   }
 
   @Override

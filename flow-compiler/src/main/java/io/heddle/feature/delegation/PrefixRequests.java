@@ -15,6 +15,8 @@ import io.heddle.model.problem.Problems;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
+import io.heddle.model.store.BatchWriter;
+import io.heddle.model.store.BatchWriter.Batches;
 import io.heddle.model.store.Edit;
 import io.heddle.model.store.Store;
 import io.heddle.packet.Datagram;
@@ -25,7 +27,6 @@ import io.heddle.punt.PacketInHandler;
 import io.heddle.punt.PacketInServices;
 import io.heddle.punt.PuntedPacket;
 import io.heddle.runtime.Alarm;
-import io.heddle.runtime.BackgroundTasks;
 import io.heddle.runtime.Loop;
 import io.heddle.runtime.Scheduler;
 import io.heddle.v1.LogicalRouterPort;
@@ -36,6 +37,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
@@ -48,6 +50,7 @@ import java.util.concurrent.TimeUnit;
 final class PrefixRequests implements PacketInHandler {
   private static final String SOURCE = "prefixes";
   private static final Duration TICK = Duration.ofMillis(250);
+  private static final Batches<Client> BATCHES = new Batches<>(1_000, BatchWriter.NO_DELAY);
 
   /** All DHCP relays and servers of a link, ff02::1:2 (RFC 8415 section 7.1). */
   private static final Bits SERVERS = new Bits(0xff02_0000_0000_0000L, 0x1_0002);
@@ -62,7 +65,7 @@ final class PrefixRequests implements PacketInHandler {
   /** The place where a client's messages enter a switch. */
   private record Exit(Link link, UUID chassis) {}
 
-  private final Store store;
+  private final BatchWriter<Client> writer;
   private final Problems problems;
   private final ConnectedSwitches switches;
   private final Store.Subscription subscription;
@@ -77,17 +80,16 @@ final class PrefixRequests implements PacketInHandler {
   private final Map<Client, Lease> leases = new HashMap<>();
   private Snapshot snapshot;
   private boolean changed = true;
-  private boolean writing;
 
   PrefixRequests(PacketInServices services) {
     this.scheduler = services.scheduler();
     this.loop = services.loop(SOURCE);
     this.alarm = new Alarm(loop, scheduler::nanos, TICK, this::tick);
-    this.store = services.store();
+    this.writer = new BatchWriter<>(SOURCE, services.store().valid(), scheduler, loop, BATCHES);
     this.problems = services.problems();
     this.switches = services.switches();
     synchronized (this) {
-      this.subscription = store.valid().subscribe(this::committed);
+      this.subscription = services.store().valid().subscribe(this::committed);
       this.snapshot = subscription.from();
       snapshot.rows(LogicalRouterPort.class).values().forEach(this::add);
     }
@@ -133,16 +135,9 @@ final class PrefixRequests implements PacketInHandler {
                     }));
   }
 
-  private void tick() {
-    var edits = step(now());
-    if (!edits.isEmpty()) {
-      BackgroundTasks.whenComplete(
-          store.commit(Edit.observation(edits)), (outcome, fault) -> written());
-    }
-  }
-
-  /** Sends the messages that are due, and returns the edits to commit. */
-  private synchronized List<Operation> step(long now) {
+  /** Sends the messages that are due, and writes new prefixes. */
+  private synchronized void tick() {
+    long now = now();
     if (!receivers.isEmpty()) {
       alarm.soon();
     }
@@ -155,7 +150,6 @@ final class PrefixRequests implements PacketInHandler {
         .keySet()
         .removeIf(
             client -> !exits.containsKey(client) || !switches.reaches(exits.get(client).chassis()));
-    var edits = new ArrayList<Operation>();
     var overdue = new ArrayList<Problem>();
     exits.forEach(
         (client, exit) -> {
@@ -163,11 +157,7 @@ final class PrefixRequests implements PacketInHandler {
             var row = snapshot.get(LogicalRouterPort.class, client.port()).orElseThrow();
             var lease = leases.computeIfAbsent(client, absent -> lease(client, row, now));
             lease.tick(now).ifPresent(message -> send(message, exit));
-            lease
-                .grant()
-                .map(Grant::text)
-                .filter(prefix -> !writing && !row.getIpv6PrefixList().equals(List.of(prefix)))
-                .ifPresent(prefix -> edits.add(edit(client, prefix)));
+            writer.put(client, current -> edit(client, current));
             if (lease.isOverdue(now)) {
               overdue.add(problem(client));
             }
@@ -175,13 +165,6 @@ final class PrefixRequests implements PacketInHandler {
         });
     overdue.sort(Problem.ORDER);
     problems.replace(SOURCE, overdue);
-    writing |= !edits.isEmpty();
-    return edits;
-  }
-
-  /** The next tick repeats a write that has failed. */
-  private synchronized void written() {
-    writing = false;
   }
 
   private void findExit(UUID port) {
@@ -231,9 +214,15 @@ final class PrefixRequests implements PacketInHandler {
     switches.inject(exit.chassis(), new Injection(datagram.packet(), registers, Stage.LOOKUP));
   }
 
-  private static Operation edit(Client client, String prefix) {
-    return Edit.update(
-        client.port(), LogicalRouterPort.newBuilder().addIpv6Prefix(prefix).build(), "ipv6_prefix");
+  private synchronized Optional<Operation> edit(Client client, Snapshot current) {
+    var row = current.get(LogicalRouterPort.class, client.port());
+    return Optional.ofNullable(leases.get(client))
+        .flatMap(Lease::grant)
+        .map(grant -> LogicalRouterPort.newBuilder().addIpv6Prefix(grant.text()).build())
+        .filter(
+            next ->
+                row.isPresent() && !row.get().getIpv6PrefixList().equals(next.getIpv6PrefixList()))
+        .map(next -> Edit.update(client.port(), next, "ipv6_prefix"));
   }
 
   private static Problem problem(Client client) {

@@ -2,56 +2,40 @@ package io.heddle.feature.health;
 
 import io.heddle.feature.function.FunctionGroups;
 import io.heddle.model.cluster.Ownership;
-import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
+import io.heddle.model.store.BatchWriter;
+import io.heddle.model.store.BatchWriter.Batches;
 import io.heddle.model.store.Edit;
 import io.heddle.model.store.Store;
-import io.heddle.runtime.BackgroundTasks;
+import io.heddle.runtime.Loop;
+import io.heddle.runtime.Scheduler;
 import io.heddle.v1.NetworkFunctionGroup;
 import io.heddle.v1.Operation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Writes the active function of each group to its row. Hosts do not wait for this. It shows the
  * function to clients, and keeps it active when one with a lower ID works again.
  */
 final class ActiveFunctions {
-  private static final Logger LOG = LoggerFactory.getLogger(ActiveFunctions.class);
 
-  private final Store store;
   private final Function<Snapshot, Ownership> ownership;
+  private final BatchWriter<String> writer;
 
-  // Guarded by this.
-  private long seen = -1;
-  private boolean writing;
-
-  ActiveFunctions(Store store, Function<Snapshot, Ownership> ownership) {
-    this.store = store;
+  ActiveFunctions(
+      Store store, Function<Snapshot, Ownership> ownership, Scheduler scheduler, Loop loop) {
+    var batches = new Batches<String>(1, HealthLimits.TICK);
     this.ownership = ownership;
+    this.writer = new BatchWriter<>("active network functions", store, scheduler, loop, batches);
   }
 
-  /** Writes the rows that are out of date, unless a commit is under way. */
-  synchronized void write() {
-    var snapshot = store.snapshot();
-    if (writing || snapshot.revision() == seen) {
-      return;
+  /** Queues a comparison of all groups, since any commit may change their active functions. */
+  void follow(Snapshot snapshot) {
+    if (!snapshot.rows(NetworkFunctionGroup.class).isEmpty()) {
+      writer.putAll("all groups", this::edits);
     }
-    seen = snapshot.revision();
-    var edits = edits(snapshot);
-    if (!edits.isEmpty()) {
-      writing = true;
-      BackgroundTasks.whenComplete(
-          store.commit(Edit.observation(edits)), (outcome, fault) -> written(outcome));
-    }
-  }
-
-  /** Whether {@link #write} must be called again. */
-  synchronized boolean isBusy() {
-    return writing || seen != store.snapshot().revision();
   }
 
   private List<Operation> edits(Snapshot snapshot) {
@@ -67,17 +51,5 @@ final class ActiveFunctions {
       }
     }
     return edits;
-  }
-
-  /**
-   * @param outcome null if it is not known; then the next call tries again
-   */
-  private synchronized void written(Outcome outcome) {
-    writing = false;
-    if (outcome instanceof Outcome.Refused refused) {
-      LOG.warn("active network functions were not written: {}", refused);
-    } else {
-      seen = -1;
-    }
   }
 }

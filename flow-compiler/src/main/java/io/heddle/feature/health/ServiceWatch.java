@@ -30,7 +30,6 @@ import io.heddle.v1.LogicalSwitchPortHealthCheck;
 import io.heddle.v1.Migration;
 import io.heddle.v1.NbGlobal;
 import io.heddle.v1.NetworkFunction;
-import io.heddle.v1.NetworkFunctionGroup;
 import io.heddle.v1.NetworkFunctionHealthCheck;
 import io.heddle.v1.ServiceMonitor;
 import java.util.HashMap;
@@ -92,11 +91,12 @@ final class ServiceWatch implements PacketInHandler {
     this.ownership = services.ownership();
     this.switches = services.switches();
     var valid = services.store().valid();
-    this.rows = new MonitorRows(valid);
-    this.functions = new ActiveFunctions(valid, ownership);
+    this.rows = new MonitorRows(valid, this::wanted, scheduler, loop);
+    this.functions = new ActiveFunctions(valid, ownership, scheduler, loop);
     synchronized (this) {
       this.subscription = valid.subscribe(this::committed);
       this.snapshot = subscription.from();
+      functions.follow(snapshot);
     }
     alarm.soon();
   }
@@ -108,7 +108,8 @@ final class ServiceWatch implements PacketInHandler {
       long settled = scheduler.nanos() + HealthLimits.SETTLING.toNanos();
       nextUpdate = settled - nextUpdate > 0 ? settled : nextUpdate;
     }
-    if (outdated || !after.rows(NetworkFunctionGroup.class).isEmpty()) {
+    functions.follow(after);
+    if (outdated) {
       alarm.soon();
     }
   }
@@ -181,7 +182,6 @@ final class ServiceWatch implements PacketInHandler {
     one.check().note(result, scheduler.nanos());
     enqueue(row, one.check());
     rows.mark(row);
-    alarm.soon();
   }
 
   private void enqueue(UUID row, ServiceCheck check) {
@@ -205,11 +205,7 @@ final class ServiceWatch implements PacketInHandler {
         alarm.at(nextUpdate);
       }
     }
-    rows.write(this::wanted);
-    functions.write();
-    if (rows.isBusy() || functions.isBusy()) {
-      alarm.soon();
-    }
+    rows.flush();
   }
 
   private void attend(Due due, long now) {

@@ -84,7 +84,7 @@ final class MembershipWatch implements PacketInHandler {
     this.ownership = services.ownership();
     this.connected = services.switches();
     var store = services.store().valid();
-    this.writer = new MembershipWriter(store);
+    this.writer = new MembershipWriter(store, scheduler, loop);
     this.querier = new Querier(connected, scheduler.random());
     synchronized (this) {
       this.subscription = store.subscribe(this::committed);
@@ -139,7 +139,6 @@ final class MembershipWatch implements PacketInHandler {
               } else if (message instanceof Report report) {
                 sender(chassis, packet).ifPresent(port -> reported(report, port));
               }
-              alarm.soon();
             });
   }
 
@@ -242,25 +241,19 @@ final class MembershipWatch implements PacketInHandler {
         || memberships.groups(in.uuid(), address.contains(":")) < in.settings().tableSize();
   }
 
-  private void run() {
-    synchronized (this) {
-      long now = scheduler.nanos();
-      if (now - nextSweep >= 0) {
-        nextSweep = now + MulticastLimits.SWEEP.toNanos();
-        sweep(now);
-        reportFull();
-      }
-      if (now - nextQueries >= 0) {
-        nextQueries = now + MulticastLimits.QUERY_TICK.toNanos();
-        querier.tick(switches.all(), snapshot, now);
-      }
-      alarm.at(nextSweep);
-      alarm.at(nextQueries);
+  private synchronized void run() {
+    long now = scheduler.nanos();
+    if (now - nextSweep >= 0) {
+      nextSweep = now + MulticastLimits.SWEEP.toNanos();
+      sweep(now);
+      reportFull();
     }
-    writer.flush();
-    if (writer.isBusy()) {
-      alarm.soon();
+    if (now - nextQueries >= 0) {
+      nextQueries = now + MulticastLimits.QUERY_TICK.toNanos();
+      querier.tick(switches.all(), snapshot, now);
     }
+    alarm.at(nextSweep);
+    alarm.at(nextQueries);
   }
 
   /** Ends memberships that were not reported in time. */

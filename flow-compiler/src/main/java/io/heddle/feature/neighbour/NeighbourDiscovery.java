@@ -94,7 +94,7 @@ public final class NeighbourDiscovery implements PacketInHandler {
     this.memberMessenger = services.memberMessenger();
     this.switches = services.switches();
     this.ownership = services.ownership();
-    this.macBindingWriter = new MacBindingWriter(services.store());
+    this.macBindingWriter = new MacBindingWriter(services.store(), scheduler, loop);
     synchronized (this) {
       this.subscription = services.store().valid().subscribe(this::committed);
       this.snapshot = subscription.from();
@@ -183,25 +183,19 @@ public final class NeighbourDiscovery implements PacketInHandler {
     }
   }
 
-  private void tick() {
-    synchronized (this) {
-      long now = scheduler.nanos();
-      reconnected.take(snapshot, links).forEach(neighbour -> table.verify(neighbour, now));
-      if (now - searched >= NeighbourLimits.MONITORING.toNanos()) {
-        searched = now;
-        forgetContradicted();
-        MonitoredNextHops.forEach(
-            snapshot, links, (router, hop) -> perform(table.seek(router, hop, now)));
-      }
-      perform(table.tick(now));
-      reportProblems();
-      table.next().ifPresent(alarm::at);
-      alarm.at(searched + NeighbourLimits.MONITORING.toNanos());
+  private synchronized void tick() {
+    long now = scheduler.nanos();
+    reconnected.take(snapshot, links).forEach(neighbour -> table.verify(neighbour, now));
+    if (now - searched >= NeighbourLimits.MONITORING.toNanos()) {
+      searched = now;
+      forgetContradicted();
+      MonitoredNextHops.forEach(
+          snapshot, links, (router, hop) -> perform(table.seek(router, hop, now)));
     }
-    macBindingWriter.flush();
-    if (macBindingWriter.isBusy()) {
-      alarm.soon();
-    }
+    perform(table.tick(now));
+    reportProblems();
+    table.next().ifPresent(alarm::at);
+    alarm.at(searched + NeighbourLimits.MONITORING.toNanos());
   }
 
   /** A machine may have claimed an address before a router got it. */

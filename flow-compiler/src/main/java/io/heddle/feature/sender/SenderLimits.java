@@ -4,7 +4,7 @@ import java.time.Duration;
 
 /** Limits of the detection of VMs that send from other MAC addresses. */
 final class SenderLimits {
-  /** Delay between the first reported frame and the write, which includes later reports. */
+  /** Interval between two writes, and so the longest delay of a reported frame. */
   static final Duration TICK = Duration.ofSeconds(1);
 
   /** Ports of one chassis with a pending report; frames of its further ports are ignored. */

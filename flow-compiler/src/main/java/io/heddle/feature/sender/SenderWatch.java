@@ -7,39 +7,32 @@ import io.heddle.model.net.PortAddresses;
 import io.heddle.model.problem.DifferentMacs;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
-import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
+import io.heddle.model.store.BatchWriter;
+import io.heddle.model.store.BatchWriter.Batches;
 import io.heddle.model.store.Edit;
 import io.heddle.model.store.Store;
-import io.heddle.punt.FairChanges;
 import io.heddle.punt.Injector;
 import io.heddle.punt.PacketInHandler;
 import io.heddle.punt.PacketInServices;
 import io.heddle.punt.PuntedPacket;
-import io.heddle.runtime.BackgroundTasks;
 import io.heddle.runtime.Loop;
 import io.heddle.runtime.Scheduler;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Operation;
 import io.heddle.v1.PortBinding;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.atomic.AtomicBoolean;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Writes the MAC address from which a VM sends to its port binding if the port has another address.
  * {@link Senders} copies such frames to the controller; {@link DifferentMacs} reports the port.
  */
 public final class SenderWatch implements PacketInHandler {
-  private static final Logger LOG = LoggerFactory.getLogger(SenderWatch.class);
 
   /** The switch port that a frame came from, by its keys. */
   private record Entrance(UUID chassis, long datapath, long port) {}
@@ -55,15 +48,14 @@ public final class SenderWatch implements PacketInHandler {
     }
   }
 
-  private final Store store;
-  private final AtomicBoolean due = new AtomicBoolean();
   private final Scheduler scheduler;
   private final Loop loop;
+  private final BatchWriter<Entrance> writer;
 
-  /** Chassis take turns. Guarded by itself. */
-  private final FairChanges<Entrance, Long> reported = new FairChanges<>(Entrance::chassis);
+  /** The bindings that hold a port, by chassis. Kept only for one task of the loop. */
+  private final Map<UUID, Map<Entrance, Row>> holders = new HashMap<>();
 
-  /** By UUID of the binding. Guarded by this. */
+  /** By UUID of the binding. Used only on the loop. */
   private final Map<UUID, Changes> changes = new HashMap<>();
 
   SenderWatch(PacketInServices services) {
@@ -73,7 +65,10 @@ public final class SenderWatch implements PacketInHandler {
   SenderWatch(Store store, Scheduler scheduler) {
     this.scheduler = scheduler;
     this.loop = scheduler.loop("heddle-senders");
-    this.store = store.valid();
+    var batches =
+        new Batches<>(SenderLimits.EDITS_PER_COMMIT, SenderLimits.TICK, Entrance::chassis);
+    this.writer =
+        new BatchWriter<>("MAC addresses of VMs", store.valid(), scheduler, loop, batches);
   }
 
   @Override
@@ -81,87 +76,44 @@ public final class SenderWatch implements PacketInHandler {
     var at =
         new Entrance(
             chassis, packet.register(Field.DATAPATH).low(), packet.register(Field.INPORT).low());
-    synchronized (reported) {
-      if (reported.hasRoom(at, SenderLimits.PORTS)) {
-        reported.put(at, Bits.of(Arrays.copyOfRange(packet.packet().bytes(), 6, 12)).low());
-      }
-    }
-    schedule();
-  }
-
-  private void schedule() {
-    if (due.compareAndSet(false, true)) {
-      loop.after(SenderLimits.TICK, this::run);
+    long mac = Bits.of(Arrays.copyOfRange(packet.packet().bytes(), 6, 12)).low();
+    if (writer.hasRoom(at, SenderLimits.PORTS)) {
+      writer.put(at, snapshot -> edit(snapshot, at, mac));
     }
   }
 
-  /** Writes the reported addresses to the port bindings. */
-  synchronized void run() {
-    due.set(false);
-    try {
-      var batch = take();
-      var edits = edits(store.snapshot(), batch);
-      if (!edits.isEmpty()) {
-        BackgroundTasks.whenComplete(
-            store.commit(Edit.observation(edits)), (outcome, f) -> done(batch, outcome));
-      }
-    } catch (RuntimeException fault) {
-      LOG.error("could not process the MAC addresses of VMs", fault);
-    }
-    synchronized (reported) {
-      if (!reported.isEmpty()) {
-        schedule();
-      }
-    }
-  }
-
-  private Map<Entrance, Long> take() {
-    synchronized (reported) {
-      return reported.take(SenderLimits.EDITS_PER_COMMIT);
-    }
-  }
-
-  /** Tries the batch again if the store returned no outcome. */
-  private void done(Map<Entrance, Long> batch, Outcome outcome) {
-    if (outcome == null) {
-      synchronized (reported) {
-        batch.forEach(reported::restore);
-      }
-      schedule();
-    } else if (outcome instanceof Outcome.Refused refused) {
-      // Some rows are gone. The controller gets the next frames of the other ports again.
-      LOG.info("MAC addresses of VMs were not written: {}", refused);
-    }
-  }
-
-  private List<Operation> edits(Snapshot snapshot, Map<Entrance, Long> batch) {
+  private Optional<Operation> edit(Snapshot snapshot, Entrance at, long mac) {
     long now = scheduler.nanos();
-    changes.values().removeIf(some -> some.old(now));
-    var edits = new ArrayList<Operation>();
-    if (FormatVersion.of(snapshot) >= FormatVersion.SEEN_MAC) {
-      batch.keySet().stream()
-          .map(Entrance::chassis)
-          .distinct()
-          .flatMap(chassis -> snapshot.streamRows(PortBinding.class, "chassis", "" + chassis))
-          .forEach(binding -> edit(snapshot, binding, batch, now).ifPresent(edits::add));
+    if (holders.isEmpty()) {
+      // The first port of a batch.
+      changes.values().removeIf(some -> some.old(now));
+      loop.execute(holders::clear);
     }
-    return edits;
-  }
-
-  private Optional<Operation> edit(
-      Snapshot snapshot, Row binding, Map<Entrance, Long> batch, long now) {
+    var binding = holders.computeIfAbsent(at.chassis(), host -> holders(snapshot, host)).get(at);
+    int version = FormatVersion.of(snapshot);
+    if (binding == null || version < FormatVersion.SEEN_MAC) {
+      return Optional.empty();
+    }
     var row = binding.as(PortBinding.class);
     return snapshot
         .byName(LogicalSwitchPort.class, row.getLogicalPort())
-        .filter(port -> holds(binding, PortClaims.of(port, snapshot)))
-        .flatMap(
-            port ->
-                Optional.ofNullable(batch.get(entrance(snapshot, row, port)))
-                    .filter(mac -> FormatVersion.allowsMac(FormatVersion.of(snapshot), mac))
-                    .flatMap(mac -> seen(port, mac)))
+        .filter(port -> FormatVersion.allowsMac(version, mac))
+        .flatMap(port -> seen(port, mac))
         .filter(seen -> !seen.equals(row.getSeenMac()) && counts(binding.uuid(), seen, now))
         .map(seen -> PortBinding.newBuilder().setSeenMac(seen).build())
         .map(seen -> Edit.update(binding.uuid(), seen, "seen_mac"));
+  }
+
+  private static Map<Entrance, Row> holders(Snapshot snapshot, UUID chassis) {
+    var found = new HashMap<Entrance, Row>();
+    for (var binding : snapshot.streamRows(PortBinding.class, "chassis", "" + chassis).toList()) {
+      var row = binding.as(PortBinding.class);
+      snapshot
+          .byName(LogicalSwitchPort.class, row.getLogicalPort())
+          .filter(port -> holds(binding, PortClaims.of(port, snapshot)))
+          .ifPresent(port -> found.put(entrance(snapshot, row, port), binding));
+    }
+    return found;
   }
 
   private static boolean holds(Row binding, PortClaims claims) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.store.Edit;
 import io.heddle.punt.RoutedHost;
+import io.heddle.runtime.VirtualTime;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalSwitchPort;
 import java.util.Optional;
@@ -25,14 +26,16 @@ class MembershipWriterTest {
     host.commit(
         Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build()),
         Edit.put(LogicalSwitchPort.newBuilder().setName("quiet").setLogicalSwitch("s1").build()));
-    var writer = new MembershipWriter(host.store());
+    var time = new VirtualTime(1);
+    var scheduler = time.process();
+    var writer = new MembershipWriter(host.store(), scheduler, scheduler.loop("multicast"));
     for (int i = 0; i < 20_000; i++) {
       var group = new Membership(port("vm"), "239.1." + i / 256 + "." + i % 256);
       writer.write(group, Optional.of("IGMPv3").filter(protocol -> joins));
     }
     var other = new Membership(port("quiet"), "239.2.2.2");
     writer.write(other, Optional.of("IGMPv3"));
-    writer.flush();
+    time.eventually("the first batch", () -> time.tasks() > 0);
     assertTrue(other.row(host.store().snapshot()).isPresent());
   }
 }

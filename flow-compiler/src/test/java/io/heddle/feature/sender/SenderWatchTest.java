@@ -31,7 +31,8 @@ class SenderWatchTest {
   private static final String WRONG = "0a:00:00:00:00:99";
 
   private final MemoryStore store = new MemoryStore();
-  private final SenderWatch watch = new SenderWatch(store, new VirtualTime(1).process());
+  private final VirtualTime time = new VirtualTime(1);
+  private final SenderWatch watch = new SenderWatch(store, time.process());
   private UUID chassis;
 
   @BeforeEach
@@ -91,7 +92,7 @@ class SenderWatchTest {
     var frame = Packet.parse("eth " + mac + " > ff:ff:ff:ff:ff:ff \"\"");
     var why = new Action.Punt(Punt.OTHER_SENDER);
     watch.punted(chassis, new PuntedPacket(why, frame, registers), answer -> {});
-    watch.run();
+    time.runFor(SenderLimits.TICK.plusMillis(100));
   }
 
   /** The MAC address that is recorded for each port, from the field seen_mac. */
@@ -151,7 +152,7 @@ class SenderWatchTest {
     sends(WRONG);
     assertEquals("", seen().get("p1"));
     store.available(true);
-    watch.run();
+    time.runFor(SenderLimits.TICK.plusMillis(100));
     assertEquals(WRONG, seen().get("p1"));
   }
 }

@@ -11,37 +11,28 @@ import io.heddle.model.bgp.EvpnLimits;
 import io.heddle.model.bgp.EvpnNlri;
 import io.heddle.model.cluster.Membership;
 import io.heddle.model.schema.FormatVersion;
-import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
+import io.heddle.model.store.BatchWriter;
+import io.heddle.model.store.BatchWriter.Batches;
 import io.heddle.model.store.Edit;
 import io.heddle.model.store.Store;
-import io.heddle.runtime.BackgroundTasks;
 import io.heddle.runtime.Loop;
 import io.heddle.runtime.Scheduler;
 import io.heddle.v1.AnnouncedMac;
 import io.heddle.v1.Operation;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.HashMap;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * On the leader, stores the host and sequence number of each MAC address that EVPN announces. The
  * compiler derives the number of the next move from that row, so all members announce the same one.
  */
 final class AnnouncedMacs implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(AnnouncedMacs.class);
-  private static final Duration RETRY = Duration.ofMillis(500);
 
   private record Mac(int vni, String address) {
     static Mac of(AnnouncedMac row) {
@@ -59,6 +50,7 @@ final class AnnouncedMacs implements AutoCloseable {
   private final Announcements announcements;
   private final Scheduler scheduler;
   private final Loop thread;
+  private final BatchWriter<Mac> writer;
   private final Membership.Subscription views;
 
   // Only for the thread.
@@ -67,13 +59,8 @@ final class AnnouncedMacs implements AutoCloseable {
   /** The rows that the routes of each address ask for. */
   private final Map<Mac, Multiset<AnnouncedMac>> places = new HashMap<>();
 
-  private final Set<Mac> unchecked = new LinkedHashSet<>();
-
   /** The addresses with a row and no route, each with the time at which that was noticed. */
   private Map<Mac, Long> absent = new HashMap<>();
-
-  private final Set<Mac> expired = new HashSet<>();
-  private boolean writing;
 
   AnnouncedMacs(Store store, Membership membership, Speaker speaker, Loop thread) {
     this.store = store;
@@ -81,6 +68,8 @@ final class AnnouncedMacs implements AutoCloseable {
     this.announcements = speaker.announcements();
     this.scheduler = speaker.scheduler();
     this.thread = thread;
+    var batches = new Batches<Mac>(BgpLimits.ROUTES_AT_ONCE, BgpLimits.WRITE_PAUSE);
+    this.writer = new BatchWriter<>("announced MAC addresses", store, scheduler, thread, batches);
     speaker.onAnnounced(this::changed);
     this.views = membership.subscribe(view -> thread.execute(this::review));
     changed(announcements.destinations());
@@ -96,11 +85,7 @@ final class AnnouncedMacs implements AutoCloseable {
     var machines =
         destinations.stream().filter(to -> to.key() instanceof EvpnNlri.Machine).toList();
     if (!machines.isEmpty()) {
-      thread.execute(
-          () -> {
-            machines.forEach(this::follow);
-            write();
-          });
+      thread.execute(() -> machines.forEach(this::follow));
     }
   }
 
@@ -120,8 +105,7 @@ final class AnnouncedMacs implements AutoCloseable {
     if (rows.isEmpty()) {
       places.remove(Mac.of(row));
     }
-    unchecked.add(Mac.of(row));
-    expired.remove(Mac.of(row));
+    check(Mac.of(row));
     absent.remove(Mac.of(row));
   }
 
@@ -148,55 +132,20 @@ final class AnnouncedMacs implements AutoCloseable {
             .collect(
                 Collectors.toMap(
                     mac -> mac, mac -> before.getOrDefault(mac, now), Math::min, HashMap::new));
-    absent.forEach(
-        (mac, since) -> {
-          if (now - since >= EvpnLimits.SEQUENCE_MEMORY.toNanos()) {
-            expired.add(mac);
-          }
-        });
-    unchecked.addAll(places.keySet());
-    unchecked.addAll(expired);
-    write();
+    places.keySet().forEach(this::check);
+    absent.keySet().forEach(this::check);
   }
 
-  private void write() {
-    var snapshot = store.snapshot();
-    if (!membership.view().leads() || FormatVersion.of(snapshot) < FormatVersion.EVPN_MOVES) {
-      unchecked.clear();
-      expired.clear();
-    }
-    var edits = new LinkedHashMap<Mac, Operation>();
-    for (var macs = unchecked.iterator();
-        !writing && macs.hasNext() && edits.size() < BgpLimits.ROUTES_AT_ONCE; ) {
-      var mac = macs.next();
-      macs.remove();
-      edit(mac, snapshot).ifPresent(edit -> edits.put(mac, edit));
-    }
-    if (!edits.isEmpty()) {
-      writing = true;
-      BackgroundTasks.whenComplete(
-          store.commit(Edit.observation(List.copyOf(edits.values()))),
-          (outcome, failure) -> written(edits.keySet(), outcome, failure),
-          thread);
-    }
-  }
-
-  private void written(Set<Mac> macs, Outcome outcome, Throwable failure) {
-    boolean done = outcome instanceof Outcome.Committed;
-    if (!done) {
-      LOG.debug("could not write announced MAC addresses yet: {}", outcome, failure);
-      unchecked.addAll(macs);
-    }
-    thread.after(
-        done ? BgpLimits.WRITE_PAUSE : RETRY,
-        () -> {
-          writing = false;
-          write();
-        });
+  private void check(Mac mac) {
+    writer.put(mac, snapshot -> edit(mac, snapshot));
   }
 
   private Optional<Operation> edit(Mac mac, Snapshot snapshot) {
-    if (expired.remove(mac)) {
+    if (!membership.view().leads() || FormatVersion.of(snapshot) < FormatVersion.EVPN_MOVES) {
+      return Optional.empty();
+    }
+    long now = scheduler.nanos();
+    if (now - absent.getOrDefault(mac, now) >= EvpnLimits.SEQUENCE_MEMORY.toNanos()) {
       return Optional.of(Edit.delete(AnnouncedMac.class, mac.uuid()));
     }
     var stored = snapshot.get(AnnouncedMac.class, mac.uuid());

@@ -1,13 +1,13 @@
 package io.heddle.northbound.writer;
 
-import com.google.common.collect.Lists;
 import io.heddle.model.progress.Progress;
 import io.heddle.model.schema.FormatVersion;
-import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
+import io.heddle.model.store.BatchWriter;
+import io.heddle.model.store.BatchWriter.Batches;
 import io.heddle.model.store.Edit;
 import io.heddle.model.store.Store;
-import io.heddle.runtime.PeriodicWriter;
+import io.heddle.runtime.Loop;
 import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.ChassisPrivate;
@@ -19,9 +19,6 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Writes the nb_cfg of each chassis, as ovn-controller does: the newest NB_Global.nb_cfg whose
@@ -31,7 +28,6 @@ import org.slf4j.LoggerFactory;
  * most once a second, however often nb_cfg is raised.
  */
 public final class ChassisNumbers implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(ChassisNumbers.class);
   private static final Duration TURN = Duration.ofSeconds(1);
 
   /**
@@ -50,48 +46,29 @@ public final class ChassisNumbers implements AutoCloseable {
    */
   private record Raised(long number, long revision) {}
 
-  private final Store store;
   private final Progress progress;
   private final Clock clock;
-  private final PeriodicWriter writer;
+  private final Loop loop;
+  private final BatchWriter<UUID> writer;
 
-  // Used only by the writer. The newest value comes first.
+  // Used only on the loop. The newest value comes first.
   private final Deque<Raised> raised = new ArrayDeque<>();
 
   public ChassisNumbers(Store store, Progress progress, Scheduler scheduler) {
-    this.store = store;
     this.progress = progress;
     this.clock = scheduler.clock();
-    this.writer =
-        new PeriodicWriter(
-            scheduler.loop("heddle-chassis-numbers"),
-            TURN,
-            () -> write(store.snapshot()),
-            fault -> LOG.warn("Cannot write the nb_cfg of the chassis yet", fault));
+    this.loop = scheduler.loop("heddle-chassis-numbers");
+    var batches = new Batches<UUID>(OPERATIONS_PER_TRANSACTION, BatchWriter.NO_DELAY);
+    this.writer = new BatchWriter<>("the nb_cfg of the chassis", store, scheduler, loop, batches);
+    loop.repeat(Duration.ZERO, TURN, () -> check(store.snapshot()));
   }
 
-  private CompletableFuture<Void> write(Snapshot snapshot) {
-    var written = CompletableFuture.<Void>completedFuture(null);
-    if (FormatVersion.of(snapshot) < FormatVersion.SOUTHBOUND) {
-      return written;
-    }
-    remember(snapshot);
-    var edits =
-        snapshot.rows(Chassis.class).keySet().stream()
-            .flatMap(chassis -> edit(snapshot, chassis).stream())
-            .toList();
-    for (var part : Lists.partition(edits, OPERATIONS_PER_TRANSACTION)) {
-      written =
-          written
-              .thenCompose(before -> store.commit(Edit.observation(part)))
-              .thenAccept(ChassisNumbers::requireCommitted);
-    }
-    return written;
-  }
-
-  private static void requireCommitted(Outcome outcome) {
-    if (outcome instanceof Outcome.Refused refused) {
-      throw new IllegalStateException(refused.toString());
+  private void check(Snapshot snapshot) {
+    if (FormatVersion.of(snapshot) >= FormatVersion.SOUTHBOUND) {
+      remember(snapshot);
+      snapshot.rows(Chassis.class).keySet().stream()
+          .filter(chassis -> edit(snapshot, chassis).isPresent())
+          .forEach(chassis -> writer.put(chassis, current -> edit(current, chassis)));
     }
   }
 
@@ -134,6 +111,6 @@ public final class ChassisNumbers implements AutoCloseable {
 
   @Override
   public void close() {
-    writer.close();
+    loop.close();
   }
 }

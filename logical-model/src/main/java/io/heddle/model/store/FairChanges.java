@@ -1,4 +1,4 @@
-package io.heddle.punt;
+package io.heddle.model.store;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -31,15 +31,6 @@ public final class FairChanges<K, V> {
 
   public Optional<V> get(K key) {
     return Optional.ofNullable(waiting.getOrDefault(owner.apply(key), Map.of()).get(key));
-  }
-
-  public void remove(K key) {
-    waiting.computeIfPresent(
-        owner.apply(key),
-        (o, changes) -> {
-          changes.remove(key);
-          return changes.isEmpty() ? null : changes;
-        });
   }
 
   /** Whether a change of this key keeps its owner within a limit. */
