@@ -63,7 +63,6 @@ final class Probe {
    * @param hop the MAC address to which the VM sends it
    */
   static Packet reply(Question question, Packet received, long hop) {
-    var family = family(received);
     var bytes = received.bytes();
     int l4 = received.headers().l4();
     int first = HeaderOffsets.word(bytes, l4);
@@ -82,8 +81,8 @@ final class Probe {
         received.get(Field.ETH_DST).orElseThrow().low(),
         hop,
         tag(received),
-        address(received, family, family.destination()),
-        address(received, family, family.source()),
+        /* source= */ destination(received),
+        /* destination= */ source(received),
         transport);
   }
 
@@ -94,23 +93,15 @@ final class Probe {
   }
 
   static IpAddress source(Packet packet) {
-    return address(packet, family(packet), family(packet).source());
+    return packet.address(Family::source).orElseThrow();
   }
 
   static IpAddress destination(Packet packet) {
-    return address(packet, family(packet), family(packet).destination());
+    return packet.address(Family::destination).orElseThrow();
   }
 
   private static int tag(Packet packet) {
     return (int) packet.get(Field.VLAN_TCI).orElseThrow().low() & 0xfff;
-  }
-
-  private static Family family(Packet packet) {
-    return packet.get(Field.IPV4_SRC).isPresent() ? Family.IPV4 : Family.IPV6;
-  }
-
-  private static IpAddress address(Packet packet, Family family, Field field) {
-    return new IpAddress(family, packet.get(field).orElseThrow());
   }
 
   private static Packet packet(

@@ -19,11 +19,6 @@ public interface Names {
         public Optional<List<Member>> addressSet(String name) {
           return Optional.empty();
         }
-
-        @Override
-        public Optional<List<String>> portGroup(String name) {
-          return Optional.empty();
-        }
       };
 
   /** Key of a logical port; empty if the port does not exist, so that no packet can match. */
@@ -44,7 +39,9 @@ public interface Names {
   }
 
   /** Names of the ports in a port group; empty if the group does not exist. */
-  Optional<List<String>> portGroup(String name);
+  default Optional<List<String>> portGroup(String name) {
+    return Optional.empty();
+  }
 
   /** Whether the chassis that the expression is converted for has a port. */
   default boolean resident(String port) {

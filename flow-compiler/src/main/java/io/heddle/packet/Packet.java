@@ -2,11 +2,14 @@ package io.heddle.packet;
 
 import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
+import io.heddle.flow.IpAddress;
+import io.heddle.flow.IpAddress.Family;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * One Ethernet frame without its frame check sequence. Immutable. Its fields are those that Open
@@ -85,6 +88,12 @@ public final class Packet {
   public Optional<Bits> get(Field field) {
     var places = places();
     return places.of(field).map(p -> places.read(p, field.width()));
+  }
+
+  /** The address in a field of either IP version, such as {@link Family#source}. */
+  public Optional<IpAddress> address(Function<Family, Field> field) {
+    var family = get(Field.IPV4_SRC).isPresent() ? Family.IPV4 : Family.IPV6;
+    return get(field.apply(family)).map(bits -> new IpAddress(family, bits));
   }
 
   /**

@@ -2,12 +2,9 @@ package io.heddle.rule;
 
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
-import io.heddle.expression.Member;
-import io.heddle.expression.Names;
 import io.heddle.flow.Field;
 import io.heddle.topology.Routing.RouterPortNamed;
 import io.heddle.v1.LogicalRouterPort;
-import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -22,7 +19,7 @@ import java.util.UUID;
  */
 public record RouterNames(
     UUID router, Reads network, Set<String> unknown, String users, Optional<UUID> chassis)
-    implements Names {
+    implements RuleNames {
   /** The key of a router's port, whether it works or not. */
   private record PortKey(UUID router, String name) implements Query<OptionalInt> {
     @Override
@@ -43,26 +40,6 @@ public record RouterNames(
       unknown.add(name);
     }
     return key;
-  }
-
-  @Override
-  public Optional<List<Member>> addressSet(String name) {
-    return AddressSets.members(name, network);
-  }
-
-  @Override
-  public boolean open(String addressSet) {
-    return chassis.isEmpty() && AddressSets.large(addressSet, network);
-  }
-
-  @Override
-  public Optional<List<String>> portGroup(String name) {
-    return Optional.empty();
-  }
-
-  @Override
-  public boolean resident(String port) {
-    return RulePlaces.at(chassis, port, network);
   }
 
   @Override

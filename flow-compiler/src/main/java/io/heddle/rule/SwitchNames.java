@@ -4,7 +4,6 @@ import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.expression.BadExpression;
 import io.heddle.expression.Expression;
-import io.heddle.expression.Member;
 import io.heddle.expression.Names;
 import io.heddle.expression.Product;
 import io.heddle.expression.Value;
@@ -21,7 +20,7 @@ import java.util.UUID;
  *
  * @param chassis the only chassis where the frames are; empty for all
  */
-public record SwitchNames(Scope scope, Optional<UUID> chassis, Reads network) implements Names {
+public record SwitchNames(Scope scope, Optional<UUID> chassis, Reads network) implements RuleNames {
   /** The products of an expression without names; empty if it is too large. */
   private record Nameless(Expression expression) implements Query<Optional<List<Product>>> {
     @Override
@@ -53,25 +52,5 @@ public record SwitchNames(Scope scope, Optional<UUID> chassis, Reads network) im
         .filter(port -> scope.equals(new Scope.Switch(port.logicalSwitch())))
         .mapToInt(port -> port.key())
         .findFirst();
-  }
-
-  @Override
-  public Optional<List<Member>> addressSet(String name) {
-    return AddressSets.members(name, network);
-  }
-
-  @Override
-  public boolean open(String addressSet) {
-    return chassis.isEmpty() && AddressSets.large(addressSet, network);
-  }
-
-  @Override
-  public Optional<List<String>> portGroup(String name) {
-    return Optional.empty();
-  }
-
-  @Override
-  public boolean resident(String port) {
-    return RulePlaces.at(chassis, port, network);
   }
 }

@@ -4,7 +4,6 @@ import io.heddle.engine.Reads;
 import io.heddle.feature.balancer.Services.Source;
 import io.heddle.flow.Action;
 import io.heddle.flow.Field;
-import io.heddle.flow.IpAddress;
 import io.heddle.flow.IpAddress.Family;
 import io.heddle.flow.Limit;
 import io.heddle.flow.Meter;
@@ -145,7 +144,7 @@ final class EmptyServices implements PacketInHandler {
         PORTS.stream().flatMap(field -> packet.get(field).stream()).findFirst().stream()
             .mapToInt(bits -> (int) bits.low())
             .sum();
-    var to = destination(packet).map(ip -> new Endpoint(ip, port));
+    var to = packet.address(Family::destination).map(ip -> new Endpoint(ip, port));
     // The addresses of templates are variables.
     return Templates.is(row) ? to : to.flatMap(exact -> service(row, exact));
   }
@@ -155,16 +154,6 @@ final class EmptyServices implements PacketInHandler {
         .flatMap(vip -> Endpoint.parse(vip).stream())
         .filter(service -> service.equals(to) || service.equals(new Endpoint(to.ip(), 0)))
         .max(Comparator.comparingInt(Endpoint::port));
-  }
-
-  private static Optional<IpAddress> destination(Packet packet) {
-    for (var family : Family.values()) {
-      var bits = packet.get(family.destination());
-      if (bits.isPresent()) {
-        return Optional.of(new IpAddress(family, bits.get()));
-      }
-    }
-    return Optional.empty();
   }
 
   private void report(ControllerEvent event, Snapshot snapshot) {

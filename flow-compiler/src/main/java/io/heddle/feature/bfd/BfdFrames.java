@@ -94,16 +94,14 @@ final class BfdFrames {
     if (length < HeaderOffsets.UDP_HEADER || headers.l4() + length > headers.length()) {
       return Optional.empty();
     }
-    var family =
-        headers.etherType() == HeaderOffsets.IPV4 ? IpAddress.Family.IPV4 : IpAddress.Family.IPV6;
     return packet
-        .get(family.source())
+        .address(IpAddress.Family::source)
         .map(
             source ->
                 new ReceivedDatagram(
                     punted.register(Field.DATAPATH).low(),
                     punted.register(Field.INPORT).low(),
-                    new IpAddress(family, source),
+                    source,
                     Arrays.copyOfRange(frame, from, headers.l4() + length)));
   }
 

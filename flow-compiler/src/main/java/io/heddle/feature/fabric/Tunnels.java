@@ -47,9 +47,7 @@ public final class Tunnels implements Feature {
   @Override
   public List<Rule<?>> rules() {
     return List.of(
-        Rule.forEach(
-            new Domain.Once(),
-            (once, network, out) -> out.flow(new Layer.Pipeline(), TunnelHeader.answers())),
+        Rule.fixed(out -> out.flow(new Layer.Pipeline(), TunnelHeader.answers())),
         Rule.forEach(Domain.rows(Chassis.class), Tunnels::emitOwn),
         Rule.forEach(Domain.rows(Encap.class), Tunnels::emitTunnel));
   }

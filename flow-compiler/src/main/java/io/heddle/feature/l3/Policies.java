@@ -126,22 +126,14 @@ public final class Policies {
     private static List<Product> products(
         LogicalRouterPolicy row, Expression packets, RouterNames names) throws BadExpression {
       if (!row.getAction().equals("reroute")) {
-        return products(packets, names);
+        return names.expand(packets);
       }
       var products = new ArrayList<Product>();
       for (var version : List.of("ip4", "ip6")) {
         products.addAll(
-            products(new Expression.All(List.of(packets, Expression.parse(version))), names));
+            names.expand(new Expression.All(List.of(packets, Expression.parse(version)))));
       }
       return products;
-    }
-
-    /** As for access rules, those for one chassis share no clauses with others. */
-    private static List<Product> products(Expression packets, RouterNames names)
-        throws BadExpression {
-      return names.chassis().isEmpty()
-          ? packets.products(names)
-          : packets.matches(names).stream().map(m -> new Product(m, List.of())).toList();
     }
   }
 

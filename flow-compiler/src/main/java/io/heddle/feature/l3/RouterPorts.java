@@ -81,9 +81,8 @@ public final class RouterPorts implements Feature {
   @Override
   public List<Rule<?>> rules() {
     return List.of(
-        Rule.forEach(
-            new Domain.Once(),
-            (once, network, out) ->
+        Rule.fixed(
+            out ->
                 out.flow(
                     new Layer.Pipeline(),
                     route(LINK, LINK_LENGTH, Match.ALL, move(Field.INPORT, Field.OUTPORT)))),

@@ -40,11 +40,6 @@ record TranslatedNames(RouterPort at, boolean leaving, Optional<UUID> chassis, R
     return AddressSets.members(name, network);
   }
 
-  @Override
-  public Optional<List<String>> portGroup(String name) {
-    return Optional.empty();
-  }
-
   /** Only the active gateway translates, so a new one need not wait for the controller. */
   @Override
   public boolean resident(String port) {

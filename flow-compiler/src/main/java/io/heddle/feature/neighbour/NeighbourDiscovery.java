@@ -384,17 +384,7 @@ public final class NeighbourDiscovery implements PacketInHandler {
    */
   private void refuse(Link link, NeighbourAction.Unreachable unreachable) {
     var held = unreachable.held();
-    var destination =
-        held.packet()
-            .packet()
-            .get(Field.IPV4_DST)
-            .map(bits -> new IpAddress(Family.IPV4, bits))
-            .or(
-                () ->
-                    held.packet()
-                        .packet()
-                        .get(Field.IPV6_DST)
-                        .map(bits -> new IpAddress(Family.IPV6, bits)));
+    var destination = held.packet().packet().address(Family::destination);
     var nexthop = unreachable.neighbour().ip();
     // The error has the version of the packet.
     var ip = destination.filter(to -> to.family() != nexthop.family()).orElse(nexthop);

@@ -96,9 +96,8 @@ public final class Solicitations implements Feature {
   @Override
   public List<Rule<?>> rules() {
     return List.of(
-        Rule.forEach(
-            new Domain.Once(),
-            (once, network, out) -> {
+        Rule.fixed(
+            out -> {
               emitPassing(new Layer.Pipeline(), out);
               emitAdvertisements(new Layer.Datapaths(DatapathCapability.ND_EXT, true), out);
               emitSolicitations(new Layer.Datapaths(DatapathCapability.ND_EXT, false), out);

@@ -164,22 +164,14 @@ public final class QosPackets {
     private static List<Product> products(Expression packets, boolean marks, SwitchNames names)
         throws BadExpression {
       if (!marks) {
-        return products(packets, names);
+        return names.expand(packets);
       }
       // A flow that sets the DSCP has to require the IP version.
       var products = new ArrayList<Product>();
       for (var version : IP) {
-        products.addAll(products(new Expression.All(List.of(packets, version)), names));
+        products.addAll(names.expand(new Expression.All(List.of(packets, version))));
       }
       return List.copyOf(products);
-    }
-
-    /** As for access rules, those for one chassis share no clauses with others. */
-    private static List<Product> products(Expression packets, SwitchNames names)
-        throws BadExpression {
-      return names.chassis().isEmpty()
-          ? packets.products(names)
-          : packets.matches(names).stream().map(m -> new Product(m, List.of())).toList();
     }
   }
 
