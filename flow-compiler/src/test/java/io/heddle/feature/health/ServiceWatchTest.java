@@ -33,6 +33,8 @@ import io.heddle.v1.Division;
 import io.heddle.v1.LoadBalancer;
 import io.heddle.v1.LoadBalancerHealthCheck;
 import io.heddle.v1.LogicalSwitchPortHealthCheck;
+import io.heddle.v1.NetworkFunction;
+import io.heddle.v1.NetworkFunctionGroup;
 import io.heddle.v1.PortBinding;
 import io.heddle.v1.ServiceMonitor;
 import java.nio.ByteBuffer;
@@ -379,5 +381,40 @@ class ServiceWatchTest {
     UUID binding = store.snapshot().rows(PortBinding.class).keySet().iterator().next();
     host.commit(Edit.delete(PortBinding.class, binding));
     time.becomes("offline", this::status);
+  }
+
+  @Test
+  void writesTheActiveFunctionAfterAnOutage() {
+    var function = new UUID(9, 1);
+    var group = new UUID(9, 2);
+    time.runFor(Duration.ofSeconds(5));
+    host.commit(
+        Edit.put(
+            function,
+            NetworkFunction.newBuilder()
+                .setName("f")
+                .setId(1)
+                .setInport("vm")
+                .setOutport("vm")
+                .build()),
+        Edit.put(
+            group,
+            NetworkFunctionGroup.newBuilder()
+                .setName("g")
+                .setId(1)
+                .setMode("vtap")
+                .addNetworkFunction("f")
+                .build()));
+    store.available(false);
+    time.runFor(Duration.ofSeconds(1));
+    store.available(true);
+    time.becomes(
+        function.toString(),
+        () ->
+            store
+                .snapshot()
+                .get(NetworkFunctionGroup.class, group)
+                .orElseThrow()
+                .getNetworkFunctionActive());
   }
 }
