@@ -4,6 +4,7 @@ import io.grpc.StatusRuntimeException;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.NewerParts;
 import io.heddle.model.schema.Row;
+import io.heddle.northbound.client.argument.Connector;
 import io.heddle.northbound.client.connection.HeddleClient;
 import io.heddle.northbound.client.text.ErrorMessages;
 import io.heddle.northbound.client.text.RowText;
@@ -24,7 +25,7 @@ import java.util.stream.Stream;
 import picocli.CommandLine;
 
 /** Carries out {@link ChangeCommands} by the API. */
-record ApiController(Heddlectl heddlectl, HeddleClient client) implements Controller {
+record ApiController(Connector connector, HeddleClient client) implements Controller {
   ChangeCommands commands(CommandLine line, boolean json) {
     return new ChangeCommands(
         this,
@@ -82,7 +83,7 @@ record ApiController(Heddlectl heddlectl, HeddleClient client) implements Contro
   private Heddlectl.FailedException failed(StatusRuntimeException e, RowFile rows) {
     var failure =
         new Heddlectl.FailedException(
-            ErrorMessages.exitCode(e), ErrorMessages.lines(e, rows.labels(), heddlectl.server()));
+            ErrorMessages.exitCode(e), ErrorMessages.lines(e, rows.labels(), connector.server()));
     failure.initCause(e);
     return failure;
   }

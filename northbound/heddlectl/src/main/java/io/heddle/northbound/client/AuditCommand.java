@@ -2,27 +2,18 @@ package io.heddle.northbound.client;
 
 import com.google.protobuf.Timestamp;
 import io.heddle.model.store.AuditQuery;
+import io.heddle.northbound.client.argument.Subcommand;
 import io.heddle.northbound.client.text.RowText;
 import io.heddle.northbound.view.AuditView;
 import io.heddle.northbound.view.Terminal;
 import io.heddle.v1.api.ListCommitsRequest;
 import java.time.Instant;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
 
 /** Lists who changed the network. */
-@Command(
-    name = "audit",
-    description = "Lists who changed the network, newest commits first.",
-    mixinStandardHelpOptions = true)
-final class AuditCommand implements Callable<Integer> {
-  @ParentCommand private Heddlectl heddlectl;
-  @Spec private CommandSpec spec;
+@Command(name = "audit", description = "Lists who changed the network, newest commits first.")
+final class AuditCommand extends Subcommand {
 
   @Option(
       names = "--who",
@@ -75,15 +66,13 @@ final class AuditCommand implements Callable<Integer> {
     if (!until.isEmpty()) {
       request.setUntil(moment("--until", until));
     }
-    var out = spec.commandLine().getOut();
-    try (var client = heddlectl.connect(spec.commandLine())) {
+    try (var client = connect()) {
       var commits = client.commits(request.build()).getCommitsList();
       if (json) {
-        commits.forEach(commit -> out.println(RowText.json(commit)));
+        commits.forEach(commit -> out().println(RowText.json(commit)));
       } else {
-        out.print(new AuditView(commits).text(Terminal.HEDDLECTL));
+        out().print(new AuditView(commits).text(Terminal.HEDDLECTL));
       }
-      out.flush();
     }
     return 0;
   }
@@ -96,7 +85,7 @@ final class AuditCommand implements Callable<Integer> {
           .setNanos(moment.getNano())
           .build();
     } catch (IllegalArgumentException e) {
-      throw new ParameterException(spec.commandLine(), option + ": " + e.getMessage(), e);
+      throw usageError(option + ": " + e.getMessage());
     }
   }
 }

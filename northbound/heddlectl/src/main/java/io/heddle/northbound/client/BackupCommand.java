@@ -3,22 +3,14 @@ package io.heddle.northbound.client;
 import com.google.protobuf.UnsafeByteOperations;
 import io.heddle.northbound.client.argument.BackupOptions;
 import io.heddle.northbound.client.argument.JoinedCluster;
-import java.util.concurrent.Callable;
+import io.heddle.northbound.client.argument.Subcommand;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
 
 /** Saves all rows. */
-@Command(
-    name = "backup",
-    description = "Writes all rows to a file on this machine.",
-    mixinStandardHelpOptions = true)
-final class BackupCommand implements Callable<Integer> {
-  @ParentCommand private Heddlectl heddlectl;
-  @Spec private CommandSpec spec;
+@Command(name = "backup", description = "Writes all rows to a file on this machine.")
+final class BackupCommand extends Subcommand {
 
   @Mixin private BackupOptions options = new BackupOptions();
 
@@ -29,11 +21,11 @@ final class BackupCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    try (var client = heddlectl.connect(spec.commandLine())) {
+    try (var client = connect()) {
       options.write(
-          JoinedCluster.folderFor(heddlectl.server()),
+          JoinedCluster.folderFor(connector().server()),
           () -> UnsafeByteOperations.unsafeWrap(client.backup(staleOk)),
-          spec.commandLine().getOut());
+          out());
     }
     return 0;
   }

@@ -1,6 +1,7 @@
 package io.heddle.northbound.client;
 
 import com.google.gson.JsonParser;
+import io.heddle.northbound.client.argument.Subcommand;
 import io.heddle.northbound.client.text.RowText;
 import io.heddle.northbound.view.BgpView;
 import io.heddle.northbound.view.BgpView.Subject;
@@ -8,24 +9,15 @@ import io.heddle.northbound.view.Terminal;
 import io.heddle.v1.BgpPaths;
 import io.heddle.v1.api.Activity;
 import io.heddle.v1.api.ListBgpPathsRequest;
-import java.io.PrintWriter;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
 
 /** Shows BGP sessions and routes. */
 @Command(
     name = "bgp",
-    description = "Shows the sessions with BGP peers, or the routes that are announced or learned.",
-    mixinStandardHelpOptions = true)
-final class BgpCommand implements Callable<Integer> {
-  @ParentCommand private Heddlectl heddlectl;
-  @Spec private CommandSpec spec;
+    description = "Shows the sessions with BGP peers, or the routes that are announced or learned.")
+final class BgpCommand extends Subcommand {
 
   @Parameters(
       index = "0",
@@ -54,15 +46,13 @@ final class BgpCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     var subject = subject();
-    var out = spec.commandLine().getOut();
-    try (var client = heddlectl.connect(spec.commandLine())) {
+    try (var client = connect()) {
       if (subject == Subject.PEERS) {
-        sessions(client.activity(), out);
+        sessions(client.activity());
       } else {
         var request = ListBgpPathsRequest.newBuilder().setReceived(subject == Subject.LEARNED);
-        paths(client.bgpPaths(request.setNetwork(network).setLimit(limit).build()), subject, out);
+        paths(client.bgpPaths(request.setNetwork(network).setLimit(limit).build()), subject);
       }
-      out.flush();
     }
     return 0;
   }
@@ -75,21 +65,21 @@ final class BgpCommand implements Callable<Integer> {
       }
       return subject;
     } catch (IllegalArgumentException e) {
-      throw new ParameterException(spec.commandLine(), e.getMessage(), e);
+      throw usageError(e.getMessage());
     }
   }
 
-  private void sessions(Activity activity, PrintWriter out) {
+  private void sessions(Activity activity) {
     if (json) {
       for (var member : activity.getMembersList()) {
         for (var session : member.getBgpSessionsList()) {
           var object = JsonParser.parseString(RowText.json(session)).getAsJsonObject();
           object.addProperty("member", member.getMember());
-          out.println(object);
+          out().println(object);
         }
       }
     } else {
-      out.print(BgpView.sessions(activity.getMembersList(), Terminal.HEDDLECTL));
+      out().print(BgpView.sessions(activity.getMembersList(), Terminal.HEDDLECTL));
     }
     if (activity.getSilentMembersCount() > 0) {
       warn(
@@ -98,17 +88,17 @@ final class BgpCommand implements Callable<Integer> {
     }
   }
 
-  private void paths(BgpPaths paths, Subject subject, PrintWriter out) {
+  private void paths(BgpPaths paths, Subject subject) {
     if (json) {
-      paths.getPathsList().forEach(path -> out.println(RowText.json(path)));
+      paths.getPathsList().forEach(path -> out().println(RowText.json(path)));
       warn(BgpView.rest(paths));
     } else {
-      out.print(BgpView.paths(paths, subject, Terminal.HEDDLECTL));
+      out().print(BgpView.paths(paths, subject, Terminal.HEDDLECTL));
     }
   }
 
   private void warn(String lines) {
-    spec.commandLine().getErr().print(RowText.safe(lines));
-    spec.commandLine().getErr().flush();
+    err().print(RowText.safe(lines));
+    err().flush();
   }
 }

@@ -1,27 +1,21 @@
 package io.heddle.northbound.client;
 
 import io.heddle.northbound.authority.TestCertificates;
-import io.heddle.northbound.client.Heddlectl.FailedException;
-import io.heddle.northbound.client.text.ErrorMessages;
+import io.heddle.northbound.client.argument.Subcommand;
 import io.heddle.northbound.client.text.RowText;
+import io.heddle.northbound.command.CommandFailure;
 import io.heddle.northbound.rowfile.UnusableFile;
 import io.heddle.northbound.view.Terminal;
 import io.heddle.northbound.view.TextTable;
 import io.heddle.v1.MemberActivity;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Instant;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
 
 /** Shows the certificates of the controllers, or creates some for tests. */
 @Command(
@@ -30,11 +24,8 @@ import picocli.CommandLine.Spec;
       "Shows the certificate of each controller and when it expires.",
       "With a folder, creates a test authority and certificates there as PEM files, without asking"
           + " a controller."
-    },
-    mixinStandardHelpOptions = true)
-final class CertificatesCommand implements Callable<Integer> {
-  @ParentCommand private Heddlectl heddlectl;
-  @Spec private CommandSpec spec;
+    })
+final class CertificatesCommand extends Subcommand {
 
   @Parameters(
       index = "0",
@@ -79,25 +70,23 @@ final class CertificatesCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws GeneralSecurityException {
-    var out = spec.commandLine().getOut();
     if (folder != null) {
-      create(out);
+      create();
     } else if (!controllers.isEmpty() || !chassis.isEmpty() || !clients.isEmpty()) {
-      throw new ParameterException(spec.commandLine(), "name a folder for the certificates");
+      throw usageError("name a folder for the certificates");
     } else {
-      show(out);
+      show();
     }
-    out.flush();
     return 0;
   }
 
-  private void show(PrintWriter out) {
-    try (var client = heddlectl.connect(spec.commandLine())) {
+  private void show() {
+    try (var client = connect()) {
       var activity = client.activity();
       var table = new TextTable(Terminal.HEDDLECTL, "MEMBER", "CERTIFICATE", "VALID UNTIL");
       for (var member : activity.getMembersList()) {
         if (json) {
-          out.println(RowText.json(certificate(member)));
+          out().println(RowText.json(certificate(member)));
         }
         boolean encrypted = member.getCertificateExpires() != 0;
         table.add(
@@ -106,10 +95,10 @@ final class CertificatesCommand implements Callable<Integer> {
             encrypted ? Instant.ofEpochSecond(member.getCertificateExpires()).toString() : "");
       }
       if (!json) {
-        out.print(table.text());
+        out().print(table.text());
         activity
             .getSilentMembersList()
-            .forEach(name -> out.println(RowText.safe("Incomplete: no answer from " + name)));
+            .forEach(name -> out().println(RowText.safe("Incomplete: no answer from " + name)));
       }
     }
   }
@@ -123,16 +112,15 @@ final class CertificatesCommand implements Callable<Integer> {
         .build();
   }
 
-  private void create(PrintWriter out) throws GeneralSecurityException {
+  private void create() throws GeneralSecurityException {
     var place = folder.toAbsolutePath().normalize();
     try {
       new TestCertificates(controllers, addresses, chassis, clients, days)
-          .create(place, out::println);
+          .create(place, out()::println);
     } catch (IOException e) {
-      throw new FailedException(
-          ErrorMessages.USAGE, List.of(place + " cannot be used: " + UnusableFile.why(e)));
+      throw CommandFailure.invalid(place + " cannot be used: " + UnusableFile.why(e));
     } catch (IllegalArgumentException e) {
-      throw new ParameterException(spec.commandLine(), e.getMessage(), e);
+      throw usageError(e.getMessage());
     }
   }
 }

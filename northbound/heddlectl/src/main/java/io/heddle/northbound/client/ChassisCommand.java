@@ -4,6 +4,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.RowSource;
+import io.heddle.northbound.client.argument.Subcommand;
 import io.heddle.northbound.client.text.ListedRows;
 import io.heddle.northbound.client.text.RowText;
 import io.heddle.northbound.view.ChassisView;
@@ -17,42 +18,33 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.OptionalLong;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
 
 /** Shows the hosts with their connections. */
 @Command(
     name = "chassis",
     description =
-        "Shows the hosts: their connections, the revision they run, their flows and tunnels.",
-    mixinStandardHelpOptions = true)
-final class ChassisCommand implements Callable<Integer> {
-  @ParentCommand private Heddlectl heddlectl;
-  @Spec private CommandSpec spec;
+        "Shows the hosts: their connections, the revision they run, their flows and tunnels.")
+final class ChassisCommand extends Subcommand {
 
   @Option(names = "--json", description = "print one host per line, as JSON")
   private boolean json;
 
   @Override
   public Integer call() {
-    var out = spec.commandLine().getOut();
-    try (var client = heddlectl.connect(spec.commandLine())) {
+    try (var client = connect()) {
       var tunnels = ListedRows.of(client, List.of(Encap.class, SharedTunnel.class));
       var activity = client.activity();
       var hosts = hosts(ListedRows.list(client, Chassis.class), tunnels, activity);
       if (json) {
-        hosts.forEach(host -> out.println(json(host)));
+        hosts.forEach(host -> out().println(json(host)));
       } else {
         long newest =
             activity.getMembersList().stream().mapToLong(m -> m.getRevision()).max().orElse(0);
-        out.print(new ChassisView(newest, hosts).text(Terminal.HEDDLECTL));
-        out.print(incomplete(activity.getSilentMembersList()));
+        out().print(new ChassisView(newest, hosts).text(Terminal.HEDDLECTL));
+        out().print(incomplete(activity.getSilentMembersList()));
       }
-      out.flush();
     }
     return 0;
   }

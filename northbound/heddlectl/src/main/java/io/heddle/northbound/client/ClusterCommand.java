@@ -1,27 +1,21 @@
 package io.heddle.northbound.client;
 
 import io.heddle.model.cluster.Cluster;
+import io.heddle.northbound.client.argument.Subcommand;
 import io.heddle.northbound.client.text.RowText;
 import io.heddle.northbound.view.ClusterView;
 import io.heddle.northbound.view.Terminal;
 import io.heddle.v1.api.GetMembersResponse;
 import io.heddle.v1.api.MemberStatus;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
 
 /** Shows the members of the cluster, or removes one. */
 @Command(
     name = "cluster",
-    description = "Shows the members of the cluster, as the one that answers sees them.",
-    mixinStandardHelpOptions = true)
-final class ClusterCommand implements Callable<Integer> {
-  @ParentCommand private Heddlectl heddlectl;
-  @Spec private CommandSpec spec;
+    description = "Shows the members of the cluster, as the one that answers sees them.")
+final class ClusterCommand extends Subcommand {
 
   @Option(
       names = "--remove",
@@ -34,14 +28,12 @@ final class ClusterCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    var out = spec.commandLine().getOut();
-    try (var client = heddlectl.connect(spec.commandLine())) {
+    try (var client = connect()) {
       if (!removed.isEmpty()) {
         client.removeMember(removed);
       }
       var members = client.members();
-      out.print(json ? RowText.json(members) + "\n" : view(members).text(Terminal.HEDDLECTL));
-      out.flush();
+      out().print(json ? RowText.json(members) + "\n" : view(members).text(Terminal.HEDDLECTL));
     }
     return 0;
   }

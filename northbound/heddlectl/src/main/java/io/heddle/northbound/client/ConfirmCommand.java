@@ -1,20 +1,12 @@
 package io.heddle.northbound.client;
 
-import java.util.concurrent.Callable;
+import io.heddle.northbound.client.argument.Subcommand;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
 
 /** Keeps a commit that would be rolled back otherwise. */
-@Command(
-    name = "confirm",
-    description = "Keeps a commit that was made with --confirm-within.",
-    mixinStandardHelpOptions = true)
-final class ConfirmCommand implements Callable<Integer> {
-  @ParentCommand private Heddlectl heddlectl;
-  @Spec private CommandSpec spec;
+@Command(name = "confirm", description = "Keeps a commit that was made with --confirm-within.")
+final class ConfirmCommand extends Subcommand {
 
   @Parameters(
       arity = "0..1",
@@ -25,8 +17,8 @@ final class ConfirmCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    try (var client = heddlectl.connect(spec.commandLine())) {
-      new ApiController(heddlectl, client).commands(spec.commandLine(), false).confirm(revision);
+    try (var client = connect()) {
+      changes(client, false).confirm(revision);
     }
     return 0;
   }

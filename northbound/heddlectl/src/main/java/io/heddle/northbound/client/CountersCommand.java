@@ -2,6 +2,7 @@ package io.heddle.northbound.client;
 
 import io.heddle.model.counter.RowCount;
 import io.heddle.northbound.client.argument.KindParameter;
+import io.heddle.northbound.client.argument.Subcommand;
 import io.heddle.northbound.client.connection.HeddleClient;
 import io.heddle.northbound.client.text.ListedRows;
 import io.heddle.northbound.client.text.RowText;
@@ -15,24 +16,15 @@ import io.heddle.v1.api.Filter;
 import io.heddle.v1.api.ListCountersRequest;
 import io.heddle.v1.api.ListCountersResponse;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
 
 /** Shows how many packets each access rule decided about. */
 @Command(
     name = "counters",
-    description = "Shows how many packets each access rule decided about, on all hosts.",
-    mixinStandardHelpOptions = true)
-final class CountersCommand implements Callable<Integer> {
+    description = "Shows how many packets each access rule decided about, on all hosts.")
+final class CountersCommand extends Subcommand {
   private static final int PAGE = 1_000;
-
-  @ParentCommand private Heddlectl heddlectl;
-  @Spec private CommandSpec spec;
 
   @Option(names = "--switch", paramLabel = "NAME", description = "only rules of this switch")
   private String ofSwitch = "";
@@ -51,14 +43,12 @@ final class CountersCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    var out = spec.commandLine().getOut();
-    try (var client = heddlectl.connect(spec.commandLine())) {
+    try (var client = connect()) {
       var counted = client.counters(request());
       var view =
           new CountersView(
               counted.getRevision(), rules(client, counted), counted.getSilentChassisList());
-      out.print(json ? RowJson.pretty(view.json()) + "\n" : view.text(Terminal.HEDDLECTL));
-      out.flush();
+      out().print(json ? RowJson.pretty(view.json()) + "\n" : view.text(Terminal.HEDDLECTL));
     }
     return 0;
   }
@@ -69,8 +59,7 @@ final class CountersCommand implements Callable<Integer> {
     filter(request, "port_groups", ofGroup);
     if (KindParameter.isUuid(rule)) {
       if (request.getFiltersCount() > 0) {
-        throw new ParameterException(
-            spec.commandLine(), "--rule with a UUID cannot be combined with other filters");
+        throw usageError("--rule with a UUID cannot be combined with other filters");
       }
       request.setUuid(rule);
     } else {

@@ -3,28 +3,21 @@ package io.heddle.northbound.client;
 import io.heddle.model.schema.Kind;
 import io.heddle.northbound.client.Heddlectl.FailedException;
 import io.heddle.northbound.client.argument.KindParameter;
+import io.heddle.northbound.client.argument.Subcommand;
 import io.heddle.northbound.client.connection.HeddleClient;
 import io.heddle.northbound.client.text.Warnings;
 import io.heddle.v1.Receipt;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
 
 /** Deletes rows in one transaction. */
 @Command(
     name = "delete",
-    description = "Deletes rows of one kind, and rows that need them, in one transaction.",
-    mixinStandardHelpOptions = true)
-final class DeleteCommand implements Callable<Integer> {
+    description = "Deletes rows of one kind, and rows that need them, in one transaction.")
+final class DeleteCommand extends Subcommand {
   /** The end of the server's message about a row that does not exist. */
   private static final String ABSENT = "there is no such row";
-
-  @ParentCommand private Heddlectl heddlectl;
-  @Spec private CommandSpec spec;
 
   @Parameters(
       index = "0",
@@ -39,8 +32,8 @@ final class DeleteCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    try (var client = heddlectl.connect(spec.commandLine())) {
-      Warnings.ofGuards(delete(client), spec.commandLine().getErr());
+    try (var client = connect()) {
+      Warnings.ofGuards(delete(client), err());
     }
     return 0;
   }
@@ -48,7 +41,7 @@ final class DeleteCommand implements Callable<Integer> {
   private Receipt delete(HeddleClient client) throws Exception {
     var rows = names.stream().map(name -> KindParameter.row(kind, name)).toList();
     try {
-      return new ApiController(heddlectl, client).commands(spec.commandLine(), false).delete(rows);
+      return changes(client, false).delete(rows);
     } catch (FailedException e) {
       boolean absent = e.lines.size() == 1 && e.lines.get(0).endsWith(ABSENT);
       if (!absent || names.size() > 1) {

@@ -1,28 +1,21 @@
 package io.heddle.northbound.client;
 
+import io.heddle.northbound.client.argument.Subcommand;
 import io.heddle.northbound.client.text.RowText;
 import io.heddle.northbound.view.DifferenceView;
 import io.heddle.northbound.view.Terminal;
 import io.heddle.v1.api.DiffRequest;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 
 /** Shows the rows that a commit changed, or that differ between two revisions. */
 @Command(
     name = "diff",
-    description = "Shows what one commit changed, or what changed between two revisions.",
-    mixinStandardHelpOptions = true)
-final class DiffCommand implements Callable<Integer> {
-  @ParentCommand private Heddlectl heddlectl;
-  @Spec private CommandSpec spec;
+    description = "Shows what one commit changed, or what changed between two revisions.")
+final class DiffCommand extends Subcommand {
 
   @Parameters(
       index = "0",
@@ -50,12 +43,11 @@ final class DiffCommand implements Callable<Integer> {
               request.setTo(
                   text.equals("latest") ? 0 : new HistoryCommand.Revision().convert(text)));
     } catch (TypeConversionException e) {
-      throw new ParameterException(spec.commandLine(), e.getMessage(), e);
+      throw usageError(e.getMessage());
     }
-    try (var client = heddlectl.connect(spec.commandLine())) {
+    try (var client = connect()) {
       var difference = client.diff(request.build());
-      spec.commandLine()
-          .getOut()
+      out()
           .print(
               json
                   ? RowText.json(difference) + "\n"

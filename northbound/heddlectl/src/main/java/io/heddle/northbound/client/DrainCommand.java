@@ -6,10 +6,12 @@ import io.heddle.model.schema.Row;
 import io.heddle.model.store.Edit;
 import io.heddle.northbound.client.Heddlectl.FailedException;
 import io.heddle.northbound.client.argument.SecondsParameter;
+import io.heddle.northbound.client.argument.Subcommand;
 import io.heddle.northbound.client.connection.HeddleClient;
 import io.heddle.northbound.client.text.ErrorMessages;
 import io.heddle.northbound.client.text.ListedRows;
 import io.heddle.northbound.client.text.RowText;
+import io.heddle.northbound.command.CommandFailure;
 import io.heddle.northbound.rowfile.RowFile;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.ClusterVersion;
@@ -19,15 +21,11 @@ import io.heddle.v1.api.ProblemMessage;
 import io.heddle.v1.api.Stage;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
 
 /** Begins or ends the {@link Drain} of a host, and waits until hosts and BGP peers have it. */
 @Command(
@@ -35,16 +33,12 @@ import picocli.CommandLine.Spec;
     description = {
       "Moves a host's gateway roles to other hosts, and says when it can be switched off.",
       "Fails with a list of the VMs and roles that only this host has. It can be repeated."
-    },
-    mixinStandardHelpOptions = true)
-class DrainCommand implements Callable<Integer> {
+    })
+class DrainCommand extends Subcommand {
   /** Hosts hand a gateway over in three seconds, and peers pass routes on meanwhile. */
   private static final Duration HANDOVER = Duration.ofSeconds(4);
 
   private static final Duration POLL = Duration.ofMillis(200);
-
-  @ParentCommand private Heddlectl heddlectl;
-  @Spec private CommandSpec spec;
 
   @Parameters(paramLabel = "HOST", description = "the name of its chassis, or its hostname")
   private String name;
@@ -58,10 +52,7 @@ class DrainCommand implements Callable<Integer> {
   private Duration timeout;
 
   /** The command {@code undrain}. */
-  @Command(
-      name = "undrain",
-      description = "Gives a drained host its gateway roles back.",
-      mixinStandardHelpOptions = true)
+  @Command(name = "undrain", description = "Gives a drained host its gateway roles back.")
   static final class Undo extends DrainCommand {
     @Override
     boolean drains() {
@@ -75,7 +66,7 @@ class DrainCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    try (var client = heddlectl.connect(spec.commandLine())) {
+    try (var client = connect()) {
       if (drains()) {
         requireSupport(client);
       }
@@ -109,17 +100,13 @@ class DrainCommand implements Callable<Integer> {
   /** OVN and members of older versions would keep the host as the gateway, on their hosts only. */
   private static void requireSupport(HeddleClient client) {
     if (!ListedRows.list(client, Migration.class).isEmpty()) {
-      throw new FailedException(
-          ErrorMessages.REFUSED,
-          List.of(
-              "OVN knows no drain; finish the migration first, or lower the host's gateway priorities"));
+      throw CommandFailure.refused(
+          "OVN knows no drain; finish the migration first, or lower the host's gateway priorities");
     }
     if (ListedRows.list(client, ClusterVersion.class).stream()
         .noneMatch(
             row -> row.as(ClusterVersion.class).getVersion() >= FormatVersion.WATCHED_EXITS)) {
-      throw new FailedException(
-          ErrorMessages.REFUSED,
-          List.of("some members cannot drain hosts; upgrade all members first"));
+      throw CommandFailure.refused("some members cannot drain hosts; upgrade all members first");
     }
   }
 
@@ -151,7 +138,7 @@ class DrainCommand implements Callable<Integer> {
     var transaction =
         Edit.transaction(Edit.update(host.uuid(), row.build(), "external_ids")).toBuilder()
             .addPreconditions(Edit.unchanged(Chassis.class, host.uuid(), host.version()));
-    return new ApiController(heddlectl, client)
+    return new ApiController(connector(), client)
         .commit(new RowFile(List.of("host " + name), transaction.build()));
   }
 
@@ -196,7 +183,7 @@ class DrainCommand implements Callable<Integer> {
   }
 
   private void print(String line) {
-    spec.commandLine().getOut().println(RowText.safe(line));
-    spec.commandLine().getOut().flush();
+    out().println(RowText.safe(line));
+    out().flush();
   }
 }

@@ -4,32 +4,26 @@ import com.google.gson.JsonArray;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.schema.Secrets;
-import io.heddle.northbound.client.Heddlectl.FailedException;
+import io.heddle.northbound.client.argument.Subcommand;
 import io.heddle.northbound.client.connection.HeddleClient;
-import io.heddle.northbound.client.text.ErrorMessages;
 import io.heddle.northbound.client.text.ListedRows;
 import io.heddle.northbound.client.text.MigrationText;
 import io.heddle.northbound.client.text.RowText;
+import io.heddle.northbound.command.CommandFailure;
 import io.heddle.northbound.command.CommandFiles;
 import io.heddle.northbound.migration.follower.OvnNetwork;
 import io.heddle.northbound.rowfile.UnusableFile;
 import io.heddle.northbound.view.ReceiptView;
 import io.heddle.northbound.view.RowJson;
 import java.io.IOException;
-import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
-import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
 
 /** Writes the rows as a database of OVN, or as a file for {@code apply}. */
 @Command(
@@ -38,12 +32,8 @@ import picocli.CommandLine.Spec;
       "Writes the rows to a file that OVN accepts as its northbound database.",
       "Rows keep their UUIDs. The command names what that version of OVN has no place for.",
       "With --rows, writes a file for apply instead."
-    },
-    mixinStandardHelpOptions = true)
-final class ExportCommand implements Callable<Integer> {
-  @ParentCommand private Heddlectl heddlectl;
-
-  @Spec private CommandSpec spec;
+    })
+final class ExportCommand extends Subcommand {
 
   @Parameters(paramLabel = "FILE", description = "the file; an existing one is replaced")
   private Path file;
@@ -69,31 +59,30 @@ final class ExportCommand implements Callable<Integer> {
   public Integer call() {
     CommandFiles.refuseFolder(file.toAbsolutePath().toString());
     if (rows) {
-      try (var client = heddlectl.connect(spec.commandLine())) {
-        writeRows(client, spec.commandLine().getOut());
+      try (var client = connect()) {
+        writeRows(client);
       }
       return 0;
     }
     var text = schema();
-    var out = spec.commandLine().getOut();
-    try (var client = heddlectl.connect(spec.commandLine())) {
+    try (var client = connect()) {
       var exported = client.migration().export(text);
       CommandFiles.write(file, exported.getData()::writeTo);
       if (json) {
-        exported.getLeftOutList().forEach(problem -> out.println(RowText.json(problem)));
+        exported.getLeftOutList().forEach(problem -> out().println(RowText.json(problem)));
       } else {
-        out.print(MigrationText.byImpact(exported.getLeftOutList()));
+        out().print(MigrationText.byImpact(exported.getLeftOutList()));
         var loss =
             exported.getLeftOutCount() == 0
                 ? "Nothing is left out."
                 : "It lacks what is listed above.";
-        out.printf("Wrote %,d bytes to %s. %s%n", exported.getData().size(), file, loss);
+        out().printf("Wrote %,d bytes to %s. %s%n", exported.getData().size(), file, loss);
       }
     }
     return 0;
   }
 
-  private void writeRows(HeddleClient client, PrintWriter out) {
+  private void writeRows(HeddleClient client) {
     var all = new JsonArray();
     Schema.rows().kinds().stream()
         .filter(kind -> !kind.observed() && !kind.options().getSouthbound())
@@ -104,9 +93,9 @@ final class ExportCommand implements Callable<Integer> {
         .forEach(row -> all.add(RowJson.configuration(row)));
     var text = all.isEmpty() ? "{\"operations\": []}" : RowJson.pretty(all);
     CommandFiles.write(file, text + "\n");
-    out.printf("Wrote %s to %s.%n", ReceiptView.rows(all.size()), file);
+    out().printf("Wrote %s to %s.%n", ReceiptView.rows(all.size()), file);
     if (text.contains(Secrets.HIDDEN)) {
-      out.printf("Replace each %s by its password before you apply the file.%n", Secrets.HIDDEN);
+      out().printf("Replace each %s by its password before you apply the file.%n", Secrets.HIDDEN);
     }
   }
 
@@ -118,8 +107,7 @@ final class ExportCommand implements Callable<Integer> {
       return Files.readString(Path.of(schema));
     } catch (IOException e) {
       var why = UnusableFile.unreadable(Path.of(schema), e);
-      throw new FailedException(
-          ErrorMessages.USAGE, List.of(why + "; name OVN's schema with --schema"));
+      throw CommandFailure.invalid(why + "; name OVN's schema with --schema");
     }
   }
 }

@@ -5,6 +5,7 @@ import io.grpc.StatusRuntimeException;
 import io.heddle.model.schema.Kind;
 import io.heddle.northbound.client.Heddlectl.FailedException;
 import io.heddle.northbound.client.argument.KindParameter;
+import io.heddle.northbound.client.argument.Subcommand;
 import io.heddle.northbound.client.connection.HeddleClient;
 import io.heddle.northbound.client.text.ErrorMessages;
 import io.heddle.northbound.client.text.RowText;
@@ -14,19 +15,13 @@ import io.heddle.northbound.view.TextTable;
 import io.heddle.v1.api.RowMessage;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
 
 /** Shows one row. */
-@Command(name = "get", description = "Shows one row.", mixinStandardHelpOptions = true)
-final class GetCommand implements Callable<Integer> {
-  @ParentCommand private Heddlectl heddlectl;
-  @Spec private CommandSpec spec;
+@Command(name = "get", description = "Shows one row.")
+final class GetCommand extends Subcommand {
 
   @Parameters(
       index = "0",
@@ -49,11 +44,10 @@ final class GetCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    var out = spec.commandLine().getOut();
-    try (var client = heddlectl.connect(spec.commandLine())) {
+    try (var client = connect()) {
       var row = row(client);
       if (json) {
-        out.println(RowJson.pretty(RowJson.of(RowText.row(row))));
+        out().println(RowJson.pretty(RowJson.of(RowText.row(row))));
         return 0;
       }
       var value = RowText.value(row);
@@ -67,8 +61,7 @@ final class GetCommand implements Callable<Integer> {
       }
       table.add("created", "revision " + row.getCreated());
       table.add("version", "revision " + row.getVersion());
-      out.print(table.text().stripLeading());
-      out.flush();
+      out().print(table.text().stripLeading());
     }
     return 0;
   }

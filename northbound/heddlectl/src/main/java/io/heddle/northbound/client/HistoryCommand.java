@@ -1,27 +1,18 @@
 package io.heddle.northbound.client;
 
+import io.heddle.northbound.client.argument.Subcommand;
 import io.heddle.northbound.client.text.RowText;
 import io.heddle.northbound.view.HistoryView;
 import io.heddle.northbound.view.Terminal;
 import io.heddle.v1.api.ListHistoryRequest;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 
 /** Lists the commits that changed the configuration. */
-@Command(
-    name = "history",
-    description = "Lists the commits that can be rolled back, newest first.",
-    mixinStandardHelpOptions = true)
-final class HistoryCommand implements Callable<Integer> {
-  @ParentCommand private Heddlectl heddlectl;
-  @Spec private CommandSpec spec;
+@Command(name = "history", description = "Lists the commits that can be rolled back, newest first.")
+final class HistoryCommand extends Subcommand {
 
   @Option(
       names = "--before",
@@ -55,16 +46,15 @@ final class HistoryCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     if (limit < 1) {
-      throw new ParameterException(spec.commandLine(), "--limit must be at least 1");
+      throw usageError("--limit must be at least 1");
     }
-    var out = spec.commandLine().getOut();
-    try (var client = heddlectl.connect(spec.commandLine())) {
+    try (var client = connect()) {
       var request = ListHistoryRequest.newBuilder().setBefore(before).setLimit(limit).build();
       var commits = client.history(request).getCommitsList();
       if (json) {
-        commits.forEach(commit -> out.println(RowText.json(commit)));
+        commits.forEach(commit -> out().println(RowText.json(commit)));
       } else {
-        out.print(new HistoryView(commits).text(Terminal.HEDDLECTL));
+        out().print(new HistoryView(commits).text(Terminal.HEDDLECTL));
       }
     }
     return 0;

@@ -3,6 +3,7 @@ package io.heddle.northbound.client;
 import com.google.gson.JsonArray;
 import io.heddle.model.schema.Kind;
 import io.heddle.northbound.client.argument.KindParameter;
+import io.heddle.northbound.client.argument.Subcommand;
 import io.heddle.northbound.client.connection.HeddleClient;
 import io.heddle.northbound.client.text.RowText;
 import io.heddle.northbound.view.RowJson;
@@ -14,23 +15,13 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
 
 /** Lists the rows of one kind. */
-@Command(
-    name = "list",
-    description = "Lists the rows of one kind.",
-    mixinStandardHelpOptions = true)
-final class ListCommand implements Callable<Integer> {
-  @ParentCommand private Heddlectl heddlectl;
-  @Spec private CommandSpec spec;
+@Command(name = "list", description = "Lists the rows of one kind.")
+final class ListCommand extends Subcommand {
 
   @Parameters(
       paramLabel = "KIND",
@@ -58,16 +49,14 @@ final class ListCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     var filters = where.stream().map(this::filter).toList();
-    var out = spec.commandLine().getOut();
-    try (var client = heddlectl.connect(spec.commandLine())) {
+    try (var client = connect()) {
       var rows = client.list(kind.name(), filters, staleOk);
       if (json) {
         var array = new JsonArray();
         rows.forEach(row -> array.add(RowJson.of(RowText.row(row))));
-        out.println(RowJson.pretty(array));
+        out().println(RowJson.pretty(array));
       } else {
-        out.print(table(client, rows));
-        out.flush();
+        out().print(table(client, rows));
       }
     }
     return 0;
@@ -76,8 +65,7 @@ final class ListCommand implements Callable<Integer> {
   private Filter filter(String text) {
     int equals = text.indexOf('=');
     if (equals < 1) {
-      throw new ParameterException(
-          spec.commandLine(), "--where " + text + ": expected FIELD=VALUE");
+      throw usageError("--where " + text + ": expected FIELD=VALUE");
     }
     return Filter.newBuilder()
         .setField(text.substring(0, equals))

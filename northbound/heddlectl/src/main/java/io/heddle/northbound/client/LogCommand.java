@@ -2,6 +2,7 @@ package io.heddle.northbound.client;
 
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
+import io.heddle.northbound.client.argument.Subcommand;
 import io.heddle.northbound.client.connection.HeddleClient;
 import io.heddle.northbound.client.text.RowText;
 import io.heddle.v1.api.ReadLogRequest;
@@ -9,15 +10,10 @@ import io.heddle.v1.api.ReadLogResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
 
 /** Shows the log of a controller, or changes its level. */
 @Command(
@@ -25,14 +21,10 @@ import picocli.CommandLine.Spec;
     description = {
       "Shows the newest lines of the controller's log, or sets its log level until the next start.",
       "In a cluster, name the member with --server."
-    },
-    mixinStandardHelpOptions = true)
-final class LogCommand implements Callable<Integer> {
+    })
+final class LogCommand extends Subcommand {
   private static final int LINES = 50;
   private static final Duration BETWEEN_LOOKS = Duration.ofSeconds(1);
-
-  @ParentCommand private Heddlectl heddlectl;
-  @Spec private CommandSpec spec;
 
   @Parameters(
       index = "0",
@@ -64,14 +56,13 @@ final class LogCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     if (!level.isEmpty() && (follow || lines.isPresent())) {
-      throw new ParameterException(
-          spec.commandLine(), "LEVEL cannot be combined with --lines and --follow");
+      throw usageError("LEVEL cannot be combined with --lines and --follow");
     }
     int most = lines.orElse(LINES);
     if (most < 1) {
-      throw new ParameterException(spec.commandLine(), "--lines must be at least 1");
+      throw usageError("--lines must be at least 1");
     }
-    try (var client = heddlectl.connect(spec.commandLine())) {
+    try (var client = connect()) {
       if (!level.isEmpty()) {
         client.setLogLevel(logger, level);
         return 0;
@@ -120,12 +111,11 @@ final class LogCommand implements Callable<Integer> {
   }
 
   private void note(String text) {
-    spec.commandLine().getErr().println("heddlectl: " + RowText.safe(text));
+    err().println("heddlectl: " + RowText.safe(text));
   }
 
   private void print(List<String> texts) {
-    var out = spec.commandLine().getOut();
-    texts.forEach(text -> out.println(RowText.safe(text.replace("\t", "    "))));
-    out.flush();
+    texts.forEach(text -> out().println(RowText.safe(text.replace("\t", "    "))));
+    out().flush();
   }
 }

@@ -2,13 +2,12 @@ package io.heddle.northbound.client;
 
 import com.google.common.net.HostAndPort;
 import com.google.common.net.InetAddresses;
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.heddle.northbound.client.connection.HeddleClient;
+import io.heddle.northbound.client.text.RowText;
 import io.heddle.v1.Controller;
 import io.heddle.v1.api.GetMembersResponse;
 import io.heddle.v1.api.MemberStatus;
 import io.heddle.v1.api.MigrationStatus;
-import io.heddle.v1.api.RowMessage;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -36,7 +35,7 @@ final class ManagerTarget {
       HeddleClient client, String servers, MigrationStatus status, String host) {
     var published =
         client.list("Controller", List.of()).stream()
-            .map(ManagerTarget::controller)
+            .map(row -> RowText.row(row).as(Controller.class))
             .filter(controller -> !controller.getOvsdb().isEmpty())
             .toList();
     return published.isEmpty() ? guess(servers, status, host) : live(published, client.members());
@@ -66,14 +65,6 @@ final class ManagerTarget {
                     .flatMap(o -> distant(o).flatMap(ManagerTarget::towards).stream())
                     .findFirst())
         .map(address -> method + InetAddresses.toUriString(address) + ":" + port);
-  }
-
-  private static Controller controller(RowMessage row) {
-    try {
-      return row.getRow().unpack(Controller.class);
-    } catch (InvalidProtocolBufferException e) {
-      throw new IllegalStateException("the controller has sent a row of another kind", e);
-    }
   }
 
   /**

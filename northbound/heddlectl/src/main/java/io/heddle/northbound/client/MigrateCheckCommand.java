@@ -1,21 +1,18 @@
 package io.heddle.northbound.client;
 
 import io.heddle.model.problem.CompilerCheck;
-import io.heddle.northbound.client.Heddlectl.FailedException;
+import io.heddle.northbound.client.argument.Subcommand;
 import io.heddle.northbound.client.text.ErrorMessages;
 import io.heddle.northbound.client.text.MigrationText;
 import io.heddle.northbound.client.text.RowText;
+import io.heddle.northbound.command.CommandFailure;
 import io.heddle.northbound.migration.MigrationCheck;
 import io.heddle.northbound.migration.follower.OvnNetwork;
-import java.util.List;
 import java.util.ServiceLoader;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Evaluates a network of OVN in this process. */
 @Command(
@@ -23,10 +20,8 @@ import picocli.CommandLine.Spec;
     description = {
       "Lists what would behave differently in a network of OVN, or have no effect, by impact.",
       "It changes nothing and needs no controller. The exit code is 1 if the network cannot move."
-    },
-    mixinStandardHelpOptions = true)
-final class MigrateCheckCommand implements Callable<Integer> {
-  @Spec private CommandSpec spec;
+    })
+final class MigrateCheckCommand extends Subcommand {
 
   @Parameters(
       index = "0",
@@ -56,9 +51,7 @@ final class MigrateCheckCommand implements Callable<Integer> {
                 rows,
                 ovn.read(OvnNetwork.SOUTHBOUND, southbound, OvnNetwork.SOUTHBOUND_WITHOUT_FLOWS));
     var report = MigrationCheck.of(network, compiler());
-    spec.commandLine()
-        .getOut()
-        .print(json ? RowText.json(report) + "\n" : MigrationText.report(report));
+    out().print(json ? RowText.json(report) + "\n" : MigrationText.report(report));
     return report.getObstaclesCount() == 0 ? 0 : ErrorMessages.REFUSED;
   }
 
@@ -68,8 +61,7 @@ final class MigrateCheckCommand implements Callable<Integer> {
         .findFirst()
         .orElseThrow(
             () ->
-                new FailedException(
-                    ErrorMessages.USAGE,
-                    List.of("the compiler is missing; run bin/heddlectl of the distribution")));
+                CommandFailure.invalid(
+                    "the compiler is missing; run bin/heddlectl of the distribution"));
   }
 }

@@ -1,19 +1,14 @@
 package io.heddle.northbound.client;
 
-import io.heddle.northbound.client.connection.HeddleClient;
+import io.heddle.northbound.client.argument.Subcommand;
 import io.heddle.northbound.client.connection.MigrationClient;
 import io.heddle.northbound.client.text.MigrationText;
 import io.heddle.northbound.client.text.RowText;
 import io.heddle.v1.api.MigrationStatus;
-import java.util.concurrent.Callable;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
 
 /** The commands that move a running OVN deployment to Heddle. */
 @Command(
@@ -36,21 +31,8 @@ final class MigrateCommand {
   static final String ADDRESSES =
       "tcp:HOST:PORT, ssl:HOST:PORT or unix:/FILE; for a cluster its members, with commas";
 
-  @ParentCommand private Heddlectl heddlectl;
-
-  String server() {
-    return heddlectl.server();
-  }
-
-  HeddleClient connect(CommandLine command) {
-    return heddlectl.connect(command);
-  }
-
   /** A command that makes one call and prints its result. */
-  private abstract static class Call implements Callable<Integer> {
-    @ParentCommand private MigrateCommand migrate;
-
-    @Spec private CommandSpec spec;
+  private abstract static class Call extends Subcommand {
 
     @Option(names = "--json", description = "print the state of the migration as JSON")
     private boolean json;
@@ -61,9 +43,9 @@ final class MigrateCommand {
 
     @Override
     public final Integer call() {
-      try (var client = migrate.connect(spec.commandLine())) {
+      try (var client = connect()) {
         var status = call(client.migration());
-        spec.commandLine().getOut().print(json ? RowText.json(status) + "\n" : text(status));
+        out().print(json ? RowText.json(status) + "\n" : text(status));
       }
       return 0;
     }
@@ -76,8 +58,7 @@ final class MigrateCommand {
         "OVN still serves all hosts. Clients keep writing to OVN; Heddle refuses their writes until"
             + " \"migrate finish\". The controller connects to the addresses and reads the files, so"
             + " each member needs them. Repeat the command to change them."
-      },
-      mixinStandardHelpOptions = true)
+      })
   static final class Start extends Call {
     @Parameters(index = "0", paramLabel = "NORTHBOUND", description = ADDRESSES)
     private String northbound;
@@ -105,8 +86,7 @@ final class MigrateCommand {
 
   @Command(
       name = "status",
-      description = "Shows whether Heddle follows OVN, and which controller serves each host.",
-      mixinStandardHelpOptions = true)
+      description = "Shows whether Heddle follows OVN, and which controller serves each host.")
   static final class Status extends Call {
     @Override
     MigrationStatus call(MigrationClient client) {
@@ -124,8 +104,7 @@ final class MigrateCommand {
       description = {
         "Takes OVN's last changes, stops following it, and lets clients write to Heddle.",
         "All hosts must have moved. Stop OVN's clients first: Heddle does not get their later writes."
-      },
-      mixinStandardHelpOptions = true)
+      })
   static final class Finish extends Call {
     @Option(
         names = "--force",
@@ -148,8 +127,7 @@ final class MigrateCommand {
       description = {
         "Stops following OVN and deletes the imported rows.",
         "OVN must serve all hosts."
-      },
-      mixinStandardHelpOptions = true)
+      })
   static final class Cancel extends Call {
     @Override
     MigrationStatus call(MigrationClient client) {

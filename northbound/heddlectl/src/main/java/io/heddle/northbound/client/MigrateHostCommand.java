@@ -1,8 +1,11 @@
 package io.heddle.northbound.client;
 
+import static io.heddle.northbound.command.CommandFailure.refused;
+
 import io.heddle.model.migration.HostController;
 import io.heddle.model.net.Formats;
 import io.heddle.northbound.client.Heddlectl.FailedException;
+import io.heddle.northbound.client.argument.Subcommand;
 import io.heddle.northbound.client.connection.HeddleClient;
 import io.heddle.northbound.client.text.ErrorMessages;
 import io.heddle.northbound.client.text.RowText;
@@ -12,15 +15,10 @@ import io.heddle.v1.api.MigrationStatus;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
 
 /** The command {@code migrate host}. It allows a step, which the host's own command then takes. */
 @Command(
@@ -29,9 +27,8 @@ import picocli.CommandLine.Spec;
       "Moves one host from OVN to Heddle, or back, and prints the command for the host.",
       "The host changes its controller when that command runs there. Its VMs keep their"
           + " connections. Both commands can be repeated."
-    },
-    mixinStandardHelpOptions = true)
-final class MigrateHostCommand implements Callable<Integer> {
+    })
+final class MigrateHostCommand extends Subcommand {
   /** Stops ovn-controller only when Heddle has marked the host. It may have stopped already. */
   private static final String CONNECT =
       "ovs-vsctl get-manager | grep -qxF '%1$s' ||"
@@ -53,10 +50,6 @@ final class MigrateHostCommand implements Callable<Integer> {
           + START;
 
   private static final String WATCH = "\"heddlectl migrate status\" shows when %s serves it.\n";
-
-  @ParentCommand private MigrateCommand migrate;
-
-  @Spec private CommandSpec spec;
 
   @Parameters(paramLabel = "HOST", description = "the name of its chassis, or its hostname")
   private String name;
@@ -82,14 +75,14 @@ final class MigrateHostCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     if (force && !back) {
-      throw new ParameterException(spec.commandLine(), "--force needs --back");
+      throw usageError("--force needs --back");
     }
     Formats.fault(Format.OVSDB_TARGET, manager)
         .ifPresent(
             fault -> {
-              throw new ParameterException(spec.commandLine(), "--manager: " + fault);
+              throw usageError("--manager: " + fault);
             });
-    try (var client = migrate.connect(spec.commandLine())) {
+    try (var client = connect()) {
       var status = client.migration().status();
       var host = host(status);
       name = host.getName();
@@ -101,8 +94,7 @@ final class MigrateHostCommand implements Callable<Integer> {
           HostController.named(host.getState())
               .orElseThrow(() -> refused(name + " is in another zone, and does not move"));
       var text = back ? back(controller, client) : move(controller, host, status, client);
-      spec.commandLine()
-          .getOut()
+      out()
           .print(text.lines().map(line -> RowText.safe(line) + "\n").collect(Collectors.joining()));
     }
     return 0;
@@ -151,7 +143,7 @@ final class MigrateHostCommand implements Callable<Integer> {
     var target =
         Optional.of(manager)
             .filter(given -> !given.isEmpty())
-            .or(() -> ManagerTarget.of(client, migrate.server(), status, host.getAddress()))
+            .or(() -> ManagerTarget.of(client, connector().server(), status, host.getAddress()))
             .orElseThrow(
                 () -> refused("cannot tell where " + name + " reaches Heddle; add --manager"));
     // A host that is moving may be Heddle's by now.
@@ -174,9 +166,5 @@ final class MigrateHostCommand implements Callable<Integer> {
 
   private String instruction(String command) {
     return "Run this as root on " + label + ":\n\n    " + command + "\n\n";
-  }
-
-  private static FailedException refused(String why) {
-    return new FailedException(ErrorMessages.REFUSED, List.of(why));
   }
 }

@@ -7,8 +7,10 @@ import com.google.protobuf.Timestamp;
 import io.heddle.model.observation.ObservationLimits;
 import io.heddle.model.observation.ObservationOptions;
 import io.heddle.model.schema.Row;
+import io.heddle.model.schema.Schema;
 import io.heddle.model.store.Edit;
 import io.heddle.northbound.client.argument.KindParameter;
+import io.heddle.northbound.client.argument.Subcommand;
 import io.heddle.northbound.client.connection.HeddleClient;
 import io.heddle.northbound.client.text.RowText;
 import io.heddle.northbound.view.ConnectionsView;
@@ -18,9 +20,7 @@ import io.heddle.v1.ConnectionReport;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.NbGlobal;
 import io.heddle.v1.ObservedConnection;
-import io.heddle.v1.RowRef;
 import io.heddle.v1.Transaction;
-import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -28,27 +28,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
 
 /** Follows the connections that hosts accept and refuse. */
 @Command(
     name = "observe",
     description =
-        "Prints accepted and refused connections with the rows that decided, and follows them.",
-    mixinStandardHelpOptions = true)
-final class ObserveCommand implements Callable<Integer> {
+        "Prints accepted and refused connections with the rows that decided, and follows them.")
+final class ObserveCommand extends Subcommand {
   private static final Duration INTERVAL = Duration.ofMillis(500);
   private static final Duration MARGIN = Duration.ofSeconds(10);
   private static final Duration INSTALLING = Duration.ofSeconds(60);
-
-  @ParentCommand private Heddlectl heddlectl;
-  @Spec private CommandSpec spec;
 
   @Option(names = "--start", description = "start to observe the whole network, or the --switch")
   private boolean start;
@@ -104,17 +95,19 @@ final class ObserveCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     var query = query();
-    var out = spec.commandLine().getOut();
-    try (var client = heddlectl.connect(spec.commandLine())) {
+    try (var client = connect()) {
       if (start || stop) {
         client.waitFor(client.commit(switching(client)).getRevision(), INSTALLED, INSTALLING);
-        out.println(ConnectionsView.sampling(client.connections(query)));
+        out().println(ConnectionsView.sampling(client.connections(query)));
       } else if (once) {
         var report = client.connections(query);
-        out.print(
-            json ? RowText.json(report) + "\n" : ConnectionsView.text(report, Terminal.HEDDLECTL));
+        out()
+            .print(
+                json
+                    ? RowText.json(report) + "\n"
+                    : ConnectionsView.text(report, Terminal.HEDDLECTL));
       } else {
-        follow(client, query, out);
+        follow(client, query);
       }
     }
     return 0;
@@ -139,19 +132,15 @@ final class ObserveCommand implements Callable<Integer> {
           .setLimit(limit)
           .build();
     } catch (IllegalArgumentException e) {
-      throw new ParameterException(spec.commandLine(), e.getMessage(), e);
+      throw usageError(e.getMessage());
     }
   }
 
   /** Sets or removes the option, unless its row changes meanwhile. */
   private Transaction switching(HeddleClient client) {
     if (!network.isEmpty()) {
-      var ref = RowRef.newBuilder().setKind("LogicalSwitch");
-      var row =
-          RowText.row(
-              client.get(
-                  (KindParameter.isUuid(network) ? ref.setUuid(network) : ref.setName(network))
-                      .build()));
+      var kind = Schema.rows().kind(LogicalSwitch.class);
+      var row = RowText.row(client.get(KindParameter.row(kind, network)));
       var config = switched(row.as(LogicalSwitch.class).getOtherConfigMap());
       return update(row, LogicalSwitch.newBuilder().putAllOtherConfig(config), "other_config");
     }
@@ -176,19 +165,18 @@ final class ObserveCommand implements Callable<Integer> {
   }
 
   /** Prints each sum again when it has grown. Notes go to the error output. */
-  private void follow(HeddleClient client, ConnectionQuery query, PrintWriter out)
-      throws InterruptedException {
-    var notes = spec.commandLine().getErr();
+  private void follow(HeddleClient client, ConnectionQuery query) throws InterruptedException {
+    var notes = err();
     var most = query.toBuilder().setLimit(ObservationLimits.MOST_REPORT).build();
     var report = client.connections(query);
-    print(report, Set.of(), out);
+    print(report, Set.of());
     var printed = sums(report);
     // Sums beyond the limit are old, and must not appear as news.
     var all = client.connections(most);
     long newest = report.getConnectionsCount() == 0 ? 0 : last(report.getConnections(0));
     all.getConnectionsList().stream().filter(c -> last(c) < newest).forEach(printed::add);
     var note = "";
-    for (report = all; !out.checkError(); report = client.connections(recent(most, report))) {
+    for (report = all; !out().checkError(); report = client.connections(recent(most, report))) {
       if (!note.equals(ConnectionsView.sampling(report))) {
         note = ConnectionsView.sampling(report);
         notes.println(RowText.safe(note));
@@ -198,7 +186,7 @@ final class ObserveCommand implements Callable<Integer> {
           && report.getConnectionsList().stream().noneMatch(printed::contains)) {
         notes.println("Too many connections; some are left out. Use filters.");
       }
-      print(report, printed, out);
+      print(report, printed);
       printed = sums(report);
       Thread.sleep(INTERVAL.toMillis());
     }
@@ -221,12 +209,15 @@ final class ObserveCommand implements Callable<Integer> {
     return new HashSet<>(report.getConnectionsList());
   }
 
-  private void print(ConnectionReport report, Set<ObservedConnection> printed, PrintWriter out) {
+  private void print(ConnectionReport report, Set<ObservedConnection> printed) {
     for (int i = report.getConnectionsCount() - 1; i >= 0; i--) {
       var connection = report.getConnections(i);
       if (!printed.contains(connection)) {
-        out.println(
-            json ? RowText.json(connection) : ConnectionsView.line(connection, Terminal.HEDDLECTL));
+        out()
+            .println(
+                json
+                    ? RowText.json(connection)
+                    : ConnectionsView.line(connection, Terminal.HEDDLECTL));
       }
     }
   }

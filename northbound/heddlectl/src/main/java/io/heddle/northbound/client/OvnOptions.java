@@ -2,6 +2,7 @@ package io.heddle.northbound.client;
 
 import io.heddle.northbound.client.Heddlectl.FailedException;
 import io.heddle.northbound.client.text.ErrorMessages;
+import io.heddle.northbound.command.CommandFailure;
 import io.heddle.northbound.migration.follower.OvnConnections;
 import io.heddle.northbound.ovsdb.client.DatabaseAddress;
 import io.heddle.northbound.ovsdb.client.DatabaseFile;
@@ -64,7 +65,7 @@ final class OvnOptions {
       DatabaseAddress.parse(addresses);
       tls = OvnConnections.tls(certificate, key, authorities);
     } catch (IOException e) {
-      throw new FailedException(ErrorMessages.USAGE, List.of(e.getMessage()));
+      throw CommandFailure.invalid(e.getMessage());
     }
     try (var replica = Replica.open(database, addresses, tls, choice)) {
       return replica.rows();
@@ -85,6 +86,6 @@ final class OvnOptions {
     } catch (IOException e) {
       fault = UnusableFile.unreadable(Path.of(name), e);
     }
-    throw new FailedException(ErrorMessages.USAGE, List.of(fault));
+    throw CommandFailure.invalid(fault);
   }
 }

@@ -1,26 +1,20 @@
 package io.heddle.northbound.client;
 
+import io.heddle.northbound.client.argument.Subcommand;
 import io.heddle.northbound.client.text.ErrorMessages;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
 
 /** Shows what {@code apply} would do. */
 @Command(
     name = "plan",
     description = "Shows what apply would do with a file, and changes nothing.",
     footer =
-        "%nThe exit code is 0 if no row would change, 7 if some would, and 1 if apply would be refused.",
-    mixinStandardHelpOptions = true)
-final class PlanCommand implements Callable<Integer> {
-  @ParentCommand private Heddlectl heddlectl;
-  @Spec private CommandSpec spec;
+        "%nThe exit code is 0 if no row would change, 7 if some would, and 1 if apply would be refused.")
+final class PlanCommand extends Subcommand {
   @Mixin private FileOptions file = new FileOptions();
 
   @Option(
@@ -35,9 +29,8 @@ final class PlanCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     var rows = file.rows();
-    try (var client = heddlectl.connect(spec.commandLine())) {
-      return ErrorMessages.exitCode(
-          new ApiController(heddlectl, client).commands(spec.commandLine(), json).plan(rows, out));
+    try (var client = connect()) {
+      return ErrorMessages.exitCode(changes(client, json).plan(rows, out));
     }
   }
 }

@@ -1,16 +1,13 @@
 package io.heddle.northbound.client;
 
+import io.heddle.northbound.client.argument.Subcommand;
 import io.heddle.northbound.client.text.RowText;
 import io.heddle.northbound.view.ProblemsView;
 import io.heddle.northbound.view.Terminal;
 import io.heddle.v1.api.ProblemMessage;
 import java.util.Locale;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
 
 /** Lists problems that prevent the network from working as configured. */
 @Command(
@@ -19,27 +16,22 @@ import picocli.CommandLine.Spec;
       "Lists problems that keep the network from working as configured, the most severe first.",
       "Impact: security (traffic passes that should not), outage (a host or many ports), failure"
           + " (one port, rule or service), degraded (limits or ignored settings), notice."
-    },
-    mixinStandardHelpOptions = true)
-final class ProblemsCommand implements Callable<Integer> {
-  @ParentCommand private Heddlectl heddlectl;
-  @Spec private CommandSpec spec;
+    })
+final class ProblemsCommand extends Subcommand {
 
   @Option(names = "--json", description = "print one problem per line, as JSON")
   private boolean json;
 
   @Override
   public Integer call() {
-    var out = spec.commandLine().getOut();
-    try (var client = heddlectl.connect(spec.commandLine())) {
+    try (var client = connect()) {
       var problems = client.problems();
       if (json) {
-        problems.forEach(problem -> out.println(RowText.json(problem)));
+        problems.forEach(problem -> out().println(RowText.json(problem)));
       } else {
         var lines = problems.stream().map(ProblemsCommand::line).toList();
-        out.print(new ProblemsView(lines).text(Terminal.HEDDLECTL));
+        out().print(new ProblemsView(lines).text(Terminal.HEDDLECTL));
       }
-      out.flush();
     }
     return 0;
   }

@@ -1,28 +1,21 @@
 package io.heddle.northbound.client;
 
 import io.heddle.northbound.client.argument.CommitOptions;
+import io.heddle.northbound.client.argument.Subcommand;
 import io.heddle.northbound.client.text.ErrorMessages;
 import java.util.List;
 import java.util.OptionalLong;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 
 /** Undoes a commit by a new one. */
 @Command(
     name = "rollback",
-    description = "Undoes one commit of any client, unless later commits conflict with that.",
-    mixinStandardHelpOptions = true)
-final class RollbackCommand implements Callable<Integer> {
-  @ParentCommand private Heddlectl heddlectl;
-  @Spec private CommandSpec spec;
+    description = "Undoes one commit of any client, unless later commits conflict with that.")
+final class RollbackCommand extends Subcommand {
   @Mixin private CommitOptions options = new CommitOptions();
 
   @Parameters(paramLabel = "REVISION", description = "the commit, as history lists it, or latest")
@@ -35,17 +28,13 @@ final class RollbackCommand implements Callable<Integer> {
   public Integer call() throws Exception {
     var revision = revision();
     if (dryRun) {
-      try (var client = heddlectl.connect(spec.commandLine())) {
-        var commands =
-            new ApiController(heddlectl, client).commands(spec.commandLine(), options.json());
+      try (var client = connect()) {
+        var commands = changes(client, options.json());
         return ErrorMessages.exitCode(commands.planRollback(revision));
       }
     }
     options.commit(
-        heddlectl,
-        spec.commandLine(),
-        List.of(),
-        (commands, within) -> commands.rollback(revision, within));
+        commandLine(), List.of(), (commands, within) -> commands.rollback(revision, within));
     return 0;
   }
 
@@ -55,7 +44,7 @@ final class RollbackCommand implements Callable<Integer> {
           ? OptionalLong.empty()
           : OptionalLong.of(new HistoryCommand.Revision().convert(commit));
     } catch (TypeConversionException e) {
-      throw new ParameterException(spec.commandLine(), e.getMessage(), e);
+      throw usageError(e.getMessage());
     }
   }
 }

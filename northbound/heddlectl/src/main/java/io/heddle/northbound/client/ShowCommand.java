@@ -1,5 +1,6 @@
 package io.heddle.northbound.client;
 
+import io.heddle.northbound.client.argument.Subcommand;
 import io.heddle.northbound.client.text.ErrorMessages;
 import io.heddle.northbound.client.text.ListedRows;
 import io.heddle.northbound.client.text.RowText;
@@ -11,22 +12,15 @@ import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.PortBinding;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
 
 /** Shows switches and their ports. */
 @Command(
     name = "show",
-    description = "Shows switches and their ports, with the host and state of each port.",
-    mixinStandardHelpOptions = true)
-final class ShowCommand implements Callable<Integer> {
-  @ParentCommand private Heddlectl heddlectl;
-  @Spec private CommandSpec spec;
+    description = "Shows switches and their ports, with the host and state of each port.")
+final class ShowCommand extends Subcommand {
 
   @Parameters(arity = "0..1", paramLabel = "SWITCH", description = "only this switch")
   private String only = "";
@@ -36,20 +30,18 @@ final class ShowCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    try (var client = heddlectl.connect(spec.commandLine())) {
+    try (var client = connect()) {
       var status = client.status();
       var all = ListedRows.list(client, LogicalSwitch.class);
       var switches = SwitchesView.named(only, all);
       if (!only.isEmpty() && switches.isEmpty()) {
-        spec.commandLine().getErr().println(RowText.safe(SwitchesView.unknown(only, all)));
+        err().println(RowText.safe(SwitchesView.unknown(only, all)));
         return ErrorMessages.NOT_FOUND;
       }
       var rows =
           ListedRows.of(client, List.of(LogicalSwitchPort.class, Chassis.class, PortBinding.class));
       var view = new SwitchesView(status.getRevision(), status.getMtu(), switches, rows);
-      var out = spec.commandLine().getOut();
-      out.print(json ? RowJson.pretty(view.json()) + "\n" : view.text(Terminal.HEDDLECTL));
-      out.flush();
+      out().print(json ? RowJson.pretty(view.json()) + "\n" : view.text(Terminal.HEDDLECTL));
     }
     return 0;
   }

@@ -3,6 +3,7 @@ package io.heddle.northbound.client;
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
 import io.heddle.northbound.client.argument.SecondsParameter;
+import io.heddle.northbound.client.argument.Subcommand;
 import io.heddle.northbound.client.connection.HeddleClient;
 import io.heddle.northbound.client.text.ErrorMessages;
 import io.heddle.northbound.client.text.RowText;
@@ -12,24 +13,16 @@ import io.heddle.northbound.view.TextTable;
 import io.heddle.v1.api.ChassisStatus;
 import io.heddle.v1.api.SystemStatus;
 import java.time.Duration;
-import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
 
 /** Shows the state of the controller and of each chassis. */
 @Command(
     name = "status",
-    description = "Shows whether the controller is ready and which revision each chassis runs.",
-    mixinStandardHelpOptions = true)
-final class StatusCommand implements Callable<Integer> {
+    description = "Shows whether the controller is ready and which revision each chassis runs.")
+final class StatusCommand extends Subcommand {
   private static final Duration BETWEEN_LOOKS = Duration.ofMillis(200);
-
-  @ParentCommand private Heddlectl heddlectl;
-  @Spec private CommandSpec spec;
 
   @Option(
       names = "--until-ready",
@@ -44,11 +37,9 @@ final class StatusCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    var out = spec.commandLine().getOut();
-    try (var client = heddlectl.connect(spec.commandLine())) {
+    try (var client = connect()) {
       var status = status(client);
-      out.print(json ? RowText.json(status) + "\n" : text(status));
-      out.flush();
+      out().print(json ? RowText.json(status) + "\n" : text(status));
       return status.getReady() ? 0 : ErrorMessages.NOT_READY;
     }
   }

@@ -2,20 +2,16 @@ package io.heddle.northbound.client;
 
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
+import io.heddle.northbound.client.argument.Subcommand;
 import io.heddle.northbound.client.connection.HeddleClient;
 import io.heddle.northbound.client.text.ActivityText;
 import io.heddle.northbound.client.text.RowText;
 import io.heddle.v1.api.Activity;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
 
 /** Shows what the controllers and hosts do, and refreshes the screen. */
 @Command(
@@ -24,9 +20,8 @@ import picocli.CommandLine.Spec;
       "Shows which host lags behind, which ports send the most packets to the controller, and how"
           + " long compiling takes.",
       "Refreshes the screen until Ctrl+C. Prints once if the output is no terminal."
-    },
-    mixinStandardHelpOptions = true)
-final class TopCommand implements Callable<Integer> {
+    })
+final class TopCommand extends Subcommand {
   /** Moves to the upper left corner, and cuts off long lines until {@link #WRAP}. */
   private static final String HOME = "\u001b[H\u001b[?7l";
 
@@ -34,9 +29,6 @@ final class TopCommand implements Callable<Integer> {
 
   private static final String CLEAR_LINE = "\u001b[K";
   private static final String CLEAR_BELOW = "\u001b[J";
-
-  @ParentCommand private Heddlectl heddlectl;
-  @Spec private CommandSpec spec;
 
   @Option(
       names = "--interval",
@@ -61,20 +53,20 @@ final class TopCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     if (!(interval >= 0.1 && interval <= 3600)) {
-      throw new ParameterException(spec.commandLine(), "--interval must be from 0.1 to 3600");
+      throw usageError("--interval must be from 0.1 to 3600");
     }
     if (lines < 1) {
-      throw new ParameterException(spec.commandLine(), "--lines must be at least 1");
+      throw usageError("--lines must be at least 1");
     }
-    var out = spec.commandLine().getOut();
-    try (var client = heddlectl.connect(spec.commandLine())) {
+    try (var client = connect()) {
       var first = client.activity();
       if (json || once || !interactive()) {
-        out.print(
-            json
-                ? RowText.json(first) + "\n"
-                : new ActivityText(first, Optional.empty(), Integer.MAX_VALUE).text());
-        out.flush();
+        out()
+            .print(
+                json
+                    ? RowText.json(first) + "\n"
+                    : new ActivityText(first, Optional.empty(), Integer.MAX_VALUE).text());
+        out().flush();
       } else {
         refresh(client, first);
       }
@@ -116,8 +108,7 @@ final class TopCommand implements Callable<Integer> {
 
   /** Overwrites the screen line by line, so that it does not flicker. */
   private void show(String text) {
-    var out = spec.commandLine().getOut();
-    out.print(HOME + text.replace("\n", CLEAR_LINE + "\n") + CLEAR_BELOW + WRAP);
-    out.flush();
+    out().print(HOME + text.replace("\n", CLEAR_LINE + "\n") + CLEAR_BELOW + WRAP);
+    out().flush();
   }
 }

@@ -1,9 +1,9 @@
 package io.heddle.northbound.client;
 
-import io.heddle.northbound.client.Heddlectl.FailedException;
-import io.heddle.northbound.client.text.ErrorMessages;
+import io.heddle.northbound.client.argument.Subcommand;
 import io.heddle.northbound.client.text.TraceOutput;
 import io.heddle.northbound.client.text.TracePicture;
+import io.heddle.northbound.command.CommandFailure;
 import io.heddle.northbound.rowfile.UnusableFile;
 import io.heddle.v1.api.TraceRequest;
 import io.heddle.v1.api.TraceResponse;
@@ -13,14 +13,9 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
 
 /** Tells whether a port reaches another one, and why. */
 @Command(
@@ -29,16 +24,12 @@ import picocli.CommandLine.Spec;
       "Tells whether a logical port reaches another one, or an IP address, and what happens to the"
           + " packet and to its reply.",
       "Example: heddlectl trace vm1 vm2 tcp 443"
-    },
-    mixinStandardHelpOptions = true)
-final class TraceCommand implements Callable<Integer> {
+    })
+final class TraceCommand extends Subcommand {
   /** Exit status if packets or replies do not arrive. */
   private static final int UNREACHABLE = 1;
 
   private static final int SECONDS = 3;
-
-  @ParentCommand private Heddlectl heddlectl;
-  @Spec private CommandSpec spec;
 
   @Parameters(index = "0", paramLabel = "FROM", description = "the port that sends")
   private String from;
@@ -112,24 +103,22 @@ final class TraceCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     if (to.isEmpty() == packet.isEmpty()) {
-      throw new ParameterException(
-          spec.commandLine(),
+      throw usageError(
           to.isEmpty()
               ? "Missing required parameter: 'TO' (or --packet)"
               : "--packet cannot be combined with TO");
     }
     if (packet.isEmpty() && !states.isEmpty()) {
-      throw new ParameterException(spec.commandLine(), "--ct needs --packet");
+      throw usageError("--ct needs --packet");
     }
     if (!packet.isEmpty() && (live || size != 0 || !picture.isEmpty())) {
-      throw new ParameterException(
-          spec.commandLine(), "--packet cannot be combined with --live, --size and --svg");
+      throw usageError("--packet cannot be combined with --live, --size and --svg");
     }
     if (seconds.isPresent() && !live) {
-      throw new ParameterException(spec.commandLine(), "--seconds needs --live");
+      throw usageError("--seconds needs --live");
     }
     if (seconds.filter(number -> number < 0).isPresent() || size < 0) {
-      throw new ParameterException(spec.commandLine(), "--seconds and --size cannot be negative");
+      throw usageError("--seconds and --size cannot be negative");
     }
     var request =
         TraceRequest.newBuilder()
@@ -144,26 +133,23 @@ final class TraceCommand implements Callable<Integer> {
             .setLive(live)
             .setWatchSeconds(live ? seconds.orElse(SECONDS) : 0)
             .build();
-    var out = spec.commandLine().getOut();
-    try (var client = heddlectl.connect(spec.commandLine())) {
+    try (var client = connect()) {
       var answer = client.trace(request);
       if ((live || !picture.isEmpty()) && answer.getPathCount() < answer.getStepsCount() - 1) {
-        throw new ParameterException(
-            spec.commandLine(), "the controller is too old for --live and --svg");
+        throw usageError("the controller is too old for --live and --svg");
       }
       boolean onlyPicture = picture.equals("-");
       if (!picture.isEmpty()) {
         var drawn = TracePicture.of(answer);
         if (onlyPicture) {
-          out.print(drawn);
+          out().print(drawn);
         } else {
           write(drawn);
         }
       }
       if (!onlyPicture) {
-        out.print(json ? TraceOutput.json(answer) + "\n" : TraceOutput.text(answer));
+        out().print(json ? TraceOutput.json(answer) + "\n" : TraceOutput.text(answer));
       }
-      out.flush();
       return works(answer) ? 0 : UNREACHABLE;
     }
   }
@@ -176,10 +162,9 @@ final class TraceCommand implements Callable<Integer> {
     try {
       Files.writeString(Path.of(picture), drawn);
     } catch (IOException e) {
-      throw new FailedException(
-          ErrorMessages.USAGE, List.of(UnusableFile.unwritable(Path.of(picture), e)));
+      throw CommandFailure.invalid(UnusableFile.unwritable(Path.of(picture), e));
     } catch (InvalidPathException e) {
-      throw new ParameterException(spec.commandLine(), "--svg: " + e.getMessage(), e);
+      throw usageError("--svg: " + e.getMessage());
     }
   }
 }

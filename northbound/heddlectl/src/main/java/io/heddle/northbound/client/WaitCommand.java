@@ -2,26 +2,19 @@ package io.heddle.northbound.client;
 
 import io.heddle.northbound.client.argument.SecondsParameter;
 import io.heddle.northbound.client.argument.StageParameter;
+import io.heddle.northbound.client.argument.Subcommand;
 import io.heddle.northbound.client.connection.HeddleClient;
 import io.heddle.v1.api.Stage;
 import java.time.Duration;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
 
 /** Waits until a revision has reached a stage. */
 @Command(
     name = "wait",
-    description = "Waits until a revision is committed, compiled or installed everywhere.",
-    mixinStandardHelpOptions = true)
-final class WaitCommand implements Callable<Integer> {
-  @ParentCommand private Heddlectl heddlectl;
-  @Spec private CommandSpec spec;
+    description = "Waits until a revision is committed, compiled or installed everywhere.")
+final class WaitCommand extends Subcommand {
 
   @Parameters(paramLabel = "REVISION", description = "a revision, or \"latest\"")
   private String revision;
@@ -45,7 +38,7 @@ final class WaitCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    try (var client = heddlectl.connect(spec.commandLine())) {
+    try (var client = connect()) {
       client.waitFor(number(client), stage, timeout);
     }
     return 0;
@@ -58,8 +51,7 @@ final class WaitCommand implements Callable<Integer> {
     try {
       return Long.parseUnsignedLong(revision);
     } catch (NumberFormatException e) {
-      throw new ParameterException(
-          spec.commandLine(), revision + " is neither a revision nor \"latest\"", e);
+      throw usageError(revision + " is neither a revision nor \"latest\"");
     }
   }
 }

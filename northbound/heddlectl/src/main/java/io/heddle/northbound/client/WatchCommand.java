@@ -4,31 +4,23 @@ import com.google.protobuf.Message;
 import io.heddle.model.schema.Column;
 import io.heddle.model.schema.Kind;
 import io.heddle.northbound.client.argument.KindParameter;
+import io.heddle.northbound.client.argument.Subcommand;
 import io.heddle.northbound.client.text.RowText;
 import io.heddle.northbound.rowfile.KindNames;
 import io.heddle.v1.api.RowChange;
 import io.heddle.v1.api.WatchEvent;
-import java.io.PrintWriter;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.Spec;
 
 /** Prints every change when it is committed. */
 @Command(
     name = "watch",
     description =
-        "Prints the existing rows (=) and then every change: new (+), changed (~), deleted (-).",
-    mixinStandardHelpOptions = true)
-final class WatchCommand implements Callable<Integer> {
-  @ParentCommand private Heddlectl heddlectl;
-  @Spec private CommandSpec spec;
+        "Prints the existing rows (=) and then every change: new (+), changed (~), deleted (-).")
+final class WatchCommand extends Subcommand {
 
   @Parameters(
       arity = "0..*",
@@ -56,12 +48,11 @@ final class WatchCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     var names = kinds.stream().map(this::kind).toList();
-    var out = spec.commandLine().getOut();
-    try (var client = heddlectl.connect(spec.commandLine())) {
+    try (var client = connect()) {
       var events = client.watch(from, names);
       for (long printed = 0; printed < revisions; ) {
         var event = events.next();
-        print(event, out);
+        print(event);
         boolean resumed =
             event.getType() == WatchEvent.Type.CHANGES && event.getChangesCount() == 0;
         printed += event.getComplete() && !resumed ? 1 : 0;
@@ -74,16 +65,16 @@ final class WatchCommand implements Callable<Integer> {
   private String kind(String typed) {
     return KindNames.named(typed)
         .map(Kind::name)
-        .orElseThrow(() -> new ParameterException(spec.commandLine(), KindNames.unknown(typed)));
+        .orElseThrow(() -> usageError(KindNames.unknown(typed)));
   }
 
-  private void print(WatchEvent event, PrintWriter out) {
+  private void print(WatchEvent event) {
     if (json) {
-      out.println(RowText.json(event));
+      out().println(RowText.json(event));
     } else {
-      event.getChangesList().forEach(change -> out.println(text(event, change)));
+      event.getChangesList().forEach(change -> out().println(text(event, change)));
     }
-    out.flush();
+    out().flush();
   }
 
   private static String text(WatchEvent event, RowChange change) {

@@ -55,9 +55,8 @@ public final class CommitOptions {
    *
    * @param labels the names of the rows in messages
    */
-  public void commit(Connector connector, CommandLine command, List<String> labels, Change change)
-      throws Exception {
-    try (var client = connector.connect(command)) {
+  public void commit(CommandLine command, List<String> labels, Change change) throws Exception {
+    try (var client = Connector.of(command).connect(command)) {
       commit(client, command, labels, change);
     }
   }

@@ -1,14 +1,11 @@
 package io.heddle.northbound.client.doctor;
 
-import io.heddle.northbound.client.argument.Connector;
+import io.heddle.northbound.client.argument.Subcommand;
 import io.heddle.northbound.client.text.ErrorMessages;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** Checks an installation. */
 @Command(
@@ -16,10 +13,8 @@ import picocli.CommandLine.Spec;
     description = {
       "Checks all members and hosts, and names a remedy for each finding.",
       "It changes nothing, and works without a majority. The exit code is 8 if there are findings."
-    },
-    mixinStandardHelpOptions = true)
-public final class DoctorCommand implements Callable<Integer> {
-  @Spec private CommandSpec spec;
+    })
+public final class DoctorCommand extends Subcommand {
 
   @Option(
       names = "--skip",
@@ -34,10 +29,9 @@ public final class DoctorCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    var line = spec.commandLine();
-    try (var client = Connector.of(line).connect(line)) {
-      var diagnosis = Diagnosis.of(Inquiry.of(client, line), skipped);
-      line.getOut().print(json ? diagnosis.json() : diagnosis.text());
+    try (var client = connect()) {
+      var diagnosis = Diagnosis.of(Inquiry.of(client, commandLine()), skipped);
+      out().print(json ? diagnosis.json() : diagnosis.text());
       return diagnosis.count() == 0 ? 0 : ErrorMessages.FINDINGS;
     }
   }

@@ -1,16 +1,14 @@
 package io.heddle.northbound.client.doctor;
 
+import io.heddle.northbound.client.argument.Subcommand;
 import io.heddle.northbound.client.text.RowText;
 import io.heddle.northbound.command.CommandFiles;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Collects what a bug report needs. */
 @Command(
@@ -18,10 +16,8 @@ import picocli.CommandLine.Spec;
     description = {
       "Writes one ZIP archive for a bug report, without passwords, tokens and keys.",
       "It has the findings of doctor, the state of members and hosts, the rows and the logs, as far as they can be read."
-    },
-    mixinStandardHelpOptions = true)
-public final class ReportCommand implements Callable<Integer> {
-  @Spec private CommandSpec spec;
+    })
+public final class ReportCommand extends Subcommand {
 
   @Parameters(
       arity = "0..1",
@@ -41,13 +37,11 @@ public final class ReportCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    var line = spec.commandLine();
     var missing = new ArrayList<String>();
     CommandFiles.write(
-        file, out -> new ReportArchive(out, line, missing).write(!withoutRows, logs));
-    missing.forEach(
-        part -> line.getErr().println("warning: the report lacks " + RowText.safe(part)));
-    line.getOut()
+        file, out -> new ReportArchive(out, commandLine(), missing).write(!withoutRows, logs));
+    missing.forEach(part -> err().println("warning: the report lacks " + RowText.safe(part)));
+    out()
         .println(
             "Wrote "
                 + file

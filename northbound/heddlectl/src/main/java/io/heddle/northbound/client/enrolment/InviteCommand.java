@@ -4,6 +4,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.heddle.model.change.ConfirmationTime;
 import io.heddle.northbound.client.argument.Connector;
+import io.heddle.northbound.client.argument.Subcommand;
 import io.heddle.northbound.client.text.RowText;
 import io.heddle.northbound.command.CommandFailure;
 import io.heddle.tls.Enrolled;
@@ -11,23 +12,17 @@ import io.heddle.v1.api.EnrolmentGrpc;
 import io.heddle.v1.api.InviteRequest;
 import java.time.Instant;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.function.Function;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Prints the command by which a machine joins. */
 @Command(
     name = "invite",
-    description = "Prints the command by which a member, host or client joins, once.",
-    mixinStandardHelpOptions = true)
-public final class InviteCommand implements Callable<Integer> {
-  @Spec private CommandSpec spec;
+    description = "Prints the command by which a member, host or client joins, once.")
+public final class InviteCommand extends Subcommand {
 
   @Parameters(index = "0", paramLabel = "TYPE", description = "member, host or client")
   private Enrolled.Type type;
@@ -52,21 +47,19 @@ public final class InviteCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    var command = spec.commandLine();
     var request = InviteRequest.newBuilder().setType(type.toString()).setName(name).setRole(role);
     try {
       valid.map(ConfirmationTime::seconds).ifPresent(request::setValidSeconds);
     } catch (IllegalArgumentException e) {
-      throw new ParameterException(command, "--valid: " + e.getMessage(), e);
+      throw usageError("--valid: " + e.getMessage());
     }
-    var invitation = ask(command, service -> service.invite(request.build()));
+    var invitation = ask(commandLine(), service -> service.invite(request.build()));
     if (!json) {
-      command
-          .getErr()
+      err()
           .printf(
               "Run this on %s before %s:%n", name, Instant.ofEpochSecond(invitation.getExpires()));
     }
-    command.getOut().println(json ? RowText.json(invitation) : invitation.getCommand());
+    out().println(json ? RowText.json(invitation) : invitation.getCommand());
     return 0;
   }
 

@@ -1,19 +1,15 @@
 package io.heddle.northbound.client.enrolment;
 
+import io.heddle.northbound.client.argument.Subcommand;
 import io.heddle.v1.api.RevokeRequest;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** Excludes a host or client. */
 @Command(
     name = "revoke",
-    description = "Disconnects an invited host or client, and refuses its key and token.",
-    mixinStandardHelpOptions = true)
-public final class RevokeCommand implements Callable<Integer> {
-  @Spec private CommandSpec spec;
+    description = "Disconnects an invited host or client, and refuses its key and token.")
+public final class RevokeCommand extends Subcommand {
 
   @Parameters(paramLabel = "NAME", description = "the name that it was invited with")
   private String name;
@@ -21,9 +17,8 @@ public final class RevokeCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     InviteCommand.ask(
-        spec.commandLine(),
-        service -> service.revoke(RevokeRequest.newBuilder().setName(name).build()));
-    spec.commandLine().getOut().println(name + " is revoked.");
+        commandLine(), service -> service.revoke(RevokeRequest.newBuilder().setName(name).build()));
+    out().println(name + " is revoked.");
     return 0;
   }
 }

@@ -2,34 +2,29 @@ package io.heddle.northbound.client.everyday;
 
 import io.grpc.Status;
 import io.heddle.northbound.client.argument.CommitOptions;
-import io.heddle.northbound.client.argument.Connector;
+import io.heddle.northbound.client.argument.Subcommand;
 import io.heddle.northbound.client.connection.HeddleClient;
 import io.heddle.northbound.client.text.ErrorMessages;
 import io.heddle.northbound.client.text.RowText;
 import io.heddle.northbound.command.CommandFailure;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ThreadLocalRandom;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /**
  * A command that reads rows and derives one transaction from them. It starts again if another
  * client commits meanwhile, so two commands never take the same address or name.
  */
-@Command(mixinStandardHelpOptions = true, addMethodSubcommands = false, abbreviateSynopsis = true)
-abstract class Change implements Callable<Integer> {
+@Command(addMethodSubcommands = false, abbreviateSynopsis = true)
+abstract class Change extends Subcommand {
   /** Maximum number of attempts while other clients commit. */
   private static final int ATTEMPTS = 50;
 
   private static final Duration LONGEST_PAUSE = Duration.ofMillis(250);
 
-  @Spec private CommandSpec spec;
   @Mixin private CommitOptions commit = new CommitOptions();
 
   @Option(
@@ -42,11 +37,10 @@ abstract class Change implements Callable<Integer> {
 
   @Override
   public final Integer call() throws Exception {
-    var line = spec.commandLine();
-    try (var client = Connector.of(line).connect(line)) {
+    try (var client = connect()) {
       for (int i = 0; i < ATTEMPTS; i++) {
         try {
-          return attempt(client, line);
+          return attempt(client);
         } catch (RuntimeException e) {
           if (Status.fromThrowable(e).getCode() != Status.Code.ABORTED) {
             throw e;
@@ -61,24 +55,23 @@ abstract class Change implements Callable<Integer> {
             + " attempts; try again, or use heddlectl apply");
   }
 
-  private int attempt(HeddleClient client, CommandLine line) throws Exception {
+  private int attempt(HeddleClient client) throws Exception {
     var rows = new Rows(client);
     long configuration = rows.configuration();
     var draft = new Draft(rows);
     draft(rows, draft);
     var file = draft.basedOn(configuration);
     if (plan) {
-      return ErrorMessages.exitCode(
-          Connector.of(line).changes(client, line, commit.json()).plan(file, Optional.empty()));
+      return ErrorMessages.exitCode(changes(client, commit.json()).plan(file, Optional.empty()));
     }
     commit.commit(
         client,
-        line,
+        commandLine(),
         file.labels(),
         (commands, within) -> {
           var receipt = commands.apply(file, within);
           if (!commit.json()) {
-            draft.notes().forEach(note -> line.getOut().println(RowText.safe(note)));
+            draft.notes().forEach(note -> out().println(RowText.safe(note)));
           }
           return receipt;
         });

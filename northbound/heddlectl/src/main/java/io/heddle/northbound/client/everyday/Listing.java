@@ -1,25 +1,20 @@
 package io.heddle.northbound.client.everyday;
 
 import com.google.gson.JsonObject;
-import io.heddle.northbound.client.argument.Connector;
+import io.heddle.northbound.client.argument.Subcommand;
 import io.heddle.northbound.view.Terminal;
 import io.heddle.northbound.view.TextTable;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** A command that prints a table. */
-@Command(mixinStandardHelpOptions = true, addMethodSubcommands = false, abbreviateSynopsis = true)
-abstract class Listing implements Callable<Integer> {
+@Command(addMethodSubcommands = false, abbreviateSynopsis = true)
+abstract class Listing extends Subcommand {
   private final String[] headings;
-
-  @Spec private CommandSpec spec;
 
   @Option(names = "--json", description = "print each line as a JSON object")
   private boolean json;
@@ -33,16 +28,15 @@ abstract class Listing implements Callable<Integer> {
 
   @Override
   public final Integer call() {
-    var line = spec.commandLine();
-    try (var client = Connector.of(line).connect(line)) {
+    try (var client = connect()) {
       var lines =
           lines(new Rows(client)).sorted(Comparator.comparing(cells -> cells.get(0))).toList();
       if (json) {
-        lines.forEach(cells -> line.getOut().println(object(cells)));
+        lines.forEach(cells -> out().println(object(cells)));
       } else if (!lines.isEmpty()) {
         var table = new TextTable(Terminal.HEDDLECTL, headings);
         lines.forEach(cells -> table.add(cells.toArray(String[]::new)));
-        line.getOut().print(table.text());
+        out().print(table.text());
       }
     }
     return 0;

@@ -3,7 +3,7 @@ package io.heddle.northbound.client.everyday;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
 import io.heddle.model.net.PortAddresses;
-import io.heddle.northbound.client.argument.Connector;
+import io.heddle.northbound.client.argument.Subcommand;
 import io.heddle.northbound.command.CommandFailure;
 import io.heddle.v1.Acl;
 import io.heddle.v1.DhcpOptions;
@@ -19,14 +19,11 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** The commands for the ports of VMs. */
 @Command(
@@ -180,21 +177,17 @@ public final class PortCommand {
   @Command(
       name = "xml",
       description = "Prints the interface of a port for libvirt.",
-      mixinStandardHelpOptions = true,
       abbreviateSynopsis = true)
-  static final class Xml implements Callable<Integer> {
+  static final class Xml extends Subcommand {
     private static final Pattern UUID_FORM =
         Pattern.compile("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
-
-    @Spec private CommandSpec spec;
 
     @Parameters(paramLabel = "NAME", description = "a port that was added with --libvirt")
     private String name;
 
     @Override
     public Integer call() {
-      var line = spec.commandLine();
-      try (var client = Connector.of(line).connect(line)) {
+      try (var client = connect()) {
         var port = Port.read(new Rows(client), name);
         if (!UUID_FORM.matcher(port.ifaceId()).matches() || port.mac().isEmpty()) {
           throw CommandFailure.refused(
@@ -202,7 +195,7 @@ public final class PortCommand {
                   + name
                   + ", and add it with --libvirt");
         }
-        line.getOut()
+        out()
             .printf(
                 """
                 <interface type='bridge'>
