@@ -42,10 +42,7 @@ final class ActivityRequests {
   }
 
   BgpPaths paths(ListBgpPathsRequest request) {
-    int limit = request.getLimit() == 0 ? limits.defaultPageSize() : request.getLimit();
-    if (limit < 0 || limit > limits.pageSize()) {
-      throw refusals.invalid("limit", "exceeds the limit page_size of " + limits.pageSize());
-    }
+    int limit = ListRequests.limit(request.getLimit(), limits, refusals);
     var network = Subnet.parse(request.getNetwork());
     if (network.isEmpty() && !request.getNetwork().isEmpty()) {
       throw refusals.invalid("network", "is not an IP address or network");

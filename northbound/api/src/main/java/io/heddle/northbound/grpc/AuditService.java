@@ -2,13 +2,9 @@ package io.heddle.northbound.grpc;
 
 import com.google.protobuf.Timestamp;
 import com.google.protobuf.util.Timestamps;
-import io.grpc.StatusRuntimeException;
-import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
-import io.heddle.model.store.AuditLog;
 import io.heddle.model.store.AuditQuery;
 import io.heddle.model.store.Store;
-import io.heddle.runtime.BackgroundTasks;
 import io.heddle.v1.api.AuditGrpc;
 import io.heddle.v1.api.ListCommitsRequest;
 import io.heddle.v1.api.ListCommitsResponse;
@@ -29,44 +25,24 @@ final class AuditService extends AuditGrpc.AuditImplBase {
 
   @Override
   public void listCommits(ListCommitsRequest request, StreamObserver<ListCommitsResponse> client) {
-    ((ServerCallStreamObserver<ListCommitsResponse>) client).setOnCancelHandler(() -> {});
-    AuditQuery query;
-    try {
-      query = query(request);
-    } catch (StatusRuntimeException refused) {
-      client.onError(refused);
-      return;
-    }
-    if (request.getStaleOk()) {
-      answer(store.audit(), query, client);
-      return;
-    }
-    BackgroundTasks.whenComplete(
-        store.fresh(),
-        (snapshot, failure) -> {
-          if (failure == null) {
-            answer(store.audit(), query, client);
-          } else {
-            client.onError(GrpcErrors.unavailable(failure));
-          }
+    UnaryCalls.guarded(
+        client,
+        () -> {
+          var query = query(request);
+          UnaryCalls.read(client, store, request.getStaleOk(), snapshot -> commits(query));
         });
   }
 
-  private static void answer(
-      AuditLog log, AuditQuery query, StreamObserver<ListCommitsResponse> client) {
-    client.onNext(
-        ListCommitsResponse.newBuilder()
-            .addAllCommits(query.of(log))
-            .setForgotten(log.forgotten())
-            .build());
-    client.onCompleted();
+  private ListCommitsResponse commits(AuditQuery query) {
+    var log = store.audit();
+    return ListCommitsResponse.newBuilder()
+        .addAllCommits(query.of(log))
+        .setForgotten(log.forgotten())
+        .build();
   }
 
   private AuditQuery query(ListCommitsRequest request) {
-    int limit = request.getLimit() == 0 ? limits.defaultPageSize() : request.getLimit();
-    if (limit < 0 || limit > limits.pageSize()) {
-      throw refusals.invalid("limit", "exceeds the limit page_size of " + limits.pageSize());
-    }
+    int limit = ListRequests.limit(request.getLimit(), limits, refusals);
     return new AuditQuery(
         request.getAfter(),
         request.getBefore() == 0 ? Long.MAX_VALUE : request.getBefore(),

@@ -105,10 +105,7 @@ final class ChangeRequests {
 
   CompletableFuture<ListHistoryResponse> history(
       ListHistoryRequest request, EndpointClient caller) {
-    int limit = request.getLimit() == 0 ? limits.defaultPageSize() : request.getLimit();
-    if (limit < 0 || limit > limits.pageSize()) {
-      throw refusals.invalid("limit", "exceeds the limit page_size of " + limits.pageSize());
-    }
+    int limit = ListRequests.limit(request.getLimit(), limits, refusals);
     boolean audits = caller.hasRole(Role.ADMIN);
     return answer(
         threads,

@@ -104,22 +104,11 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
   @Override
   public void removeMember(
       RemoveMemberRequest request, StreamObserver<RemoveMemberResponse> client) {
-    var caller = Caller.current();
-    // A removal cannot be undone. A client that cancels the call just gets no answer.
-    ((ServerCallStreamObserver<RemoveMemberResponse>) client).setOnCancelHandler(() -> {});
-    BackgroundTasks.whenComplete(
-        cluster.remove(request.getName()),
-        (nothing, failure) -> {
-          if (failure == null) {
-            caller
-                .identity()
-                .ifPresent(identity -> LOG.info("Removed {} for {}", request.getName(), identity));
-            client.onNext(RemoveMemberResponse.getDefaultInstance());
-            client.onCompleted();
-          } else {
-            client.onError(GrpcErrors.invalidOrUnavailable(failure));
-          }
-        });
+    var removed =
+        cluster
+            .remove(request.getName())
+            .thenApply(nothing -> RemoveMemberResponse.getDefaultInstance());
+    UnaryCalls.answerChange(client, removed, LOG, "Removed " + request.getName());
   }
 
   @Override

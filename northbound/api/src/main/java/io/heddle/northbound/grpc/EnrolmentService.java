@@ -1,15 +1,12 @@
 package io.heddle.northbound.grpc;
 
-import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.heddle.northbound.authority.Enrolment;
-import io.heddle.runtime.BackgroundTasks;
 import io.heddle.v1.api.EnrolmentGrpc;
 import io.heddle.v1.api.InviteRequest;
 import io.heddle.v1.api.InviteResponse;
 import io.heddle.v1.api.RevokeRequest;
 import io.heddle.v1.api.RevokeResponse;
-import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,34 +22,14 @@ final class EnrolmentService extends EnrolmentGrpc.EnrolmentImplBase {
 
   @Override
   public void invite(InviteRequest request, StreamObserver<InviteResponse> client) {
-    answer(
-        enrolment.invite(request),
-        "Invited the " + request.getType() + " " + request.getName(),
-        client);
+    var done = "Invited the " + request.getType() + " " + request.getName();
+    UnaryCalls.answerChange(client, enrolment.invite(request), LOG, done);
   }
 
   @Override
   public void revoke(RevokeRequest request, StreamObserver<RevokeResponse> client) {
-    answer(
-        enrolment.revoke(request.getName()).thenApply(row -> RevokeResponse.getDefaultInstance()),
-        "Revoked " + request.getName(),
-        client);
-  }
-
-  private static <T> void answer(
-      CompletableFuture<T> result, String done, StreamObserver<T> client) {
-    var caller = Caller.current().identity();
-    ((ServerCallStreamObserver<T>) client).setOnCancelHandler(() -> {});
-    BackgroundTasks.whenComplete(
-        result,
-        (response, failure) -> {
-          if (failure == null) {
-            caller.ifPresent(identity -> LOG.info("{} for {}", done, identity));
-            client.onNext(response);
-            client.onCompleted();
-          } else {
-            client.onError(GrpcErrors.invalidOrUnavailable(failure));
-          }
-        });
+    var revoked =
+        enrolment.revoke(request.getName()).thenApply(row -> RevokeResponse.getDefaultInstance());
+    UnaryCalls.answerChange(client, revoked, LOG, "Revoked " + request.getName());
   }
 }

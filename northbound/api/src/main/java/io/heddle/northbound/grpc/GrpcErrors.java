@@ -1,6 +1,7 @@
 package io.heddle.northbound.grpc;
 
 import com.google.protobuf.Any;
+import com.google.protobuf.Message;
 import com.google.rpc.BadRequest;
 import com.google.rpc.BadRequest.FieldViolation;
 import com.google.rpc.Code;
@@ -86,12 +87,8 @@ final class GrpcErrors {
       }
     }
     var others = guards.size() > 1 ? " (" + guards.size() + " guards refuse)" : "";
-    return StatusProto.toStatusRuntimeException(
-        Status.newBuilder()
-            .setCode(Code.FAILED_PRECONDITION.getNumber())
-            .setMessage(shorten(GuardText.sentence(guards.get(0)), SUMMARY_LENGTH) + others)
-            .addDetails(Any.pack(listed.build()))
-            .build());
+    var message = shorten(GuardText.sentence(guards.get(0)), SUMMARY_LENGTH) + others;
+    return error(Code.FAILED_PRECONDITION, message, listed.build());
   }
 
   StatusRuntimeException invalid(String field, String description) {
@@ -99,11 +96,7 @@ final class GrpcErrors {
   }
 
   static StatusRuntimeException plain(Code code, String message) {
-    return StatusProto.toStatusRuntimeException(
-        Status.newBuilder()
-            .setCode(code.getNumber())
-            .setMessage(shorten(message, MESSAGE_LENGTH))
-            .build());
+    return error(code, message);
   }
 
   /** The error for a store that is unavailable. */
@@ -142,12 +135,7 @@ final class GrpcErrors {
       Code code, String message, String reason, Map<String, String> metadata) {
     var info =
         ErrorInfo.newBuilder().setDomain(DOMAIN).setReason(reason).putAllMetadata(metadata).build();
-    return StatusProto.toStatusRuntimeException(
-        Status.newBuilder()
-            .setCode(code.getNumber())
-            .setMessage(shorten(message, MESSAGE_LENGTH))
-            .addDetails(Any.pack(info))
-            .build());
+    return error(code, message, info);
   }
 
   /**
@@ -163,12 +151,7 @@ final class GrpcErrors {
       }
       listed.addFieldViolations(violation);
     }
-    return StatusProto.toStatusRuntimeException(
-        Status.newBuilder()
-            .setCode(code.getNumber())
-            .setMessage(summary(violations, listed.getFieldViolationsCount()))
-            .addDetails(Any.pack(listed.build()))
-            .build());
+    return error(code, summary(violations, listed.getFieldViolationsCount()), listed.build());
   }
 
   private static String summary(List<FieldViolation> violations, int listed) {
@@ -241,5 +224,20 @@ final class GrpcErrors {
     return cause instanceof IllegalArgumentException
         ? plain(Code.INVALID_ARGUMENT, cause.getMessage())
         : unavailable(cause);
+  }
+
+  /** The error for a failure of a call's work; a refusal reaches the client as it is. */
+  static StatusRuntimeException thrown(Throwable failure) {
+    var cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    return cause instanceof StatusRuntimeException refused ? refused : failed(cause);
+  }
+
+  private static StatusRuntimeException error(Code code, String message, Message... details) {
+    return StatusProto.toStatusRuntimeException(
+        Status.newBuilder()
+            .setCode(code.getNumber())
+            .setMessage(shorten(message, MESSAGE_LENGTH))
+            .addAllDetails(Stream.of(details).map(Any::pack).toList())
+            .build());
   }
 }

@@ -3,6 +3,7 @@ package io.heddle.northbound.grpc;
 import io.heddle.northbound.access.AccessControl;
 import io.heddle.northbound.authority.Enrolment;
 import io.heddle.tls.Tls;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -17,6 +18,7 @@ import java.util.Optional;
  * @param program what clients learn about this program
  * @param enrolment empty unless the cluster has an authority of its own
  */
+@RecordBuilder
 public record GrpcSettings(
     String host,
     int port,
@@ -24,7 +26,8 @@ public record GrpcSettings(
     AccessControl access,
     ApiLimits limits,
     Program program,
-    Optional<Enrolment> enrolment) {
+    Optional<Enrolment> enrolment)
+    implements GrpcSettingsBuilder.With {
   /**
    * A running Heddle.
    *
@@ -50,30 +53,6 @@ public record GrpcSettings(
   public GrpcSettings(
       String host, int port, Optional<Tls> tls, AccessControl access, ApiLimits limits) {
     this(host, port, tls, access, limits, Program.UNKNOWN, Optional.empty());
-  }
-
-  public GrpcSettings withEnrolment(Optional<Enrolment> otherEnrolment) {
-    return new GrpcSettings(host, port, tls, access, limits, program, otherEnrolment);
-  }
-
-  public GrpcSettings withProgram(Program otherProgram) {
-    return new GrpcSettings(host, port, tls, access, limits, otherProgram, enrolment);
-  }
-
-  public GrpcSettings withPort(int otherPort) {
-    return new GrpcSettings(host, otherPort, tls, access, limits, program, enrolment);
-  }
-
-  public GrpcSettings withLimits(ApiLimits otherLimits) {
-    return new GrpcSettings(host, port, tls, access, otherLimits, program, enrolment);
-  }
-
-  public GrpcSettings withTls(Optional<Tls> otherTls) {
-    return new GrpcSettings(host, port, otherTls, access, limits, program, enrolment);
-  }
-
-  public GrpcSettings withAccess(AccessControl otherAccess) {
-    return new GrpcSettings(host, port, tls, otherAccess, limits, program, enrolment);
   }
 
   InetSocketAddress address() {

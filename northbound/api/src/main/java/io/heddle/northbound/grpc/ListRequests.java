@@ -99,6 +99,15 @@ final class ListRequests {
     return asked == 0 ? Math.min(limits.defaultPageSize(), limits.pageSize()) : asked;
   }
 
+  /** Checks the field "limit" of a request without pages, in which 0 means the default. */
+  static int limit(int asked, ApiLimits limits, GrpcErrors refusals) {
+    int limit = asked == 0 ? limits.defaultPageSize() : asked;
+    if (limit < 0 || limit > limits.pageSize()) {
+      throw refusals.invalid("limit", "exceeds the limit page_size of " + limits.pageSize());
+    }
+    return limit;
+  }
+
   private ListResponse page(Key key, List<Row> rows, int offset, int size) {
     var response = ListResponse.newBuilder().setRevision(key.revision());
     int bytes = 0;

@@ -1,12 +1,13 @@
 package io.heddle.northbound.grpc;
 
-import io.grpc.StatusRuntimeException;
-import io.grpc.stub.ServerCallStreamObserver;
+import static io.heddle.northbound.grpc.UnaryCalls.answer;
+import static io.heddle.northbound.grpc.UnaryCalls.answerLater;
+import static io.heddle.northbound.grpc.UnaryCalls.cancellable;
+import static io.heddle.northbound.grpc.UnaryCalls.guarded;
+
 import io.grpc.stub.StreamObserver;
 import io.heddle.model.analysis.AccessAnalysis;
-import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Store;
-import io.heddle.runtime.BackgroundTasks;
 import io.heddle.v1.BgpPaths;
 import io.heddle.v1.ConnectionQuery;
 import io.heddle.v1.ConnectionReport;
@@ -40,11 +41,6 @@ import io.heddle.v1.api.WaitForRequest;
 import io.heddle.v1.api.WaitForResponse;
 import io.heddle.v1.api.WatchEvent;
 import io.heddle.v1.api.WatchRequest;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.function.Consumer;
-import java.util.function.Function;
-import java.util.function.Supplier;
 
 /** The service {@code heddle.v1.Northbound}: passes each call to the class that handles it. */
 final class NorthboundService extends NorthboundGrpc.NorthboundImplBase {
@@ -112,13 +108,14 @@ final class NorthboundService extends NorthboundGrpc.NorthboundImplBase {
 
   @Override
   public void get(GetRequest request, StreamObserver<RowMessage> client) {
-    read(client, request.getStaleOk(), snapshot -> reads.get(snapshot, request));
+    UnaryCalls.read(client, store, request.getStaleOk(), snapshot -> reads.get(snapshot, request));
   }
 
   @Override
   public void list(ListRequest request, StreamObserver<ListResponse> client) {
     if (request.getPageToken().isEmpty()) {
-      read(client, request.getStaleOk(), snapshot -> lists.first(snapshot, request));
+      UnaryCalls.read(
+          client, store, request.getStaleOk(), snapshot -> lists.first(snapshot, request));
     } else {
       answer(client, () -> lists.page(request));
     }
@@ -183,76 +180,5 @@ final class NorthboundService extends NorthboundGrpc.NorthboundImplBase {
                     failure -> {
                       throw GrpcErrors.unavailable(failure);
                     }));
-  }
-
-  /** What a future failed with; a refusal reaches the client as it is. */
-  private static RuntimeException thrown(Throwable failure) {
-    var cause = failure instanceof CompletionException ? failure.getCause() : failure;
-    return cause instanceof StatusRuntimeException refused
-        ? refused
-        : new IllegalStateException(cause);
-  }
-
-  private static <T> void answerLater(
-      StreamObserver<T> client, Supplier<CompletableFuture<T>> answer) {
-    cancellable(client).setOnCancelHandler(() -> {});
-    guarded(
-        client,
-        () ->
-            BackgroundTasks.whenComplete(
-                answer.get(),
-                (message, failure) ->
-                    answer(
-                        client,
-                        () -> {
-                          if (failure != null) {
-                            throw thrown(failure);
-                          }
-                          return message;
-                        })));
-  }
-
-  private <T> void read(StreamObserver<T> client, boolean staleOk, Function<Snapshot, T> reading) {
-    if (staleOk) {
-      answer(client, () -> reading.apply(store.snapshot()));
-      return;
-    }
-    cancellable(client).setOnCancelHandler(() -> {});
-    fresh(client, snapshot -> answer(client, () -> reading.apply(snapshot)));
-  }
-
-  private void fresh(StreamObserver<?> client, Consumer<Snapshot> then) {
-    BackgroundTasks.whenComplete(
-        store.fresh(),
-        (snapshot, failure) -> {
-          if (failure == null) {
-            guarded(client, () -> then.accept(snapshot));
-          } else {
-            client.onError(GrpcErrors.unavailable(failure));
-          }
-        });
-  }
-
-  private static <T> ServerCallStreamObserver<T> cancellable(StreamObserver<T> client) {
-    return (ServerCallStreamObserver<T>) client;
-  }
-
-  private static <T> void answer(StreamObserver<T> client, Supplier<T> answer) {
-    guarded(
-        client,
-        () -> {
-          client.onNext(answer.get());
-          client.onCompleted();
-        });
-  }
-
-  private static void guarded(StreamObserver<?> client, Runnable call) {
-    try {
-      call.run();
-    } catch (StatusRuntimeException refused) {
-      client.onError(refused);
-    } catch (RuntimeException e) {
-      client.onError(GrpcErrors.failed(e));
-    }
   }
 }
