@@ -76,7 +76,7 @@ class EveryFieldTest {
   private static byte[] message(int priority, Match match, Action... actions) {
     var out = new MessageBuffer(256);
     var key = new Flow.Key(Table.LOCATE, priority, match);
-    assertTrue(FlowBytes.add(out, key, COOKIE, List.of(actions), Optional.empty()));
+    assertTrue(FlowBytes.add(out, key, COOKIE, List.of(actions), Optional.empty(), true));
     return Arrays.copyOfRange(out.toArray(), FlowBytes.BUNDLE_ADD, out.size());
   }
 

@@ -58,7 +58,7 @@ class ExpressionFlowsTest {
       for (var match : Expression.parse(expression).matches(NAMES)) {
         var out = new MessageBuffer(256);
         var key = new Flow.Key(Table.LOCATE, 1 + messages.size(), match);
-        assertTrue(FlowBytes.add(out, key, messages.size(), List.of(), Optional.empty()));
+        assertTrue(FlowBytes.add(out, key, messages.size(), List.of(), Optional.empty(), true));
         messages.add(Arrays.copyOfRange(out.toArray(), FlowBytes.BUNDLE_ADD, out.size()));
       }
     }

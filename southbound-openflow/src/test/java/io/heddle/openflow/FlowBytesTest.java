@@ -247,7 +247,7 @@ class FlowBytesTest {
     }
     var out = new MessageBuffer(16);
     out.u32(1);
-    assertFalse(FlowBytes.add(out, Flow.of(Table.PHYSICAL_OUT, 1, Match.ALL, many)));
+    assertFalse(FlowBytes.add(out, Flow.of(Table.PHYSICAL_OUT, 1, Match.ALL, many), true));
     assertEquals(4, out.size());
     var unit = unit("x", Flow.of(Table.PHYSICAL_OUT, 1, Match.ALL, many));
     assertEquals(true, UnitBytes.of(unit, true).tooLong(0));

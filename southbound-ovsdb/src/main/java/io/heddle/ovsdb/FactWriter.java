@@ -62,11 +62,6 @@ final class FactWriter {
   /** A turn in {@link #largeCommits} that has begun, and that no commit has taken yet. */
   private Optional<JoinQueue.Turn> turn = Optional.empty();
 
-  /** Creates a writer that waits for no other host. */
-  FactWriter(Store store, Scheduler scheduler, Loop timer, Executor executor, Runnable reevaluate) {
-    this(store, scheduler, timer, executor, reevaluate, new JoinQueue());
-  }
-
   /**
    * @param reevaluate schedules a new comparison of the host with the store, on the executor
    * @param largeCommits shared by all hosts of the member

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.store.Edit;
 import io.heddle.ovsdb.host.Observation;
+import io.heddle.runtime.JoinQueue;
 import io.heddle.runtime.Loop;
 import io.heddle.runtime.Scheduler;
 import io.heddle.runtime.VirtualTime;
@@ -24,7 +25,8 @@ class FactWriterTest {
   private final Loop host = scheduler.loop("host");
   private final MemoryStore store = new MemoryStore();
   private final FactWriter writer =
-      new FactWriter(store, scheduler, host, host, () -> host.execute(this::compare));
+      new FactWriter(
+          store, scheduler, host, host, () -> host.execute(this::compare), new JoinQueue());
 
   @Test
   void forgetsARefusalThatArrivesAfterItsCauseHasGone() {

@@ -25,31 +25,20 @@ public final class FlowBytes {
   /** Size of a bundle-add message before the message that it adds, in bytes. */
   public static final int BUNDLE_ADD = 24;
 
-  /** Size of a flow-mod before its match, in bytes. */
-  static final int FLOW_MOD = 48;
-
   private FlowBytes() {}
 
   /**
    * Appends the message that adds a flow. Returns false and appends nothing if the message would be
    * too long.
+   *
+   * @param limited false for a switch without meters, which would refuse a flow that names one
    */
-  public static boolean add(MessageBuffer out, Flow flow) {
-    return add(out, flow.key(), flow.cookie(), flow.actions(), flow.next(), true);
-  }
-
-  /** Does the same for a switch without meters, which would refuse a flow that names one. */
-  static boolean addUnlimited(MessageBuffer out, Flow flow) {
-    return add(out, flow.key(), flow.cookie(), flow.actions(), flow.next(), false);
+  public static boolean add(MessageBuffer out, Flow flow, boolean limited) {
+    return add(out, flow.key(), flow.cookie(), flow.actions(), flow.next(), limited);
   }
 
   /** Does the same with the parts of a flow, without the checks of {@link Flow}. */
   public static boolean add(
-      MessageBuffer out, Flow.Key key, long cookie, List<Action> actions, Optional<Table> next) {
-    return add(out, key, cookie, actions, next, true);
-  }
-
-  private static boolean add(
       MessageBuffer out,
       Flow.Key key,
       long cookie,

@@ -32,11 +32,7 @@ public final class UnitBytes {
     var out = new MessageBuffer(TYPICAL_FLOW * flows.size());
     var ends = new int[flows.size()];
     for (int i = 0; i < ends.length; i++) {
-      if (limited) {
-        FlowBytes.add(out, flows.get(i));
-      } else {
-        FlowBytes.addUnlimited(out, flows.get(i));
-      }
+      FlowBytes.add(out, flows.get(i), limited);
       ends[i] = out.size();
     }
     return new UnitBytes(out.toArray(), ends);

@@ -85,7 +85,7 @@ class RoundTripTest {
 
   private static void check(ReadFlow flow) {
     var out = new MessageBuffer(16);
-    assertTrue(FlowBytes.add(out, flow.key(), flow.cookie(), flow.actions(), flow.next()));
+    assertTrue(FlowBytes.add(out, flow.key(), flow.cookie(), flow.actions(), flow.next(), true));
     assertSame(List.of(flow), ReadFlow.all(ByteBuffer.wrap(out.toArray())));
   }
 

@@ -56,7 +56,8 @@ public record Observation(
   /** Computes the difference without that of the host's {@link Bindings}. */
   static Observation ofInfrastructure(
       String name, JoinRequest request, HostState host, Snapshot snapshot) {
-    var datapathId = request.bridge().flatMap(host::bridge).flatMap(HostRows.Bridge::datapathId);
+    var bridge = request.bridge().flatMap(host::bridge);
+    var datapathId = bridge.flatMap(HostRows.Bridge::datapathId);
     var row = chassis(snapshot, name);
     if (row.isEmpty()) {
       return new Observation(
@@ -69,43 +70,13 @@ public record Observation(
     if (FormatVersion.of(snapshot) >= FormatVersion.SOUTHBOUND) {
       comparison.otherConfig(OtherConfig.of(request, host));
     }
-    if (FormatVersion.of(snapshot) >= FormatVersion.DATAPATH_CAPABILITIES) {
-      request
-          .bridge()
-          .flatMap(host::bridge)
-          .filter(bridge -> bridge.datapathId().isPresent())
-          .ifPresent(bridge -> comparison.capabilities(DatapathCapabilities.of(bridge, host)));
+    if (FormatVersion.of(snapshot) >= FormatVersion.DATAPATH_CAPABILITIES
+        && datapathId.isPresent()) {
+      comparison.capabilities(DatapathCapabilities.of(bridge.orElseThrow(), host));
     }
     request.encap().ifPresent(encap -> comparison.encaps(encap, request, host));
 
-    request
-        .bridge()
-        .flatMap(host::bridge)
-        .map(bridge -> SharedPorts.observe(row.get(), request, host, bridge, snapshot))
-        .ifPresent(comparison.operations::addAll);
-    if (FormatVersion.of(snapshot) >= FormatVersion.GATEWAYS) {
-      request
-          .bridge()
-          .flatMap(host::bridge)
-          .map(bridge -> LostGateways.edits(row.get(), host, bridge, snapshot))
-          .ifPresent(comparison.operations::addAll);
-    }
-    request
-        .bridge()
-        .flatMap(host::bridge)
-        .map(bridge -> KeptRows.updates(row.get(), host, bridge, snapshot))
-        .ifPresent(comparison.operations::addAll);
-    if (FormatVersion.of(snapshot) >= FormatVersion.MIRRORS) {
-      request
-          .bridge()
-          .flatMap(host::bridge)
-          .map(bridge -> MirrorInterfaces.of(row.get(), host, bridge, snapshot))
-          .ifPresent(
-              mirrors -> {
-                comparison.operations.addAll(mirrors.operations());
-                comparison.faults.addAll(mirrors.faults());
-              });
-    }
+    bridge.ifPresent(integration -> comparison.ports(request, host, integration));
     return new Observation(
         List.of(), List.copyOf(comparison.operations), List.copyOf(comparison.faults));
   }
@@ -179,6 +150,20 @@ public record Observation(
       if (!chassis.as(Chassis.class).getDatapathCapabilitiesMap().equals(observed)) {
         var next = Chassis.newBuilder().putAllDatapathCapabilities(observed).build();
         operations.add(Edit.update(chassis.uuid(), next, "datapath_capabilities"));
+      }
+    }
+
+    /** Compares the rows about ports of the integration bridge that belong to no VM. */
+    void ports(JoinRequest request, HostState host, HostRows.Bridge bridge) {
+      operations.addAll(SharedPorts.observe(chassis, request, host, bridge, snapshot));
+      if (FormatVersion.of(snapshot) >= FormatVersion.GATEWAYS) {
+        operations.addAll(LostGateways.edits(chassis, host, bridge, snapshot));
+      }
+      operations.addAll(KeptRows.updates(chassis, host, bridge, snapshot));
+      if (FormatVersion.of(snapshot) >= FormatVersion.MIRRORS) {
+        var mirrors = MirrorInterfaces.of(chassis, host, bridge, snapshot);
+        operations.addAll(mirrors.operations());
+        faults.addAll(mirrors.faults());
       }
     }
 
