@@ -181,9 +181,8 @@ public final class LabMember implements AutoCloseable {
           OvsdbSettings.defaults()
               .withListen(new InetSocketAddress("0.0.0.0", ports.ovsdb()))
               .with(s -> s.openFlowPort(ports.openflow()).tls(tls).openFlowTls(tls.isPresent()));
-      parts
-          .add(new OvsdbSouthbound(boards, store, membership, hosts, HostSockets.tcp(), scheduler))
-          .start();
+      parts.add(
+          new OvsdbSouthbound(boards, store, membership, hosts, HostSockets.tcp(), scheduler));
       parts.<AutoCloseable>add(northbound::stopServing);
     } catch (Exception e) {
       close();

@@ -42,7 +42,6 @@ public final class OpenflowParts implements SwitchAnswers, AutoCloseable {
             settings,
             sockets,
             scheduler);
-    southbound.start();
   }
 
   public OpenflowSouthbound southbound() {

@@ -17,7 +17,6 @@ import io.heddle.runtime.Pool;
 import io.heddle.runtime.Scheduler;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -36,31 +35,22 @@ public final class OpenflowSouthbound implements OpenflowSessions, CounterReader
   /** Threads that handle packet-ins, separate so that packets do not delay flows. */
   private static final int PUNT_WORKERS = 2;
 
-  private final Store store;
-  private final Plans plans;
-  private final PacketInReceiver packetInReceiver;
   private final Progress progress;
-  private final Problems problems;
-  private final Function<Snapshot, Ownership> ownership;
-  private final OpenflowSettings settings;
-  private final SwitchSockets sockets;
   private final Scheduler scheduler;
-  private Optional<Service> service = Optional.empty();
-
-  /** Resources that exist while the port is open. */
-  private record Service(
-      Pool pool,
-      Pool puntPool,
-      Loop clock,
-      Switchboard board,
-      SwitchSockets.Listening listening,
-      Store.Subscription subscription) {}
+  private final Pool pool;
+  private final Pool puntPool;
+  private final Loop clock;
+  private final Switchboard board;
+  private final Store.Subscription subscription;
+  private final SwitchSockets.Listening listening;
+  private boolean closed;
 
   /**
-   * Has no effect before {@link #start}.
+   * Opens the port and begins to serve switches.
    *
    * @param packetInReceiver receives packet-ins
    * @param ownership which chassis this member drives; it is a slave at the switches of the others
+   * @throws ListenException if the port is taken or the address is not of this machine
    */
   public OpenflowSouthbound(
       Store store,
@@ -71,31 +61,14 @@ public final class OpenflowSouthbound implements OpenflowSessions, CounterReader
       Function<Snapshot, Ownership> ownership,
       OpenflowSettings settings,
       SwitchSockets sockets,
-      Scheduler scheduler) {
-    this.sockets = sockets;
+      Scheduler scheduler)
+      throws ListenException {
     this.scheduler = scheduler;
-    this.store = store;
-    this.plans = plans;
-    this.packetInReceiver = packetInReceiver;
     this.progress = progress;
-    this.problems = problems;
-    this.ownership = ownership;
-    this.settings = settings;
-  }
-
-  /**
-   * Opens the port and begins to serve switches.
-   *
-   * @throws ListenException if the port is taken or the address is not of this machine
-   */
-  public synchronized void start() throws ListenException {
-    if (service.isPresent()) {
-      throw new IllegalStateException("started already");
-    }
-    var pool = scheduler.pool("heddle-openflow", WORKERS);
-    var puntPool = scheduler.pool("heddle-openflow-punt", PUNT_WORKERS);
-    var clock = scheduler.loop("heddle-openflow-clock");
-    var board =
+    pool = scheduler.pool("heddle-openflow", WORKERS);
+    puntPool = scheduler.pool("heddle-openflow-punt", PUNT_WORKERS);
+    clock = scheduler.loop("heddle-openflow-clock");
+    board =
         new Switchboard(
             new GenerationIds(store),
             plans,
@@ -108,63 +81,57 @@ public final class OpenflowSouthbound implements OpenflowSessions, CounterReader
             puntPool,
             clock,
             scheduler);
-    var subscription = store.subscribe(board::committed);
+    subscription = store.subscribe(board::committed);
     board.begin(subscription.from());
     try {
-      var listening = sockets.listen(settings.listen(), settings.tls(), pool, board::opened);
+      listening = sockets.listen(settings.listen(), settings.tls(), pool, board::opened);
       progress.hosts().listening(ConnectedHosts.Protocol.OPENFLOW, board.connected());
-      service = Optional.of(new Service(pool, puntPool, clock, board, listening, subscription));
     } catch (ListenException | RuntimeException fault) {
       clock.close();
       subscription.close();
-      finish(pool, puntPool);
+      finishPools();
       throw fault;
     }
   }
 
   /** Tasks that arrive later, from the network or a plan, are discarded. */
-  private void finish(Pool pool, Pool puntPool) {
+  private void finishPools() {
     var unused = puntPool.finish();
     scheduler.await(pool.finish(), TIME_TO_END);
   }
 
   /** Returns the open port, for settings that take any free port. */
-  public synchronized int port() {
-    return service.orElseThrow(() -> new IllegalStateException("not started")).listening().port();
+  public int port() {
+    return listening.port();
   }
 
   @Override
-  public synchronized List<SwitchState> switches() {
-    return service.map(s -> s.board().switches()).orElse(List.of());
+  public List<SwitchState> switches() {
+    return board.switches();
   }
 
   @Override
   public CompletableFuture<CounterReport> read(Set<UUID> rows) {
-    return CounterCollection.of(connections(), rows, scheduler);
-  }
-
-  private synchronized List<OpenflowConnection> connections() {
-    return service.map(s -> s.board().connections()).orElse(List.of());
+    return CounterCollection.of(board.connections(), rows, scheduler);
   }
 
   /** The number of packets that the meters of switches kept from being sampled. */
-  public synchronized long unsampled() {
-    return service.map(s -> s.board().shared().unsampled().sum()).orElse(0L);
+  public long unsampled() {
+    return board.shared().unsampled().sum();
   }
 
-  /** Disconnects all switches, which keep their flows. Can be started again. */
+  /** Disconnects all switches, which keep their flows. */
   @Override
   public synchronized void close() {
+    if (closed) {
+      return;
+    }
+    closed = true;
     progress.hosts().closed(ConnectedHosts.Protocol.OPENFLOW);
-    service.ifPresent(this::end);
-    service = Optional.empty();
-  }
-
-  private void end(Service service) {
-    service.clock().close();
-    service.subscription().close();
-    service.listening().close();
-    service.board().end(TIME_TO_END);
-    finish(service.pool(), service.puntPool());
+    clock.close();
+    subscription.close();
+    listening.close();
+    board.end(TIME_TO_END);
+    finishPools();
   }
 }

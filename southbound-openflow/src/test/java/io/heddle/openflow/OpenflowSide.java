@@ -80,7 +80,7 @@ final class OpenflowSide implements AutoCloseable {
     this.ownership = snapshot -> Ownership.sole("m1", generation.get());
     this.packetInReceiver = packetInReceiver;
     this.settings = atFreePort(settings);
-    southbound = made(this.settings);
+    start();
   }
 
   /** One of several cluster members that share a store and plans. */
@@ -98,36 +98,38 @@ final class OpenflowSide implements AutoCloseable {
     this.ownership = ownership;
     this.packetInReceiver = packetInReceiver;
     this.settings = atFreePort(QUICK);
-    southbound = made(settings);
+    start();
   }
 
   private static OpenflowSettings atFreePort(OpenflowSettings settings) {
     return settings.listen().getPort() == 0 ? settings.withListen(FreePort.loopback()) : settings;
   }
 
-  private OpenflowSouthbound made(OpenflowSettings with) {
-    var made =
-        new OpenflowSouthbound(
-            store,
-            plans,
-            packetInReceiver,
-            progress,
-            problems,
-            ownership,
-            with,
-            SwitchSockets.tcp(),
-            time);
-    eventually("its port is free", () -> starts(made));
-    return made;
+  /** Opens a further port for the same store and plans. The caller closes it. */
+  OpenflowSouthbound open(OpenflowSettings with) throws ListenException {
+    return new OpenflowSouthbound(
+        store,
+        plans,
+        packetInReceiver,
+        progress,
+        problems,
+        ownership,
+        with,
+        SwitchSockets.tcp(),
+        time);
+  }
+
+  private void start() {
+    eventually("its port is free", this::starts);
   }
 
   /**
    * After a restart the port may still be in use, because a program that another test starts has
    * all sockets of this process for a moment.
    */
-  private static boolean starts(OpenflowSouthbound made) {
+  private boolean starts() {
     try {
-      made.start();
+      southbound = open(settings);
       return true;
     } catch (ListenException taken) {
       return false;
@@ -150,7 +152,7 @@ final class OpenflowSide implements AutoCloseable {
     southbound.close();
     meanwhile.run();
     generation.incrementAndGet();
-    southbound = made(settings);
+    start();
   }
 
   UUID chassis(String name, OvsSwitch host) {

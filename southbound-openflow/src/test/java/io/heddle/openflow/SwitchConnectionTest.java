@@ -11,12 +11,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.model.FreePort;
-import io.heddle.model.cluster.Ownership;
 import io.heddle.model.store.Edit;
 import io.heddle.openflow.wire.ListenException;
-import io.heddle.openflow.wire.SwitchSockets;
-import io.heddle.punt.PacketInReceiver;
-import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Chassis;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -136,30 +132,17 @@ class SwitchConnectionTest {
       var settings =
           OpenflowSide.QUICK.withListen(
               new InetSocketAddress(InetAddress.getLoopbackAddress(), taken.getLocalPort()));
-      var southbound =
-          new OpenflowSouthbound(
-              controller.store,
-              controller.plans,
-              PacketInReceiver.NOTHING,
-              controller.progress,
-              controller.problems,
-              snapshot -> Ownership.sole("m1", 1),
-              settings,
-              SwitchSockets.tcp(),
-              Scheduler.system());
-      var fault = assertThrows(ListenException.class, southbound::start);
+      var fault = assertThrows(ListenException.class, () -> controller.open(settings));
       assertTrue(fault.getMessage().contains(":" + taken.getLocalPort()), fault.getMessage());
       assertTrue(fault.getMessage().contains("in use"), fault.getMessage());
       taken.close();
       // A program that another test starts at this moment may keep the port for a while.
-      eventually("the port is free", () -> becomesFree(southbound));
-      southbound.close();
+      eventually("the port is free", () -> becomesFree(settings));
     }
   }
 
-  private static boolean becomesFree(OpenflowSouthbound southbound) {
-    try {
-      southbound.start();
+  private boolean becomesFree(OpenflowSettings settings) {
+    try (var southbound = controller.open(settings)) {
       return southbound.port() > 0;
     } catch (ListenException e) {
       return false;

@@ -71,17 +71,27 @@ public final class OvsdbSouthbound implements OvsdbHosts, AutoCloseable {
   private static final String ABSENT = "ovsdb/absent";
   private static final String DROPPED = "ovsdb/dropped";
 
-  private final Store store;
-  private final Progress progress;
-  private final Problems problems;
   private final Function<Snapshot, Ownership> ownership;
-  private final OvsdbSettings settings;
-  private final Observations observations;
-  private final HostSockets.Factory sockets;
   private final Scheduler scheduler;
-  private Optional<Running> running = Optional.empty();
+  private final Pool workers;
+  private final SessionContext context;
+  private final HostSockets transport;
+  private final Dialer dialer;
+  private final AddressConflicts conflicts;
+  private final InetSocketAddress address;
+  private final Store.Subscription subscription;
+  private final AtomicBoolean gathering = new AtomicBoolean();
+  private final Map<UUID, Long> absentSince = new HashMap<>();
+  private final AtomicBoolean pausing = new AtomicBoolean();
+  private final AtomicBoolean closed = new AtomicBoolean();
+  private volatile long nextCheckOfAll;
+  private Snapshot newest;
 
-  /** Assembles the OVSDB side of a member. */
+  /**
+   * Assembles the OVSDB side of a member, which starts to listen and to connect.
+   *
+   * @throws PortTakenException if Heddle cannot listen on the address; then nothing is started
+   */
   public OvsdbSouthbound(
       Boards boards,
       Store store,
@@ -115,105 +125,223 @@ public final class OvsdbSouthbound implements OvsdbHosts, AutoCloseable {
       Observations observations,
       HostSockets.Factory sockets,
       Scheduler scheduler) {
-    this.sockets = sockets;
     this.scheduler = scheduler;
-    this.observations = observations;
-    this.store = store;
-    this.progress = progress;
-    this.problems = problems;
     this.ownership = ownership;
-    this.settings = settings;
-  }
-
-  /**
-   * Starts to listen and to connect. May be called again after {@link #close}.
-   *
-   * @throws PortTakenException if Heddle cannot listen on the address; then nothing is started
-   */
-  public synchronized void start() {
-    if (running.isPresent()) {
-      throw new IllegalStateException("it is running already");
+    nextCheckOfAll = scheduler.nanos();
+    int threads = Math.max(2, Runtime.getRuntime().availableProcessors());
+    workers = scheduler.pool("heddle-ovsdb-work", threads);
+    var pending = new PendingHosts(progress, workers.serial(), scheduler);
+    context =
+        SessionContext.of(
+            store,
+            progress,
+            pending,
+            problems,
+            ownership,
+            settings,
+            observations,
+            scheduler,
+            scheduler.loop("heddle-ovsdb-timer"));
+    transport = sockets.open(settings.maxMessageBytes(), workers::serial);
+    var connections = new Connections();
+    dialer = new Dialer(context, connections);
+    conflicts = new AddressConflicts(context);
+    address = listen(settings, connections);
+    synchronized (this) {
+      subscription = store.subscribe(this::committed);
+      newest = subscription.from();
+      context.changes().committed(newest.revision(), Map.of());
+      context.pending().unknown(newest.revision(), newest.rows(Chassis.class).keySet());
     }
-    running = Optional.of(new Running());
+    progress.hosts().listening(ConnectedHosts.Protocol.OVSDB, context.byChassis().keySet());
+    checkAll();
+    dialer.reconcile();
+    context.timer().every(SWEEP, this::sweep);
   }
 
   /** The address that hosts connect to, with the actual port if the settings have port 0. */
-  public synchronized InetSocketAddress address() {
-    return running.orElseThrow(() -> new IllegalStateException("it is not running")).address;
+  public InetSocketAddress address() {
+    return address;
   }
 
   @Override
-  public synchronized List<OvsdbHost> hosts() {
-    return running.map(Running::hosts).orElse(List.of());
+  public List<OvsdbHost> hosts() {
+    return context.sessions().stream()
+        .map(HostSession::shown)
+        .sorted(Comparator.comparing(OvsdbHost::chassis).thenComparing(OvsdbHost::peer))
+        .toList();
   }
 
   /** Closes all connections. The rows of the hosts remain. */
   @Override
-  public synchronized void close() {
-    running.ifPresent(Running::close);
-    running = Optional.empty();
+  public void close() {
+    if (closed.compareAndSet(false, true)) {
+      release(Optional.of(subscription));
+    }
   }
 
-  /** Resources that exist from start to close. */
-  private final class Running implements Dialer.Connector, HostSockets.ConnectionListener {
-    private final Pool workers;
-    private final SessionContext context;
-    private final HostSockets transport;
-    private final Dialer dialer;
-    private final AddressConflicts conflicts;
-    private final InetSocketAddress address;
-    private final Store.Subscription subscription;
-    private final AtomicBoolean gathering = new AtomicBoolean();
-    private final Map<UUID, Long> absentSince = new HashMap<>();
-    private final AtomicBoolean pausing = new AtomicBoolean();
-    private volatile long nextCheckOfAll = scheduler.nanos();
-    private Snapshot newest;
+  private InetSocketAddress listen(OvsdbSettings settings, Connections connections) {
+    try {
+      return transport.listen(settings.listen(), settings.tls(), connections);
+    } catch (IOException e) {
+      release(Optional.empty());
+      throw new PortTakenException(
+          "cannot listen for OVSDB on "
+              + SocketAddresses.text(settings.listen())
+              + ": "
+              + e.getMessage(),
+          e);
+    }
+  }
 
-    Running() {
-      int threads = Math.max(2, Runtime.getRuntime().availableProcessors());
-      workers = scheduler.pool("heddle-ovsdb-work", threads);
-      var pending = new PendingHosts(progress, workers.serial(), scheduler);
-      context =
-          SessionContext.of(
-              store,
-              progress,
-              pending,
-              problems,
-              ownership,
-              settings,
-              observations,
-              scheduler,
-              scheduler.loop("heddle-ovsdb-timer"));
-      transport = sockets.open(settings.maxMessageBytes(), workers::serial);
-      dialer = new Dialer(context, this);
-      conflicts = new AddressConflicts(context);
-      address = listen();
-      synchronized (this) {
-        subscription = store.subscribe(this::committed);
-        newest = subscription.from();
-        context.changes().committed(newest.revision(), Map.of());
-        context.pending().unknown(newest.revision(), newest.rows(Chassis.class).keySet());
-      }
-      progress.hosts().listening(ConnectedHosts.Protocol.OVSDB, context.byChassis().keySet());
+  /** Runs on the store's thread, so it only schedules work. */
+  private synchronized void committed(Snapshot after, List<Change> changes) {
+    var concerned = ConcernedHosts.of(newest, after, changes);
+    var before = newest;
+    newest = after;
+    context.changes().committed(after.revision(), concerned.parts());
+    if (changes.stream().anyMatch(change -> Ownership.dependsOn(change.kind()))) {
+      // The comparisons of hosts that stay with this member remain valid.
+      var former = ownership.apply(before);
+      var present = ownership.apply(after);
+      var gained =
+          Maps.filterValues(
+              after.rows(Chassis.class),
+              row -> present.owns(row.name()) && !former.owns(row.name()));
+      context
+          .pending()
+          .unknown(after.revision(), Sets.union(concerned.parts().keySet(), gained.keySet()));
+      context.later(Duration.ZERO, () -> context.sessions().forEach(HostSession::check));
+    } else {
+      context.pending().committed(after.revision(), concerned.parts().keySet());
+    }
+    if (concerned.all()
+        && changes.stream().allMatch(change -> OF_HOSTS.contains(change.kind().type()))) {
+      checkAllAfterPause();
+    } else if (concerned.all()) {
       checkAll();
+    } else {
+      concerned.parts().keySet().stream()
+          .flatMap(chassis -> Optional.ofNullable(context.byChassis().get(chassis)).stream())
+          .forEach(HostSession::storeChanged);
+      // The session of a new chassis knows only its name so far.
+      changes.stream()
+          .filter(change -> change.kind().type() == Chassis.class && change.before().isEmpty())
+          .flatMap(
+              change -> context.assignment().holder(change.after().orElseThrow().name()).stream())
+          .forEach(HostSession::networkChanged);
+    }
+  }
+
+  private void checkAll() {
+    checkAll(gathering, GATHERING);
+  }
+
+  /** For hosts that join or leave, which thousands may do together. */
+  private void checkAllAfterPause() {
+    var pause = Duration.ofNanos(nextCheckOfAll - scheduler.nanos());
+    if (pause.compareTo(GATHERING) > 0) {
+      checkAll(pausing, pause);
+    } else {
+      checkAll();
+    }
+  }
+
+  private void checkAll(AtomicBoolean scheduled, Duration delay) {
+    if (scheduled.compareAndSet(false, true)) {
+      context.later(
+          delay,
+          () -> {
+            nextCheckOfAll =
+                scheduler.nanos() + PAUSE_PER_HOST.toNanos() * context.sessions().size();
+            scheduled.set(false);
+            dialer.reconcile();
+            context.sessions().forEach(HostSession::networkChanged);
+          });
+    }
+  }
+
+  /** Resolves address conflicts and updates the problems that depend on time. */
+  private void sweep() {
+    if (context.collector().retry()) {
+      checkAll();
+    }
+    try {
       dialer.reconcile();
-      context.timer().every(SWEEP, this::sweep);
+      conflicts.resolve();
+      reportAbsent();
+      context
+          .pending()
+          .expire(
+              chassis -> context.store().snapshot().row(Chassis.class, chassis).isPresent(),
+              context.byChassis()::containsKey,
+              context.settings().timing().absence());
+    } catch (RuntimeException e) {
+      LOG.error("the sweep failed", e);
     }
+  }
 
-    private InetSocketAddress listen() {
-      try {
-        return transport.listen(settings.listen(), settings.tls(), this);
-      } catch (IOException e) {
-        close(Optional.empty());
-        throw new PortTakenException(
-            "cannot listen for OVSDB on "
-                + SocketAddresses.text(settings.listen())
-                + ": "
-                + e.getMessage(),
-            e);
-      }
-    }
+  private void reportAbsent() {
+    var absent = new ArrayList<Problem>();
+    var dropped = new ArrayList<>(context.drops().recent());
+    var connected = context.byChassis().keySet();
+    var snapshot = context.store().snapshot();
+    var owners = ownership.apply(snapshot);
+    var rows = new HashMap<>(snapshot.rows(Chassis.class));
+    rows.values()
+        .removeIf(
+            row ->
+                connected.contains(row.uuid())
+                    || !owners.owns(row.name())
+                    || RemoteChassis.is(row));
+    absentSince.keySet().retainAll(rows.keySet());
+    rows.forEach(
+        (uuid, row) -> {
+          if (isOver(uuid)) {
+            var drop =
+                dropped.stream()
+                    .filter(p -> p.kind().equals("Chassis") && p.name().equals(row.name()))
+                    .findFirst();
+            drop.ifPresent(dropped::remove);
+            var why = dialer.failure(uuid).orElseGet(() -> absence(drop));
+            absent.add(new Problem(Impact.OUTAGE, "Chassis", row.name(), why));
+          }
+        });
+    context.problems().replace(ABSENT, absent);
+    context.problems().replace(DROPPED, dropped);
+  }
 
+  /** A dropped connection is the cause of the absence, and no problem of its own. */
+  private static String absence(Optional<Problem> drop) {
+    return "its ovsdb-server is not connected to Heddle"
+        + drop.map(cause -> ": " + cause.message())
+            .orElse(
+                "; check the host, its manager (ovs-vsctl get-manager) and its network to each member."
+                    + " Delete the chassis only if the host is gone for good");
+  }
+
+  private boolean isOver(UUID chassis) {
+    long since = absentSince.computeIfAbsent(chassis, c -> scheduler.nanos());
+    return scheduler.nanos() - since >= context.settings().timing().absence().toNanos();
+  }
+
+  private void release(Optional<Store.Subscription> listening) {
+    context.progress().hosts().closed(ConnectedHosts.Protocol.OVSDB);
+    listening.ifPresent(Store.Subscription::close);
+    dialer.close();
+    context.collector().close();
+    context.sessions().forEach(session -> session.close("Heddle is being stopped"));
+    transport.close();
+    context.timer().close();
+    scheduler.await(workers.finish(), CLOSE_TIMEOUT);
+    context.pending().close();
+    context.sessions().forEach(HostSession::forgetProblems);
+    context.problems().replace(ABSENT, List.of());
+    context.problems().replace(DROPPED, List.of());
+  }
+
+  /** Admits the connections of both directions, and gives each a session. */
+  private final class Connections implements Dialer.Connector, HostSockets.ConnectionListener {
     @Override
     public boolean admits(InetSocketAddress peer) {
       int open = context.sessions().size() + transport.handshakes();
@@ -270,163 +398,6 @@ public final class OvsdbSouthbound implements OvsdbHosts, AutoCloseable {
       var session = new HostSession(context, connection, Optional.of(chassis), ended);
       session.start();
       return session;
-    }
-
-    /** Runs on the store's thread, so it only schedules work. */
-    private synchronized void committed(Snapshot after, List<Change> changes) {
-      var concerned = ConcernedHosts.of(newest, after, changes);
-      var before = newest;
-      newest = after;
-      context.changes().committed(after.revision(), concerned.parts());
-      if (changes.stream().anyMatch(change -> Ownership.dependsOn(change.kind()))) {
-        // The comparisons of hosts that stay with this member remain valid.
-        var former = ownership.apply(before);
-        var present = ownership.apply(after);
-        var gained =
-            Maps.filterValues(
-                after.rows(Chassis.class),
-                row -> present.owns(row.name()) && !former.owns(row.name()));
-        context
-            .pending()
-            .unknown(after.revision(), Sets.union(concerned.parts().keySet(), gained.keySet()));
-        context.later(Duration.ZERO, () -> context.sessions().forEach(HostSession::check));
-      } else {
-        context.pending().committed(after.revision(), concerned.parts().keySet());
-      }
-      if (concerned.all()
-          && changes.stream().allMatch(change -> OF_HOSTS.contains(change.kind().type()))) {
-        checkAllAfterPause();
-      } else if (concerned.all()) {
-        checkAll();
-      } else {
-        concerned.parts().keySet().stream()
-            .flatMap(chassis -> Optional.ofNullable(context.byChassis().get(chassis)).stream())
-            .forEach(HostSession::storeChanged);
-        // The session of a new chassis knows only its name so far.
-        changes.stream()
-            .filter(change -> change.kind().type() == Chassis.class && change.before().isEmpty())
-            .flatMap(
-                change -> context.assignment().holder(change.after().orElseThrow().name()).stream())
-            .forEach(HostSession::networkChanged);
-      }
-    }
-
-    private void checkAll() {
-      checkAll(gathering, GATHERING);
-    }
-
-    /** For hosts that join or leave, which thousands may do together. */
-    private void checkAllAfterPause() {
-      var pause = Duration.ofNanos(nextCheckOfAll - scheduler.nanos());
-      if (pause.compareTo(GATHERING) > 0) {
-        checkAll(pausing, pause);
-      } else {
-        checkAll();
-      }
-    }
-
-    private void checkAll(AtomicBoolean scheduled, Duration delay) {
-      if (scheduled.compareAndSet(false, true)) {
-        context.later(
-            delay,
-            () -> {
-              nextCheckOfAll =
-                  scheduler.nanos() + PAUSE_PER_HOST.toNanos() * context.sessions().size();
-              scheduled.set(false);
-              dialer.reconcile();
-              context.sessions().forEach(HostSession::networkChanged);
-            });
-      }
-    }
-
-    /** Resolves address conflicts and updates the problems that depend on time. */
-    private void sweep() {
-      if (context.collector().retry()) {
-        checkAll();
-      }
-      try {
-        dialer.reconcile();
-        conflicts.resolve();
-        reportAbsent();
-        context
-            .pending()
-            .expire(
-                chassis -> context.store().snapshot().row(Chassis.class, chassis).isPresent(),
-                context.byChassis()::containsKey,
-                context.settings().timing().absence());
-      } catch (RuntimeException e) {
-        LOG.error("the sweep failed", e);
-      }
-    }
-
-    private void reportAbsent() {
-      var absent = new ArrayList<Problem>();
-      var dropped = new ArrayList<>(context.drops().recent());
-      var connected = context.byChassis().keySet();
-      var snapshot = context.store().snapshot();
-      var owners = ownership.apply(snapshot);
-      var rows = new HashMap<>(snapshot.rows(Chassis.class));
-      rows.values()
-          .removeIf(
-              row ->
-                  connected.contains(row.uuid())
-                      || !owners.owns(row.name())
-                      || RemoteChassis.is(row));
-      absentSince.keySet().retainAll(rows.keySet());
-      rows.forEach(
-          (uuid, row) -> {
-            if (isOver(uuid)) {
-              var drop =
-                  dropped.stream()
-                      .filter(p -> p.kind().equals("Chassis") && p.name().equals(row.name()))
-                      .findFirst();
-              drop.ifPresent(dropped::remove);
-              var why = dialer.failure(uuid).orElseGet(() -> absence(drop));
-              absent.add(new Problem(Impact.OUTAGE, "Chassis", row.name(), why));
-            }
-          });
-      context.problems().replace(ABSENT, absent);
-      context.problems().replace(DROPPED, dropped);
-    }
-
-    /** A dropped connection is the cause of the absence, and no problem of its own. */
-    private static String absence(Optional<Problem> drop) {
-      return "its ovsdb-server is not connected to Heddle"
-          + drop.map(cause -> ": " + cause.message())
-              .orElse(
-                  "; check the host, its manager (ovs-vsctl get-manager) and its network to each member."
-                      + " Delete the chassis only if the host is gone for good");
-    }
-
-    private boolean isOver(UUID chassis) {
-      long since = absentSince.computeIfAbsent(chassis, c -> scheduler.nanos());
-      return scheduler.nanos() - since >= context.settings().timing().absence().toNanos();
-    }
-
-    private List<OvsdbHost> hosts() {
-      return context.sessions().stream()
-          .map(HostSession::shown)
-          .sorted(Comparator.comparing(OvsdbHost::chassis).thenComparing(OvsdbHost::peer))
-          .toList();
-    }
-
-    private void close() {
-      close(Optional.of(subscription));
-    }
-
-    private void close(Optional<Store.Subscription> listening) {
-      context.progress().hosts().closed(ConnectedHosts.Protocol.OVSDB);
-      listening.ifPresent(Store.Subscription::close);
-      dialer.close();
-      context.collector().close();
-      context.sessions().forEach(session -> session.close("Heddle is being stopped"));
-      transport.close();
-      context.timer().close();
-      scheduler.await(workers.finish(), CLOSE_TIMEOUT);
-      context.pending().close();
-      context.sessions().forEach(HostSession::forgetProblems);
-      context.problems().replace(ABSENT, List.of());
-      context.problems().replace(DROPPED, List.of());
     }
   }
 }

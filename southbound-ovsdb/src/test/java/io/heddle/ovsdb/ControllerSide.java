@@ -58,17 +58,7 @@ final class ControllerSide implements AutoCloseable {
       OvsdbSettings settings, MemoryStore store, Function<Snapshot, Ownership> ownership) {
     this.store = store;
     this.ownership = ownership;
-    southbound =
-        new OvsdbSouthbound(
-            store,
-            progress,
-            problems,
-            ownership,
-            settings,
-            new Observations(time.clock(), () -> 0),
-            HostSockets.tcp(),
-            time);
-    southbound.start();
+    southbound = open(settings);
     this.settings = settings.withListen(southbound.address());
   }
 
@@ -105,23 +95,25 @@ final class ControllerSide implements AutoCloseable {
    * in use.
    */
   void start() {
-    southbound =
-        new OvsdbSouthbound(
-            store,
-            progress,
-            problems,
-            ownership,
-            settings,
-            new Observations(time.clock(), () -> 0),
-            HostSockets.tcp(),
-            time);
-    eventually("its port is free", () -> starts(southbound));
+    eventually("its port is free", this::starts);
+  }
+
+  private OvsdbSouthbound open(OvsdbSettings with) {
+    return new OvsdbSouthbound(
+        store,
+        progress,
+        problems,
+        ownership,
+        with,
+        new Observations(time.clock(), () -> 0),
+        HostSockets.tcp(),
+        time);
   }
 
   /** Starts it unless its port is still in use. */
-  static boolean starts(OvsdbSouthbound southbound) {
+  private boolean starts() {
     try {
-      southbound.start();
+      southbound = open(settings);
       return true;
     } catch (PortTakenException taken) {
       return false;

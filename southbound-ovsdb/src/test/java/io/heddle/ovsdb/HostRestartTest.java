@@ -8,11 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.model.cluster.Ownership;
-import io.heddle.model.observation.Observations;
-import io.heddle.model.progress.Progress;
 import io.heddle.model.schema.Row;
-import io.heddle.ovsdb.wire.HostSockets;
-import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Chassis;
 import java.util.HashSet;
 import java.util.List;
@@ -162,25 +158,16 @@ class HostRestartTest {
 
   @Test
   void reportsAPortThatIsInUse() {
-    var second =
-        new OvsdbSouthbound(
-            control.store,
-            new Progress(),
-            control.problems,
-            snapshot -> Ownership.sole("m1", 1),
-            OvsdbSettings.defaults().withListen(control.southbound().address()),
-            new Observations(Scheduler.system().clock(), () -> 0),
-            HostSockets.tcp(),
-            Scheduler.system());
-    var taken = assertThrows(PortTakenException.class, second::start);
+    var same = ControllerSide.loopback().withListen(control.southbound().address());
+    var taken =
+        assertThrows(
+            PortTakenException.class,
+            () -> new ControllerSide(same, control.store, snapshot -> Ownership.sole("m1", 1)));
     assertTrue(
         taken.getMessage().contains("127.0.0.1:" + control.port() + ": "), taken.getMessage());
-    assertEquals(List.of(), second.hosts());
     control.stop();
-    eventually("its port is free", () -> ControllerSide.starts(second));
-    eventually("hv1 joins the second", () -> second.connected("hv1").isPresent());
-    second.close();
     control.start();
+    eventually("hv1 joins the successor", () -> control.southbound().connected("hv1").isPresent());
     becomes(Optional.of(1), this::tunnels);
   }
 }

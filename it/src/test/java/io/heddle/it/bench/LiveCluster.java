@@ -109,7 +109,6 @@ final class LiveCluster implements AutoCloseable {
                       .withListen(new InetSocketAddress(InetAddress.getLoopbackAddress(), port)),
                   SwitchSockets.tcp(),
                   Scheduler.system()));
-      openflow.start();
     }
 
     private <T extends AutoCloseable> T part(T part) {

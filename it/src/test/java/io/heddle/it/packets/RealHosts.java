@@ -90,7 +90,6 @@ final class RealHosts implements TestScene.Witness, AutoCloseable {
             OpenflowSettings.defaults().withListen(loopback),
             SwitchSockets.tcp(),
             Scheduler.system());
-    openflow.start();
   }
 
   /**

@@ -82,7 +82,6 @@ final class SingleSwitchNetwork implements AutoCloseable {
             OpenflowSettings.defaults().withListen(loopback),
             SwitchSockets.tcp(),
             Scheduler.system());
-    openflow.start();
     this.real = pool.take();
     real.begin(DATAPATH_ID, openflow.port());
     var wanted = new TreeMap<String, List<String>>();

@@ -212,17 +212,15 @@ final class SimulatedMember {
     }
 
     private void ovsdb() {
-      parts
-          .add(
-              new OvsdbSouthbound(
-                  boards,
-                  store,
-                  replica.replication().membership(),
-                  OvsdbSettings.defaults(),
-                  (limit, executors) ->
-                      new SimulatedHostSockets(address, cluster, scheduler, executors),
-                  scheduler))
-          .start();
+      parts.add(
+          new OvsdbSouthbound(
+              boards,
+              store,
+              replica.replication().membership(),
+              OvsdbSettings.defaults(),
+              (limit, executors) ->
+                  new SimulatedHostSockets(address, cluster, scheduler, executors),
+              scheduler));
       ready = true;
       cluster.story().tell(name + " is ready");
     }

@@ -69,7 +69,6 @@ public final class Hosts {
     this.southbound =
         new OvsdbSouthbound(
             boards, store, membership, settings, HostSockets.tcp(), Scheduler.system());
-    southbound.start();
     this.offered = context.registerService(OvsdbHosts.class, southbound, null);
   }
 
