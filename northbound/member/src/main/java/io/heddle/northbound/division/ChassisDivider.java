@@ -103,7 +103,7 @@ public final class ChassisDivider implements AutoCloseable {
 
   private void look(Membership.View view) {
     var snapshot = store.snapshot();
-    probation.update(serving.serving(view, snapshot), scheduler.nanos());
+    probation.update(serving.serving(view, snapshot), view.majority(), scheduler.nanos());
     if (writing || !view.leads() || !view.majority()) {
       return;
     }

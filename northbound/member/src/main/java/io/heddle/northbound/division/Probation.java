@@ -33,27 +33,29 @@ final class Probation {
     this.began = now;
   }
 
-  /** Records which members are live; must be called with every view. */
-  void update(Membership.View view, long now) {
+  /**
+   * Records which members are live; must be called with every view.
+   *
+   * @param majority whether this member reaches one. If not, it is probably the one that is cut off
+   *     or has paused, so the losses that it has seen do not count
+   */
+  void update(Membership.View view, boolean majority, long now) {
     for (var member : view.live()) {
       seen.add(member);
       liveSince.putIfAbsent(member, now);
     }
     for (var member : Set.copyOf(liveSince.keySet())) {
       if (!view.live().contains(member)) {
-        long lived = now - liveSince.remove(member);
-        // Without a majority, this member is probably the one that is cut off or has paused.
-        if (view.majority()) {
-          memberLost(member, lived);
-        }
+        memberLost(member, now);
       }
     }
-    probation.keySet().retainAll(view.members());
+    probation.keySet().retainAll(majority ? view.members() : Set.<String>of());
     seen.retainAll(view.members());
   }
 
   /** After a long time live, earlier losses no longer count. */
-  private void memberLost(String member, long lived) {
+  private void memberLost(String member, long now) {
+    long lived = now - liveSince.remove(member);
     var before = lived > pace.longest().toNanos() ? null : probation.get(member);
     var next = before == null ? pace.settling() : before.multipliedBy(2);
     probation.put(member, next.compareTo(pace.longest()) < 0 ? next : pace.longest());

@@ -47,7 +47,7 @@ class ProbationTest {
 
   private void look(View view) {
     long nanos = (long) (now * 1e9);
-    probation.update(view, nanos);
+    probation.update(view, view.majority(), nanos);
     var next = probation.next(current, view, member -> true, nanos);
     if (!next.equals(current)) {
       current = next;
@@ -92,6 +92,7 @@ class ProbationTest {
   void aMemberThatWasCutOffItselfDoesNotBlameTheOthers() {
     for (int i = 0; i < 5; i++) {
       pass(1, "m1", "m2", "m3");
+      pass(0.25, "m1", "m3");
       pass(3, "m1");
     }
 
