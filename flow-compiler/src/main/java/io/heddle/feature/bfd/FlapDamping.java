@@ -15,6 +15,9 @@ final class FlapDamping {
   private Duration penalty = Duration.ZERO;
   private Optional<Long> lastDown = Optional.empty();
 
+  /** Whether the present failure has been counted. */
+  private boolean counted;
+
   FlapDamping(BfdState state, long now) {
     this.state = state;
     this.since = now;
@@ -26,6 +29,7 @@ final class FlapDamping {
     if (other) {
       state = now;
       since = at;
+      counted &= now != BfdState.UP;
     }
     return other;
   }
@@ -43,8 +47,12 @@ final class FlapDamping {
     return !wasDown || now - since >= BfdLimits.CALM.toNanos();
   }
 
-  /** The status in the row has changed from up to another one. */
+  /** Called at each attempt to change the status in the row from up to another one. */
   void wentDown(long now) {
+    if (counted) {
+      return;
+    }
+    counted = true;
     boolean again = lastDown.filter(at -> now - at < BfdLimits.MEMORY.toNanos()).isPresent();
     penalty = again ? next(penalty) : Duration.ZERO;
     lastDown = Optional.of(now);

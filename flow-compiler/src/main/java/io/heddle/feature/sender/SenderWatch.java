@@ -41,8 +41,9 @@ public final class SenderWatch implements PacketInHandler {
    * Changes of one binding.
    *
    * @param since time of the first change, as {@link Scheduler#nanos}
+   * @param last the value of the last change, whose commit may need several attempts
    */
-  private record Changes(int count, long since) {
+  private record Changes(int count, long since, String last) {
     boolean old(long now) {
       return now - since > SenderLimits.PERIOD.toNanos();
     }
@@ -142,11 +143,14 @@ public final class SenderWatch implements PacketInHandler {
    * writes stop after a while. The last one permitted is never "", so the VM stays reported.
    */
   private boolean counts(UUID binding, String seen, long now) {
-    var before = changes.getOrDefault(binding, new Changes(0, now));
+    var before = changes.getOrDefault(binding, new Changes(0, now, ""));
+    if (before.count() > 0 && seen.equals(before.last())) {
+      return true;
+    }
     if (before.count() >= SenderLimits.CHANGES - (seen.isEmpty() ? 1 : 0)) {
       return false;
     }
-    changes.put(binding, new Changes(before.count() + 1, before.since()));
+    changes.put(binding, new Changes(before.count() + 1, before.since(), seen));
     return true;
   }
 

@@ -69,4 +69,15 @@ class FlapDampingTest {
     damping.setState(BfdState.UP, ++now);
     assertTrue(damping.due("down", now));
   }
+
+  @Test
+  void repeatedAttemptsToWriteOneFailureAreNoFlapping() {
+    var damping = new FlapDamping(BfdState.UP, 0);
+    damping.setState(BfdState.DOWN, 1);
+    damping.wentDown(2);
+    damping.wentDown(3);
+    damping.setState(BfdState.UP, 4);
+
+    assertTrue(damping.due("down", 4));
+  }
 }

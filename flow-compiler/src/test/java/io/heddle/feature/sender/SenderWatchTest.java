@@ -150,9 +150,10 @@ class SenderWatchTest {
     updated();
     store.available(false);
     sends(WRONG);
+    time.runFor(SenderLimits.TICK.multipliedBy(3 * SenderLimits.CHANGES));
     assertEquals("", seen().get("p1"));
     store.available(true);
-    time.runFor(SenderLimits.TICK.plusMillis(100));
+    time.runFor(SenderLimits.TICK.multipliedBy(2));
     assertEquals(WRONG, seen().get("p1"));
   }
 }

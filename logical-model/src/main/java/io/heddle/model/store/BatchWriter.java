@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -63,6 +64,9 @@ public final class BatchWriter<K> {
   // Guarded by this.
   private final FairChanges<K, Function<Snapshot, List<Operation>>> waiting;
 
+  /** The keys of the batch that is being committed. */
+  private volatile Set<K> pending = Set.of();
+
   // Used only on the loop.
   private boolean busy;
   private Duration backoff = FIRST_BACKOFF;
@@ -91,9 +95,12 @@ public final class BatchWriter<K> {
     alarm.soon();
   }
 
-  /** Whether the key's owner would have at most so many queued keys with this one. */
+  /**
+   * Whether the key's owner would have at most so many queued keys with this one. A key that is
+   * being committed always has room.
+   */
   public synchronized boolean hasRoom(K key, int limit) {
-    return waiting.hasRoom(key, limit);
+    return pending.contains(key) || waiting.hasRoom(key, limit);
   }
 
   /** Begins a batch before the next tick, unless one is pending. Only for tasks of the loop. */
@@ -123,6 +130,7 @@ public final class BatchWriter<K> {
       next.forEach(
           (key, edits) -> batch.compute(key, (same, old) -> compare(key, edits).orElse(null)));
     }
+    pending = batch.keySet();
     return List.copyOf(batch.values());
   }
 
@@ -187,6 +195,7 @@ public final class BatchWriter<K> {
 
   private synchronized void resume() {
     busy = false;
+    pending = Set.of();
     if (waiting.isEmpty()) {
       backoff = FIRST_BACKOFF;
     } else {

@@ -184,4 +184,15 @@ class BatchWriterTest {
     assertEquals("cannot write switches for b", fault.getMessage());
     assertEquals("a c", stored());
   }
+
+  @Test
+  void aKeyOfThePendingBatchCanAlwaysBeCorrected() {
+    log = transaction -> new CompletableFuture<>();
+    put("a1");
+    awaitCommits(1);
+    put("a2");
+
+    assertTrue(writer.hasRoom("a1", 1));
+    assertFalse(writer.hasRoom("a3", 1));
+  }
 }
