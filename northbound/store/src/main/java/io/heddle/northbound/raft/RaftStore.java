@@ -56,7 +56,6 @@ public final class RaftStore implements Store {
   private final StoreFolder folder;
   private final MemberLinks peers;
   private final RaftAdmission admission;
-  private final Checkpoints checkpoints;
   private final Replica replica;
   private final GroupCommit groupCommit;
   private final RaftNode node;
@@ -88,7 +87,7 @@ public final class RaftStore implements Store {
             answering,
             settings.sizes());
     var start = admission.isFounded() ? Checkpoint.read(folder.raft()) : Checkpoint.NOTHING;
-    this.checkpoints =
+    var checkpoints =
         new Checkpoints(folder.raft(), start, settings.sizes().checkpoint(), scheduler);
     this.replica = new Replica(start, checkpoints, speculativeExecution::of, groupCommit::applied);
     this.node =
@@ -289,7 +288,7 @@ public final class RaftStore implements Store {
     groupCommit.close();
     node.close();
     peers.close();
-    checkpoints.close();
+    replica.closeCheckpoints();
     speculating.close();
     var answered = answering.supply(() -> true);
     answering.finish();

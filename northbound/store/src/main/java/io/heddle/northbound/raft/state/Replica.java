@@ -172,6 +172,14 @@ public final class Replica {
     }
   }
 
+  /**
+   * Writes the last checkpoint. It waits for the current entry, whose clients may have their
+   * answers already.
+   */
+  public synchronized void closeCheckpoints() {
+    checkpoints.close();
+  }
+
   /** Applies a batch; returns the bytes that count for the next checkpoint. */
   private int apply(Batch batch) {
     var outcomes = new ArrayList<Outcome>();
