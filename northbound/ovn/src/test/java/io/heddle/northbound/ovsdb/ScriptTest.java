@@ -135,6 +135,10 @@ class ScriptTest {
       message.remove("result");
     }
     var text = UUID.matcher(Json.sorted(rows(message))).replaceAll("<uuid>");
+    // ovsdb-server 3.1 and 3.5 word this refusal differently.
+    text =
+        text.replace(
+            "when database server is in read only mode", "on table in reserved database _Server");
     var json = JsonParser.parseString(text);
     return MILLISECONDS.matcher(Json.sorted(ordered(json))).replaceAll("after some ms");
   }
