@@ -2,6 +2,7 @@ package io.heddle.openflow;
 
 import io.heddle.model.Eventually;
 import io.heddle.model.Needs;
+import io.heddle.model.ProgramOutput;
 import io.heddle.openflow.message.Protocol;
 import io.heddle.openflow.message.Requests;
 import java.io.IOException;
@@ -9,7 +10,6 @@ import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.SocketChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -377,18 +377,9 @@ final class OvsSwitch implements AutoCloseable {
   }
 
   private String run(String... command) {
-    try {
-      var builder = new ProcessBuilder(command).redirectErrorStream(true);
-      builder.environment().put("OVS_RUNDIR", folder.toString());
-      var process = builder.start();
-      var output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-      if (process.waitFor() != 0) {
-        throw new AssertionError(String.join(" ", command) + ": " + output);
-      }
-      return output;
-    } catch (IOException | InterruptedException e) {
-      throw new AssertionError(e);
-    }
+    var builder = new ProcessBuilder(command);
+    builder.environment().put("OVS_RUNDIR", folder.toString());
+    return ProgramOutput.of(builder);
   }
 
   private static void kill(Process process) {

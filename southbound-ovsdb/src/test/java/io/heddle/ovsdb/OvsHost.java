@@ -2,10 +2,10 @@ package io.heddle.ovsdb;
 
 import io.heddle.model.Eventually;
 import io.heddle.model.Needs;
+import io.heddle.model.ProgramOutput;
 import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.SocketChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -243,16 +243,7 @@ final class OvsHost implements AutoCloseable {
   }
 
   private String run(String... command) {
-    try {
-      var process = new ProcessBuilder(command).redirectErrorStream(true).start();
-      var output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-      if (process.waitFor() != 0) {
-        throw new AssertionError(String.join(" ", command) + ": " + output);
-      }
-      return output;
-    } catch (IOException | InterruptedException e) {
-      throw new AssertionError(e);
-    }
+    return ProgramOutput.of(new ProcessBuilder(command));
   }
 
   @Override

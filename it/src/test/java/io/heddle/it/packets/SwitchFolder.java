@@ -1,8 +1,7 @@
 package io.heddle.it.packets;
 
+import io.heddle.model.ProgramOutput;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -71,19 +70,7 @@ final class SwitchFolder {
 
   /** Runs a program and returns its output. */
   String run(String... command) {
-    try {
-      var process = process(List.of(command)).start();
-      var output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-      if (process.waitFor() != 0) {
-        throw new IllegalStateException(String.join(" ", command) + ":\n" + output);
-      }
-      return output;
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException(e);
-    }
+    return ProgramOutput.of(process(List.of(command)));
   }
 
   ProcessBuilder process(List<String> command) {
