@@ -23,6 +23,7 @@ import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.LostGateway;
 import io.heddle.v1.Nat;
+import io.heddle.v1.NbGlobal;
 import io.heddle.v1.PortBinding;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -351,6 +352,22 @@ class GatewayAnnouncerTest {
   @Test
   void theGatewayAnnouncesAddressesThatItTranslatesForAHost() {
     version(FormatVersion.STRICT_FILTERS - 1);
+    assertTheHostTakesItsAddressBack(() -> version(FormatVersion.STRICT_FILTERS));
+  }
+
+  @Test
+  void aHostAnnouncesTheAddressesThatStrictFiltersMoveToIt() {
+    strictFilters("false");
+    assertTheHostTakesItsAddressBack(() -> strictFilters("true"));
+  }
+
+  private void strictFilters(String value) {
+    var row = NbGlobal.newBuilder().putOptions("strict_filters", value).build();
+    store.commit(Edit.transaction(Edit.put(new UUID(1, 1), row))).join();
+  }
+
+  private void assertTheHostTakesItsAddressBack(Runnable becomeStrict) {
+
     gateway("gw1", 20);
     putVm();
     connectVm("gw1", "gw2");
@@ -363,7 +380,7 @@ class GatewayAnnouncerTest {
         LogicalSwitch.newBuilder().setName("vlan").addLoadBalancer("l").build());
     assertEquals(Map.of("gw1", packets(FLOATING)), sentUntil(101));
     sentUntil(200);
-    version(FormatVersion.STRICT_FILTERS);
+    becomeStrict.run();
     assertEquals(Map.of("gw2", packets(FLOATING.replace("0e:01", "0e:12"))), sentUntil(201));
   }
 

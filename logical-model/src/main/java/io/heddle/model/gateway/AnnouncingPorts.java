@@ -3,6 +3,7 @@ package io.heddle.model.gateway;
 import io.heddle.model.host.ProviderPort;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
+import io.heddle.model.schema.Strictness;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.ClusterVersion;
@@ -10,6 +11,7 @@ import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Nat;
+import io.heddle.v1.NbGlobal;
 import java.util.Collection;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -36,7 +38,8 @@ public record AnnouncingPorts(Snapshot before, Snapshot after) {
     if (type == LogicalSwitch.class) {
       return ofSwitch(change);
     }
-    if (type == ClusterVersion.class) {
+    if (type == ClusterVersion.class
+        || (type == NbGlobal.class && Strictness.of(before) != Strictness.of(after))) {
       return after
           .values(LogicalSwitchPort.class, "type", ProviderPort.LOCALNET)
           .flatMap(port -> ofRoutersIn(port.getLogicalSwitch()));
