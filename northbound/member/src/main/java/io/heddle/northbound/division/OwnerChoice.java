@@ -19,6 +19,9 @@ import java.util.TreeMap;
  * Chooses the owners of hosts, as a pure function. Each host goes to the candidate with the least
  * load. Its present owner has a bonus, so a host moves only for a clear gain, and repeated choices
  * come to rest.
+ *
+ * <p>For a large host, only the load of other large ones counts. Otherwise a returning member would
+ * get all gateways, and leave most sessions with the other members.
  */
 final class OwnerChoice {
   /** Limit on the hosts that one division takes from members that still serve. */
@@ -52,6 +55,18 @@ final class OwnerChoice {
     }
   }
 
+  /** The costs of each member's hosts: of all, and of those that exceed the tolerance. */
+  private record Loads(int tolerance, Map<String, Integer> all, Map<String, Integer> large) {
+    void add(String member, Host host, int sign) {
+      all.merge(member, sign * host.cost(), Integer::sum);
+      large.merge(member, host.cost() > tolerance ? sign * host.cost() : 0, Integer::sum);
+    }
+
+    Map<String, Integer> seenBy(Host host) {
+      return host.cost() > tolerance ? large : all;
+    }
+  }
+
   /** Hosts without service come first. Small hosts come last, because they even out the rest. */
   private static final Comparator<Host> ORDER =
       Comparator.comparing(Host::mayStay)
@@ -73,19 +88,19 @@ final class OwnerChoice {
    * @param budget limit on the hosts that move, besides those of lost owners
    */
   static Map<String, String> of(List<Host> hosts, Set<String> members, int budget) {
-    var loads = new HashMap<String, Integer>();
-    hosts.forEach(
-        host -> host.owner().ifPresent(owner -> loads.merge(owner, host.cost(), Integer::sum)));
+
     int tolerance =
         HOST + (int) (TOLERANCE * hosts.stream().mapToInt(Host::cost).sum() / members.size());
+    var loads = new Loads(tolerance, new HashMap<>(), new HashMap<>());
+    hosts.forEach(host -> host.owner().ifPresent(owner -> loads.add(owner, host, 1)));
     var owners = new TreeMap<String, String>();
     int moves = 0;
     for (var host : hosts.stream().sorted(ORDER).toList()) {
-      host.owner().ifPresent(owner -> loads.merge(owner, -host.cost(), Integer::sum));
-      var best = best(host, loads, tolerance);
+      host.owner().ifPresent(owner -> loads.add(owner, host, -1));
+      var best = best(host, loads.seenBy(host), tolerance);
       var present = host.owner().orElse(best);
       var chosen = !best.equals(present) && moves++ < budget ? best : present;
-      loads.merge(chosen, host.cost(), Integer::sum);
+      loads.add(chosen, host, 1);
       owners.put(host.name(), chosen);
     }
     return owners;

@@ -43,6 +43,18 @@ class OwnerChoiceTest {
   }
 
   @Test
+  void aReturningMemberGetsOneOfThreeGateways() {
+    for (int i = 0; i < 1_000; i++) {
+      add(i < 3 ? 5_000 + i : 60, ALL.get(i % 2), ALL);
+    }
+    for (int round = 0; choose(OwnerChoice.MOVES) > 0; round++) {
+      assertTrue(round < 4);
+    }
+    assertEquals(3, hosts.stream().limit(3).map(Host::owner).distinct().count());
+    assertEquals(333, Collections.frequency(owners().values(), "m3"), 33);
+  }
+
+  @Test
   void hostsOfALostMemberNeedNoBudgetAndCutOffHostsGetItFirst() {
     add(1_000, "m1", ALL);
     add(1_000, "m1", ALL);
