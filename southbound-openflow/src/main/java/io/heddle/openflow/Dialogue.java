@@ -52,7 +52,7 @@ final class Dialogue {
     return id == awaited;
   }
 
-  /** Enters a stage that neither a reply nor time ends. */
+  /** Enters a stage without a request or a deadline of its own. */
   void enter(SessionStage next) {
     stage = next;
   }

@@ -1,5 +1,6 @@
 package io.heddle.openflow;
 
+import com.google.common.primitives.Bytes;
 import io.heddle.openflow.SwitchProblems.MissingFunction;
 import io.heddle.openflow.message.ChecksumGroup;
 import io.heddle.openflow.message.Protocol;
@@ -192,7 +193,10 @@ final class FlowInstaller {
   void readSummary() {
     inventory.forget();
     inventory.expectSummary();
-    dialogue.ask(SessionStage.SUMMARY, Requests.summary(dialogue.nextXid(), FlowSum.HIGH_BITS));
+    int xid = dialogue.nextXid();
+    dialogue.ask(
+        SessionStage.SUMMARY,
+        Bytes.concat(Requests.summary(xid, FlowSum.HIGH_BITS), Requests.meters(xid)));
   }
 
   /** Reads the meters and flows of the switch, to compare them with the plan. */
@@ -213,7 +217,7 @@ final class FlowInstaller {
           "its datapath has no meters (Linux has them since 4.18); update its kernel");
     }
     if (dialogue.isIn(SessionStage.SUMMARY)) {
-      dialogue.ask(SessionStage.METERS, Requests.meters(dialogue.nextXid()));
+      dialogue.enter(SessionStage.METERS);
     } else if (dialogue.isIn(SessionStage.METERS) && !inventory.hasSummary()) {
       readFlows();
     } else {

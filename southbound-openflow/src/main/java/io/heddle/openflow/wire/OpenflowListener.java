@@ -9,6 +9,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.socket.SocketChannel;
+import io.netty.handler.flush.FlushConsolidationHandler;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.AttributeKey;
 import io.netty.util.concurrent.GlobalEventExecutor;
@@ -48,6 +49,9 @@ final class OpenflowListener implements SwitchSockets.Listening {
 
   /** These threads only transfer bytes. */
   private static final int IO_THREADS = 2;
+
+  /** Messages that follow each other closely share a TLS record and a system call. */
+  private static final int WRITES_PER_FLUSH = 16;
 
   private final TcpHandler server;
   private final FutureTask<Void> running;
@@ -165,6 +169,7 @@ final class OpenflowListener implements SwitchSockets.Listening {
       channel
           .pipeline()
           .addAfter(PipelineHandlers.OF_FRAME_DECODER.name(), "guard", new ProtocolGuard(line));
+      channel.pipeline().addLast(new FlushConsolidationHandler(WRITES_PER_FLUSH, true));
       tls.ifPresent(t -> encrypt(channel, t, line));
       line.begin();
     }
