@@ -88,7 +88,6 @@ final class OwnerChoice {
    * @param budget limit on the hosts that move, besides those of lost owners
    */
   static Map<String, String> of(List<Host> hosts, Set<String> members, int budget) {
-
     int tolerance =
         HOST + (int) (TOLERANCE * hosts.stream().mapToInt(Host::cost).sum() / members.size());
     var loads = new Loads(tolerance, new HashMap<>(), new HashMap<>());
