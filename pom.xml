@@ -473,6 +473,8 @@
             <systemPropertyVariables>
               <!-- Fuzzing needs instrumented classes; replaying its findings does not. -->
               <jazzer.hooks>${fuzz.instrument}</jazzer.hooks>
+              <!-- heddlectl's own limits run in real time, so SilentServersIT tests them. -->
+              <heddle.connect.seconds>120</heddle.connect.seconds>
             </systemPropertyVariables>
           </configuration>
         </plugin>

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.heddle.model.Eventually;
 import io.heddle.model.FreePort;
 import io.heddle.model.counter.CounterReport;
 import io.heddle.model.counter.RowCount;
@@ -296,6 +297,7 @@ class HeddlectlTest {
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+UseSerialGC",
                 "-Xlog:class+load:file=" + log,
+                "-Dheddle.connect.seconds=" + Eventually.PATIENCE.toSeconds(),
                 "-cp",
                 System.getProperty("java.class.path"),
                 Heddlectl.class.getName(),

@@ -108,7 +108,7 @@ final class Servers implements AutoCloseable {
    * @throws UnusableServer if the server accepts the connection but sends nothing
    */
   void awaitConnection() {
-    long end = System.nanoTime() + CONNECTION_TIME.toNanos();
+    long end = System.nanoTime() + raised(CONNECTION_TIME).toNanos();
     var state = current().getState(true);
     while (state == ConnectivityState.IDLE || state == ConnectivityState.CONNECTING) {
       var changed = new CountDownLatch(1);
@@ -123,6 +123,12 @@ final class Servers implements AutoCloseable {
       }
       state = current().getState(true);
     }
+  }
+
+  /** A property raises the limits, because a busy machine may use them up by loading classes. */
+  private static Duration raised(Duration limit) {
+    return Duration.ofSeconds(
+        Math.max(limit.toSeconds(), Integer.getInteger("heddle.connect.seconds", 0)));
   }
 
   String address() {
@@ -155,7 +161,7 @@ final class Servers implements AutoCloseable {
   void checkHealth() {
     try {
       HealthGrpc.newBlockingStub(current())
-          .withDeadlineAfter(HEALTH_TIME.toMillis(), TimeUnit.MILLISECONDS)
+          .withDeadlineAfter(raised(HEALTH_TIME).toMillis(), TimeUnit.MILLISECONDS)
           .check(HealthCheckRequest.getDefaultInstance());
     } catch (StatusRuntimeException e) {
       var failure = explained(e);
