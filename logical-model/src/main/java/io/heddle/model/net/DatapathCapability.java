@@ -38,7 +38,7 @@ public enum DatapathCapability {
 
   /** Returns whether the host has reported that its datapath lacks the feature. */
   public boolean reportedMissing(Chassis chassis) {
-    return chassis.containsDatapathCapabilities(key) && !of(chassis);
+    return chassis.getDatapathCapabilitiesOrDefault(key, "").equals("false");
   }
 
   /** Returns whether flows for the chassis may use the feature. */

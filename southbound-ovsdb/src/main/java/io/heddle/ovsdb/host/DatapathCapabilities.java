@@ -1,5 +1,6 @@
 package io.heddle.ovsdb.host;
 
+import java.util.stream.Stream;
 import io.heddle.model.net.DatapathCapability;
 import io.heddle.ovsdb.host.HostRows.Bridge;
 import io.heddle.ovsdb.host.HostRows.OpenVSwitch;
@@ -16,7 +17,9 @@ final class DatapathCapabilities {
   /** Datapath type of a bridge whose datapath_type is empty. */
   private static final String KERNEL = "system";
 
-  private DatapathCapabilities() {}
+  static final String CHECK_LENGTH = "heddle-check-pkt-len";
+
+private DatapathCapabilities() {}
 
   /**
    * Capabilities by {@link DatapathCapability#key}, without those that the host does not report.
@@ -31,8 +34,15 @@ final class DatapathCapabilities {
         known.put(capability.key(), String.valueOf(value.equals("true")));
       }
     }
-    return known;
-  }
+    if (host.root().filter(root -> !checksLength(root)).isPresent()) {
+known.put(DatapathCapability.CHECK_PKT_LEN.key(), "off"); }
+return known; }
+
+/** Network cards may lack the check, and the userspace datapath before 3.6.1 may take the frames of TSO for too long. */
+private static boolean checksLength(OpenVSwitch root) {
+return JoinRequest.truth(root.externalIds().getOrDefault(CHECK_LENGTH, ""))
+.orElseGet(() -> Stream.of("hw-offload", "userspace-tso-enable").map(root.otherConfig()::get).noneMatch(Boolean::parseBoolean));
+}
 
   /**
    * Creates the row if it is missing. Open vSwitch fills it only once, when the row is created, so

@@ -187,7 +187,7 @@ public record JoinRequest(
   }
 
   /** Reads "True" too, which templates in Python write. */
-  private static Optional<Boolean> truth(String text) {
+  static Optional<Boolean> truth(String text) {
     return switch (text.strip().toLowerCase(Locale.ROOT)) {
       case "true" -> Optional.of(true);
       case "false" -> Optional.of(false);

@@ -32,7 +32,9 @@ record OtherConfig(Map<String, String> entries, List<String> faults) {
           EvpnHost.UDP_PORTS,
           AnnouncementPeriod.KEY);
 
-  static OtherConfig of(JoinRequest request, HostState host) {
+  private static final String TRANSPORT_ZONES = "ovn-transport-zones";
+
+static OtherConfig of(JoinRequest request, HostState host) {
     var told = new TreeMap<String, String>();
     host.root()
         .ifPresent(
@@ -59,11 +61,17 @@ record OtherConfig(Map<String, String> entries, List<String> faults) {
     if (!AnnouncementPeriod.isValid(told.getOrDefault(AnnouncementPeriod.KEY, "0"))) {
       faults.put(AnnouncementPeriod.KEY, "is not a number of seconds");
     }
-    told.keySet().removeAll(faults.keySet());
+    var ids = host.root().map(HostRows.OpenVSwitch::externalIds).orElse(Map.of());
+if (JoinRequest.truth(ids.getOrDefault(DatapathCapabilities.CHECK_LENGTH, "true")).isEmpty()) {
+faults.put(DatapathCapabilities.CHECK_LENGTH, "is neither true nor false"); }
+told.keySet().removeAll(faults.keySet());
+faults.replaceAll((key, why) -> why + "; correct it");
+if (!ids.getOrDefault(TRANSPORT_ZONES, "").isBlank()) {
+faults.put(TRANSPORT_ZONES, "has no effect, so its VMs also reach hosts of other zones; separate them by switches or ACLs, and remove the key"); }
     return new OtherConfig(
         told,
         faults.entrySet().stream()
-            .map(f -> "its " + f.getKey() + " " + f.getValue() + "; correct it")
+            .map(f -> "its " + f.getKey() + " " + f.getValue())
             .toList());
   }
 
