@@ -177,7 +177,7 @@ public sealed interface LookupTables permits Table {
   }
 
   /**
-   * Has a flow while the controller is there, and one for each port whose queries it does not want.
+   * Has flows while the controller is there, and one for each port whose queries it does not want.
    * The controller writes none here.
    */
   Table PRESENT = Table.at(Stage.QUESTIONS, 4).matching(DATAPATH, INPORT).filledBySwitch();

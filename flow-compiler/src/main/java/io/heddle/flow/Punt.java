@@ -130,7 +130,7 @@ public enum Punt {
    */
   DHCP(31, Meter.DHCP, Set.of(Field.DATAPATH, Field.INPORT, Field.OUTPORT)),
   /** A VM asks for the address of a name. {@link Field#INPORT} is its switch port. */
-  DNS(32, Meter.DNS, Set.of(Field.DATAPATH, Field.INPORT)),
+  DNS(32, Meter.DNS, Set.of(Field.DATAPATH, Field.INPORT, Field.PUNT)),
   /** The port {@link Field#INPORT} of a switch answers a probe of a health check. */
   SERVICE_CHECK(33, Meter.SERVICE_CHECKS, Set.of(Field.DATAPATH, Field.INPORT)),
   /**

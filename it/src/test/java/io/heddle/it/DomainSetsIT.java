@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import io.heddle.it.lab.Vm;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -53,6 +54,7 @@ class DomainSetsIT extends LabTest {
             "300",
             "a.test=10.0.0.3,fd00::2",
             "large.test=" + many + ",10.0.0.4",
+            "long.example=" + many.substring(0, many.indexOf(",10.0.1.81")),
             "late.test=10.0.0.5")) {
       resolver.await(output -> output.contains("ready"), PATIENCE);
       assertEquals("10.0.0.3", dig(client, "@10.0.0.3", "a.test"));
@@ -62,6 +64,12 @@ class DomainSetsIT extends LabTest {
       client.assertReaches("10.0.0.3");
       assertEquals("fd00::2", dig(client, "@fd00::2", "+tcp", "a.test", "AAAA"));
       client.assertReaches("fd00::2");
+      for (var address : List.of(SERVER, "@fd00::2")) {
+        assertEquals(
+            80,
+            dig(client, address, "+bufsize=4096", "+ignore", "long.example").lines().count(),
+            "1,310 bytes by UDP");
+      }
       // Fragments, and then several segments.
       assertEquals(200, dig(client, SERVER, "+bufsize=4096", "large.test").lines().count());
       client.assertReaches("10.0.0.4");

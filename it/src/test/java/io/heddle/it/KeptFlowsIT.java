@@ -17,7 +17,8 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(600)
 class KeptFlowsIT extends LabTest {
   private static final Duration PATIENCE = Duration.ofSeconds(120);
-  private static final Path SCRIPT = Path.of("../northbound/common/src/main/resources/io/heddle/northbound/authority/heddle-join");
+  private static final Path SCRIPT =
+      Path.of("../northbound/common/src/main/resources/io/heddle/northbound/authority/heddle-join");
 
   private final Host host = host();
   private Vm first;
@@ -38,17 +39,19 @@ class KeptFlowsIT extends LabTest {
   /** These are the steps of "ovs-ctl restart". */
   @Test
   void aReloadKeepsThem() {
-    withoutController(() -> {
-      var before = flows();
-      var restore = host.run("/usr/share/openvswitch/scripts/ovs-save", "save-flows", "br-int");
-      host.killVswitchd();
-      host.vsctl("--no-wait", "set", "Open_vSwitch", ".", "other_config:flow-restore-wait=true");
-      host.startVswitchd();
-      host.run("sh", "-ec", restore);
-      host.vsctl("remove", "Open_vSwitch", ".", "other_config", "flow-restore-wait");
-      assertEquals(before, flows());
-      first.assertReaches("10.0.0.2");
-    });
+    withoutController(
+        () -> {
+          var before = flows();
+          var restore = host.run("/usr/share/openvswitch/scripts/ovs-save", "save-flows", "br-int");
+          host.killVswitchd();
+          host.vsctl(
+              "--no-wait", "set", "Open_vSwitch", ".", "other_config:flow-restore-wait=true");
+          host.startVswitchd();
+          host.run("sh", "-ec", restore);
+          host.vsctl("remove", "Open_vSwitch", ".", "other_config", "flow-restore-wait");
+          assertEquals(before, flows());
+          first.assertReaches("10.0.0.2");
+        });
   }
 
   @Test
@@ -56,19 +59,23 @@ class KeptFlowsIT extends LabTest {
     nbctl("--wait=hv", "qos-add", "s", "from-lport", "1", "ip", "rate=10000");
     var before = flows();
     try (var keeper = host.start("sh", SCRIPT.toAbsolutePath().toString(), "keep-flows")) {
-      withoutController(() -> {
-        keeper.await(output -> output.contains("Saved"), PATIENCE);
-        first.assertReaches("10.0.0.3");
-        var third = "(in_port=|output:)" + host.vsctl("get", "Interface", "tap-vm3", "ofport").strip() + "\\b";
-        assertTrue(hasFlow(third));
-        host.vsctl("set", "Interface", "tap-vm3", "external_ids:iface-id=stranger");
-        host.killVswitchd();
-        host.startVswitchd();
-        keeper.await(output -> output.contains("Restored"), PATIENCE);
-        first.assertReaches("10.0.0.2");
-        assertFalse(hasFlow(third));
-        host.vsctl("set", "Interface", "tap-vm3", "external_ids:iface-id=p3");
-      });
+      withoutController(
+          () -> {
+            keeper.await(output -> output.contains("Saved"), PATIENCE);
+            first.assertReaches("10.0.0.3");
+            var third =
+                "(in_port=|output:)"
+                    + host.vsctl("get", "Interface", "tap-vm3", "ofport").strip()
+                    + "\\b";
+            assertTrue(hasFlow(third));
+            host.vsctl("set", "Interface", "tap-vm3", "external_ids:iface-id=stranger");
+            host.killVswitchd();
+            host.startVswitchd();
+            keeper.await(output -> output.contains("Restored"), PATIENCE);
+            first.assertReaches("10.0.0.2");
+            assertFalse(hasFlow(third));
+            host.vsctl("set", "Interface", "tap-vm3", "external_ids:iface-id=p3");
+          });
       first.awaitReaches("10.0.0.3", PATIENCE);
       Northbound.await("all flows", PATIENCE, () -> flows().size() == before.size());
     }

@@ -11,9 +11,11 @@ import io.heddle.runtime.Scheduler;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.EnumMap;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.LongConsumer;
 
 /**
@@ -53,6 +55,9 @@ final class MeterDrops {
   /** Whether there was a complete reading. The first has what was dropped before this session. */
   private boolean begun;
 
+  /** The kinds whose counts have grown at the last reading. */
+  private final Set<Meter> dropping = EnumSet.noneOf(Meter.class);
+
   private final Map<Meter, Long> total = new EnumMap<>(Meter.class);
 
   /**
@@ -73,7 +78,10 @@ final class MeterDrops {
   boolean isDue(Meters meters, OptionalLong lastPacket, Alarm alarm) {
     long nanos = interval.toNanos();
     boolean used = lastPacket.isPresent() && askedAt - lastPacket.getAsLong() < nanos;
-    long pause = !begun || used || meters.limitSamples() ? nanos : QUIET_INTERVALS * nanos;
+    long pause =
+        !begun || used || !dropping.isEmpty() || meters.limitSamples()
+            ? nanos
+            : QUIET_INTERVALS * nanos;
     return possible && meters.possible() && alarm.isDue(askedAt + pause);
   }
 
@@ -126,11 +134,13 @@ final class MeterDrops {
 
   /** Meters come and go with their flows, so only increases count. */
   private void complete(Meters meters) {
+    dropping.clear();
     if (begun) {
       reading.forEach(
           (id, count) -> {
             long more = Math.max(0, count - last.getOrDefault(id, 0L));
             meters.kind(id).ifPresent(kind -> total.merge(kind, more, Long::sum));
+            meters.kind(id).filter(kind -> more > 0).ifPresent(dropping::add);
             unsampled.accept(Meter.limitsSamples(id) ? more : 0);
           });
     }
@@ -148,5 +158,9 @@ final class MeterDrops {
   /** The dropped packet-ins since the first reading, by kind. */
   Map<Meter, Long> counts() {
     return Map.copyOf(total);
+  }
+
+  boolean isDropping(Meter kind) {
+    return dropping.contains(kind);
   }
 }

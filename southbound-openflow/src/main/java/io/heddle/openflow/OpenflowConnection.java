@@ -381,4 +381,9 @@ final class OpenflowConnection implements ChannelReceiver {
     }
     return standby.filter(SlaveSession::slave).isPresent() ? Role.SLAVE : Role.NONE;
   }
+
+  /** See {@link PacketDuty#leave}. */
+  CompletableFuture<Void> leave() {
+    return packets.map(PacketDuty::leave).orElse(CompletableFuture.completedFuture(null));
+  }
 }

@@ -128,6 +128,7 @@ public final class OpenflowSouthbound implements OpenflowSessions, CounterReader
     }
     closed = true;
     progress.hosts().closed(ConnectedHosts.Protocol.OPENFLOW);
+    board.leave(TIME_TO_END);
     clock.close();
     subscription.close();
     listening.close();

@@ -1,6 +1,7 @@
 package io.heddle.openflow;
 
 import io.heddle.flow.Meter;
+import io.heddle.flow.Table;
 import io.heddle.openflow.message.PacketIn;
 import io.heddle.openflow.message.Protocol;
 import io.heddle.openflow.message.Receipt;
@@ -15,6 +16,7 @@ import io.heddle.runtime.Scheduler;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -138,6 +140,22 @@ final class PacketDuty {
       sendReceipts();
       stop();
     }
+  }
+
+  /**
+   * Makes the switch forget the heartbeats, so that DNS bypasses the controller at once. Completes
+   * when that is sent.
+   */
+  synchronized CompletableFuture<Void> leave() {
+    var sent = new CompletableFuture<Void>();
+    if (served.isEmpty()) {
+      sent.complete(null);
+    } else {
+      end();
+      channel.sendNow(Requests.clear(XID, Table.PRESENT));
+      channel.sendNow(Requests.clear(XID, Table.DNS_READER), () -> sent.complete(null));
+    }
+    return sent;
   }
 
   /** Called when the connection has ended. */

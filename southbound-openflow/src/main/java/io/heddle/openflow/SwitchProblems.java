@@ -83,6 +83,13 @@ final class SwitchProblems {
     return handicaps.add(message);
   }
 
+  /** Returns whether this is news. */
+  boolean dropsAnswers(boolean drops) {
+    var message =
+        "it drops DNS packets of a port that exceeds its rate, which \"heddlectl top\" shows; let this client of a DomainSet cache its answers";
+    return drops ? handicaps.add(message) : handicaps.remove(message);
+  }
+
   /** All current problems, including those of refused flows. */
   List<Problem> problems(List<Problem> refused) {
     var problems = new ArrayList<Problem>();

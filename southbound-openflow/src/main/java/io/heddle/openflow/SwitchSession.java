@@ -1,5 +1,6 @@
 package io.heddle.openflow;
 
+import io.heddle.flow.Meter;
 import io.heddle.model.counter.RowCount;
 import io.heddle.model.net.Durations;
 import io.heddle.openflow.message.Protocol;
@@ -11,6 +12,7 @@ import io.heddle.openflow.wire.OpenflowMessage;
 import io.heddle.plan.Plans;
 import io.heddle.runtime.Alarm;
 import io.heddle.runtime.JoinQueue;
+import io.heddle.v1.DomainSet;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
@@ -193,9 +195,8 @@ final class SwitchSession {
       case Protocol.ROLE_REPLY -> masterRole.replied(message);
       case Protocol.EXPERIMENTER -> experimenter(message, answer);
       case Protocol.MULTIPART_REPLY -> {
-        if (!(answer && flows.takes(message.body()))
-            && !meterDrops.received(message, flows.meters())) {
-          counters.received(message);
+        if (!(answer && flows.takes(message.body()))) {
+          statistics(message);
         }
       }
       case Protocol.BARRIER_REPLY -> {
@@ -205,6 +206,15 @@ final class SwitchSession {
       }
       case Protocol.ERROR -> error(SwitchError.of(message));
       default -> {}
+    }
+  }
+
+  private void statistics(OpenflowMessage message) {
+    if (!meterDrops.received(message, flows.meters())) {
+      counters.received(message);
+    } else if (switchProblems.dropsAnswers(
+        meterDrops.isDropping(Meter.DNS) && !directory.network().rows(DomainSet.class).isEmpty())) {
+      report();
     }
   }
 

@@ -405,4 +405,16 @@ final class Switchboard {
           connectionProblems.forgetAll();
         });
   }
+
+  /** Tells the switches that no controller will answer, unless other members take them over. */
+  void leave(Duration patience) {
+    if (shared.packets().receiver().sendsHeartbeats() && directory.ownership().others().isEmpty()) {
+      scheduler.await(
+          CompletableFuture.allOf(
+              assigned.values().stream()
+                  .map(OpenflowConnection::leave)
+                  .toArray(CompletableFuture[]::new)),
+          patience);
+    }
+  }
 }

@@ -17,11 +17,15 @@ import io.heddle.flow.Punt;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
 import io.heddle.model.Eventually;
+import io.heddle.model.store.Edit;
 import io.heddle.packet.Packet;
 import io.heddle.punt.ErrorReplies;
 import io.heddle.punt.Injection;
+import io.heddle.punt.Injector;
 import io.heddle.punt.PacketInReceiver;
 import io.heddle.punt.PuntedPacket;
+import io.heddle.v1.ClusterVersion;
+import io.heddle.v1.DomainSet;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -250,6 +254,58 @@ class SwitchPacketsTest {
       becomes(
           (long) through - burst,
           () -> counts(controller, chassis).limited().getOrDefault(Meter.ICMPV4_ERRORS, 0L));
+    }
+  }
+
+  @Test
+  void droppedDnsAnswersAreAProblem() throws Exception {
+    try (var host = OvsSwitch.start(0x2013);
+        var controller = new OpenflowSide(OpenflowSide.QUICK, PacketInReceiver.NOTHING)) {
+      host.dummyPort("p1", 1);
+      host.connect(controller.port());
+      var chassis = controller.chassis("hv1", host);
+      controller
+          .store
+          .commit(Edit.observation(Edit.put(ClusterVersion.newBuilder().setVersion(8).build())))
+          .join();
+      controller
+          .store
+          .commit(Edit.transaction(Edit.put(DomainSet.newBuilder().setName("names").build())))
+          .join();
+      controller.install(chassis, unit("1", entering(1, Action.punt(Punt.DNS_ANSWER))));
+      host.appctl("time/stop");
+      eventually(
+          "a problem",
+          () -> {
+            host.flood("p1", PROBE.hex(), FEW);
+            return controller.problems.list().toString().contains("drops DNS packets");
+          });
+      becomes(List.of(), controller.problems::list);
+    }
+  }
+
+  @Test
+  void theLastControllerEndsItsHeartbeatsWhenItStops() throws Exception {
+    var beating =
+        new PacketInReceiver() {
+          @Override
+          public void punted(UUID chassis, PuntedPacket packet, Injector back) {}
+
+          @Override
+          public boolean sendsHeartbeats() {
+            return true;
+          }
+        };
+    try (var host = OvsSwitch.start(0x2014)) {
+      try (var controller = new OpenflowSide(OpenflowSide.QUICK, beating)) {
+        host.connect(controller.port());
+        controller.install(controller.chassis("hv1", host), unit("out", routed()));
+        for (var table : List.of(Table.PRESENT, Table.DNS_READER)) {
+          host.ofctl("add-flow", "table=" + table.number() + ",actions=drop");
+        }
+        assertEquals(3, host.flows().size());
+      }
+      becomes(1, () -> host.flows().size());
     }
   }
 

@@ -11,6 +11,7 @@ import io.heddle.punt.Injector;
 import io.heddle.punt.PacketInHandler;
 import io.heddle.punt.PacketInServices;
 import io.heddle.runtime.Loop;
+import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Dns;
 import java.time.Duration;
 import java.util.List;
@@ -23,7 +24,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * a switch learns a flow that expires by itself, so it notices when the controller is gone.
  */
 final class ControllerHeartbeat implements PacketInHandler {
-  private static final int SECONDS = 5;
+  private static final int SECONDS = 1;
 
   /**
    * The value in {@link Field#PUNT} of heartbeats after which switches look up all queries again.
@@ -40,7 +41,7 @@ final class ControllerHeartbeat implements PacketInHandler {
    * Number of heartbeats with the value {@link #FIRST}. The switch may not have the flows for the
    * first heartbeat yet.
    */
-  private static final int REPEATED = 4;
+  private static final int REPEATED = 6;
 
   /** The frame of all heartbeats, whose content does not matter. */
   private static final Packet FRAME = Packet.of(new byte[Packet.SHORTEST]);
@@ -55,9 +56,11 @@ final class ControllerHeartbeat implements PacketInHandler {
   private final AtomicInteger early = new AtomicInteger(REPEATED);
 
   private final Loop loop;
+  private final Scheduler scheduler;
 
   ControllerHeartbeat(PacketInServices services) {
     this.loop = services.loop("presence");
+    this.scheduler = services.scheduler();
     this.store = services.store();
     this.switches = services.switches();
     loop.every(Duration.ofSeconds(SECONDS), this::send);
@@ -68,6 +71,11 @@ final class ControllerHeartbeat implements PacketInHandler {
     var registers =
         Map.of(Field.HEARTBEAT, Bits.of(BUSY), Field.DATAPATH, datapath, Field.INPORT, port);
     return new Injection(FRAME, registers, Stage.PRESENCE);
+  }
+
+  /** {@link #EARLY} takes effect after a second without another one, so two of three have none. */
+  static boolean mayRepeatFirst(Scheduler scheduler) {
+    return Duration.ofNanos(scheduler.nanos()).toSeconds() % 3 == 0;
   }
 
   private boolean needed() {
@@ -82,7 +90,7 @@ final class ControllerHeartbeat implements PacketInHandler {
   private void send() {
     if (!needed()) {
       early.set(REPEATED);
-    } else if (early.getAndUpdate(left -> Math.max(0, left - 1)) > 0) {
+    } else if (mayRepeatFirst(scheduler) && early.getAndUpdate(left -> Math.max(0, left - 1)) > 0) {
       switches.inject(EARLY);
     } else {
       switches.inject(LATER);

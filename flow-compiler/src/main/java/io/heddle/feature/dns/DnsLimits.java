@@ -17,5 +17,11 @@ public final class DnsLimits {
   /** How long the queries of such a port go directly to the resolver. */
   public static final Duration DIRECTLY = Duration.ofMinutes(5);
 
+  /** Time without a heartbeat after which queries go to the resolver. */
+  static final Duration SILENCE = Duration.ofSeconds(3);
+
+  /** Until then the controllers get copies, so that a deputy or a slow owner can answer. */
+  static final Duration COPIES = Duration.ofSeconds(15);
+
   private DnsLimits() {}
 }

@@ -17,6 +17,7 @@ import io.heddle.flow.LookupTables.PresenceBands;
 import io.heddle.flow.LookupTables.QuestionBands;
 import io.heddle.flow.Match;
 import io.heddle.flow.Punt;
+import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
 import io.heddle.pipeline.PortShare;
 import io.heddle.pipeline.ProtocolLimit;
@@ -34,6 +35,7 @@ import io.heddle.topology.BoundPorts.WhereaboutsOf;
 import io.heddle.topology.Topology.Port;
 import io.heddle.v1.Dns;
 import io.heddle.v1.LogicalSwitch;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -49,8 +51,11 @@ public final class DnsQueries implements Feature {
   private static final int UDP = 17;
   private static final int PORT = 53;
 
-  /** Time for which a switch sends queries to the controller after its heartbeat, in seconds. */
-  private static final int PRESENT = 15;
+  /**
+   * In {@link Field#PUNT}: the heartbeat is late, so the query goes to both the resolver and the
+   * controller.
+   */
+  static final Bits COPY = Bits.of(0x100 | Punt.DNS.number());
 
   /** Limit on the ports of a chassis whose queries go directly to the resolver. */
   private static final int MOST_DIRECT = 1_024;
@@ -94,23 +99,28 @@ public final class DnsQueries implements Feature {
 
   private static void emit(Emission.Sink out) {
     var layer = new Layer.Pipeline();
-    var specs =
-        List.<Action.Spec>of(new Action.Spec.LoadValue(Bits.of(Punt.DNS.number()), Field.PUNT));
-    var learn = new Action.Learn(Table.PRESENT, 1, PRESENT, 2, specs);
-    out.flow(layer, Flow.of(Table.PRESENCE, PresenceBands.PLAIN, Match.ALL, learn));
+    var present = heard(2, DnsLimits.SILENCE, Bits.of(Punt.DNS.number()));
+    var late = heard(1, DnsLimits.COPIES, COPY);
+    out.flow(layer, Flow.of(Table.PRESENCE, PresenceBands.PLAIN, Match.ALL, present, late));
     // Open vSwitch keeps its cached flows when it learns from a packet of the controller, but not
     // when a flow expires. So another one, without effect, expires after a second.
-    var wake = new Action.Learn(Table.PRESENT, 0, 1, MOST_DIRECT + 2, List.of());
+    var wake = new Action.Learn(Table.PRESENT, 0, 1, MOST_DIRECT + 3, List.of());
     var first = Match.of(Field.HEARTBEAT, ControllerHeartbeat.FIRST);
-    out.flow(layer, Flow.of(Table.PRESENCE, PresenceBands.NUMBERED, first, learn, wake));
+    out.flow(layer, Flow.of(Table.PRESENCE, PresenceBands.NUMBERED, first, present, late, wake));
     var port =
         List.<Action.Spec>of(
             new Action.Spec.MatchField(Field.DATAPATH, Field.DATAPATH),
             new Action.Spec.MatchField(Field.INPORT, Field.INPORT));
     int seconds = (int) DnsLimits.DIRECTLY.toSeconds();
-    var direct = new Action.Learn(Table.PRESENT, 2, seconds, MOST_DIRECT, port);
+    var direct = new Action.Learn(Table.PRESENT, 3, seconds, MOST_DIRECT, port);
     var busy = Match.of(Field.HEARTBEAT, ControllerHeartbeat.BUSY);
     out.flow(layer, Flow.of(Table.PRESENCE, PresenceBands.NUMBERED, busy, direct, wake));
+  }
+
+  private static Action heard(int priority, Duration time, Bits result) {
+    var specs = List.<Action.Spec>of(new Action.Spec.LoadValue(result, Field.PUNT));
+    return new Action.Learn(
+        Table.PRESENT, priority, (int) time.toSeconds(), MOST_DIRECT + 3, specs);
   }
 
   private static void emitPort(UUID uuid, Reads network, Emission.Sink out) {
@@ -136,6 +146,15 @@ public final class DnsQueries implements Feature {
     var present = from.and(Field.PUNT, Punt.DNS.number());
     var punt = new ProtocolLimit(port.logicalSwitch(), Protocol.DNS).punt(Punt.DNS, share, network);
     out.flow(layer, Flow.of(Table.SWITCH_IN_ASK, AskBands.QUESTIONS, present, punt));
+    out.flow(
+        layer,
+        Flow.of(
+                Table.SWITCH_IN_ASK,
+                AskBands.QUESTIONS,
+                from.and(Field.PUNT, COPY),
+                punt,
+                load(Field.PUNT, 0))
+            .then(Stage.LOOKUP));
   }
 
   /**

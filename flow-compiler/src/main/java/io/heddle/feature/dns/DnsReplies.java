@@ -15,6 +15,7 @@ import io.heddle.punt.SwitchPorts;
 import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Dns;
 import io.heddle.v1.LogicalSwitch;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -42,6 +43,16 @@ final class DnsReplies implements Replies {
 
   @Override
   public List<Injection> replies(PuntedPacket packet) {
+    boolean copy = packet.register(Field.PUNT).equals(DnsQueries.COPY);
+    var replies = new ArrayList<>(answerOrPass(packet, copy));
+    // The switch's cached flows make copies until it gets a first heartbeat again.
+    if (copy && ControllerHeartbeat.mayRepeatFirst(scheduler)) {
+      replies.add(ControllerHeartbeat.EARLY);
+    }
+    return replies;
+  }
+
+  private List<Injection> answerOrPass(PuntedPacket packet, boolean copy) {
     var snapshot = store.snapshot();
     var answer =
         Datagram.of(packet.packet())
@@ -51,6 +62,9 @@ final class DnsReplies implements Replies {
                         .map(payload -> reply(query, payload)));
     var datapath = packet.register(Field.DATAPATH);
     var port = packet.register(Field.INPORT);
+    if (answer.isEmpty() && copy) {
+      return List.of();
+    }
     if (answer.isEmpty()) {
       var onward =
           Map.of(

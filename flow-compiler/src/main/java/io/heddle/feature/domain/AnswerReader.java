@@ -2,11 +2,11 @@ package io.heddle.feature.domain;
 
 import io.heddle.flow.Field;
 import io.heddle.flow.IpAddress;
-import io.heddle.model.net.DomainPattern;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
 import io.heddle.packet.Datagram;
 import io.heddle.packet.HeaderOffsets;
+import io.heddle.packet.IpFragments;
 import io.heddle.packet.Packet;
 import io.heddle.packet.ReceivedPacket;
 import io.heddle.punt.Injection;
@@ -19,16 +19,15 @@ import io.heddle.runtime.Loop;
 import io.heddle.v1.DomainSet;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.PortBinding;
+import io.heddle.v1.ResolvedAddress;
+import io.heddle.v1.ResolvedAlias;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Semaphore;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -41,12 +40,11 @@ final class AnswerReader implements PacketInHandler {
   /** Answers of all switches that wait for the loop. */
   private static final int BACKLOG = 10_000;
 
-  private record Found(Row set, Resolution resolution) {}
-
   private final PacketInServices services;
   private final Loop loop;
   private final SwitchPorts ports;
-  private final AddressWriter writer;
+  private final ExpiringRows addresses;
+  private final ExpiringRows aliases;
   private final HeldAnswers held;
   private final Semaphore backlog = new Semaphore(BACKLOG);
 
@@ -57,8 +55,10 @@ final class AnswerReader implements PacketInHandler {
     this.services = services;
     this.loop = services.loop("domains");
     this.ports = new SwitchPorts(services.store(), port -> port.getPortGroupsCount() > 0);
-    this.writer = new AddressWriter(services, loop);
-    this.held = new HeldAnswers(services, loop, writer);
+    this.addresses =
+        new ExpiringRows(ResolvedAddress.getDefaultInstance(), "addresses", services, loop);
+    this.aliases = new ExpiringRows(ResolvedAlias.getDefaultInstance(), "aliases", services, loop);
+    this.held = new HeldAnswers(services, loop, addresses, aliases);
     loop.every(TICK, this::tick);
   }
 
@@ -68,15 +68,18 @@ final class AnswerReader implements PacketInHandler {
     if (!packet.headers().l3Whole()) {
       return;
     }
-    var datagram =
-        Datagram.of(packet)
-            .map(Datagram::payload)
-            .filter(data -> data.length <= DomainLimits.DATAGRAM);
+    var datagram = Datagram.of(packet).map(Datagram::payload);
     if (datagram.isEmpty() && packet.headers().ipProto() != HeaderOffsets.TCP) {
       Truncation.of(packet).ifPresent(brief -> back.inject(DomainAnswers.delivery(answer, brief)));
       return;
     }
-    Runnable delivery = () -> back.inject(DomainAnswers.delivery(answer, packet));
+    // The kernel may have assembled the answer, and would not fragment it again.
+    var pieces =
+        datagram.filter(data -> data.length > DomainLimits.DATAGRAM).isPresent()
+            ? IpFragments.of(packet, services.scheduler().random().nextInt())
+            : List.of(packet);
+    Runnable delivery =
+        () -> pieces.forEach(piece -> back.inject(DomainAnswers.delivery(answer, piece)));
     var snapshot = services.store().valid().snapshot();
     var client = client(chassis, answer, snapshot);
     if (client.isEmpty()) {
@@ -84,19 +87,16 @@ final class AnswerReader implements PacketInHandler {
       return;
     }
     var port = client.get().uuid();
-    var resolutions = datagram.map(Resolution::in).orElseGet(() -> inStream(port, packet));
-    var byName =
-        resolutions.stream()
-            .collect(
-                Collectors.groupingBy(Resolution::domain, LinkedHashMap::new, Collectors.toList()));
+    var resolutions =
+        datagram
+            .map(data -> Resolution.in(data).stream().toList())
+            .orElseGet(() -> inStream(port, packet));
     var found =
         sets(client.get(), packet, snapshot)
             .flatMap(
                 set ->
-                    byName.keySet().stream()
-                        .filter(name -> DomainPattern.covers(set.as(DomainSet.class), name))
-                        .flatMap(name -> byName.get(name).stream())
-                        .map(one -> new Found(set, one)))
+                    resolutions.stream()
+                        .flatMap(one -> ResolvedRows.of(set, one, snapshot).stream()))
             .toList();
     if (found.isEmpty()) {
       delivery.run();
@@ -104,10 +104,12 @@ final class AnswerReader implements PacketInHandler {
       loop.execute(
           () -> {
             backlog.release();
-            var rows = new ArrayList<UUID>();
-            found.forEach(one -> writer.keep(one.set(), one.resolution()).ifPresent(rows::add));
-            writer.flush();
-            held.add(chassis, port, rows, delivery);
+            held.add(
+                chassis,
+                port,
+                addresses.keep(found.stream().flatMap(one -> one.addresses().stream())),
+                aliases.keep(found.stream().flatMap(one -> one.aliases().stream())),
+                delivery);
           });
     }
   }
@@ -130,7 +132,8 @@ final class AnswerReader implements PacketInHandler {
   @Override
   public void close() {
     loop.close();
-    writer.close();
+    addresses.close();
+    aliases.close();
     ports.close();
   }
 
@@ -169,6 +172,7 @@ final class AnswerReader implements PacketInHandler {
     synchronized (streams) {
       streams.values().removeIf(client -> client.isIdle(services.scheduler().nanos()));
     }
-    writer.sweep();
+    addresses.sweep();
+    aliases.sweep();
   }
 }

@@ -26,7 +26,7 @@ final class AnswerStream {
   private final NavigableMap<Integer, byte[]> early = new TreeMap<>();
 
   /** By the offset of their end. */
-  private final NavigableMap<Integer, List<Resolution>> recent = new TreeMap<>();
+  private final NavigableMap<Integer, Resolution> recent = new TreeMap<>();
 
   private byte[] incomplete = new byte[0];
   private int received;
@@ -42,7 +42,7 @@ final class AnswerStream {
     return sequence == first;
   }
 
-  /** Adds a segment, and returns the addresses that the client may know once it has the segment. */
+  /** Adds a segment, and returns the answers that the client may know once it has the segment. */
   List<Resolution> add(int sequence, byte[] data) {
     int offset = sequence - first;
     if (data.length == 0 || offset < 0 || (offset > received && early.size() >= EARLY)) {
@@ -56,9 +56,9 @@ final class AnswerStream {
           Arrays.copyOfRange(
               bytes, Math.min(bytes.length, received - next.getKey()), bytes.length));
     }
-    var known = recent.tailMap(offset, false).values().stream().flatMap(List::stream).toList();
+    var known = List.copyOf(recent.tailMap(offset, false).values());
     while (recent.size() > RECENT
-        || recent.values().stream().mapToInt(List::size).sum() > RECENT_ADDRESSES) {
+        || recent.values().stream().mapToInt(Resolution::records).sum() > RECENT_ADDRESSES) {
       recent.pollFirstEntry();
     }
     return known;
@@ -72,7 +72,7 @@ final class AnswerStream {
         && unread.remaining() >= Short.BYTES + unread.getChar(unread.position())) {
       var message = new byte[unread.getChar()];
       unread.get(message);
-      recent.put(received - unread.remaining(), Resolution.in(message));
+      Resolution.in(message).ifPresent(one -> recent.put(received - unread.remaining(), one));
     }
     incomplete = new byte[unread.remaining()];
     unread.get(incomplete);

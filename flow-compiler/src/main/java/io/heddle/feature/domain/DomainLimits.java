@@ -4,7 +4,7 @@ import java.time.Duration;
 
 /** Limits on the DNS answers that the controller reads, and on the addresses that it keeps. */
 final class DomainLimits {
-  /** Pairs of a name and an address in one set. */
+  /** Pairs of a name and an address in one set; the same for aliases. */
   static final int ADDRESSES = 10_000;
 
   /** Longer TTLs count as this one. */

@@ -17,9 +17,16 @@ import java.util.UUID;
 final class HeldAnswers {
   /**
    * @param rows the ResolvedAddress rows that it needs
+   * @param aliases the ResolvedAlias rows that the next answer may need
    * @param since nanoseconds
    */
-  private record Held(UUID chassis, UUID port, List<UUID> rows, long since, Runnable delivery) {}
+  private record Held(
+      UUID chassis,
+      UUID port,
+      List<UUID> rows,
+      List<UUID> aliases,
+      long since,
+      Runnable delivery) {}
 
   /**
    * A revision that changes no flow reaches a switch without any event, so waiting answers poll.
@@ -33,19 +40,21 @@ final class HeldAnswers {
 
   private final PacketInServices services;
   private final Loop loop;
-  private final AddressWriter writer;
+  private final ExpiringRows writer;
+  private final ExpiringRows aliasWriter;
   private final Multiset<UUID> ports = HashMultiset.create();
   private List<Held> held = new ArrayList<>();
 
-  HeldAnswers(PacketInServices services, Loop loop, AddressWriter writer) {
+  HeldAnswers(PacketInServices services, Loop loop, ExpiringRows writer, ExpiringRows aliasWriter) {
+    this.aliasWriter = aliasWriter;
     this.services = services;
     this.loop = loop;
     this.writer = writer;
   }
 
   /** Delivers an answer now or later, or drops it. */
-  void add(UUID chassis, UUID port, List<UUID> rows, Runnable delivery) {
-    var answer = new Held(chassis, port, rows, services.scheduler().nanos(), delivery);
+  void add(UUID chassis, UUID port, List<UUID> rows, List<UUID> aliases, Runnable delivery) {
+    var answer = new Held(chassis, port, rows, aliases, services.scheduler().nanos(), delivery);
     if (!settle(answer) && ports.count(port) < DomainLimits.WAITING) {
       hold(answer);
     }
@@ -74,7 +83,9 @@ final class HeldAnswers {
   private boolean settle(Held answer) {
     var waited = Duration.ofNanos(services.scheduler().nanos() - answer.since());
     boolean renewing =
-        waited.compareTo(RENEWAL) < 0 && answer.rows().stream().anyMatch(writer::awaits);
+        waited.compareTo(RENEWAL) < 0
+            && (answer.rows().stream().anyMatch(writer::awaits)
+                || answer.aliases().stream().anyMatch(aliasWriter::awaits));
     if (!renewing && isInstalled(answer)) {
       answer.delivery().run();
       return true;

@@ -18,8 +18,7 @@ import org.xbill.DNS.Section;
 
 /**
  * Makes a client repeat its query by TCP (RFC 2181 section 9). Of a fragmented answer, the
- * userspace datapath sends the controller only the beginning. The kernel sends all, but would not
- * fragment it again.
+ * userspace datapath sends the controller only the beginning.
  */
 final class Truncation {
   private Truncation() {}

@@ -15,6 +15,7 @@ import io.heddle.trace.Trace;
 import io.heddle.trace.Tracer;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -150,5 +151,26 @@ class DnsQueriesTest {
     }
     assertEquals(List.of("resolver: vm-a.example.org. []"), ask(known));
     assertEquals(List.of("resolver: example.org. []"), ask(other));
+  }
+
+  @Test
+  void whileTheHeartbeatIsLateQueriesReachBoth() throws IOException {
+    var late =
+        follow(ControllerHeartbeat.EARLY).learned().of(chassis()).stream()
+            .filter(entry -> entry.key().priority() == 1)
+            .findFirst()
+            .orElseThrow();
+    learned = LearnedState.NOTHING.with(chassis(), late);
+    assertEquals(
+        List.of("resolver: example.org. []"), ask(query("10.0.0.1", "10.0.0.2", "example.org")));
+    learned = LearnedState.NOTHING.with(chassis(), late);
+    var known = query("10.0.0.1", "10.0.0.2", "vm-a.example.org");
+    assertEquals(
+        List.of("resolver: vm-a.example.org. []", "vm: vm-a.example.org. [10.0.0.1]"), ask(known));
+    for (int second = 0; second < 3; second++) {
+      time.runFor(Duration.ofSeconds(1));
+      ask(known);
+    }
+    assertEquals(List.of("vm: vm-a.example.org. [10.0.0.1]"), ask(known));
   }
 }

@@ -14,6 +14,7 @@ import io.heddle.model.cluster.Ownership;
 import io.heddle.model.observation.RowNames;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.progress.Progress;
+import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Change;
 import io.heddle.packet.Datagram;
@@ -47,6 +48,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.xbill.DNS.CNAMERecord;
 import org.xbill.DNS.DClass;
 import org.xbill.DNS.Flags;
 import org.xbill.DNS.Message;
@@ -161,6 +163,39 @@ class DomainAnswersTest {
     assertEquals(List.of("exact.test " + WEB), known());
   }
 
+  /** RFC 1034 section 5.3.3: a resolver that has cached the alias asks only for its target. */
+  @Test
+  void theTargetOfAnAcceptedNameCountsWhileItsAliasLasts() throws IOException {
+    scene.perform("set ClusterVersion version=8 version=" + FormatVersion.DNS_ALIASES);
+    var alias = answer("exact.test");
+    alias.addRecord(
+        new CNAMERecord(
+            alias.getQuestion().getName(), DClass.IN, 3_600, Name.fromString("pop.cdn.test.")),
+        Section.ANSWER);
+    ask(TRUSTED, alias);
+    assertEquals(1, received.size());
+    controller.close();
+    start();
+    time.runFor(Duration.ofMinutes(59));
+    ask(TRUSTED, answer("POP.cdn.test", WEB));
+    ask(TRUSTED, answer("other.cdn.test", "10.0.0.81"));
+    assertEquals(List.of("exact.test " + WEB), known());
+    time.runFor(Duration.ofMinutes(3));
+    ask(TRUSTED, answer("pop.cdn.test", WEB));
+    assertEquals(List.of(), known());
+  }
+
+  /** CoreDNS's autopath answers so. */
+  @Test
+  void aChainCountsFromItsFirstAcceptedName() throws IOException {
+    var answer = answer("exact.test.svc.test");
+    answer.addRecord(record("exact.test.svc.test", Type.CNAME, "exact.test."), Section.ANSWER);
+    answer.addRecord(record("exact.test", Type.A, WEB), Section.ANSWER);
+    ask(TRUSTED, answer);
+    ask(TRUSTED, answer("exact.test.svc.test", "10.0.0.81"));
+    assertEquals(List.of("exact.test " + WEB), known());
+  }
+
   @Test
   void anAddressEndsAfterItsLastTtlAndTheGrace() throws IOException {
     ask(TRUSTED, answer("exact.test", WEB));
@@ -269,7 +304,7 @@ class DomainAnswersTest {
     var many = IntStream.range(0, 300).mapToObj(i -> "fd00:1::" + i).toArray(String[]::new);
     var bytes = framed(answer("exact.test", many));
     var stream = new AnswerStream(0);
-    assertEquals(many.length, stream.add(0, bytes).size());
+    assertEquals(many.length, stream.add(0, bytes).get(0).addresses().size());
     assertEquals(0, stream.add(0, bytes).size());
   }
 
@@ -292,7 +327,8 @@ class DomainAnswersTest {
     assertEquals(List.of(), stream.add(first + 20, Arrays.copyOfRange(bytes, 20, bytes.length)));
     assertEquals(List.of(), stream.add(first, Arrays.copyOf(bytes, 1)));
     for (int repeated = 0; repeated < 2; repeated++) {
-      assertEquals(WEB, stream.add(first, Arrays.copyOf(bytes, 25)).get(0).ip().text());
+      assertEquals(
+          WEB, stream.add(first, Arrays.copyOf(bytes, 25)).get(0).addresses().get(0).value());
     }
   }
 

@@ -11,6 +11,7 @@ import io.heddle.v1.Nat;
 import io.heddle.v1.NbGlobal;
 import io.heddle.v1.PortBinding;
 import io.heddle.v1.ResolvedAddress;
+import io.heddle.v1.ResolvedAlias;
 import io.heddle.v1.StaticRoute;
 
 /** Names rows for people, also those without a name. */
@@ -58,6 +59,8 @@ public final class RowNames {
       return binding.getLogicalPort();
     } else if (row.value() instanceof ResolvedAddress address) {
       return address.getDomain() + " " + address.getIp();
+    } else if (row.value() instanceof ResolvedAlias alias) {
+      return alias.getDomain() + " " + alias.getTarget();
     } else if (row.value() instanceof Encap encap) {
       return encap.getType() + " " + encap.getIp();
     }

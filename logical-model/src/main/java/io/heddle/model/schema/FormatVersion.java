@@ -193,8 +193,13 @@ public record FormatVersion(int version, String schema) {
   /** From this version on, new ports that link a switch with a router are up. */
   public static final int LINKS_START_UP = 9;
 
-/** Bridges have controllers of type service. Older members would add others, and so empty them. */
-public static final int SERVICE_CONTROLLERS = 9;
+  /**
+   * Bridges have controllers of type service. Older members would add others, and so empty them.
+   */
+  public static final int SERVICE_CONTROLLERS = 9;
+
+  /** From this version on, there are ResolvedAlias rows. */
+  public static final int DNS_ALIASES = 9;
 
   /** The oldest cluster version that this build can join. */
   public static final int OLDEST = 1;

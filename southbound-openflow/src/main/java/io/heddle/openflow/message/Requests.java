@@ -5,6 +5,7 @@ import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
 import io.heddle.flow.Limit;
 import io.heddle.flow.Match;
+import io.heddle.flow.Table;
 import io.heddle.openflow.wire.OpenflowMessage;
 import io.heddle.punt.Injection;
 import java.nio.charset.StandardCharsets;
@@ -181,6 +182,21 @@ public final class Requests {
         });
     actions.add(Action.resubmit(injection.table()));
     return actions;
+  }
+
+  /** Deletes all flows of a table. */
+  public static byte[] clear(int xid, Table table) {
+    var out = header(new MessageBuffer(64), Protocol.FLOW_MOD, xid, 0).zeros(16);
+    out.u8(table.number())
+        .u8(Protocol.FLOW_DELETE)
+        .zeros(6)
+        .u32(Protocol.ANY)
+        .u32(Protocol.ANY)
+        .u32(Protocol.ANY)
+        .zeros(4);
+    FlowBytes.match(out, Match.ALL);
+    out.setU16(2, out.size());
+    return out.toArray();
   }
 
   /** Requests all flows of all tables. */

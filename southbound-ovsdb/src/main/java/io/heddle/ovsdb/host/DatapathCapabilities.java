@@ -1,12 +1,12 @@
 package io.heddle.ovsdb.host;
 
-import java.util.stream.Stream;
 import io.heddle.model.net.DatapathCapability;
 import io.heddle.ovsdb.host.HostRows.Bridge;
 import io.heddle.ovsdb.host.HostRows.OpenVSwitch;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Capabilities of the datapath of a host's integration bridge. Open vSwitch reports them in a row
@@ -19,7 +19,7 @@ final class DatapathCapabilities {
 
   static final String CHECK_LENGTH = "heddle-check-pkt-len";
 
-private DatapathCapabilities() {}
+  private DatapathCapabilities() {}
 
   /**
    * Capabilities by {@link DatapathCapability#key}, without those that the host does not report.
@@ -35,14 +35,23 @@ private DatapathCapabilities() {}
       }
     }
     if (host.root().filter(root -> !checksLength(root)).isPresent()) {
-known.put(DatapathCapability.CHECK_PKT_LEN.key(), "off"); }
-return known; }
+      known.put(DatapathCapability.CHECK_PKT_LEN.key(), "off");
+    }
+    return known;
+  }
 
-/** Network cards may lack the check, and the userspace datapath before 3.6.1 may take the frames of TSO for too long. */
-private static boolean checksLength(OpenVSwitch root) {
-return JoinRequest.truth(root.externalIds().getOrDefault(CHECK_LENGTH, ""))
-.orElseGet(() -> Stream.of("hw-offload", "userspace-tso-enable").map(root.otherConfig()::get).noneMatch(Boolean::parseBoolean));
-}
+  /**
+   * Network cards may lack the check, and the userspace datapath before 3.6.1 may take the frames
+   * of TSO for too long.
+   */
+  private static boolean checksLength(OpenVSwitch root) {
+    return JoinRequest.truth(root.externalIds().getOrDefault(CHECK_LENGTH, ""))
+        .orElseGet(
+            () ->
+                Stream.of("hw-offload", "userspace-tso-enable")
+                    .map(root.otherConfig()::get)
+                    .noneMatch(Boolean::parseBoolean));
+  }
 
   /**
    * Creates the row if it is missing. Open vSwitch fills it only once, when the row is created, so

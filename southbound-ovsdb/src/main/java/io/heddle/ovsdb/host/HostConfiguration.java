@@ -71,7 +71,7 @@ public record HostConfiguration(
 
   static final String REQUIRED_PROTOCOL = "OpenFlow13";
 
-private static final String SERVICE = "service";
+  private static final String SERVICE = "service";
 
   /** The number of VLAN tags that Open vSwitch looks behind; by default one, 0 for no limit. */
   private static final String VLAN_LIMIT = "vlan-limit";
@@ -136,8 +136,10 @@ private static final String SERVICE = "service";
     if (!ALL_TAGS.contains(root.get().otherConfig().getOrDefault(VLAN_LIMIT, ""))) {
       edits.add(new HostEdit.SetSetting(root.get().uuid(), VLAN_LIMIT, "0"));
     }
-    boolean service = FormatVersion.of(snapshot) >= FormatVersion.SERVICE_CONTROLLERS || KeptRows.exist(chassis, snapshot);
-controllers(bridge.get(), host, targets, service, edits, faults);
+    boolean service =
+        FormatVersion.of(snapshot) >= FormatVersion.SERVICE_CONTROLLERS
+            || KeptRows.exist(chassis, snapshot);
+    controllers(bridge.get(), host, targets, service, edits, faults);
     edits.addAll(OvnHost.edits(chassis, host, bridge.get(), snapshot));
     formerBridges(bridge.get(), host, edits);
     if (bridge.get().datapathId().isEmpty()) {
@@ -238,8 +240,10 @@ controllers(bridge.get(), host, targets, service, edits, faults);
   }
 
   /**
-   * @param service whether controllers have this type. Open vSwitch deletes all flows when a bridge gets its first controller of the other type, as at the end of a reload, or loses its last one. An existing controller changes its type at the next start of ovs-vswitchd
-*/
+   * @param service whether controllers have this type. Open vSwitch deletes all flows when a bridge
+   *     gets its first controller of the other type, as at the end of a reload, or loses its last
+   *     one. An existing controller changes its type at the next start of ovs-vswitchd
+   */
   private static void controllers(
       Bridge bridge,
       HostState host,
@@ -259,9 +263,7 @@ controllers(bridge.get(), host, targets, service, edits, faults);
     for (var target : missing) {
       if (left.isEmpty()) {
         var columns = controller(target, Map.of(MARK, "controller"), service);
-        edits.add(
-            new HostEdit.AddController(
-                bridge.uuid(), columns));
+        edits.add(new HostEdit.AddController(bridge.uuid(), columns));
       } else {
         repaired(left.remove(0), target, service).ifPresent(edits::add);
       }
@@ -296,24 +298,30 @@ controllers(bridge.get(), host, targets, service, edits, faults);
     return target.startsWith("tcp:") || target.startsWith("ssl:");
   }
 
-  private static RowValues controller(String target, Map<String, String> marks, boolean service) { var columns = Reconnection.columns(target)
-        .with("controller_rate_limit", (long) PACKETS_PER_SECOND)
-        .with("controller_burst_limit", (long) PACKETS_AT_ONCE)
-        .with("external_ids", marks); return service ? columns.with("type", SERVICE) : columns;
+  private static RowValues controller(String target, Map<String, String> marks, boolean service) {
+    var columns =
+        Reconnection.columns(target)
+            .with("controller_rate_limit", (long) PACKETS_PER_SECOND)
+            .with("controller_burst_limit", (long) PACKETS_AT_ONCE)
+            .with("external_ids", marks);
+    return service ? columns.with("type", SERVICE) : columns;
   }
 
-  private static Optional<HostEdit> repaired(Controller controller, String target, boolean service) {
+  private static Optional<HostEdit> repaired(
+      Controller controller, String target, boolean service) {
     var marks = new HashMap<>(controller.externalIds());
     marks.put(MARK, "controller");
     boolean right =
         controller.target().equals(target)
-            && (!service || controller.type().equals(SERVICE)) && controller.externalIds().equals(marks)
+            && (!service || controller.type().equals(SERVICE))
+            && controller.externalIds().equals(marks)
             && Reconnection.of(target).isIn(controller.maxBackoff(), controller.inactivityProbe())
             && controller.rateLimit().equals(OptionalInt.of(PACKETS_PER_SECOND))
             && controller.burstLimit().equals(OptionalInt.of(PACKETS_AT_ONCE));
     return right
         ? Optional.empty()
-        : Optional.of(new HostEdit.SetController(controller.uuid(), controller(target, marks, service)));
+        : Optional.of(
+            new HostEdit.SetController(controller.uuid(), controller(target, marks, service)));
   }
 
   /** Removes Heddle's rows from former integration bridges. */

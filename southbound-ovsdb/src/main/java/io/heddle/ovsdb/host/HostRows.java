@@ -68,7 +68,9 @@ public final class HostRows {
                   "inactivity_probe",
                   "max_backoff",
                   "controller_rate_limit",
-                  "controller_burst_limit","type", "external_ids"))
+                  "controller_burst_limit",
+                  "type",
+                  "external_ids"))
           .put("Manager", Set.of("target", "inactivity_probe", "max_backoff", "external_ids"))
           .put("Datapath", Set.of("capabilities", "ct_zones", "ct_zone_default_limit"))
           .put("CT_Zone", Set.of("limit", "timeout_policy", "external_ids"))
@@ -286,7 +288,8 @@ public final class HostRows {
       OptionalInt inactivityProbe,
       OptionalInt maxBackoff,
       OptionalInt rateLimit,
-      OptionalInt burstLimit, String type,
+      OptionalInt burstLimit,
+      String type,
       Map<String, String> externalIds) {
     static Controller of(UUID uuid, RowValues row) {
       return new Controller(
@@ -295,7 +298,8 @@ public final class HostRows {
           number(row, "inactivity_probe"),
           number(row, "max_backoff"),
           number(row, "controller_rate_limit"),
-          number(row, "controller_burst_limit"), row.text("type"),
+          number(row, "controller_burst_limit"),
+          row.text("type"),
           row.map("external_ids"));
     }
   }

@@ -34,7 +34,7 @@ record OtherConfig(Map<String, String> entries, List<String> faults) {
 
   private static final String TRANSPORT_ZONES = "ovn-transport-zones";
 
-static OtherConfig of(JoinRequest request, HostState host) {
+  static OtherConfig of(JoinRequest request, HostState host) {
     var told = new TreeMap<String, String>();
     host.root()
         .ifPresent(
@@ -62,17 +62,19 @@ static OtherConfig of(JoinRequest request, HostState host) {
       faults.put(AnnouncementPeriod.KEY, "is not a number of seconds");
     }
     var ids = host.root().map(HostRows.OpenVSwitch::externalIds).orElse(Map.of());
-if (JoinRequest.truth(ids.getOrDefault(DatapathCapabilities.CHECK_LENGTH, "true")).isEmpty()) {
-faults.put(DatapathCapabilities.CHECK_LENGTH, "is neither true nor false"); }
-told.keySet().removeAll(faults.keySet());
-faults.replaceAll((key, why) -> why + "; correct it");
-if (!ids.getOrDefault(TRANSPORT_ZONES, "").isBlank()) {
-faults.put(TRANSPORT_ZONES, "has no effect, so its VMs also reach hosts of other zones; separate them by switches or ACLs, and remove the key"); }
+    if (JoinRequest.truth(ids.getOrDefault(DatapathCapabilities.CHECK_LENGTH, "true")).isEmpty()) {
+      faults.put(DatapathCapabilities.CHECK_LENGTH, "is neither true nor false");
+    }
+    told.keySet().removeAll(faults.keySet());
+    faults.replaceAll((key, why) -> why + "; correct it");
+    if (!ids.getOrDefault(TRANSPORT_ZONES, "").isBlank()) {
+      faults.put(
+          TRANSPORT_ZONES,
+          "has no effect, so its VMs also reach hosts of other zones; separate them by switches or ACLs, and remove the key");
+    }
     return new OtherConfig(
         told,
-        faults.entrySet().stream()
-            .map(f -> "its " + f.getKey() + " " + f.getValue())
-            .toList());
+        faults.entrySet().stream().map(f -> "its " + f.getKey() + " " + f.getValue()).toList());
   }
 
   /**

@@ -1,16 +1,16 @@
 package io.heddle.ovsdb.host;
 
-import java.util.HashMap;
-import io.heddle.model.net.DatapathCapability;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.heddle.model.net.DatapathCapability;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.store.Edit;
 import io.heddle.ovsdb.wire.RowValues;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.ClusterVersion;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -93,32 +93,37 @@ class DatapathCapabilitiesTest {
     assertEquals(List.of(new HostEdit.AddDatapath(root, "netdev")), missing());
   }
 
+  @Test
+  void hostsThatOffloadCheckNoLengthsUnlessTheyAskForIt() {
+    cluster(FormatVersion.DATAPATH_CAPABILITIES);
+    reported("system", KERNEL);
+    for (var setting : List.of("hw-offload", "userspace-tso-enable")) {
+      host.set("Open_vSwitch", root, "other_config", Map.of(setting, "True"));
+      assertEquals("off", observed().get("check_pkt_len"));
+    }
+    var chassis = network.row("hv1").as(Chassis.class);
+    assertFalse(DatapathCapability.CHECK_PKT_LEN.of(chassis));
+    assertFalse(DatapathCapability.CHECK_PKT_LEN.reportedMissing(chassis), "it is no problem");
+    set("heddle-check-pkt-len", "true");
+    assertEquals("true", observed().get("check_pkt_len"));
+    host.set("Open_vSwitch", root, "other_config", Map.of());
+    set("heddle-check-pkt-len", "false");
+    assertEquals("off", observed().get("check_pkt_len"));
+  }
 
-@Test void hostsThatOffloadCheckNoLengthsUnlessTheyAskForIt() {
-cluster(FormatVersion.DATAPATH_CAPABILITIES); reported("system", KERNEL);
-for (var setting : List.of("hw-offload", "userspace-tso-enable")) {
-host.set("Open_vSwitch", root, "other_config", Map.of(setting, "True"));
-assertEquals("off", observed().get("check_pkt_len")); }
-var chassis = network.row("hv1").as(Chassis.class);
-assertFalse(DatapathCapability.CHECK_PKT_LEN.of(chassis));
-assertFalse(DatapathCapability.CHECK_PKT_LEN.reportedMissing(chassis), "it is no problem");
-set("heddle-check-pkt-len", "true");
-assertEquals("true", observed().get("check_pkt_len"));
-host.set("Open_vSwitch", root, "other_config", Map.of());
-set("heddle-check-pkt-len", "false");
-assertEquals("off", observed().get("check_pkt_len"));
-}
+  @Test
+  void settingsWithoutAnEffectAreProblems() {
+    cluster(FormatVersion.VERSION);
+    for (var key : List.of("heddle-check-pkt-len", "ovn-transport-zones")) {
+      set(key, "east");
+      var faults = Observation.of("hv1", host.request(), host.state(), network.snapshot()).faults();
+      assertTrue(faults.toString().contains(key), faults::toString);
+    }
+  }
 
-@Test void settingsWithoutAnEffectAreProblems() {
-cluster(FormatVersion.VERSION);
-for (var key : List.of("heddle-check-pkt-len", "ovn-transport-zones")) {
-set(key, "east");
-var faults = Observation.of("hv1", host.request(), host.state(), network.snapshot()).faults();
-assertTrue(faults.toString().contains(key), faults::toString); }
-}
-
-private void set(String key, String value) {
-var ids = new HashMap<>(host.state().root().orElseThrow().externalIds());
-ids.put(key, value);
-host.set("Open_vSwitch", root, "external_ids", ids); }
+  private void set(String key, String value) {
+    var ids = new HashMap<>(host.state().root().orElseThrow().externalIds());
+    ids.put(key, value);
+    host.set("Open_vSwitch", root, "external_ids", ids);
+  }
 }

@@ -1,5 +1,7 @@
 package io.heddle.feature.domain;
 
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Outcome;
@@ -12,7 +14,6 @@ import io.heddle.runtime.BackgroundTasks;
 import io.heddle.runtime.Loop;
 import io.heddle.v1.DomainSet;
 import io.heddle.v1.Operation;
-import io.heddle.v1.ResolvedAddress;
 import io.heddle.v1.Transaction;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -30,12 +31,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes, renews and deletes ResolvedAddress rows. Each member measures the age of a row from the
- * moment at which it saw the row's version, so no row ends too early. All methods but {@link
- * #close} run on the loop.
+ * Writes, renews and deletes the ResolvedAddress or the ResolvedAlias rows. Each member measures
+ * the age of a row from the moment at which it saw the row's version, so no row ends too early. All
+ * methods but {@link #close} run on the loop.
  */
-final class AddressWriter implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(AddressWriter.class);
+final class ExpiringRows implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(ExpiringRows.class);
   private static final int DEFAULT_GRACE_SECONDS = 60;
   private static final int EDITS_PER_COMMIT = 500;
 
@@ -53,11 +54,20 @@ final class AddressWriter implements AutoCloseable {
 
   private record Key(UUID set, UUID row) {}
 
+  /** A row without its seconds and renewals. The name is unique in the set. */
+  record Wanted(Row set, String name, Message row, long ttl) {}
+
+  private final Class<? extends Message> type;
+  private final String plural;
+  private final FieldDescriptor secondsField;
+  private final FieldDescriptor renewalsField;
+  private final FieldDescriptor setField;
+
   private final PacketInServices services;
   private final Loop loop;
   private final Store.Subscription subscription;
   private final Map<UUID, Expiry> expiries = new HashMap<>();
-  private final FairChanges<Key, ResolvedAddress> waiting = new FairChanges<>(Key::set);
+  private final FairChanges<Key, Message> waiting = new FairChanges<>(Key::set);
 
   /** The rows that wait or are being written. */
   private final Set<UUID> unwritten = new HashSet<>();
@@ -66,7 +76,12 @@ final class AddressWriter implements AutoCloseable {
   private boolean deleting;
   private List<Problem> reported = List.of();
 
-  AddressWriter(PacketInServices services, Loop loop) {
+  ExpiringRows(Message kind, String plural, PacketInServices services, Loop loop) {
+    this.type = kind.getClass();
+    this.plural = plural;
+    this.secondsField = kind.getDescriptorForType().findFieldByName("seconds");
+    this.renewalsField = kind.getDescriptorForType().findFieldByName("renewals");
+    this.setField = kind.getDescriptorForType().findFieldByName("domain_set");
     this.services = services;
     this.loop = loop;
     this.subscription =
@@ -75,24 +90,29 @@ final class AddressWriter implements AutoCloseable {
             .subscribe(
                 (after, changes) -> {
                   for (var change : changes) {
-                    if (change.kind().type() == ResolvedAddress.class) {
+                    if (change.kind().type() == type) {
                       loop.execute(() -> follow(change.uuid()));
                     }
                   }
                 });
-    var known = subscription.from().rows(ResolvedAddress.class).keySet();
+    var known = subscription.from().rows(type).keySet();
     loop.execute(() -> known.forEach(this::follow));
   }
 
   /**
-   * Queues the row of an address unless it lasts long enough. Returns its UUID; empty if the set is
-   * full.
+   * Writes rows unless they last long enough. Returns the UUIDs of those that their set has room
+   * for.
    */
-  Optional<UUID> keep(Row set, Resolution found) {
-    var text = found.ip().text();
+  List<UUID> keep(Stream<Wanted> rows) {
+    var kept = rows.flatMap(row -> queue(row).stream()).toList();
+    flush();
+    return kept;
+  }
+
+  private Optional<UUID> queue(Wanted found) {
+    var set = found.set();
     var uuid =
-        UUID.nameUUIDFromBytes(
-            (set.uuid() + " " + found.domain() + " " + text).getBytes(StandardCharsets.UTF_8));
+        UUID.nameUUIDFromBytes((set.uuid() + " " + found.name()).getBytes(StandardCharsets.UTF_8));
     var names = set.as(DomainSet.class);
     int grace = names.hasGraceSeconds() ? names.getGraceSeconds() : DEFAULT_GRACE_SECONDS;
     var expiry = expiries.get(uuid);
@@ -103,16 +123,8 @@ final class AddressWriter implements AutoCloseable {
     if (expiry == null && !waiting.hasRoom(key, room(set.uuid()))) {
       return Optional.empty();
     }
-    long seconds =
-        Math.max(found.ttl() + grace, waiting.get(key).map(ResolvedAddress::getSeconds).orElse(1));
-    waiting.put(
-        key,
-        ResolvedAddress.newBuilder()
-            .setDomainSet(set.uuid().toString())
-            .setDomain(found.domain())
-            .setIp(text)
-            .setSeconds((int) seconds)
-            .build());
+    long seconds = Math.max(found.ttl() + grace, waiting.get(key).map(this::seconds).orElse(1));
+    waiting.put(key, found.row().toBuilder().setField(secondsField, (int) seconds).build());
     unwritten.add(uuid);
     return Optional.of(uuid);
   }
@@ -130,7 +142,7 @@ final class AddressWriter implements AutoCloseable {
   }
 
   /** Commits queued rows. A row that fails is queued again by the next answer. */
-  void flush() {
+  private void flush() {
     if (committing || waiting.isEmpty()) {
       return;
     }
@@ -164,16 +176,15 @@ final class AddressWriter implements AutoCloseable {
         .filter(
             uuid ->
                 snapshot
-                    .get(ResolvedAddress.class, uuid)
-                    .filter(row -> ownership.owns(row.getDomainSet()))
+                    .get(type, uuid)
+                    .filter(row -> ownership.owns((String) row.getField(setField)))
                     .isPresent())
         .limit(EDITS_PER_COMMIT)
         .forEach(
             uuid ->
                 deletion
-                    .addPreconditions(
-                        Edit.unchanged(ResolvedAddress.class, uuid, expiries.get(uuid).version()))
-                    .addOperations(Edit.delete(ResolvedAddress.class, uuid)));
+                    .addPreconditions(Edit.unchanged(type, uuid, expiries.get(uuid).version()))
+                    .addOperations(Edit.delete(type, uuid)));
     if (deletion.getOperationsCount() > 0 && !deleting) {
       deleting = true;
       BackgroundTasks.whenComplete(
@@ -188,11 +199,20 @@ final class AddressWriter implements AutoCloseable {
   }
 
   /** Another client may have an answer with a longer TTL, so a renewal never shortens the time. */
-  private Operation put(UUID uuid, ResolvedAddress wanted, Snapshot snapshot) {
+  private Operation put(UUID uuid, Message wanted, Snapshot snapshot) {
     long renewals =
-        snapshot.get(ResolvedAddress.class, uuid).map(old -> old.getRenewals() + 1).orElse(0L);
-    int seconds = (int) Math.max(wanted.getSeconds(), left(uuid).toSeconds());
-    return Edit.put(uuid, wanted.toBuilder().setSeconds(seconds).setRenewals(renewals).build());
+        snapshot.get(type, uuid).map(old -> (long) old.getField(renewalsField) + 1).orElse(0L);
+    int seconds = (int) Math.max(seconds(wanted), left(uuid).toSeconds());
+    return Edit.put(
+        uuid,
+        wanted.toBuilder()
+            .setField(secondsField, seconds)
+            .setField(renewalsField, renewals)
+            .build());
+  }
+
+  private int seconds(Message row) {
+    return (int) row.getField(secondsField);
   }
 
   private void commit(Transaction transaction, Consumer<Boolean> then) {
@@ -205,7 +225,7 @@ final class AddressWriter implements AutoCloseable {
                   committing = false;
                   boolean committed = outcome instanceof Outcome.Committed;
                   if (!committed) {
-                    LOG.debug("addresses from DNS were not stored: {}", outcome, failure);
+                    LOG.debug("{} from DNS were not stored: {}", plural, outcome, failure);
                   }
                   then.accept(committed);
                   flush();
@@ -224,12 +244,12 @@ final class AddressWriter implements AutoCloseable {
   }
 
   private void follow(UUID uuid) {
-    var row = services.store().snapshot().row(ResolvedAddress.class, uuid);
+    var row = services.store().snapshot().row(type, uuid);
     var known = expiries.get(uuid);
     if (row.isEmpty()) {
       expiries.remove(uuid);
     } else if (known == null || known.version() != row.get().version()) {
-      long life = TimeUnit.SECONDS.toNanos(row.get().as(ResolvedAddress.class).getSeconds());
+      long life = TimeUnit.SECONDS.toNanos(seconds(row.get().value()));
       boolean exact = known != null && known.exact();
       long since = known == null ? services.scheduler().nanos() : known.since();
       expiries.put(
@@ -244,20 +264,20 @@ final class AddressWriter implements AutoCloseable {
 
   private int room(UUID set) {
     return DomainLimits.ADDRESSES
-        - services
-            .store()
-            .snapshot()
-            .index(ResolvedAddress.class, "domain_set", set.toString())
-            .size();
+        - services.store().snapshot().index(type, "domain_set", set.toString()).size();
   }
 
   private void report(Stream<Row> full) {
     var message =
-        "has " + DomainLimits.ADDRESSES + " addresses and gets no others; use narrower wildcards";
+        "has "
+            + DomainLimits.ADDRESSES
+            + " "
+            + plural
+            + " and gets no others; use narrower wildcards";
     var problems = full.map(set -> new Problem("DomainSet", set.name(), message)).toList();
     if (!problems.equals(reported)) {
       reported = problems;
-      services.problems().replace("domain sets", problems);
+      services.problems().replace(plural + " of domain sets", problems);
     }
   }
 }
