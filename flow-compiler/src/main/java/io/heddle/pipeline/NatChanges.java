@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 
 /**
  * Finds the connections of one zone whose translation is outdated after a change of NAT rules. A
@@ -80,6 +81,53 @@ public final class NatChanges {
     var deciders = deciders(connections, Integer.MAX_VALUE, rules);
     return deciders.stream().anyMatch(rule -> rule.result().equals(result))
         || (result.isEmpty() && deciders.stream().noneMatch(rule -> covers(rule, connections)));
+  }
+
+  /** Splits connections by their sources if one {@link #filter} would also find valid ones. */
+  public static List<NatRule> narrowed(
+      NatRule connections,
+      Collection<NatRule> rules,
+      Function<NatRule, Optional<List<IpAddress>>> sources) {
+    if (isSingle(connections) || !hitsValid(connections, rules)) {
+      return List.of(connections);
+    }
+    return sources
+        .apply(connections)
+        .map(all -> all.stream().map(ip -> at(ip, connections)).toList())
+        .orElse(List.of(connections));
+  }
+
+  /**
+   * The external address of some connections if no rule has it any more. Another router may get it,
+   * so the connections of all protocols end.
+   */
+  public static Optional<IpAddress> released(NatRule connections, Collection<NatRule> rules) {
+    var address = external(connections);
+    return address.filter(
+        any -> rules.stream().map(NatChanges::external).noneMatch(address::equals));
+  }
+
+  public static boolean contains(NatRule rule, IpAddress ip) {
+    return ip.family() == rule.network().family()
+        && ip.network(rule.length()).equals(rule.network().network(rule.length()));
+  }
+
+  private static Optional<IpAddress> external(NatRule rule) {
+    return rule.result().map(result -> rule.leaving() ? result : rule.network());
+  }
+
+  private static NatRule at(IpAddress ip, NatRule of) {
+    return new NatRule(
+        of.zone(),
+        of.owned(),
+        of.leaving(),
+        ip,
+        ip.family().width(),
+        of.remote(),
+        of.rank(),
+        of.condition(),
+        of.result(),
+        of.ports());
   }
 
   private static boolean alwaysGetTheirResult(NatRule connections, List<NatRule> deciders) {

@@ -174,9 +174,9 @@ public final class LearnedState {
     }
     var rules = rulesByZone(uses);
     for (var former : rulesByZone(before).entrySet()) {
-      for (var outdated :
-          NatChanges.outdated(former.getValue(), rules.getOrDefault(former.getKey(), Set.of()))) {
-        kept = kept.without(NatChanges.filter(outdated));
+      var present = rules.getOrDefault(former.getKey(), Set.of());
+      for (var outdated : NatChanges.outdated(former.getValue(), present)) {
+        kept = kept.without(outdated, NatChanges.released(outdated, present).isPresent());
       }
     }
     return kept;

@@ -2,6 +2,7 @@ package io.heddle.trace;
 
 import io.heddle.flow.Action;
 import io.heddle.flow.Bits;
+import io.heddle.flow.StatefulActions.NatRule;
 import io.heddle.flow.Translation;
 import io.heddle.flow.Translation.Kind;
 import io.heddle.pipeline.MovingConnections;
@@ -92,16 +93,19 @@ public final class TrackedConnections {
     return new TrackedConnections(all.filter(c -> !zones.test(c.zone()) || !isWith(use, c)));
   }
 
-  /** Returns the table without some UDP and SCTP connections. */
-  TrackedConnections without(NatChanges.Filter filter) {
-    return new TrackedConnections(all.filter(c -> !finds(filter, c)));
+  /** Returns the table without some connections: those of UDP and SCTP, or of all protocols. */
+  TrackedConnections without(NatRule outdated, boolean released) {
+    return new TrackedConnections(all.filter(c -> !finds(outdated, released, c)));
   }
 
-  private static boolean finds(NatChanges.Filter filter, Connection connection) {
+  private static boolean finds(NatRule outdated, boolean released, Connection connection) {
+    var filter = NatChanges.filter(outdated);
     var original = connection.original();
     var reply = connection.reply();
     return connection.zone() == filter.zone()
-        && MovingConnections.PROTOCOLS.contains(original.protocol())
+        && (released || MovingConnections.PROTOCOLS.contains(original.protocol()))
+        && NatChanges.contains(
+            outdated, outdated.leaving() ? original.source() : original.destination())
         && filter.source().stream().allMatch(original.source()::equals)
         && filter.destination().stream().allMatch(original.destination()::equals)
         && filter.replySource().stream().allMatch(reply.source()::equals)

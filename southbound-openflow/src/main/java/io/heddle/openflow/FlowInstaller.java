@@ -8,10 +8,12 @@ import io.heddle.openflow.message.Requests;
 import io.heddle.openflow.message.SwitchError;
 import io.heddle.openflow.update.Bundle;
 import io.heddle.openflow.update.BundleDelivery;
+import io.heddle.openflow.update.EndedConnections;
 import io.heddle.openflow.update.LastSession;
 import io.heddle.openflow.update.Meters;
 import io.heddle.openflow.update.Reconciler;
 import io.heddle.openflow.update.SwitchPlan;
+import io.heddle.pipeline.NatAddresses;
 import io.heddle.plan.FlowSum;
 import io.heddle.plan.Layer;
 import io.heddle.plan.Plans.PlanChange;
@@ -300,7 +302,13 @@ final class FlowInstaller {
   }
 
   private void send(Bundle bundle) {
-    update.begin(bundle, plan.revision(), plan.zoned(), meters().possible());
+    var ending =
+        EndedConnections.of(
+            bundle,
+            plan.zoned(),
+            reconciler.zones().backends(),
+            new NatAddresses(board.directory().network()));
+    update.begin(bundle, plan.revision(), ending, meters().possible());
   }
 
   /** Handles the outcome of the bundle. */

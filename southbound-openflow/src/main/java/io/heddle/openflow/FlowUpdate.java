@@ -1,7 +1,6 @@
 package io.heddle.openflow;
 
 import com.google.common.collect.Iterators;
-import io.heddle.flow.Flow;
 import io.heddle.openflow.message.ChecksumGroup;
 import io.heddle.openflow.message.Protocol;
 import io.heddle.openflow.message.Requests;
@@ -60,12 +59,12 @@ final class FlowUpdate {
    * Begins an update.
    *
    * @param revision revision of the plan that the switch has once the bundle has taken effect
-   * @param zoned the flows of the plan that show the conntrack zones of ports and routers
+   * @param ending the connections to delete after it
    * @param limited whether the switch has meters
    */
-  void begin(Bundle bundle, long revision, Iterable<Flow> zoned, boolean limited) {
+  void begin(Bundle bundle, long revision, EndedConnections ending, boolean limited) {
     zones = new ZonePreparation(bundle, revision);
-    ended = EndedConnections.of(bundle, zoned);
+    ended = ending;
     proceed(limited);
   }
 

@@ -5,11 +5,13 @@ import io.heddle.flow.Flow;
 import io.heddle.flow.IpAddress;
 import io.heddle.flow.IpAddress.Family;
 import io.heddle.flow.StatefulActions.BackendUse;
+import io.heddle.flow.StatefulActions.NatRule;
 import io.heddle.openflow.message.MessageBuffer;
 import io.heddle.openflow.message.Protocol;
 import io.heddle.openflow.message.SwitchError;
 import io.heddle.pipeline.BackendZones;
 import io.heddle.pipeline.MovingConnections;
+import io.heddle.pipeline.NatAddresses;
 import io.heddle.pipeline.NatChanges;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -63,8 +65,10 @@ public final class EndedConnections {
   /**
    * @param bundle changes after which the switch has no flow with certain back ends
    * @param zoned the flows of the plan that show the conntrack zones of ports and routers
+   * @param used the back ends and NAT rules after the bundle
    */
-  public static EndedConnections of(Bundle bundle, Iterable<Flow> zoned) {
+  public static EndedConnections of(
+      Bundle bundle, Iterable<Flow> zoned, BackendUses used, NatAddresses addresses) {
     var uses = bundle.ended();
     if (uses.isEmpty()) {
       return NONE;
@@ -79,11 +83,10 @@ public final class EndedConnections {
     var filters = new HashSet<NatChanges.Filter>();
     for (var use : uses) {
       if (use.rule().isPresent()) {
-        var filter = NatChanges.filter(use.rule().get());
-        if (filters.add(filter)) {
-          MovingConnections.PROTOCOLS.forEach(
-              protocol -> all.add(new Ended(use, OptionalInt.of(filter.zone()), protocol)));
-        }
+        var rules = used.rulesIn(use.rule().get().zone());
+        NatChanges.narrowed(use.rule().get(), rules, addresses::sources).stream()
+            .filter(part -> filters.add(NatChanges.filter(part)))
+            .forEach(part -> end(part, rules, addresses, all));
         continue;
       }
       // A zone with a new owner is empty already.
@@ -96,6 +99,22 @@ public final class EndedConnections {
       }
     }
     return new EndedConnections(uses, all);
+  }
+
+  /**
+   * Open vSwitch finds pings only among all protocols, and then stops at one that it cannot delete.
+   * So that request comes last.
+   */
+  private static void end(
+      NatRule connections, Set<NatRule> rules, NatAddresses addresses, List<Ended> all) {
+    var use = BackendUse.ofRule(connections);
+    var zone = OptionalInt.of(connections.zone());
+    MovingConnections.PROTOCOLS.forEach(protocol -> all.add(new Ended(use, zone, protocol)));
+    if (NatChanges.released(connections, rules)
+        .filter(ip -> !addresses.isOfRouter(ip))
+        .isPresent()) {
+      all.add(new Ended(use, zone, 0));
+    }
   }
 
   /** The back ends that have gone, for the next connection if this one ends too early. */
