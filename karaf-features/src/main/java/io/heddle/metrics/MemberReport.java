@@ -82,6 +82,7 @@ public final class MemberReport implements Supplier<MemberActivity> {
     host.setOvsdb(connection.peer())
         .setOvsdbSince(timestamp(connection.since()))
         .setTunnels(connection.tunnels())
+        .addAllUnheardGateways(connection.unheard())
         .setOpenVswitch(connection.openVSwitch());
   }
 

@@ -106,7 +106,9 @@ final class MeasuredController implements AutoCloseable {
                 new PortPackets()),
             Optional.empty(),
             Optional.empty()));
-    hosts.add(new OvsdbHost("hv1", OvsdbHost.State.CONNECTED, "p", "l", Instant.EPOCH, 4, "3.1.0"));
+    hosts.add(
+        new OvsdbHost(
+            "hv1", OvsdbHost.State.CONNECTED, "p", "l", Instant.EPOCH, 4, "3.1.0", List.of()));
     tunnels.replace(Map.of(chassis, new LossyTunnels.Count(2, 1)));
   }
 

@@ -3,6 +3,7 @@ package io.heddle.ovsdb;
 import io.heddle.model.problem.Impact;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
+import io.heddle.ovsdb.host.GatewayWatch;
 import io.heddle.ovsdb.host.HostComparison;
 import io.heddle.ovsdb.host.HostConfiguration;
 import io.heddle.ovsdb.host.HostEdit;
@@ -189,6 +190,7 @@ final class HostControl {
           editsManagers() ? Managers.all(comparison.host(), members, self) : List.<HostEdit>of();
       var configuration = configure(chassis.get(), request, snapshot, members, edits, problems);
       tunnels = configuration.tunnels();
+      status.unheard(GatewayWatch.unheard(chassis.get(), request, comparison.host(), snapshot));
       agrees = configuration.isComplete() && configurator.isApplied();
     }
     if (agrees) {

@@ -22,6 +22,7 @@ final class HostStatus {
   private final HostComparison comparison;
   private final Instant since;
   private volatile OvsdbHost shown;
+  private List<String> unheard = List.of();
 
   HostStatus(SessionContext context, OvsdbConnection connection, HostComparison comparison) {
     this.context = context;
@@ -49,6 +50,11 @@ final class HostStatus {
       context.joining().add(peer.getAddress());
     }
     shown = describe(name, state, tunnels);
+  }
+
+  /** Takes effect with the next {@link #show}. */
+  void unheard(List<String> gateways) {
+    unheard = gateways;
   }
 
   /** Replaces the problems of the session. */
@@ -93,6 +99,7 @@ final class HostStatus {
         SocketAddresses.text(connection.local()),
         since,
         tunnels,
-        comparison.host().root().map(HostRows.OpenVSwitch::version).orElse(""));
+        comparison.host().root().map(HostRows.OpenVSwitch::version).orElse(""),
+        unheard);
   }
 }

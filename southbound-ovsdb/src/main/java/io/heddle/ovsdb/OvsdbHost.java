@@ -1,6 +1,7 @@
 package io.heddle.ovsdb;
 
 import java.time.Instant;
+import java.util.List;
 
 /**
  * Current state of one OVSDB connection.
@@ -11,6 +12,7 @@ import java.time.Instant;
  * @param since when the connection was opened
  * @param tunnels number of working tunnels to other chassis
  * @param openVSwitch version of Open vSwitch, or empty
+ * @param unheard the gateways that do not answer this one over a provider network
  */
 public record OvsdbHost(
     String chassis,
@@ -19,7 +21,8 @@ public record OvsdbHost(
     String local,
     Instant since,
     int tunnels,
-    String openVSwitch) {
+    String openVSwitch,
+    List<String> unheard) {
   /** State of a connection. */
   public enum State {
     /**

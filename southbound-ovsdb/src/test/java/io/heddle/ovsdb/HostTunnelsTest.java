@@ -110,6 +110,17 @@ class HostTunnelsTest {
                 .build()));
     var port = "heddle-gw" + control.chassis("hv2").orElseThrow().getChassisKey();
     eventually("hv1 watches the gateway", () -> hv1.ports("br-int").contains(port));
+    control.commit(
+        Edit.put(
+            GatewayChassis.newBuilder()
+                .setName("g2")
+                .addRouterPorts("p")
+                .setChassisName("hv1")
+                .build()));
+    // No flows carry their packets.
+    becomes(
+        Optional.of(List.of("hv2")),
+        () -> control.southbound().connected("hv1").map(OvsdbHost::unheard));
   }
 
   @Test

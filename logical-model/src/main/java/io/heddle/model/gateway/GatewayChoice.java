@@ -81,7 +81,8 @@ public record GatewayChoice(Origin origin, List<String> candidates) {
     return elsewhere ? ofOtherPort(port, rows) : own;
   }
 
-  private static GatewayChoice own(UUID uuid, LogicalRouterPort port, RowSource rows) {
+  /** The gateways that the port itself names, by their priorities alone. */
+  public static GatewayChoice own(UUID uuid, LogicalRouterPort port, RowSource rows) {
     if (port.hasHaChassisGroup()) {
       return among(members(port.getHaChassisGroup(), rows));
     }

@@ -13,12 +13,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * Computes the patches by which a host watches others ({@link WatchPort}), one for each. A gateway
  * has one for itself too, which always answers and serves as a clock.
  */
-final class GatewayWatch {
+public final class GatewayWatch {
   private static final String MARK_VALUE = "gateway";
   private static final String BY_TUNNEL = "heddle-gw";
   private static final String OVER_LINK = "heddle-link";
@@ -60,6 +61,28 @@ final class GatewayWatch {
           OVER_LINK + key, WatchPort.linkSession(key), WatchPort.linkPackets(key), timers, wanted);
     }
     return MarkedPorts.edits(MARK_VALUE, wanted, host, bridge, (end, row) -> {});
+  }
+
+  /** The names of the gateways whose sessions over the provider network are not up. */
+  public static List<String> unheard(
+      Row chassis, JoinRequest request, HostState host, Snapshot snapshot) {
+    if (!WatchedHosts.isGateway(chassis.name(), snapshot)) {
+      return List.of();
+    }
+    var down =
+        request.bridge().flatMap(host::bridge).stream()
+            .flatMap(bridge -> host.infrastructureOf(bridge).stream())
+            .filter(port -> port.name().startsWith(OVER_LINK))
+            .flatMap(port -> host.interfacesOf(port).stream())
+            .filter(
+                row -> !row.bfd().isEmpty() && !"true".equals(row.bfdStatus().get("forwarding")))
+            .map(Interface::name)
+            .collect(Collectors.toSet());
+    return WatchedHosts.of(chassis, snapshot).overLinks().stream()
+        .filter(row -> down.contains(OVER_LINK + row.as(Chassis.class).getChassisKey()))
+        .map(Row::name)
+        .sorted()
+        .toList();
   }
 
   private static void patch(

@@ -51,6 +51,9 @@ class DrainCommand extends Subcommand {
       description = "maximum time for hosts, and for BGP sessions, to follow (default: 60)")
   private Duration timeout;
 
+  @Option(names = "--force", description = "do not check the hosts that take over")
+  private boolean force;
+
   /** The command {@code undrain}. */
   @Command(name = "undrain", description = "Gives a drained host its gateway roles back.")
   static final class Undo extends DrainCommand {
@@ -71,6 +74,10 @@ class DrainCommand extends Subcommand {
         requireSupport(client);
       }
       var host = host(client);
+      var doubts = drains() && !force ? Successors.doubts(client, host.name()) : List.<String>of();
+      if (!doubts.isEmpty()) {
+        throw new FailedException(ErrorMessages.REFUSED, doubts);
+      }
       var receipt = mark(client, host);
       print(
           "revision %d: %s is %s"

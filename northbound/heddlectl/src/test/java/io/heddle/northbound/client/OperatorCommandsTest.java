@@ -9,11 +9,13 @@ import io.heddle.model.analysis.Reachability.Step;
 import io.heddle.model.analysis.Reachability.StepKind;
 import io.heddle.model.counter.LivePath;
 import io.heddle.model.counter.LivePath.Flow;
+import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.store.Edit;
 import io.heddle.northbound.client.text.ActivityText;
 import io.heddle.northbound.grpc.TestServer;
 import io.heddle.v1.Chassis;
+import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Encap;
 import io.heddle.v1.HostActivity;
 import io.heddle.v1.MemberActivity;
@@ -363,5 +365,41 @@ class OperatorCommandsTest {
     assertEquals("vm1 vm2\n  hv1: a step\n", run(0, "trace", "vm1", "vm2", "--svg", "" + file));
     assertEquals(printed, Files.readString(file));
     run(2, "trace", "vm1", "vm2", "--svg", folder.resolve("none/path.svg").toString());
+  }
+
+  @Test
+  void aDrainIsRefusedIfItsSuccessorMayNotWork() throws Exception {
+    observe(Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build()));
+    var rows =
+        """
+        - {kind: Chassis, name: gw1}
+        - {kind: Chassis, name: gw2}
+        - {kind: LogicalRouter, name: r}
+        - {kind: LogicalRouterPort, name: out, logical_router: r, mac: "0a:00:00:00:00:01"}
+        - {kind: LogicalSwitch, name: pub}
+        - {kind: LogicalSwitchPort, name: ln, logical_switch: pub, type: localnet}
+        - {kind: LogicalSwitchPort, name: link, logical_switch: pub, type: router, options: {router-port: out}}
+        - {kind: GatewayChassis, name: g1, router_ports: [out], chassis_name: gw1, priority: 2}
+        - {kind: GatewayChassis, name: g2, router_ports: [out], chassis_name: gw2, priority: 1}
+        """;
+    run(0, "apply", Files.writeString(folder.resolve("rows.yaml"), rows).toString());
+    var before = served.store.snapshot();
+    var first =
+        HostActivity.newBuilder()
+            .setName("gw1")
+            .setOpenflow("192.0.2.1:1")
+            .addUnheardGateways("gw2");
+    var member = MemberActivity.newBuilder().setMember("m1").addHosts(first);
+    served.activity =
+        () ->
+            CompletableFuture.completedFuture(
+                new ActivityReport(List.of(member.build()), List.of()));
+    assertTrue(run(1, "drain", "gw1").contains("gw2 would take over out, but is not connected"));
+    member.addHosts(HostActivity.newBuilder().setName("gw2").setOpenflow("192.0.2.2:1"));
+    assertTrue(run(1, "drain", "gw1").contains("but does not answer gw1"));
+    assertEquals(before.revision(), served.store.snapshot().revision());
+    // No compiler runs here, so a drain that begins runs out of time.
+    assertTrue(run(5, "drain", "gw2", "--timeout", "1").contains("is draining"));
+    assertTrue(run(5, "drain", "gw1", "--timeout", "1").contains("is draining"));
   }
 }

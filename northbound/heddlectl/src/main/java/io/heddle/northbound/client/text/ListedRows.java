@@ -6,12 +6,12 @@ import io.heddle.model.schema.RowSource;
 import io.heddle.model.schema.Schema;
 import io.heddle.northbound.client.connection.HeddleClient;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.stream.Collectors;
 
 /** Rows as listed by the server, which views read like a snapshot. */
 public final class ListedRows implements RowSource {
@@ -39,7 +39,7 @@ public final class ListedRows implements RowSource {
     return Optional.ofNullable(rows.get(uuid)).filter(row -> type.isInstance(row.value()));
   }
 
-  /** Supports indexes of one column with a single text. */
+  /** Supports indexes of one column with texts. */
   @Override
   public Set<UUID> index(Class<? extends Message> type, String index, String value) {
     return indexes
@@ -49,11 +49,15 @@ public final class ListedRows implements RowSource {
 
   private Map<Object, Set<UUID>> build(Index index) {
     var field = Schema.rows().kind(index.type()).descriptor().findFieldByName(index.field());
-    return rows.values().stream()
-        .filter(row -> index.type().isInstance(row.value()))
-        .collect(
-            Collectors.groupingBy(
-                row -> row.value().getField(field),
-                Collectors.mapping(Row::uuid, Collectors.toSet())));
+    var built = new HashMap<Object, Set<UUID>>();
+    for (var row : rows.values()) {
+      if (index.type().isInstance(row.value())) {
+        var value = row.value().getField(field);
+        for (var one : value instanceof List<?> several ? several : List.of(value)) {
+          built.computeIfAbsent(one, any -> new HashSet<>()).add(row.uuid());
+        }
+      }
+    }
+    return built;
   }
 }
