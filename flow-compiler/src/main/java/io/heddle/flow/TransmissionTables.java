@@ -262,6 +262,7 @@ public sealed interface TransmissionTables permits Table {
       Table.at(Stage.TUNNELS, 0)
           .matching(
               DATAPATH,
+              Field.IP_FRAG,
               CHASSIS,
               FLAGS,
               CONJUNCTION,
@@ -271,6 +272,7 @@ public sealed interface TransmissionTables permits Table {
               ETH_TYPE,
               IPV4_DST,
               IPV6_DST)
+          .recirculating()
           .banded(TunnelOutBands.class)
           .droppingUnmatched(DropCause.NO_TUNNEL);
 
@@ -282,8 +284,8 @@ public sealed interface TransmissionTables permits Table {
     /** Long frames to group addresses; above the errors, because each chassis would cause one. */
     Band TOO_LARGE_GROUPS = Band.at(300);
 
-    /** Long IP packets, which get an error. */
-    Band TOO_LARGE_IP = Band.at(200);
+    /** Long IP packets, which get an error; whole ones in a pass of their own. */
+    Band TOO_LARGE_IP = Band.of(200, 201);
 
     /** Other long frames; above all ways to a chassis. */
     Band TOO_LARGE = Band.at(150);

@@ -9,6 +9,7 @@ import io.heddle.flow.Action;
 import io.heddle.flow.Bits;
 import io.heddle.flow.ConnectionState;
 import io.heddle.flow.ControlTables.ControlBands;
+import io.heddle.flow.DropCause;
 import io.heddle.flow.EgressTables.ExitBands;
 import io.heddle.flow.EgressTables.SessionBands;
 import io.heddle.flow.EgressTables.StatelessBands;
@@ -85,7 +86,18 @@ final class ReversedReplies {
     var layer = new Layer.Pipeline();
     out.flow(
         layer,
-        Flow.of(Table.SWITCH_IN_ADMISSION, AdmissionBands.REVERSED, REVERSED).then(Stage.FILTER));
+        Flow.of(
+                Table.SWITCH_IN_ADMISSION,
+                AdmissionBands.REVERSED,
+                REVERSED.and(Flag.HIDDEN_BACK_END, false))
+            .then(Stage.FILTER));
+    out.flow(
+        layer,
+        Flow.of(
+                Table.SWITCH_IN_ADMISSION,
+                AdmissionBands.REVERSED,
+                REVERSED.and(Flag.HIDDEN_BACK_END, true))
+            .because(DropCause.NONE));
     out.flow(
         layer,
         Flow.of(Table.PHYSICAL_OUT, ExitBands.REVERSED, REVERSED).then(Table.SWITCH_OUT_SENDER));
@@ -136,8 +148,7 @@ final class ReversedReplies {
       var translated = Sessions.replies(here, ConnectionState.SOURCE_TRANSLATED);
       out.flow(
           layer,
-          Flow.of(Tables.first(true), Sessions.UNRULED_REPLIES + 2, translated),
-          Decision.dropped(Sessions.REFUSED_CONNECTION));
+          Flow.of(Table.SWITCH_OUT_TRANSLATED, 1, translated, Action.set(Flag.HIDDEN_BACK_END)));
     }
   }
 
@@ -163,6 +174,9 @@ final class ReversedReplies {
                 .and(Field.IP_PROTO, protocol.number())
                 .and(Field.IP_FRAG, Bits.ZERO, Bits.of(1));
         var actions = new ArrayList<>(List.of(Action.ctClear(), Action.set(Flag.REVERSED)));
+        if (leaving) {
+          actions.add(0, Action.resubmit(Table.SWITCH_OUT_TRANSLATED));
+        }
         actions.addAll(reversed(family, protocol));
         actions.addAll(leaving ? AS_SENT : AS_RECEIVED);
         actions.addAll(reversed(family, protocol));

@@ -119,6 +119,15 @@ public final class RouterServices implements Feature {
         Flow.of(Table.ROUTER_IN_CHOOSE, 210, others.and(Field.CT_STATE, RELATED, RELATED))
             .then(Table.ROUTER_IN_TRANSLATED));
     out.flow(layer, Flow.of(Table.ROUTER_IN_CHOOSE, 200, others).then(Table.ROUTER_IN_NAT));
+    // Above the next flow, whose state TC lacks, so that the search ends before it.
+    var established = bits(ConnectionState.TRACKED, ConnectionState.ESTABLISHED);
+    out.flow(
+        layer,
+        Flow.of(
+                Table.ROUTER_IN_CHOOSE,
+                160,
+                Match.ALL.and(Field.CT_STATE, established, established))
+            .then(Table.ROUTER_IN_TRANSLATED));
     // Packets that the client sends before the first reply.
     var again = Match.ALL.and(Field.CT_STATE, TRANSLATED, TRANSLATED);
     out.flow(layer, Flow.of(Table.ROUTER_IN_CHOOSE, 150, again).then(Table.ROUTER_IN_TRANSLATED));

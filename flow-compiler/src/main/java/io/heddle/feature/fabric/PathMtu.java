@@ -67,6 +67,9 @@ public final class PathMtu implements Feature {
   private static final Match TOO_LARGE = Match.ALL.and(Flag.TOO_LARGE, true);
   private static final Bits GROUP_BIT = Bits.of(0x0100_0000_0000L);
 
+  /** The zone that is given out last. Nothing is committed, so its owner would not notice. */
+  private static final Action.Zone RARE_ZONE = new Action.Zone.Number(40_959);
+
   @Override
   public Coverage coverage() {
     return Coverage.NO_WAY;
@@ -114,6 +117,19 @@ public final class PathMtu implements Feature {
         layer,
         because(byRouter, Table.TUNNEL_OUT, TunnelOutBands.TOO_LARGE_IP, large)
             .then(Table.TUNNEL_ERROR));
+    // TC refuses a cached flow with a branch to the controller, but not one that recirculates.
+    // Conntrack would hold fragments back.
+    var ownPass =
+        new Action.Ct(
+            RARE_ZONE, false, Optional.of(Table.TUNNEL_ERROR), Optional.empty(), List.of());
+    out.flow(
+        layer,
+        Flow.of(
+            Table.TUNNEL_OUT,
+            TunnelOutBands.TOO_LARGE_IP.top(),
+            large.and(Field.IP_FRAG, Bits.ZERO, Bits.of(1)),
+            load(Field.PUNT, byRouter.number()),
+            ownPass));
     // This is no group address, and the error comes from the real one.
     var escaped = family.of(NextHopMacs.ESCAPED.and(TOO_LARGE));
     out.flow(

@@ -182,6 +182,19 @@ public final class AddressTranslation implements Feature {
         layer,
         Flow.of(Table.ROUTER_IN_NAT, RouterNatBands.UNTRANSLATED, Match.ALL)
             .then(Table.ROUTER_IN_LOCAL));
+    // TC lacks the states snat and dnat, so the search for established packets ends above them.
+    var established = TRACKED.or(Bits.of(ConnectionState.ESTABLISHED.bit()));
+    var reply = Bits.of(ConnectionState.REPLY.bit());
+    for (var settled :
+        List.of(
+            Match.ALL.and(Field.CT_STATE, established.or(reply), established.or(reply)),
+            Match.ALL
+                .and(Flag.TRANSLATES, true)
+                .and(Field.CT_STATE, established, established.or(reply)))) {
+      out.flow(
+          layer,
+          Flow.of(Table.TRANSLATED, 105, settled, ctClear(), clear(Flag.TRANSLATES)).proceed());
+    }
     // Open vSwitch does not translate a packet if no port is left for its connection. The packet
     // must not leave with its logical address.
     out.flow(
