@@ -18,7 +18,7 @@ public final class DnsLimits {
   public static final Duration DIRECTLY = Duration.ofMinutes(5);
 
   /** Time without a heartbeat after which queries go to the resolver. */
-  static final Duration SILENCE = Duration.ofSeconds(3);
+  static final Duration SILENCE = Duration.ofSeconds(2);
 
   /** Until then the controllers get copies, so that a deputy or a slow owner can answer. */
   static final Duration COPIES = Duration.ofSeconds(15);
