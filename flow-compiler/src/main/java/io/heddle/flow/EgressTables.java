@@ -215,16 +215,6 @@ public sealed interface EgressTables permits Table {
           .dropping(DropCause.NO_CONNECTION);
 
   /**
-   * Finds out whether a reply whose rule is gone was translated. TC lacks this state, so no other
-   * packet looks here.
-   */
-  Table SWITCH_OUT_TRANSLATED =
-      Table.at(Stage.EGRESS, 19)
-          .matching(DATAPATH, FLAGS, CT_STATE)
-          .branch()
-          .dropping(DropCause.NONE);
-
-  /**
    * Drops refused packets, and stores the connections of others with the rule that accepted them.
    */
   Table SWITCH_OUT_SESSION =

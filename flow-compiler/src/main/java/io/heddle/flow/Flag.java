@@ -69,9 +69,7 @@ public enum Flag {
   /** The announcement is followed by one of the port's second MAC address. */
   SECOND_MAC(23, Table.ANNOUNCE_BATCH, Table.SPEAK),
   /** The packet is in a router with a gateway, which does not answer for closed ports. */
-  SILENT_ROUTER(24, Table.PHYSICAL_IN, Table.PORT_OUT),
-  /** The address of a service hides the sender of a {@link #REVERSED} reply from the rules. */
-  HIDDEN_BACK_END(25, Table.SWITCH_IN_ADMISSION, Table.SWITCH_OUT_TRANSLATED);
+  SILENT_ROUTER(24, Table.PHYSICAL_IN, Table.PORT_OUT);
 
   private final int number;
   private final Lifetime lifetime;

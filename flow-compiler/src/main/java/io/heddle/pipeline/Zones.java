@@ -13,6 +13,12 @@ import java.util.UUID;
 
 /** Conntrack zones of chassis. */
 public final class Zones {
+  /**
+   * The bit of ct_mark for connections that a switch has translated to a back end, as in OVN. TC
+   * can match it, unlike the states snat and dnat.
+   */
+  public static final int BALANCED_BIT = 1;
+
   private Zones() {}
 
   /**

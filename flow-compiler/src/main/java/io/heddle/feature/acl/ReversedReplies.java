@@ -7,9 +7,7 @@ import io.heddle.feature.acl.Filters.Filter;
 import io.heddle.feature.acl.Filters.Trait;
 import io.heddle.flow.Action;
 import io.heddle.flow.Bits;
-import io.heddle.flow.ConnectionState;
 import io.heddle.flow.ControlTables.ControlBands;
-import io.heddle.flow.DropCause;
 import io.heddle.flow.EgressTables.ExitBands;
 import io.heddle.flow.EgressTables.SessionBands;
 import io.heddle.flow.EgressTables.StatelessBands;
@@ -25,6 +23,7 @@ import io.heddle.flow.SwitchInTables.AdmissionBands;
 import io.heddle.flow.Table;
 import io.heddle.packet.HeaderOffsets;
 import io.heddle.pipeline.SwitchNeeds.Need;
+import io.heddle.pipeline.Zones;
 import io.heddle.plan.Decision;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Layer;
@@ -86,18 +85,7 @@ final class ReversedReplies {
     var layer = new Layer.Pipeline();
     out.flow(
         layer,
-        Flow.of(
-                Table.SWITCH_IN_ADMISSION,
-                AdmissionBands.REVERSED,
-                REVERSED.and(Flag.HIDDEN_BACK_END, false))
-            .then(Stage.FILTER));
-    out.flow(
-        layer,
-        Flow.of(
-                Table.SWITCH_IN_ADMISSION,
-                AdmissionBands.REVERSED,
-                REVERSED.and(Flag.HIDDEN_BACK_END, true))
-            .because(DropCause.NONE));
+        Flow.of(Table.SWITCH_IN_ADMISSION, AdmissionBands.REVERSED, REVERSED).then(Stage.FILTER));
     out.flow(
         layer,
         Flow.of(Table.PHYSICAL_OUT, ExitBands.REVERSED, REVERSED).then(Table.SWITCH_OUT_SENDER));
@@ -145,10 +133,12 @@ final class ReversedReplies {
     }
     if (filter.has(Need.SERVICES) && filter.tiers(RuleSet.BALANCED) > 0) {
       // The address of a service has replaced that of its back end.
-      var translated = Sessions.replies(here, ConnectionState.SOURCE_TRANSLATED);
+      var mark = Bits.of(1 << Zones.BALANCED_BIT);
+      var translated = Sessions.replies(here).and(Field.CT_MARK, mark, mark);
       out.flow(
           layer,
-          Flow.of(Table.SWITCH_OUT_TRANSLATED, 1, translated, Action.set(Flag.HIDDEN_BACK_END)));
+          Flow.of(Tables.first(true), Sessions.UNRULED_REPLIES + 2, translated),
+          Decision.dropped(Sessions.REFUSED_CONNECTION));
     }
   }
 
@@ -174,9 +164,6 @@ final class ReversedReplies {
                 .and(Field.IP_PROTO, protocol.number())
                 .and(Field.IP_FRAG, Bits.ZERO, Bits.of(1));
         var actions = new ArrayList<>(List.of(Action.ctClear(), Action.set(Flag.REVERSED)));
-        if (leaving) {
-          actions.add(0, Action.resubmit(Table.SWITCH_OUT_TRANSLATED));
-        }
         actions.addAll(reversed(family, protocol));
         actions.addAll(leaving ? AS_SENT : AS_RECEIVED);
         actions.addAll(reversed(family, protocol));

@@ -19,7 +19,6 @@ import io.heddle.plan.Decision;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Layer;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -86,12 +85,12 @@ final class Sessions {
     return match.and(Field.CT_LABEL, Bits.of(rule).shiftLeft(position), RULE.shiftLeft(position));
   }
 
-  /** Restricts a match to replies, which have these states too. */
-  static Match replies(Match here, ConnectionState... more) {
-    var states =
-        EnumSet.of(ConnectionState.TRACKED, ConnectionState.ESTABLISHED, ConnectionState.REPLY);
-    states.addAll(List.of(more));
-    return state(here, states, Set.of());
+  /** Restricts a match to replies. */
+  static Match replies(Match here) {
+    return state(
+        here,
+        Set.of(ConnectionState.TRACKED, ConnectionState.ESTABLISHED, ConnectionState.REPLY),
+        Set.of());
   }
 
   private static Match errors(Match here) {

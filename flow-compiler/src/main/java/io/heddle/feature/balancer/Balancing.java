@@ -13,6 +13,7 @@ import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
 import io.heddle.flow.Translation;
 import io.heddle.pipeline.RejectedPackets;
+import io.heddle.pipeline.Zones;
 import io.heddle.plan.Layer;
 import java.util.List;
 import java.util.Optional;
@@ -95,7 +96,11 @@ enum Balancing {
   Action connect(Optional<Translation> to, ServiceOptions options) {
     int mark = options.keepsSource() ? KEEPS_SOURCE : BALANCED;
     return this == SWITCH
-        ? connect(Action.Zone.In.REGISTER, Table.first(Stage.FILTER_AFTER_LB), to, List.of())
+        ? connect(
+            Action.Zone.In.REGISTER,
+            Table.first(Stage.FILTER_AFTER_LB),
+            to,
+            to.isEmpty() ? List.of() : List.of(load(Field.CT_MARK, Zones.BALANCED_BIT, 1, 1)))
         : connect(
             ROUTER_ZONE,
             Table.ROUTER_IN_TRANSLATED,
