@@ -15,6 +15,7 @@ enum Check {
   HOSTS,
   MTU,
   TUNNELS,
+  LEASES,
   PROBLEMS;
 
   /** Returns the check that lists a problem. Problems have no codes, so their words decide. */

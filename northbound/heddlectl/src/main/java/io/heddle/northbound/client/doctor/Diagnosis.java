@@ -60,6 +60,7 @@ record Diagnosis(Map<Check, Result> results, List<String> unexamined) {
       case HOSTS -> cluster.hosts();
       case MTU -> cluster.mtu();
       case TUNNELS -> new Result("none is known to lose its probes", List.of());
+      case LEASES -> Leases.check(evidence.dhcp());
       case PROBLEMS -> new Result("no others", List.of());
     };
   }

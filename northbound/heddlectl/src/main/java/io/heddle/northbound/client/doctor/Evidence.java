@@ -1,6 +1,7 @@
 package io.heddle.northbound.client.doctor;
 
 import io.heddle.northbound.client.connection.HeddleClient;
+import io.heddle.v1.DhcpOptions;
 import io.heddle.v1.HostActivity;
 import io.heddle.v1.Installation;
 import io.heddle.v1.MemberActivity;
@@ -12,6 +13,7 @@ import io.heddle.v1.api.SystemStatus;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -31,6 +33,7 @@ record Evidence(
     GetMembersResponse cluster,
     Activity activity,
     List<ProblemMessage> problems,
+    Optional<List<DhcpOptions>> dhcp,
     Instant asked,
     Duration took,
     String ownVersion) {
@@ -43,7 +46,8 @@ record Evidence(
     var activity = client.activity();
     var took = Duration.ofNanos(System.nanoTime() - begun);
     var version = command.root().version()[0].replaceFirst("^heddlectl ", "");
-    return new Evidence(status, cluster, activity, client.problems(), asked, took, version);
+    return new Evidence(
+        status, cluster, activity, client.problems(), Leases.read(client), asked, took, version);
   }
 
   /** Whether a member takes part in the cluster. */
@@ -81,6 +85,7 @@ record Evidence(
         cluster,
         all.build(),
         Stream.concat(known, causes.stream()).toList(),
+        dhcp,
         asked,
         took.plus(other.took),
         ownVersion);

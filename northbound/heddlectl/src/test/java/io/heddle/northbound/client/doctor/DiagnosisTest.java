@@ -2,6 +2,7 @@ package io.heddle.northbound.client.doctor;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.heddle.v1.DhcpOptions;
 import io.heddle.v1.Installation;
 import io.heddle.v1.api.Activity;
 import io.heddle.v1.api.GetMembersResponse;
@@ -11,6 +12,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -55,7 +57,14 @@ class DiagnosisTest {
   private void assertFindings(String... expected) {
     var evidence =
         new Evidence(
-            status.build(), cluster.build(), activity.build(), problems, NOW, took, "0.9.0-dev");
+            status.build(),
+            cluster.build(),
+            activity.build(),
+            problems,
+            Optional.empty(),
+            NOW,
+            took,
+            "0.9.0-dev");
     var diagnosis = Diagnosis.of(evidence, List.of());
     var found = new ArrayList<String>();
     diagnosis
@@ -155,5 +164,19 @@ class DiagnosisTest {
     problems.add(problem.setImpact(ProblemMessage.Impact.DEGRADED).build());
     problems.add(problem.setKind("TLS").build());
     assertFindings("tls TLS x", "problems Acl x");
+  }
+
+  @Test
+  void leasesSurviveWhatIsLeftAtTheirRenewal() {
+    var usual =
+        DhcpOptions.newBuilder().setCidr("10.0.1.0/24").putOptions("lease_time", "43200").build();
+    var late = usual.toBuilder().setCidr("10.0.2.0/24").putOptions("T1", "42600").build();
+    var ipv6 = DhcpOptions.newBuilder().setCidr("fd00::/64").build();
+    assertEquals(
+        "survive 360 min without a controller; those of 10.0.1.0/24 end first",
+        Leases.check(Optional.of(List.of(ipv6, usual))).summary());
+    assertEquals(
+        "survive 10 min without a controller; those of 10.0.2.0/24 end first",
+        Leases.check(Optional.of(List.of(usual, late))).summary());
   }
 }
