@@ -112,7 +112,8 @@ public final class EvpnAnnouncements implements Feature {
           }
         };
     for (var held : network.ask(new Addressing.AddressesOf(port.uuid())).held()) {
-      if (!Addressing.owns(port, held.mac(), network)) {
+      if (!Addressing.owns(port, held.mac(), network)
+          || isStaticElsewhere(port, held.mac(), network, out)) {
         continue;
       }
       if (settings.announcesMacs() || port.router()) {
@@ -148,6 +149,22 @@ public final class EvpnAnnouncements implements Feature {
             .filter(former -> !port.router())
             .map(former -> former.sequence() + 1);
     return Stream.concat(ofHosts, ofFabric).max(Comparator.naturalOrder()).orElse(0L);
+  }
+
+  /** Such an address cannot move, and the operator must be alerted (RFC 7432 section 15.2). */
+  private static boolean isStaticElsewhere(Port port, long mac, Reads network, Emission.Sink out) {
+    var route =
+        network
+            .first(Vteps.WITH_MAC, new Mac(port.logicalSwitch(), mac))
+            .filter(one -> one.sticky() && !port.router());
+    route.ifPresent(
+        one ->
+            out.problem(
+                "LogicalSwitchPort",
+                port.name(),
+                "is not announced by EVPN, because the VTEP %s has %s as a static address; change one of the two"
+                    .formatted(one.vtep().address().text(), Address.mac(mac))));
+    return route.isPresent();
   }
 
   private static List<Long> tags(UUID logicalSwitch, Own own, Reads network) {

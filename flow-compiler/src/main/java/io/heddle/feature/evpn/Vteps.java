@@ -43,11 +43,13 @@ final class Vteps {
       Optional<Long> mac,
       Optional<IpAddress> ip,
       long sequence,
+      boolean sticky,
       boolean lastResort,
       Dialect dialect)
       implements Comparable<Route> {
     private static final Comparator<Route> ORDER =
-        Comparator.<Route>comparingLong(route -> -route.sequence)
+        Comparator.<Route, Boolean>comparing(route -> !route.sticky)
+            .thenComparingLong(route -> -route.sequence)
             .thenComparing(Route::lastResort)
             .thenComparing(route -> route.vtep.address().bits().high(), Long::compareUnsigned)
             .thenComparing(route -> route.vtep.address().bits().low(), Long::compareUnsigned)
@@ -105,6 +107,7 @@ final class Vteps {
           AddressText.mac(row.getMac()).map(mac -> mac.low()),
           ip(row.getIp()),
           Integer.toUnsignedLong(row.getSequence()),
+          row.getSticky(),
           row.getLastResort(),
           new Dialect(
               row.getTagged(), EvpnCommunities.target(row.getDerivedTarget()).stream().toList()));

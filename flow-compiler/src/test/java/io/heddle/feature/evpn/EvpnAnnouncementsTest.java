@@ -1,6 +1,8 @@
 package io.heddle.feature.evpn;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.model.MemoryStore;
 import io.heddle.model.bgp.EvpnCommunities;
@@ -132,6 +134,25 @@ class EvpnAnnouncementsTest {
         List.of(
             "LogicalSwitch blue: its floods reach only 100 of its 101 VTEPs; divide the network"),
         scene.perform("problems"));
+  }
+
+  /** RFC 7432 sections 7.7 and 15.2. */
+  @Test
+  void aPortDoesNotOutbidAStaticAddress() {
+    perform("set ClusterVersion version=8 version=9");
+    perform("switch blue dynamic-routing-vni=100 dynamic-routing-redistribute=fdb");
+    var route = scene.network().announcements().stream().findFirst().orElseThrow().attributes();
+    assertTrue(
+        EvpnCommunities.isSticky(route.withExtendedCommunities(List.of(0x0600_0100_0000_0000L))));
+    assertFalse(
+        EvpnCommunities.isSticky(route.withExtendedCommunities(List.of(0x0600_0000_ffff_ffffL))));
+    perform("row EvpnRoute logical_switch=blue vtep=192.0.2.8 vni=100 mac=0a:0a sequence=4");
+    perform("row EvpnRoute logical_switch=blue vtep=192.0.2.9 vni=100 mac=0a:0a sticky=true");
+    assertEquals(List.of(), routes("type 2"));
+    var problems = scene.perform("problems").toString();
+    assertTrue(problems.contains("192.0.2.9 has 0a:0a as a static address"), problems);
+    perform("delete EvpnRoute vtep=192.0.2.9");
+    assertEquals(1, routes("type 2").size());
   }
 
   private static String networkAt(int host) {

@@ -87,6 +87,11 @@ public final class EvpnCommunities {
     return values(route, MOBILITY).findFirst().orElse(0L) & WORD;
   }
 
+  /** Whether the MAC address is static (RFC 7432 section 7.7). */
+  public static boolean isSticky(Attributes route) {
+    return values(route, MOBILITY).anyMatch(value -> (value >>> 40 & 1) != 0);
+  }
+
   /** The destination MAC address of routed packets in the tunnel (RFC 9135 section 8.1). */
   public static long routerMac(Address mac) {
     return of(ROUTER_MAC, mac.low());

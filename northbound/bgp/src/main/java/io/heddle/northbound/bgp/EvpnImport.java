@@ -46,14 +46,14 @@ import java.util.stream.Stream;
  * @param byVni those without any, by {@link EvpnCommunities#ofAnyAs}
  * @param switches the switches by their VNIs
  * @param own the addresses of the hosts, whose routes return from route reflectors
- * @param detailed whether all members know the fields of {@link FormatVersion#EVPN_MOVES}
+ * @param version the format version, which decides the fields that all members know
  */
 record EvpnImport(
     SetMultimap<Long, Importer> byTarget,
     SetMultimap<Long, Importer> byVni,
     Map<Integer, UUID> switches,
     Set<Address> own,
-    boolean detailed) {
+    int version) {
   /**
    * A switch.
    *
@@ -80,7 +80,7 @@ record EvpnImport(
             HashMultimap.create(),
             new HashMap<>(),
             new HashSet<>(),
-            FormatVersion.of(snapshot) >= FormatVersion.EVPN_MOVES);
+            FormatVersion.of(snapshot));
     for (var row : snapshot.rows(LogicalSwitch.class).values()) {
       EvpnSwitch.of(row.as(LogicalSwitch.class))
           .ifPresent(
@@ -145,9 +145,7 @@ record EvpnImport(
   }
 
   boolean hasSwitchesOf(EvpnImport other) {
-    return byTarget.equals(other.byTarget)
-        && byVni.equals(other.byVni)
-        && detailed == other.detailed;
+    return byTarget.equals(other.byTarget) && byVni.equals(other.byVni) && version == other.version;
   }
 
   List<Imported> of(Received route) {
@@ -204,7 +202,10 @@ record EvpnImport(
                   row.setMac(machine.mac().toString())
                       .setIp(machine.ip().map(Address::toString).orElse(""))
                       .setSequence((int) EvpnCommunities.sequence(attributes))
-                      .setLastResort(detailed && path.isLastResort()))
+                      .setSticky(
+                          version >= FormatVersion.EVPN_STICKY_MACS
+                              && EvpnCommunities.isSticky(attributes))
+                      .setLastResort(version >= FormatVersion.EVPN_MOVES && path.isLastResort()))
           .map(Imported::new);
     }
     return attributes
@@ -213,7 +214,7 @@ record EvpnImport(
         .flatMap(tunnel -> row(importer, tunnel.endpoint(), tunnel.label()))
         .map(
             row ->
-                detailed
+                version >= FormatVersion.EVPN_MOVES
                     ? row.setTagged(nlri.tag() != 0)
                         .setDerivedTarget(
                             EvpnCommunities.derived(attributes, importer.vni()).orElse(""))

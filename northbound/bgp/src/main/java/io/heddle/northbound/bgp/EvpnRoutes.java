@@ -64,7 +64,8 @@ final class EvpnRoutes {
   }
 
   private static final Comparator<EvpnRoute> NEWEST =
-      Comparator.<EvpnRoute>comparingLong(row -> Integer.toUnsignedLong(row.getSequence()))
+      Comparator.comparing(EvpnRoute::getSticky)
+          .thenComparingLong(row -> Integer.toUnsignedLong(row.getSequence()))
           .thenComparing(row -> !row.getLastResort())
           .thenComparingInt(EvpnRoute::getVni)
           .thenComparing(EvpnRoute::getTagged)
