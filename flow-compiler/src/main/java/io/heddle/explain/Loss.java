@@ -222,7 +222,7 @@ final class Loss {
                   () ->
                       "%s refuses %s: %s is its own address, and it only answers pings"
                           .formatted(router, question.service(), Probe.destination(packet).text()));
-      case ICMPV4_UNREACHABLE_HOST, ICMPV6_UNREACHABLE_HOST ->
+      case ICMPV4_UNREACHABLE_HOST, ICMPV6_UNREACHABLE_HOST, ICMPV6_PROHIBITED ->
           refusals.noBackend(at.host(), trace).orElseGet(() -> unresolved(at, next));
       case RESOLVE_IPV4, RESOLVE_IPV6 ->
           unconnected(at.host(), at.registers()).orElseGet(() -> unresolved(at, next));

@@ -48,7 +48,6 @@ import io.heddle.feature.l2.MacLearning;
 import io.heddle.feature.l2.PortVlanTags;
 import io.heddle.feature.l2.SwitchLinks;
 import io.heddle.feature.l2.SwitchPipeline;
-import io.heddle.feature.l2.UnknownRequests;
 import io.heddle.feature.l2.VlanTags;
 import io.heddle.feature.l3.LearnedRoutes;
 import io.heddle.feature.l3.Martians;
@@ -141,7 +140,6 @@ public final class Features {
           new ForwardingGroups(),
           new MacLearning(),
           new Flooding(),
-          new UnknownRequests(),
           new SwitchLinks(),
           new MulticastSnooping(),
           new MulticastGroups(),

@@ -257,11 +257,6 @@ public sealed interface LookupTables permits Table {
     /** Packets for a routing daemon, whatever their MAC address; below the switch's own replies. */
     Band ROUTING_DAEMONS = Band.at(75);
 
-    /**
-     * ARP and neighbour requests that not all ports get; above the flood to all group addresses.
-     */
-    Band REQUESTS = Band.of(71, 72);
-
     /** All other frames to group addresses. */
     Band FLOOD = Band.at(70);
 

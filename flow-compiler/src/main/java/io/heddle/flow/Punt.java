@@ -51,10 +51,7 @@ public enum Punt {
   ICMPV6_TIME_EXCEEDED(7, Meter.ICMPV6_ERRORS, Field.NEXTHOP_IPV6),
   /** The router has no route to the destination (ICMPv6 type 1 code 0). */
   ICMPV6_UNREACHABLE_NET(8, Meter.ICMPV6_ERRORS, Field.NEXTHOP_IPV6),
-  /**
-   * The next hop did not answer neighbour solicitations, or a service refuses a ping (ICMPv6 type 1
-   * code 3).
-   */
+  /** The next hop did not answer neighbour solicitations (ICMPv6 type 1 code 3). */
   ICMPV6_UNREACHABLE_HOST(9, Meter.ICMPV6_ERRORS, Field.NEXTHOP_IPV6),
   /** The router does not support the protocol of a packet to itself (ICMPv6 type 4 code 1). */
   ICMPV6_UNREACHABLE_PROTOCOL(10, Meter.ICMPV6_ERRORS, Field.NEXTHOP_IPV6),
@@ -162,7 +159,9 @@ public enum Punt {
    * Field#OUTPORT} of a transit router. The destination MAC address of the request is the answer.
    */
   TRANSIT_QUESTION(
-      40, Meter.NEIGHBOUR_ADVERTISEMENTS, Set.of(Field.DATAPATH, Field.OUTPORT, Field.CHASSIS));
+      40, Meter.NEIGHBOUR_ADVERTISEMENTS, Set.of(Field.DATAPATH, Field.OUTPORT, Field.CHASSIS)),
+  /** A service without back ends refuses a ping (ICMPv6 type 1 code 1). */
+  ICMPV6_PROHIBITED(41, Meter.ICMPV6_ERRORS, Field.NEXTHOP_IPV6);
 
   private final int number;
   private final Meter meter;

@@ -80,6 +80,7 @@ public final class ErrorReplies implements Replies {
           Icmp4Error.about(packet, source(punted, Field.NEXTHOP_IPV4), 3, 4, mtu);
       case ICMPV6_TIME_EXCEEDED -> icmp6(punted, 3, 0, 0);
       case ICMPV6_UNREACHABLE_NET -> icmp6(punted, 1, 0, 0);
+      case ICMPV6_PROHIBITED -> icmp6(punted, 1, 1, 0);
       case ICMPV6_UNREACHABLE_HOST -> icmp6(punted, 1, 3, 0);
       case ICMPV6_UNREACHABLE_PORT -> icmp6(punted, 1, 4, 0);
       case ICMPV6_UNREACHABLE_PROTOCOL -> icmp6(punted, 4, 1, Icmp6Error.protocolAt(packet));

@@ -100,7 +100,7 @@ final class Choice {
     for (var family : Family.values()) {
       boolean ipv4 = family == Family.IPV4;
       var pings = family.of(begins(REJECTING)).and(Field.IP_PROTO, ipv4 ? ICMP : ICMPV6);
-      var refused = ipv4 ? Punt.ICMPV4_UNREACHABLE_HOST : Punt.ICMPV6_UNREACHABLE_HOST;
+      var refused = ipv4 ? Punt.ICMPV4_UNREACHABLE_HOST : Punt.ICMPV6_PROHIBITED;
       out.flow(
           new Layer.Pipeline(),
           Flow.of(Balancing.ROUTER.choose(), PINGS, pings, load(Field.PUNT, refused.number()))

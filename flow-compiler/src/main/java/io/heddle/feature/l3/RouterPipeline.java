@@ -94,7 +94,7 @@ public final class RouterPipeline implements Feature {
       int icmp,
       Punt timeExceeded,
       Punt noRoute,
-      Punt noHost,
+      Punt noService,
       Punt noProtocol,
       Punt noPort) {}
 
@@ -114,7 +114,7 @@ public final class RouterPipeline implements Feature {
           ICMPV6,
           Punt.ICMPV6_TIME_EXCEEDED,
           Punt.ICMPV6_UNREACHABLE_NET,
-          Punt.ICMPV6_UNREACHABLE_HOST,
+          Punt.ICMPV6_PROHIBITED,
           Punt.ICMPV6_UNREACHABLE_PROTOCOL,
           Punt.ICMPV6_UNREACHABLE_PORT);
 
@@ -144,7 +144,7 @@ public final class RouterPipeline implements Feature {
         Flow.of(own, RouterOwnBands.CLOSED_PORTS, packets.and(Field.IP_PROTO, errors.icmp())));
     out.flow(layer, error(own, RouterOwnBands.OTHER_PROTOCOLS, packets, errors.noProtocol()));
     var source = move(errors.family().destination(), errors.family().nexthop());
-    for (var refusal : List.of(errors.noHost(), errors.noProtocol(), errors.noPort())) {
+    for (var refusal : List.of(errors.noService(), errors.noProtocol(), errors.noPort())) {
       var refused = packets.and(Field.PUNT, refusal.number());
       out.flow(
           layer,

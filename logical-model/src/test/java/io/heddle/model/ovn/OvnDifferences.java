@@ -54,6 +54,10 @@ final class OvnDifferences {
         """);
     writeDeliberate(page);
     page.heading("Known faults");
+    if (places.keySet().stream().noneMatch(reason -> reason.kind() == OvnReason.Kind.OPEN)) {
+      page.paragraph("None is known.");
+      return;
+    }
     page.paragraph("In these cases OVN is right, and Heddle is not repaired yet.");
     table(page, OvnReason.Kind.OPEN);
   }
