@@ -69,7 +69,9 @@ public enum Flag {
   /** The announcement is followed by one of the port's second MAC address. */
   SECOND_MAC(23, Table.ANNOUNCE_BATCH, Table.SPEAK),
   /** The packet is in a router with a gateway, which does not answer for closed ports. */
-  SILENT_ROUTER(24, Table.PHYSICAL_IN, Table.PORT_OUT);
+  SILENT_ROUTER(24, Table.PHYSICAL_IN, Table.PORT_OUT),
+  /** A faulty NAT rule selects the packet, so an established connection needs a translation too. */
+  FAULTY_NAT(25, Table.GATEWAY, Table.TRANSLATED);
 
   private final int number;
   private final Lifetime lifetime;

@@ -10,6 +10,7 @@ import io.heddle.model.schema.DerivedIndexes;
 import io.heddle.model.state.Snapshot;
 import io.heddle.topology.Addressing;
 import io.heddle.v1.KeptZone;
+import io.heddle.v1.LearnedRoute;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitch;
@@ -63,8 +64,10 @@ public record NatAddresses(Snapshot rows) {
   }
 
   private boolean isRouted(NatRule connections, String router) {
-    return rows.values(StaticRoute.class, "logical_router", router)
-        .map(StaticRoute::getIpPrefix)
+    return Stream.concat(
+            rows.values(StaticRoute.class, "logical_router", router).map(StaticRoute::getIpPrefix),
+            rows.values(LearnedRoute.class, "logical_router", router)
+                .map(LearnedRoute::getIpPrefix))
         .anyMatch(prefix -> !prefix.endsWith("/0") && overlaps(connections, prefix));
   }
 
@@ -79,11 +82,19 @@ public record NatAddresses(Snapshot rows) {
             .flatMap(
                 link ->
                     rows.values(LogicalSwitchPort.class, "logical_switch", link.getLogicalSwitch()))
-            .flatMap(one -> PortAddresses.listed(one).stream());
+            .flatMap(NatAddresses::addresses);
     var learned =
         rows.values(MacBinding.class, "logical_port", port.getName())
             .flatMap(binding -> AddressText.address(binding.getIp()).stream());
     return Stream.concat(listed, learned);
+  }
+
+  private static Stream<Address> addresses(LogicalSwitchPort port) {
+    var permitted =
+        port.getPortSecurityList().stream()
+            .flatMap(text -> Stream.of(text.split("[\\s,]+|/\\d+", -1)))
+            .flatMap(word -> AddressText.address(word).stream());
+    return Stream.concat(PortAddresses.listed(port).stream(), permitted);
   }
 
   private static boolean overlaps(NatRule connections, String prefix) {

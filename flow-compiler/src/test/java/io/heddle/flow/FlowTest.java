@@ -248,6 +248,8 @@ class FlowTest {
     var known = new HashSet<>(List.of(Table.SWITCH_IN_CHOOSE));
     // These track in place of ROUTER_IN_NAT or GATEWAY.
     known.addAll(List.of(Table.ROUTER_IN_TRACK, Table.ROUTER_IN_RETURN, Table.GATEWAY_TRACK));
+    // A packet that is too long for its tunnel comes here in place of SWITCH_OUT_TRACK.
+    known.add(Table.TUNNEL_OUT);
     for (var way : WAYS) {
       assertTrue(way.size() <= Bounds.RECIRCULATIONS, way::toString);
       known.addAll(way);

@@ -74,6 +74,7 @@ class KeptFlowsIT extends LabTest {
             keeper.await(output -> output.contains("Restored"), PATIENCE);
             first.assertReaches("10.0.0.2");
             assertFalse(hasFlow(third));
+            assertEquals("nx-match", host.ofctl("get-frags", "br-int").strip());
             host.vsctl("set", "Interface", "tap-vm3", "external_ids:iface-id=p3");
           });
       first.awaitReaches("10.0.0.3", PATIENCE);

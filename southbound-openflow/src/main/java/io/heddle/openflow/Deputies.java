@@ -23,7 +23,10 @@ final class Deputies {
   /** Time between receipts without packets, while switches need heartbeats. */
   static final Duration PULSE = Duration.ofSeconds(4);
 
-  /** Time limit for any receipt while switches need heartbeats; shorter than those last. */
+  /**
+   * Time limit for any receipt while switches need heartbeats; shorter than they send copies of DNS
+   * queries.
+   */
   static final Duration SILENCE = Duration.ofSeconds(8);
 
   private final ChassisDirectory directory;

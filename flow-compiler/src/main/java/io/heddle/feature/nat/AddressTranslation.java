@@ -190,6 +190,7 @@ public final class AddressTranslation implements Feature {
             Match.ALL.and(Field.CT_STATE, established.or(reply), established.or(reply)),
             Match.ALL
                 .and(Flag.TRANSLATES, true)
+                .and(Flag.FAULTY_NAT, false)
                 .and(Field.CT_STATE, established, established.or(reply)))) {
       out.flow(
           layer,
@@ -309,7 +310,7 @@ public final class AddressTranslation implements Feature {
   private static List<Way> leaving(
       Selection.Effect effect, Nats.Rule rule, Gate gate, Reads network) {
     if (effect == Selection.Effect.REFUSE) {
-      var actions = new ArrayList<Action>(List.of(set(Flag.TRANSLATES)));
+      var actions = new ArrayList<Action>(List.of(set(Flag.TRANSLATES), set(Flag.FAULTY_NAT)));
       actions.addAll(gate.existing(Table.TRANSLATED));
       return List.of(new Way(GatewayRouters.leaving(gate, network), actions));
     }

@@ -201,6 +201,9 @@ public record FormatVersion(int version, String schema) {
   /** From this version on, there are ResolvedAlias rows. */
   public static final int DNS_ALIASES = 9;
 
+  /** From this version on, the settings of a host can turn a capability of its datapath off. */
+  public static final int CAPABILITIES_OFF = 9;
+
   /** From this version on, EvpnRoute rows show static MAC addresses. */
   public static final int EVPN_STICKY_MACS = 9;
 

@@ -30,6 +30,8 @@ import java.util.Set;
 public final class EndedConnections {
   public static final EndedConnections NONE = new EndedConnections(Set.of(), List.of());
 
+  private static final int TCP = 6;
+
   private static final int REQUESTS_AT_ONCE = 16;
 
   /** Beyond these, each new service takes one request for all zones, so that updates go on. */
@@ -113,6 +115,7 @@ public final class EndedConnections {
     if (NatChanges.released(connections, rules)
         .filter(ip -> !addresses.isOfRouter(ip))
         .isPresent()) {
+      all.add(new Ended(use, zone, TCP));
       all.add(new Ended(use, zone, 0));
     }
   }

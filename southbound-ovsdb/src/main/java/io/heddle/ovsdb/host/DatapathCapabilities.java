@@ -1,6 +1,7 @@
 package io.heddle.ovsdb.host;
 
 import io.heddle.model.net.DatapathCapability;
+import io.heddle.model.schema.FormatVersion;
 import io.heddle.ovsdb.host.HostRows.Bridge;
 import io.heddle.ovsdb.host.HostRows.OpenVSwitch;
 import java.util.Map;
@@ -24,7 +25,7 @@ final class DatapathCapabilities {
   /**
    * Capabilities by {@link DatapathCapability#key}, without those that the host does not report.
    */
-  static Map<String, String> of(Bridge bridge, HostState host) {
+  static Map<String, String> of(Bridge bridge, HostState host, int version) {
     var reported =
         host.datapath(type(bridge)).map(HostRows.Datapath::capabilities).orElse(Map.of());
     var known = new TreeMap<String, String>();
@@ -34,7 +35,8 @@ final class DatapathCapabilities {
         known.put(capability.key(), String.valueOf(value.equals("true")));
       }
     }
-    if (host.root().filter(root -> !checksLength(root)).isPresent()) {
+    if (version >= FormatVersion.CAPABILITIES_OFF
+        && host.root().filter(root -> !checksLength(root)).isPresent()) {
       known.put(DatapathCapability.CHECK_PKT_LEN.key(), "off");
     }
     return known;

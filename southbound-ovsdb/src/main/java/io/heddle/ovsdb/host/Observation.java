@@ -72,7 +72,8 @@ public record Observation(
     }
     if (FormatVersion.of(snapshot) >= FormatVersion.DATAPATH_CAPABILITIES
         && datapathId.isPresent()) {
-      comparison.capabilities(DatapathCapabilities.of(bridge.orElseThrow(), host));
+      comparison.capabilities(
+          DatapathCapabilities.of(bridge.orElseThrow(), host, FormatVersion.of(snapshot)));
     }
     request.encap().ifPresent(encap -> comparison.encaps(encap, request, host));
 

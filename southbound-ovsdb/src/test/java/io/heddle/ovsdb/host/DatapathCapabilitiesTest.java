@@ -95,7 +95,7 @@ class DatapathCapabilitiesTest {
 
   @Test
   void hostsThatOffloadCheckNoLengthsUnlessTheyAskForIt() {
-    cluster(FormatVersion.DATAPATH_CAPABILITIES);
+    cluster(FormatVersion.CAPABILITIES_OFF);
     reported("system", KERNEL);
     for (var setting : List.of("hw-offload", "userspace-tso-enable")) {
       host.set("Open_vSwitch", root, "other_config", Map.of(setting, "True"));

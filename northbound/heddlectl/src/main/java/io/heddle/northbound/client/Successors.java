@@ -66,17 +66,21 @@ final class Successors {
     return List.copyOf(doubts.values());
   }
 
-  /** The next gateway of a port after the host, unless a preferred one remains. */
+  /** The next gateway of a port after the host, if the host is the preferred or the active one. */
   private static Optional<String> successor(String host, Row port, ListedRows rows) {
     var candidates =
         GatewayChoice.own(port.uuid(), port.as(LogicalRouterPort.class), rows).candidates().stream()
             .flatMap(name -> rows.byName(Chassis.class, name).stream())
             .filter(one -> one.getName().equals(host) || !Drain.is(one))
             .toList();
+    boolean active =
+        host.equals(
+            port.as(LogicalRouterPort.class).getStatusMap().get(GatewayChoice.HOSTING_CHASSIS));
     return candidates.stream()
+        .dropWhile(one -> !one.getName().equals(host))
         .skip(1)
         .findFirst()
-        .filter(any -> candidates.get(0).getName().equals(host))
+        .filter(any -> active || candidates.get(0).getName().equals(host))
         .filter(one -> !RemoteChassis.is(one))
         .map(Chassis::getName);
   }
