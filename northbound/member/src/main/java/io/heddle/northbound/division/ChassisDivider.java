@@ -43,7 +43,7 @@ public final class ChassisDivider implements AutoCloseable {
    * How fast members get hosts.
    *
    * @param settling how long a member must be live before it gets any; doubles each time the member
-   *     is lost
+   *     is lost after it
    * @param longest upper limit of that time
    * @param pause time between two choices of owners, unless the members change
    * @param arrival how long a member that owns hosts, but was not seen yet, may take to appear when

@@ -53,11 +53,15 @@ final class Probation {
     seen.retainAll(view.members());
   }
 
-  /** After a long time live, earlier losses no longer count. */
+  /**
+   * After a long time live, earlier losses no longer count. A loss during the probation moves no
+   * host, so it only begins that time again.
+   */
   private void memberLost(String member, long now) {
     long lived = now - liveSince.remove(member);
     var before = lived > pace.longest().toNanos() ? null : probation.get(member);
-    var next = before == null ? pace.settling() : before.multipliedBy(2);
+    var next =
+        before == null ? pace.settling() : before.multipliedBy(lived < before.toNanos() ? 1 : 2);
     probation.put(member, next.compareTo(pace.longest()) < 0 ? next : pace.longest());
   }
 

@@ -89,6 +89,22 @@ class ProbationTest {
   }
 
   @Test
+  void onlyLossesThatCanMoveHostsProlongTheWait() {
+    pass(1, "m1", "m2", "m3");
+    for (int i = 0; i < 10; i++) {
+      pass(0.5, "m1", "m3");
+      pass(2, "m1", "m2", "m3");
+    }
+    pass(4, "m1", "m2", "m3");
+    assertTrue(current.contains("m2"));
+    pass(0.5, "m1", "m3");
+    pass(9, "m1", "m2", "m3");
+    assertEquals(Set.of("m1", "m3"), current);
+    pass(2, "m1", "m2", "m3");
+    assertTrue(current.contains("m2"));
+  }
+
+  @Test
   void aMemberThatWasCutOffItselfDoesNotBlameTheOthers() {
     for (int i = 0; i < 5; i++) {
       pass(1, "m1", "m2", "m3");
