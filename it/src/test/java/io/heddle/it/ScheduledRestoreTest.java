@@ -9,7 +9,7 @@ import io.heddle.northbound.division.ChassisDivider;
 import io.heddle.northbound.grpc.ApiLimits;
 import io.heddle.northbound.grpc.GrpcSettings;
 import io.heddle.northbound.ovsdb.settings.OvsdbServerSettings;
-import io.heddle.northbound.raft.settings.StoreSettings;
+import io.heddle.northbound.raft.PatientSettings;
 import io.heddle.northbound.upkeep.BackupSchedule;
 import io.heddle.northbound.upkeep.Upkeep;
 import io.heddle.northbound.wiring.NorthboundParts;
@@ -33,7 +33,7 @@ class ScheduledRestoreTest {
     var plain = Installation.Listener.newBuilder().setName("ovsdb").setAddress("0.0.0.0").build();
     var settings =
         new NorthboundParts.Settings(
-            StoreSettings.alone(data.resolve("store")),
+            PatientSettings.alone(data.resolve("store")),
             new GrpcSettings(
                 "127.0.0.1",
                 ports.grpc(),

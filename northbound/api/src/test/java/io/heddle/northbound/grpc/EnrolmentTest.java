@@ -20,8 +20,8 @@ import io.heddle.northbound.authority.Enrolment;
 import io.heddle.northbound.authority.EnrolmentUpkeep;
 import io.heddle.northbound.authority.JoinToken;
 import io.heddle.northbound.authority.MemberJoin;
+import io.heddle.northbound.raft.PatientSettings;
 import io.heddle.northbound.raft.RaftStore;
-import io.heddle.northbound.raft.settings.StoreSettings;
 import io.heddle.runtime.Assembly;
 import io.heddle.runtime.Scheduler;
 import io.heddle.tls.Tls;
@@ -73,7 +73,7 @@ class EnrolmentTest {
   }
 
   private void start(String name) throws Exception {
-    store = parts.add(RaftStore.open(StoreSettings.alone(top.resolve(name))));
+    store = parts.add(RaftStore.open(PatientSettings.alone(top.resolve(name))));
     store
         .commit(
             Edit.observation(

@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.grpc.Context;
 import io.heddle.model.store.Edit;
+import io.heddle.northbound.raft.PatientSettings;
 import io.heddle.northbound.raft.RaftStore;
-import io.heddle.northbound.raft.settings.StoreSettings;
 import io.heddle.v1.api.WatchEvent;
 import io.heddle.v1.api.WatchRequest;
 import java.nio.file.Path;
@@ -34,7 +34,7 @@ class RestartTest {
   @Test
   void receiptsAndWatchesSurviveARestart() throws Exception {
     var transaction = Edit.transaction(aSwitch("s1")).toBuilder().setRequestId("r1").build();
-    var settings = StoreSettings.alone(folder);
+    var settings = PatientSettings.alone(folder);
     var store = RaftStore.open(settings);
     var first = new TestServer(store);
     var receipt = first.commit(transaction);

@@ -10,6 +10,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.protobuf.StatusProto;
+import io.heddle.model.Eventually;
 import io.heddle.model.activity.ActivityReader;
 import io.heddle.model.activity.LogLevels;
 import io.heddle.model.analysis.AccessAnalysis;
@@ -95,7 +96,14 @@ public final class TestServer implements AutoCloseable {
 
   private TestServer(Optional<Path> folder, GrpcSettings settings, int remembered)
       throws CannotListenException {
-    this(folder, RaftStore.open(StoreSettings.alone(folder.orElseThrow())), settings, remembered);
+    this(
+        folder,
+        RaftStore.open(
+            StoreSettings.alone(folder.orElseThrow())
+                .withCommitTimeout(Eventually.PATIENCE)
+                .withOpenTimeout(Eventually.PATIENCE)),
+        settings,
+        remembered);
   }
 
   /** Serves a store that the caller closes. */

@@ -15,8 +15,8 @@ import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
 import io.heddle.model.store.Edit;
 import io.heddle.northbound.access.CannotListenException;
+import io.heddle.northbound.raft.PatientSettings;
 import io.heddle.northbound.raft.RaftStore;
-import io.heddle.northbound.raft.settings.StoreSettings;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.api.RowChange;
@@ -139,13 +139,13 @@ class WatchTest {
 
   @Test
   void watchResumesAfterARestart(@TempDir Path data) throws Exception {
-    try (var store = RaftStore.open(StoreSettings.alone(data));
+    try (var store = RaftStore.open(PatientSettings.alone(data));
         var before = new TestServer(store)) {
       for (int i = 1; i <= 3; i++) {
         before.commit(aSwitch("s" + i));
       }
     }
-    try (var store = RaftStore.open(StoreSettings.alone(data));
+    try (var store = RaftStore.open(PatientSettings.alone(data));
         var after = new TestServer(store)) {
       var events = watch(after, 1);
       assertEquals(WatchEvent.Type.CHANGES, events.next().getType());

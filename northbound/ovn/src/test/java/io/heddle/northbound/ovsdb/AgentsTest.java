@@ -7,8 +7,8 @@ import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.store.Edit;
 import io.heddle.northbound.access.AccessControl;
 import io.heddle.northbound.ovsdb.settings.OvsdbServerSettings;
+import io.heddle.northbound.raft.PatientSettings;
 import io.heddle.northbound.raft.RaftStore;
-import io.heddle.northbound.raft.settings.StoreSettings;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.ChassisPrivate;
 import io.heddle.v1.ClusterVersion;
@@ -35,7 +35,7 @@ class AgentsTest {
   void agentsCanOnlyWriteHeartbeats() throws Exception {
     var access = AccessControl.of(Files.writeString(folder.resolve("access"), "agent loopback\n"));
     var settings = new OvsdbServerSettings("127.0.0.1", 0).withProbe(86_400).withAccess(access);
-    try (var store = RaftStore.open(StoreSettings.alone(folder.resolve("data")))) {
+    try (var store = RaftStore.open(PatientSettings.alone(folder.resolve("data")))) {
       var host =
           List.of(
               Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.SOUTHBOUND).build()),

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonArray;
 import io.heddle.northbound.ovsdb.settings.OvsdbServerSettings;
+import io.heddle.northbound.raft.PatientSettings;
 import io.heddle.northbound.raft.RaftStore;
-import io.heddle.northbound.raft.settings.StoreSettings;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -81,7 +81,7 @@ class MonitorResumeTest {
   void monitorResumesAfterARestart() throws Exception {
     String first;
     String second;
-    try (var store = RaftStore.open(StoreSettings.alone(data));
+    try (var store = RaftStore.open(PatientSettings.alone(data));
         var server = serve(store);
         var peer = peer(server)) {
       addSwitch(peer, "a");
@@ -97,7 +97,7 @@ class MonitorResumeTest {
         assertFalse(since(other, never).get(0).getAsBoolean(), "no revision is negative");
       }
     }
-    try (var store = RaftStore.open(StoreSettings.alone(data));
+    try (var store = RaftStore.open(PatientSettings.alone(data));
         var server = serve(store);
         var peer = peer(server)) {
       assertEquals(second, assertResumed(since(peer, second)));
@@ -111,7 +111,7 @@ class MonitorResumeTest {
       copy();
     }
     // The folder is as kill -9 leaves it: the commit of "c" is only in the log.
-    try (var store = RaftStore.open(StoreSettings.alone(copy));
+    try (var store = RaftStore.open(PatientSettings.alone(copy));
         var server = serve(store);
         var peer = peer(server)) {
       assertResumed(since(peer, first), "b", "c");

@@ -10,8 +10,8 @@ import io.heddle.model.Eventually;
 import io.heddle.model.Needs;
 import io.heddle.northbound.access.AccessControl;
 import io.heddle.northbound.ovsdb.settings.OvsdbServerSettings;
+import io.heddle.northbound.raft.PatientSettings;
 import io.heddle.northbound.raft.RaftStore;
-import io.heddle.northbound.raft.settings.StoreSettings;
 import io.heddle.tls.Pki;
 import io.heddle.tls.Tls;
 import io.heddle.tls.TlsFiles;
@@ -52,7 +52,7 @@ class OvsdbTlsTest {
     Files.writeString(file, "write certificate operator\nread certificate reader\n");
     access = AccessControl.of(file);
     access.watch(Duration.ofMillis(20), complaint -> {});
-    store = RaftStore.open(StoreSettings.alone(folder.resolve("data")));
+    store = RaftStore.open(PatientSettings.alone(folder.resolve("data")));
     var settings = new OvsdbServerSettings("127.0.0.1", 0).withProbe(86_400);
     var tls = Optional.of(new Tls(pki.files("heddle")));
     server = OvsdbServer.of(store, store.membership(), settings.withTls(tls).withAccess(access));

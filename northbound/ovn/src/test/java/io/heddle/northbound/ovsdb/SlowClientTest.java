@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonObject;
 import io.heddle.northbound.ovsdb.settings.OvsdbServerSettings;
+import io.heddle.northbound.raft.PatientSettings;
 import io.heddle.northbound.raft.RaftStore;
-import io.heddle.northbound.raft.settings.StoreSettings;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -90,7 +90,7 @@ class SlowClientTest {
     var limits = TestOvsdbServers.LIMITS.withCommits(REMEMBERED);
     var settings =
         new OvsdbServerSettings(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), limits);
-    try (var store = RaftStore.open(StoreSettings.alone(data));
+    try (var store = RaftStore.open(PatientSettings.alone(data));
         var server = OvsdbServer.of(store, store.membership(), settings);
         var quick = new JsonClient(server.address().getPort());
         var slow = slow(server)) {

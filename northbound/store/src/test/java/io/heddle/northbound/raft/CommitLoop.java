@@ -2,7 +2,6 @@ package io.heddle.northbound.raft;
 
 import io.heddle.model.state.Outcome;
 import io.heddle.model.store.Edit;
-import io.heddle.northbound.raft.settings.StoreSettings;
 import io.heddle.runtime.BackgroundTasks;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.Transaction;
@@ -66,7 +65,7 @@ public final class CommitLoop {
   public static void main(String[] args) throws InterruptedException {
     int inFlight = Integer.parseInt(args[2]);
     int commits = Integer.parseInt(args[3]);
-    try (var store = RaftStore.open(StoreSettings.alone(Path.of(args[0])))) {
+    try (var store = RaftStore.open(PatientSettings.alone(Path.of(args[0])))) {
       tell("open");
       var room = new Semaphore(inFlight);
       for (int i = 0; i < commits; i++) {

@@ -75,7 +75,7 @@ class DamagedLogTest {
   }
 
   private static StoreSettings settings(Path folder) {
-    return StoreSettings.alone(folder).withSegmentBytes(FILE_BYTES);
+    return PatientSettings.alone(folder).withSegmentBytes(FILE_BYTES);
   }
 
   /** About 2.5 MB, which overwrite the rows of the transaction before. */

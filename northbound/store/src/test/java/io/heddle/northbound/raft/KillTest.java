@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.heddle.model.Rotation;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
-import io.heddle.northbound.raft.settings.StoreSettings;
 import io.heddle.v1.LogicalSwitch;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -45,7 +44,7 @@ class KillTest {
       commitUntilKilled("k" + kill, kill == 1 ? 0 : 1 + random.nextInt(500));
       assertTrue(kill == 1 || acknowledged.size() > before, "it was killed before it did anything");
     }
-    try (var store = RaftStore.open(StoreSettings.alone(data))) {
+    try (var store = RaftStore.open(PatientSettings.alone(data))) {
       assertAllThereOnce(store.snapshot());
       long newest = store.snapshot().revision();
       long seen = newest - newest / 3;

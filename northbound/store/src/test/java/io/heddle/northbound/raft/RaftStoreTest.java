@@ -13,7 +13,6 @@ import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Edit;
 import io.heddle.model.store.Store.UnavailableException;
 import io.heddle.northbound.raft.settings.RaftLimits;
-import io.heddle.northbound.raft.settings.StoreSettings;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Transaction;
@@ -49,7 +48,7 @@ public class RaftStoreTest {
 
   @BeforeEach
   void open() {
-    store = RaftStore.open(StoreSettings.alone(data));
+    store = RaftStore.open(PatientSettings.alone(data));
   }
 
   @AfterEach

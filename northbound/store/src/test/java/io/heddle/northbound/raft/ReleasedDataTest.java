@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.google.protobuf.TextFormat;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Snapshot;
-import io.heddle.northbound.raft.settings.StoreSettings;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -34,7 +33,7 @@ class ReleasedDataTest {
   @ValueSource(ints = {5, 6, 7, 8})
   void storeOfAReleaseOpensCompletely(int version) throws Exception {
     unpack(resource(version + ".zip"));
-    try (var store = RaftStore.open(StoreSettings.alone(data));
+    try (var store = RaftStore.open(PatientSettings.alone(data));
         var expected = resource(version + ".txt")) {
       assertEquals(
           new String(expected.readAllBytes(), StandardCharsets.UTF_8), listing(store.snapshot()));

@@ -74,7 +74,8 @@ class ReplicatedHistoryTest {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void historyComesFromTheCheckpointOrFromTheSnapshot(boolean withCheckpoint) throws Exception {
-    var settings = StoreSettings.alone(data).withSegmentBytes(StoreSettings.SMALLEST_SEGMENT_BYTES);
+    var settings =
+        PatientSettings.alone(data).withSegmentBytes(StoreSettings.SMALLEST_SEGMENT_BYTES);
     List<HistoryEntry> before;
     long first;
     try (var store = RaftStore.open(settings)) {
@@ -112,7 +113,7 @@ class ReplicatedHistoryTest {
   @Test
   void conflictDelaysTheRollbackAndIsAProblem() throws Exception {
     var problems = new Problems();
-    try (var store = RaftStore.open(StoreSettings.alone(data))) {
+    try (var store = RaftStore.open(PatientSettings.alone(data))) {
       raiseVersion(store);
       commit(store, overdue("blue"));
       long later = commit(store, put("blue", "newer")).getRevision();

@@ -31,7 +31,7 @@ class StoppedStoreTest {
   private Snapshot write(boolean compacted) throws Exception {
     try (var store =
         RaftStore.open(
-            StoreSettings.alone(data).withSegmentBytes(StoreSettings.SMALLEST_SEGMENT_BYTES))) {
+            PatientSettings.alone(data).withSegmentBytes(StoreSettings.SMALLEST_SEGMENT_BYTES))) {
       for (int i = 0; i < 20; i++) {
         store
             .commit(Edit.transaction(Edit.put(LogicalSwitch.newBuilder().setName("s" + i).build())))

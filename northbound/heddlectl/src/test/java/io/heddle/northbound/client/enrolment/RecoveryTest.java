@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.heddle.model.Eventually;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Outcome;
@@ -195,7 +196,12 @@ class RecoveryTest {
   /** Starts the store, and commits the first operation before the others. */
   private Snapshot commit(String machine, Operation... operations) throws IOException {
     var seed = new StoreSeed(top.resolve(machine).resolve("store"));
-    try (var store = RaftStore.open(StoreSettings.alone(seed.folder()).withMember("m1"))) {
+    try (var store =
+        RaftStore.open(
+            StoreSettings.alone(seed.folder())
+                .withCommitTimeout(Eventually.PATIENCE)
+                .withOpenTimeout(Eventually.PATIENCE)
+                .withMember("m1"))) {
       if (seed.exists()) {
         seed.commitTo(store, Scheduler.system());
       }

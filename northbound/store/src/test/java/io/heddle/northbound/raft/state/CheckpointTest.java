@@ -9,12 +9,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.heddle.model.apply.StateMachine;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Edit;
+import io.heddle.northbound.raft.PatientSettings;
 import io.heddle.northbound.raft.RaftStore;
 import io.heddle.northbound.raft.cluster.StoreFolder;
 import io.heddle.northbound.raft.settings.RaftLimits;
 import io.heddle.northbound.raft.settings.StoreOpenException;
 import io.heddle.northbound.raft.settings.StoreOpenException.Reason;
-import io.heddle.northbound.raft.settings.StoreSettings;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.Transaction;
 import java.io.ByteArrayOutputStream;
@@ -40,7 +40,7 @@ class CheckpointTest {
   @TempDir Path copy;
 
   private RaftStore open(Path folder) {
-    return RaftStore.open(StoreSettings.alone(folder));
+    return RaftStore.open(PatientSettings.alone(folder));
   }
 
   private static Path raft(Path folder) {
