@@ -3,6 +3,7 @@ package io.heddle.it.packets;
 import io.heddle.compiler.CompileLoop;
 import io.heddle.compiler.Network;
 import io.heddle.feature.Features;
+import io.heddle.flow.Table;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.bgp.Announcements;
 import io.heddle.model.cluster.Ownership;
@@ -35,6 +36,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** A network whose chassis hv0 is a real switch; all other chassis exist only as rows. */
 final class SingleSwitchNetwork implements AutoCloseable {
@@ -160,8 +162,12 @@ final class SingleSwitchNetwork implements AutoCloseable {
       return (int) (count(LOOKUP) - count(UNDERLAY) - 1);
     }
 
+    /** A trace also follows the further pass that only a packet too long for its tunnel has. */
     private long count(Pattern pattern) {
-      return pattern.matcher(text).results().count();
+      return Stream.of(text.split("(?m)^recirc\\(", -1))
+          .filter(pass -> !pass.contains("Resuming from table " + Table.TUNNEL_ERROR.number()))
+          .flatMap(pass -> pattern.matcher(pass).results())
+          .count();
     }
   }
 }
