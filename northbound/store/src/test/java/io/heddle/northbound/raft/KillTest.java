@@ -75,6 +75,9 @@ class KillTest {
       // the kill count too.
       process.toHandle().destroyForcibly();
       while (take(lines)) {}
+    } finally {
+      // After a failure, it would keep the output of the test run open for ever.
+      process.destroyForcibly();
     }
     process.waitFor();
   }
