@@ -38,7 +38,7 @@ class KeptFlowsIT extends LabTest {
 
   /** These are the steps of "ovs-ctl restart". */
   @Test
-  void aReloadKeepsThem() {
+  void aReloadKeepsThemAndAFlushIsRepaired() {
     withoutController(
         () -> {
           var before = flows();
@@ -52,6 +52,14 @@ class KeptFlowsIT extends LabTest {
           assertEquals(before, flows());
           first.assertReaches("10.0.0.2");
         });
+    // Open vSwitch empties a bridge without a primary controller when its fail mode changes.
+    var before = flows();
+    for (int i = 0; i < 2; i++) {
+      host.vsctl("set-fail-mode", "br-int", "standalone");
+      Northbound.await(
+          "the mode", PATIENCE, () -> host.vsctl("get-fail-mode", "br-int").contains("secure"));
+      Northbound.await("the flows", PATIENCE, () -> flows().equals(before));
+    }
   }
 
   @Test

@@ -62,6 +62,9 @@ final class FlowInstaller {
   /** Whether the next session may be using {@link #plan}. */
   private boolean ended;
 
+  /** Whether the switch may have lost its flows since it was last asked for them. */
+  private boolean emptied;
+
   FlowInstaller(
       SwitchSession session,
       Dialogue dialogue,
@@ -139,6 +142,15 @@ final class FlowInstaller {
         readSummary();
       }
     }
+  }
+
+  /**
+   * Open vSwitch deletes all flows when the bridge's fail mode changes, or when a primary
+   * controller comes or goes.
+   */
+  void emptied() {
+    emptied = true;
+    proceed();
   }
 
   /** Takes the expected multipart reply; returns false if no read-back is in progress. */
@@ -234,7 +246,10 @@ final class FlowInstaller {
 
   /** Sends the next changes unless a request is in progress. */
   private void proceed() {
-    if (dialogue.isIn(SessionStage.PLAN) && plan.isWhole()) {
+    if (emptied && dialogue.isIn(SessionStage.CURRENT)) {
+      emptied = false;
+      readSummary();
+    } else if (dialogue.isIn(SessionStage.PLAN) && plan.isWhole()) {
       if (!inventory.hasSummary()) {
         var bundle = compare();
         if (bundle.isEmpty()) {

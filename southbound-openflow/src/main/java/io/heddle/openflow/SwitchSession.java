@@ -204,6 +204,7 @@ final class SwitchSession {
           flows.barrierPassed();
         }
       }
+      case Protocol.FLOW_REMOVED -> flows.emptied();
       case Protocol.ERROR -> error(SwitchError.of(message));
       default -> {}
     }

@@ -50,7 +50,12 @@ public final class FlowBytes {
     int mod = out.size();
     out.u64(cookie).u64(0).u8(key.table().number()).u8(Protocol.FLOW_ADD);
     out.u16(0).u16(0).u16(key.priority());
-    out.u32(Protocol.NO_BUFFER).u32(Protocol.ANY).u32(Protocol.ANY).u16(0).zeros(2);
+    // Every host has this flow, so its removal shows that the tables were emptied.
+    int flags =
+        key.table() == Table.PRESENCE && key.match().equals(Match.ALL)
+            ? Protocol.FLOW_REPORTS_REMOVAL
+            : 0;
+    out.u32(Protocol.NO_BUFFER).u32(Protocol.ANY).u32(Protocol.ANY).u16(flags).zeros(2);
     match(out, key.match());
     if (!actions.isEmpty() && actions.get(0) instanceof Action.Police police) {
       if (limited) {

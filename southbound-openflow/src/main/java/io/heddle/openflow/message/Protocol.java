@@ -20,6 +20,7 @@ public final class Protocol {
   public static final int FEATURES_REPLY = 6;
   public static final int SET_CONFIG = 9;
   public static final int PACKET_IN = 10;
+  public static final int FLOW_REMOVED = 11;
   public static final int PACKET_OUT = 13;
   public static final int FLOW_MOD = 14;
   public static final int MULTIPART_REQUEST = 18;
@@ -37,6 +38,11 @@ public final class Protocol {
   // ofp_flow_mod, section 7.3.4.1.
   public static final int FLOW_ADD = 0;
   public static final int FLOW_DELETE = 3;
+
+  /** The flag OFPFF_SEND_FLOW_REM, and the bit of OFPRR_DELETE among asynchronous messages. */
+  public static final int FLOW_REPORTS_REMOVAL = 1;
+
+  public static final int REMOVED_BY_DELETION = 1 << 2;
   public static final long NO_BUFFER = 0xffff_ffffL;
   public static final long ANY = 0xffff_ffffL;
   public static final int ALL_TABLES = 0xff;

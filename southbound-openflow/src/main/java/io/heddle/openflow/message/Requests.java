@@ -67,9 +67,9 @@ public final class Requests {
   }
 
   /**
-   * Several messages with one ID. The switch sends packet-ins that flows ask for and no other
-   * asynchronous messages (port status, removed flows). Slaves get them too, so that they notice a
-   * master that does not answer. Flows can match the ports of first fragments.
+   * Several messages with one ID. The switch sends the packet-ins and notices of deletion that
+   * flows ask for, and no other asynchronous messages. Slaves get packet-ins too, so that they
+   * notice a master that does not answer. Flows can match the ports of first fragments.
    */
   public static byte[] configuration(int xid) {
     var out = message(Protocol.EXPERIMENTER, xid, 20);
@@ -79,7 +79,9 @@ public final class Requests {
     header(out, Protocol.SET_ASYNC, xid, 32)
         .u32(Protocol.PACKETS_OF_ACTIONS)
         .u32(Protocol.PACKETS_OF_ACTIONS)
-        .zeros(16);
+        .zeros(8)
+        .u32(Protocol.REMOVED_BY_DELETION)
+        .zeros(4);
     header(out, Protocol.SET_CONFIG, xid, 12)
         .u16(Protocol.FRAGMENTS_NX_MATCH)
         .u16(Protocol.MISS_SEND_LENGTH);

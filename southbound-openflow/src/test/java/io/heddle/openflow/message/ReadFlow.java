@@ -72,7 +72,7 @@ record ReadFlow(Flow.Key key, long cookie, List<Action> actions, Optional<Table>
     expect("command and timeouts", in, 1, Protocol.FLOW_ADD, 2, 0, 2, 0);
     int priority = in.getShort() & 0xffff;
     expect("buffer and outputs", in, 4, -1, 4, -1, 4, -1);
-    expect("flags", in, 2, 0, 2, 0);
+    expect("flags", in, 2, table == Table.PRESENCE && priority == 1 ? 1 : 0, 2, 0);
     var match = match(in);
     var actions = List.<Action>of();
     var next = Optional.<Table>empty();
