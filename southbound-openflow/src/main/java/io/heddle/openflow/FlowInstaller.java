@@ -18,6 +18,7 @@ import io.heddle.plan.FlowSum;
 import io.heddle.plan.Layer;
 import io.heddle.plan.Plans.PlanChange;
 import io.heddle.plan.Units;
+import io.heddle.v1.Chassis;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Optional;
@@ -317,12 +318,16 @@ final class FlowInstaller {
   }
 
   private void send(Bundle bundle) {
+    var rows = board.directory().network();
     var ending =
         EndedConnections.of(
             bundle,
             plan.zoned(),
             reconciler.zones().backends(),
-            new NatAddresses(board.directory().network()));
+            new NatAddresses(rows),
+            rows.get(Chassis.class, chassis)
+                .filter(row -> row.getOtherConfigOrDefault("datapath-type", "").equals("system"))
+                .isPresent());
     update.begin(bundle, plan.revision(), ending, meters().possible());
   }
 

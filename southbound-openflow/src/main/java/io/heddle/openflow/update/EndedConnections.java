@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Connections with back ends that load balancers do not use any more, those that began before their
@@ -31,6 +32,9 @@ public final class EndedConnections {
   public static final EndedConnections NONE = new EndedConnections(Set.of(), List.of());
 
   private static final int TCP = 6;
+
+  /** TCP, UDP, GRE, ESP and SCTP. */
+  private static final List<Integer> USUAL_PROTOCOLS = List.of(TCP, 17, 47, 50, 132);
 
   private static final int REQUESTS_AT_ONCE = 16;
 
@@ -45,6 +49,17 @@ public final class EndedConnections {
   private record Ended(BackendUse with, OptionalInt zone, int protocol) {
     Ended(BackendUse with, OptionalInt zone) {
       this(with, zone, with.protocol());
+    }
+
+    /**
+     * Before Open vSwitch 3.1.5, 3.2.3 and 3.3.1, the userspace datapath aborts if it deletes an
+     * ICMPv6 connection.
+     */
+    Stream<Ended> withoutIcmpv6() {
+      var address = with.rule().map(NatRule::network).orElseGet(with::service);
+      return protocol == 0 && address.family() == Family.IPV6
+          ? USUAL_PROTOCOLS.stream().map(one -> new Ended(with, zone, one))
+          : Stream.of(this);
     }
 
     boolean hitsValid(BackendUses used) {
@@ -68,9 +83,14 @@ public final class EndedConnections {
    * @param bundle changes after which the switch has no flow with certain back ends
    * @param zoned the flows of the plan that show the conntrack zones of ports and routers
    * @param used the back ends and NAT rules after the bundle
+   * @param kernel whether the switch is known to have the kernel datapath
    */
   public static EndedConnections of(
-      Bundle bundle, Iterable<Flow> zoned, BackendUses used, NatAddresses addresses) {
+      Bundle bundle,
+      Iterable<Flow> zoned,
+      BackendUses used,
+      NatAddresses addresses,
+      boolean kernel) {
     var uses = bundle.ended();
     if (uses.isEmpty()) {
       return NONE;
@@ -100,7 +120,8 @@ public final class EndedConnections {
         in.get().forEach(zone -> all.add(new Ended(use, OptionalInt.of(zone))));
       }
     }
-    return new EndedConnections(uses, all);
+    return new EndedConnections(
+        uses, kernel ? all : all.stream().flatMap(Ended::withoutIcmpv6).distinct().toList());
   }
 
   /**
