@@ -37,7 +37,7 @@ import java.util.stream.Stream;
  * with external_ids:ovn_port, and their QoS rows; external_ids:ovn-installed of interfaces; limits
  * of connection tracking zones. It adds a missing row of table Datapath for the bridge's datapath
  * type. On a host that comes from OVN it also writes what {@link OvnHost} describes. Apart from the
- * rows of {@link SampleExport}, it changes nothing else.
+ * rows of {@link SampleExport} and {@link PrefixTables}, it changes nothing else.
  *
  * @param edits changes, in this order
  * @param unsettled settings that Open vSwitch has not applied; a problem only if that lasts
@@ -136,6 +136,7 @@ public record HostConfiguration(
     if (!ALL_TAGS.contains(root.get().otherConfig().getOrDefault(VLAN_LIMIT, ""))) {
       edits.add(new HostEdit.SetSetting(root.get().uuid(), VLAN_LIMIT, "0"));
     }
+    edits.addAll(PrefixTables.edits(host, root.get(), bridge.get()));
     boolean service =
         FormatVersion.of(snapshot) >= FormatVersion.SERVICE_CONTROLLERS
             || KeptRows.exist(chassis, snapshot);

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** One change to a host's configuration. */
@@ -60,6 +61,25 @@ public sealed interface HostEdit {
     @Override
     public List<Operation> operations(int number) {
       return List.of(RowEdits.update("Bridge", bridge, columns));
+    }
+  }
+
+  /** Gives some tables of a bridge one new row. */
+  record AddFlowTable(UUID bridge, List<Integer> tables, RowValues columns) implements HostEdit {
+    @Override
+    public List<Operation> operations(int number) {
+      var row = RowEdits.newRow("table" + number);
+      var entries = tables.stream().collect(Collectors.toMap(Integer::longValue, table -> row));
+      return List.of(
+          RowEdits.insert(PrefixTables.TABLE, row, columns),
+          RowEdits.put("Bridge", bridge, "flow_tables", entries));
+    }
+  }
+
+  record SetFlowTable(UUID table, RowValues columns) implements HostEdit {
+    @Override
+    public List<Operation> operations(int number) {
+      return List.of(RowEdits.update(PrefixTables.TABLE, table, columns));
     }
   }
 

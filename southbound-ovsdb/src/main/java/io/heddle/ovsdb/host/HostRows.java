@@ -76,6 +76,7 @@ public final class HostRows {
           .put("CT_Zone", Set.of("limit", "timeout_policy", "external_ids"))
           .put("QoS", Set.of("queues", "other_config", "external_ids"))
           .put("Queue", Set.of("other_config", "external_ids"))
+          .put(PrefixTables.TABLE, Set.of("prefixes", "external_ids"))
           .put(SampleExport.SETS, Set.of("id", "bridge", "ipfix"))
           .put(SampleExport.EXPORTERS, Set.of("targets", "other_config"))
           .buildOrThrow();

@@ -36,10 +36,12 @@ public record HostState(
     Map<UUID, Shaping> shapings,
     Map<UUID, Queue> queues,
     Map<UUID, Zone> zones,
+    Map<UUID, RowValues> flowTables,
     SampleExport samples,
     PortIndex index) {
   public static HostState empty() {
     return new HostState(
+        HashMap.empty(),
         HashMap.empty(),
         HashMap.empty(),
         HashMap.empty(),
@@ -68,6 +70,7 @@ public record HostState(
         after(shapings, changes, "QoS", Shaping::of),
         after(queues, changes, "Queue", Queue::of),
         after(zones, changes, "CT_Zone", Zone::of),
+        after(flowTables, changes, PrefixTables.TABLE, (uuid, row) -> row),
         new SampleExport(
             after(samples.sets(), changes, SampleExport.SETS, (uuid, row) -> row),
             after(samples.exporters(), changes, SampleExport.EXPORTERS, (uuid, row) -> row)),

@@ -43,6 +43,7 @@ public final class Outdated {
     }
     outdated.infrastructure |=
         !changes.table("Controller").isEmpty()
+            || !changes.table(PrefixTables.TABLE).isEmpty()
             || !before
                 .root()
                 .map(OpenVSwitch::settings)
