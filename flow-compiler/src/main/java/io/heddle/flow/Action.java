@@ -7,6 +7,7 @@ import java.util.Optional;
 public sealed interface Action extends GroupActions, PacketActions, StatefulActions
     permits PacketActions.Load,
         PacketActions.Move,
+        PacketActions.Stacked,
         Action.Output,
         Action.Resubmit,
         GroupActions.Multipath,
@@ -34,6 +35,8 @@ public sealed interface Action extends GroupActions, PacketActions, StatefulActi
     R load(Load load);
 
     R move(Move move);
+
+    R stacked(Stacked stacked);
 
     R output(Output output);
 

@@ -118,7 +118,14 @@ public sealed interface ArrivalTables permits Table {
   /** Finds packets from tunnels that access rules must let pass. */
   Table TUNNEL_EXEMPT =
       Table.at(Stage.ARRIVAL, 6)
-          .matching(ETH_SRC, VLAN_TCI)
+          .matching(
+              ETH_SRC,
+              Field.ETH_DST,
+              VLAN_TCI,
+              Field.ETH_TYPE,
+              Field.IP_PROTO,
+              Field.ICMPV4_TYPE,
+              Field.ICMPV6_TYPE)
           .otherwiseNext()
           .banded(TunnelExemptBands.class)
           .dropping(DropCause.NONE);
@@ -127,6 +134,12 @@ public sealed interface ArrivalTables permits Table {
   interface TunnelExemptBands {
     /** The controller's rejections, which a tag marks; first, because no rule applies to them. */
     Band REJECTIONS = Band.at(100);
+
+    /**
+     * Copies of long packets, and the kernel's errors about them; above replies, whose bit these
+     * have.
+     */
+    Band KERNEL_ERRORS = Band.of(95, 96);
 
     /** Replies, which a bit of their source address marks. */
     Band ANSWERS = Band.at(90);

@@ -16,12 +16,15 @@ public sealed interface ControlTables permits Table {
   /** Chooses the source address of a router's ICMP error. */
   Table ROUTER_ERROR =
       Table.at(Stage.ROUTER_ERRORS, 0)
-          .matching(FieldSets.ENDS, PUNT)
+          .matching(FieldSets.ENDS, PUNT, Field.FLAGS)
           .banded(ErrorBands.class)
           .dropping(DropCause.NOT_ANSWERED);
 
   /** The priorities of {@link Table#ROUTER_ERROR}, from the highest. */
   interface ErrorBands {
+    /** Errors of the kernel's tunnels; first, because they are complete already. */
+    Band KERNEL_ERRORS = Band.at(600);
+
     /** Refusals of packets to the router or its services, from the address that they were for. */
     Band REFUSALS = Band.at(500);
 

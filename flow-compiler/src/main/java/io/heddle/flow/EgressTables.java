@@ -170,16 +170,26 @@ public sealed interface EgressTables permits Table {
   /** Finds the connections of packets that stateful rules are about. */
   Table SWITCH_OUT_TRACK =
       Table.at(Stage.EGRESS, 10)
-          .matching(DATAPATH, FLAGS, ETH_DST, ETH_TYPE, IP_PROTO, ICMPV6_TYPE)
+          .matching(FieldSets.ENDS, CLASS, FLAGS, ETH_DST, IP_FRAG, ICMPV6_TYPE)
           .otherwiseNext()
           .recirculating()
+          .banded(FilterTables.TrackBands.class)
           .dropping(DropCause.NONE);
 
   /** Finds the rule that accepted the connection of a reply. */
   Table SWITCH_OUT_REPLIES =
       Table.at(Stage.EGRESS, 12)
           .matching(
-              DATAPATH, CLASS, ETH_TYPE, IP_FRAG, CT_STATE, CT_LABEL, OUTPORT, FLAGS, Field.ETH_SRC)
+              DATAPATH,
+              CLASS,
+              ETH_TYPE,
+              IP_FRAG,
+              IP_PROTO,
+              CT_STATE,
+              CT_LABEL,
+              OUTPORT,
+              FLAGS,
+              Field.ETH_SRC)
           .dropping(DropCause.NONE);
 
   /** Finds it for connections whose last datagram had fragments, as SWITCH_IN_FRAGMENTED does. */

@@ -28,6 +28,8 @@ public enum Field {
   OUTPORT("reg15", 0x0001, 15, 32),
   /** The chosen port of a forwarding group, counted from 0. */
   FORWARDING_MEMBER(OUTPORT),
+  /** A hash of the IP address of a next hop. */
+  NEIGHBOUR_KEY(OUTPORT),
   /**
    * What a gateway does while another one replaces it: waiting, or claiming its ports. The flow
    * that looks it up sets the output port again if it needs one.
@@ -71,6 +73,10 @@ public enum Field {
    * or hairpin_snat_ip. For a reply to such a packet, its destination.
    */
   HAIRPIN_ADDRESS(NEXTHOP_IPV6),
+  /** The destination of a request while connection tracking replaces it by that of a back end. */
+  SERVICE_ADDRESS(NEXTHOP_IPV6),
+  /** Its port. */
+  SERVICE_PORT(NEXTHOP_IPV4),
   /** {@link Register#ROUTE_TABLE} and the {@link Flag flags} from 16 on. */
   ROUTE_TABLE("reg5", 0x0001, 5, 32),
   /**

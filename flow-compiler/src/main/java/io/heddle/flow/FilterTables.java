@@ -51,15 +51,74 @@ public sealed interface FilterTables permits Table {
   /** Finds the connections of packets that stateful rules are about. */
   Table SWITCH_IN_TRACK =
       Table.at(Stage.FILTER, 6)
-          .matching(DATAPATH, FLAGS, ETH_DST, ETH_TYPE, IP_PROTO, ICMPV6_TYPE)
+          .matching(DATAPATH, CLASS, FLAGS, ETH_DST, ETH_TYPE, IP_PROTO, IP_FRAG, ICMPV6_TYPE)
           .otherwiseNext()
           .recirculating()
+          .banded(TrackBands.class)
           .dropping(DropCause.NONE);
+
+  /**
+   * Does so for TCP and UDP in switches with services, and translates known requests in the same
+   * call.
+   */
+  Table SWITCH_IN_TRANSLATE =
+      Table.at(Stage.FILTER, 7)
+          .matching(FieldSets.ENDS, CLASS, SERVICE, CT_STATE, IP_FRAG)
+          .otherwiseNext()
+          .branch()
+          .recirculating()
+          .banded(TrackBands.class)
+          .dropping(DropCause.NONE);
+
+  /**
+   * The priorities of {@link Table#SWITCH_IN_TRACK}, {@link Table#SWITCH_IN_TRANSLATE} and {@link
+   * Table#SWITCH_OUT_TRACK}, from the highest.
+   */
+  interface TrackBands {
+    /** Frames of ports without a zone; first, because they cannot be tracked. */
+    Band WITHOUT_ZONE = Band.at(120);
+
+    /** Neighbour discovery, which Open vSwitch takes for invalid. */
+    Band NEIGHBOURS = Band.at(110);
+
+    /** Packets of untracked ports in switches without services; above the ports of back ends. */
+    Band NEVER_TRACKED = Band.at(108);
+
+    /**
+     * Packets from and to the ports of back ends; above untracked ports, whose replies need their
+     * translation.
+     */
+    Band BACKEND_PORTS = Band.of(106, 107);
+
+    /** Other packets of untracked ports. */
+    Band UNTRACKED = Band.at(105);
+
+    /** Packets whose services are searched first, or that must not be translated yet. */
+    Band SERVICES = Band.of(101, 102);
+
+    /** All other packets that are tracked. */
+    Band TRACKED = Band.at(100);
+
+    /**
+     * Requests for services and back ends; below the packets for which the search has found none.
+     */
+    Band REQUESTS = Band.at(50);
+
+    /**
+     * These requests after their translation. New ones come last, because TC lacks their state
+     * dnat.
+     */
+    Band TRANSLATED = Band.of(30, 32);
+
+    /** Frames that are no unicast IP packets. */
+    Band OTHERS = Band.at(1);
+  }
 
   /** Finds the rule that accepted the connection of a reply. */
   Table SWITCH_IN_REPLIES =
       Table.at(Stage.FILTER, 8)
-          .matching(DATAPATH, CLASS, ETH_TYPE, IP_FRAG, CT_STATE, CT_LABEL, INPORT, ETH_SRC)
+          .matching(
+              DATAPATH, CLASS, ETH_TYPE, IP_FRAG, IP_PROTO, CT_STATE, CT_LABEL, INPORT, ETH_SRC)
           .dropping(DropCause.NONE);
 
   /**
@@ -151,7 +210,7 @@ public sealed interface FilterTables permits Table {
   /** Finds the connections of packets to services, and replies of a back end to itself. */
   Table SWITCH_IN_SERVICE_TRACK =
       Table.at(Stage.BALANCING, 2)
-          .matching(FieldSets.ENDS, SERVICE, CT_STATE)
+          .matching(FieldSets.ENDS, SERVICE, CT_STATE, FLAGS)
           .otherwise(Stage.FILTER_AFTER_LB)
           .recirculating()
           .dropping(DropCause.NONE);
@@ -187,7 +246,7 @@ public sealed interface FilterTables permits Table {
   /** Finds out whether a packet is for a service of a set of load balancers. */
   Table SERVICE_OF =
       Table.at(Stage.SERVICE_LOOKUP, 0)
-          .matching(FieldSets.ENDS, SERVICE, SERVICE_SOURCE, IP_FRAG, CT_STATE)
+          .matching(FieldSets.ENDS, SERVICE, SERVICE_SOURCE, IP_FRAG, CT_STATE, FLAGS)
           .dropping(DropCause.NONE);
 
   /**

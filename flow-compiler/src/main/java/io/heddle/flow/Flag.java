@@ -71,7 +71,17 @@ public enum Flag {
   /** The packet is in a router with a gateway, which does not answer for closed ports. */
   SILENT_ROUTER(24, Table.PHYSICAL_IN, Table.PORT_OUT),
   /** A faulty NAT rule selects the packet, so an established connection needs a translation too. */
-  FAULTY_NAT(25, Table.GATEWAY, Table.TRANSLATED);
+  FAULTY_NAT(25, Table.GATEWAY, Table.TRANSLATED),
+  /**
+   * The request has the destination of its service again, and that of its back end is on the stack.
+   */
+  BACKEND_STACKED(26, Table.SWITCH_IN_TRANSLATE, Table.SWITCH_IN_SESSION),
+  /** A switch searches for the packet's service, not a router. */
+  SWITCH_SEARCHES(27, Table.SWITCH_IN_TRACK, Table.SERVICE_OF),
+  /** The packet is too long for its tunnel, and has left the megaflow of shorter ones. */
+  OWN_PASS(28, Table.TUNNEL_OUT, Table.TUNNEL_OUT),
+  /** The packet is the ICMP error with which Linux has answered such a packet. */
+  KERNEL_ERROR(29, Table.TUNNEL_EXEMPT, Table.ROUTER_ERROR);
 
   private final int number;
   private final Lifetime lifetime;

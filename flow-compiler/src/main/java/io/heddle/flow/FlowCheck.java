@@ -141,6 +141,10 @@ final class FlowCheck {
     require(
         mask.equals(field.all()) || field.maskable(), flow, "matches only some bits of ", field);
     checkLifetime(flow, flow.table(), field, mask);
+    require(
+        !DatapathCheck.preventsOffload(flow.table(), field, mask),
+        flow,
+        "matches snat or dnat, which TC lacks");
   }
 
   private static void checkActions(Flow flow, List<Action> actions) {
@@ -182,7 +186,19 @@ final class FlowCheck {
       checkWidth(flow, move.from(), move.fromOffset(), move.width());
       checkWidth(flow, move.to(), move.toOffset(), move.width());
       checkLifetime(flow, move.from(), move.fromOffset(), move.width());
+      require(
+          !DatapathCheck.splitsMegaflows(flow.table(), flow.match(), move),
+          flow,
+          "needs a megaflow for each ",
+          move.from());
       writes(move.to(), move.toOffset(), move.width());
+      return null;
+    }
+
+    @Override
+    public Void stacked(Action.Stacked stacked) {
+      require(Field.HEADERS.contains(stacked.header()), flow, "stacks ", stacked.header());
+      writes(stacked.header(), 0, stacked.header().width());
       return null;
     }
 
@@ -201,7 +217,11 @@ final class FlowCheck {
     public Void resubmit(Action.Resubmit resubmit) {
       var table = resubmit.table();
       boolean forward = table.compareTo(flow.table()) > 0;
-      require(forward || table.entrance(), flow, "goes back to ", table);
+      require(
+          forward || table.entrance() || (table == flow.table() && clearsOwnFlag(flow)),
+          flow,
+          "goes back to ",
+          table);
       checkStage(flow, table);
       return null;
     }
@@ -304,7 +324,7 @@ final class FlowCheck {
       }
       boolean lasting = ct.translation().filter(t -> t.kind() != Kind.EXISTING).isPresent();
       require(ct.commit() || (ct.writes().isEmpty() && !lasting), flow, "does not commit ", ct);
-      TranslationCheck.fault(flow.match(), ct).ifPresent(fault -> require(false, flow, fault));
+      DatapathCheck.fault(flow.match(), ct).ifPresent(fault -> require(false, flow, fault));
       for (var write : ct.writes()) {
         keep(write);
       }

@@ -127,20 +127,27 @@ public interface GroupActions {
   }
 
   /**
-   * Sets the lowest {@value #WIDTH} bits of {@link Field#SERVICE} to the number of one of several
-   * members, from 0, and looks the packet up in a table. The rest of the flow sees no change. The
-   * choice depends on a hash of the packet's addresses and ports. Unlike {@link Multipath}, the
-   * Linux kernel computes it, so connections share the flows that it caches.
+   * Sets the lowest {@value #WIDTH} bits of {@link Field#SERVICE}, or for routers {@link
+   * Field#ECMP_MEMBER}, to the number of one of several members, from 0, and looks the packet up in
+   * a table. The rest of the flow sees no change. The choice depends on a hash of the packet's
+   * addresses and ports. Unlike {@link Multipath}, the Linux kernel computes it, so connections
+   * share the flows that it caches.
    *
    * <p>This is a group of type "select" with one bucket for each member. Services with equally many
    * back ends share it.
+   *
+   * @param rotation the member of the first bucket
    */
-  record Select(int members, Table next) implements Group {
+  record Select(int members, Table next, int rotation) implements Group {
     public static final int WIDTH = 12;
+
+    public Select(int members, Table next) {
+      this(members, next, 0);
+    }
 
     @Override
     public int group() {
-      return next.number() << WIDTH | members;
+      return (rotation << Byte.SIZE | next.number()) << WIDTH | members;
     }
 
     @Override
@@ -150,12 +157,21 @@ public interface GroupActions {
 
     @Override
     public List<Action> chosen(int member) {
-      return List.of(Action.load(Field.SERVICE, 0, WIDTH, member), Action.resubmit(next));
+      return forMember((member + rotation) % members);
+    }
+
+    /** The actions for a member, whichever bucket has it. */
+    public List<Action> forMember(int member) {
+      var choice =
+          next.matches().contains(Field.ECMP_MEMBER)
+              ? Action.load(Field.ECMP_MEMBER, member)
+              : Action.load(Field.SERVICE, 0, WIDTH, member);
+      return List.of(choice, Action.resubmit(next));
     }
 
     @Override
     public String toString() {
-      return "select(" + members + "," + next + ")";
+      return "select(" + members + "," + next + (rotation == 0 ? ")" : ",from " + rotation + ")");
     }
   }
 

@@ -32,6 +32,19 @@ public interface PacketActions {
     }
   }
 
+  /** Copies a header to the top of the packet's stack, or takes it from there. */
+  record Stacked(boolean push, Field header) implements Action {
+    @Override
+    public <R> R accept(Visitor<R> visitor) {
+      return visitor.stacked(this);
+    }
+
+    @Override
+    public String toString() {
+      return (push ? "push:" : "pop:") + header;
+    }
+  }
+
   /**
    * Decrements the TTL or hop limit. If it would reach 0, the flow ends and Open vSwitch drops the
    * packet without a packet-in, so such packets must be matched earlier.

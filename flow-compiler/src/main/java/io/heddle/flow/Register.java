@@ -112,8 +112,9 @@ public record Register(String name, Field field, Bits bits, Lifetime lifetime) {
       case SERVICE ->
           Optional.of(
               Lifetime.of(Table.ROUTER_IN_SERVICES, Table.SWITCH_IN_HAIRPIN)
-                  .certainFrom(Table.SWITCH_IN_SERVICE_TRACK)
-                  .without(Table.ROUTER_IN_NAT, Table.SWITCH_IN_QOS));
+                  .certainFrom(Table.SWITCH_IN_TRANSLATE)
+                  .without(Table.ROUTER_IN_NAT, Table.SWITCH_IN_STATELESS)
+                  .without(Table.SWITCH_IN_REPLIES, Table.SWITCH_IN_QOS));
       case CLASS -> life(Table.SWITCH_IN_CLASSIFY, Table.SWITCH_OUT_QOS, Table.SWITCH_IN_STATELESS);
       case RULE -> life(Table.SWITCH_IN_CLASSIFY, Table.SWITCH_IN_SESSION, Table.SWITCH_IN_FILTER);
       case RULE_OUT -> life(Table.PHYSICAL_OUT, Table.SWITCH_OUT_SESSION, Table.SWITCH_OUT_FILTER);
@@ -158,7 +159,11 @@ public record Register(String name, Field field, Bits bits, Lifetime lifetime) {
                   .without(Table.SWITCH_IN_QUESTIONS, Table.SWITCH_OUT_FRAGMENTED);
           case SERVICE_SOURCE, BACKEND ->
               Lifetime.of(Table.ROUTER_IN_SERVICES, Table.AFFINITY)
-                  .without(Table.ROUTER_IN_NAT, Table.SWITCH_IN_QOS);
+                  .without(Table.ROUTER_IN_NAT, Table.SWITCH_IN_STATELESS)
+                  .without(Table.SWITCH_IN_TRANSLATE, Table.SWITCH_IN_QOS);
+          case SERVICE_ADDRESS, SERVICE_PORT ->
+              Lifetime.of(Table.SWITCH_IN_TRANSLATE, Table.SWITCH_IN_TRANSLATE);
+          case NEIGHBOUR_KEY -> Lifetime.of(Table.NEIGHBOUR, Table.MOVED_NEIGHBOUR);
           case HAIRPIN_ADDRESS -> Lifetime.of(Table.SWITCH_IN_SERVICES, Table.SWITCH_IN_HAIRPIN);
           case POLICY_CHAIN -> Lifetime.of(Table.ROUTER_IN_POLICY, Table.ROUTER_IN_CHAIN_4);
           case HEARTBEAT -> Lifetime.of(Table.PRESENCE, Table.PRESENCE);

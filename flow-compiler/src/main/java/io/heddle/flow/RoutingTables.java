@@ -392,6 +392,15 @@ public sealed interface RoutingTables permits Table {
           .banded(NeighbourBands.class)
           .dropping(DropCause.NO_NEXT_HOP);
 
+  /**
+   * Finds the new MAC address of a next hop in a physical network until its row has it. Each host
+   * learns these flows by itself; the controller writes none here.
+   */
+  Table MOVED_NEIGHBOUR =
+      Table.at(Stage.NEXT_HOP, 9)
+          .matching(DATAPATH, Field.NEIGHBOUR_KEY, Field.ETH_DST)
+          .filledBySwitch();
+
   /** The priorities of {@link Table#NEIGHBOUR}, from the highest. */
   interface NeighbourBands {
     /** Packets on their way from one router into another one; they need no next hop. */

@@ -188,8 +188,11 @@ public sealed interface SwitchInTables permits Table {
     /** Announcements of addresses that routers know already; below the flows that drop frames. */
     Band KNOWN_NEIGHBOURS = Band.at(60);
 
-    /** All other announcements, which are reported. */
-    Band NEW_NEIGHBOURS = Band.at(50);
+    /**
+     * All other announcements, which are reported. Those without an address come first, then those
+     * that the switch believes.
+     */
+    Band NEW_NEIGHBOURS = Band.of(50, 52);
 
     /**
      * Packets from a VLAN whose replies have to return to a gateway; last, because they are only

@@ -278,6 +278,15 @@ public sealed interface TransmissionTables permits Table {
 
   /** The priorities of {@link Table#TUNNEL_OUT}, from the highest. */
   interface TunnelOutBands {
+    /**
+     * Errors of the kernel's tunnels, and the copies that ask for them; above all ways to a
+     * chassis.
+     */
+    Band KERNEL_ERRORS = Band.of(330, 332);
+
+    /** Long packets in their own pass. */
+    Band OWN_PASS = Band.at(320);
+
     /** Long packets to an escaped address, which only looks like a group address. */
     Band TOO_LARGE_ESCAPED = Band.at(310);
 
@@ -368,7 +377,7 @@ public sealed interface TransmissionTables permits Table {
   /** Finds the router that answers for packets that fit through no tunnel. */
   Table TUNNEL_ERROR =
       Table.at(Stage.TUNNELS, 6)
-          .matching(DATAPATH, INPORT, OUTPORT, ETH_SRC, ETH_TYPE, IPV4_SRC, IPV6_SRC)
+          .matching(DATAPATH, INPORT, OUTPORT, FLAGS, ETH_SRC, ETH_TYPE, IPV4_SRC, IPV6_SRC)
           .banded(TunnelErrorBands.class)
           .dropping(DropCause.TOO_LARGE);
 
@@ -382,6 +391,9 @@ public sealed interface TransmissionTables permits Table {
 
     /** Segments on their way to the next gateway; below packets for a peer, which look alike. */
     Band FORMER_GATEWAYS = Band.at(50);
+
+    /** Errors of the kernel's tunnels for a port of the switch; below those for routers. */
+    Band KERNEL_ERRORS = Band.at(10);
 
     /** All other packets, whose error comes from their destination. */
     Band SWITCH = Band.at(0);

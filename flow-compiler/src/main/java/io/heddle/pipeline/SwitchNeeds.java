@@ -30,6 +30,8 @@ public final class SwitchNeeds {
     TRACKING,
     /** Connections to services are balanced. */
     SERVICES,
+    /** Some of them take all ports of their address. */
+    SERVICES_WITHOUT_PORT,
     /** Frames that leave must still have the port that they came in by. */
     SENDERS,
     /** Rules may keep frames out because of that port. */

@@ -45,7 +45,8 @@ final class AssumedConnection {
       int zone) {
     boolean answers =
         states.contains(ConnectionState.REPLY) || states.contains(ConnectionState.RELATED);
-    boolean ofRules = table == Table.SWITCH_IN_TRACK || table == Table.SWITCH_OUT_TRACK;
+    boolean entering = table == Table.SWITCH_IN_TRACK || table == Table.SWITCH_IN_TRANSLATE;
+    boolean ofRules = entering || table == Table.SWITCH_OUT_TRACK;
     if (!answers || !ofRules || states.contains(ConnectionState.INVALID)) {
       return Optional.empty();
     }
@@ -53,7 +54,7 @@ final class AssumedConnection {
     return answered(state.packet(), states.contains(ConnectionState.RELATED))
         .flatMap(
             packet ->
-                table == Table.SWITCH_IN_TRACK
+                entering
                     ? assumed.stored(assumed.received(packet), true, zone)
                     : assumed.stored(assumed.sent(packet), false, zone));
   }

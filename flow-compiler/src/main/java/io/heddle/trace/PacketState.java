@@ -26,6 +26,8 @@ final class PacketState {
   /** Whether the datapath has computed a hash of the packet, which all later groups use. */
   private boolean hashed;
 
+  private io.vavr.collection.List<Bits> stack = io.vavr.collection.List.empty();
+
   PacketState(Packet packet, int inPort) {
     this.packet = packet;
     this.values = new EnumMap<>(Field.class);
@@ -37,6 +39,7 @@ final class PacketState {
     this.values = new EnumMap<>(other.values);
     this.tracking = other.tracking;
     this.hashed = other.hashed;
+    this.stack = other.stack;
   }
 
   PacketState copy() {
@@ -55,6 +58,7 @@ final class PacketState {
     packet = other.packet;
     tracking = other.tracking;
     hashed = other.hashed;
+    stack = other.stack;
     values.clear();
     values.putAll(other.values);
   }
@@ -102,6 +106,15 @@ final class PacketState {
 
   void change(Action.Vlan vlan) {
     packet = vlan == Action.Vlan.PUSH ? packet.withOuterTag() : packet.withoutOuterTag();
+  }
+
+  void change(Action.Stacked stacked) {
+    if (stacked.push()) {
+      stack = stack.push(get(stacked.header()).orElseThrow());
+    } else {
+      set(stacked.header(), stack.peek());
+      stack = stack.pop();
+    }
   }
 
   void move(Action.Move move) {

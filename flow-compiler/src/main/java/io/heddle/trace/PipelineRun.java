@@ -156,6 +156,13 @@ final class PipelineRun implements Action.Visitor<Boolean> {
   }
 
   @Override
+  public Boolean stacked(Action.Stacked stacked) {
+    state.change(stacked);
+    steps.add(new Changed(stacked));
+    return true;
+  }
+
+  @Override
   public Boolean output(Action.Output output) {
     var step = PortOutput.step(host, output.port(), state);
     if (step instanceof Tunnelled tunnelled) {
@@ -201,10 +208,10 @@ final class PipelineRun implements Action.Visitor<Boolean> {
   public Boolean select(Action.Select select) {
     var before = state.copy();
     if (state.hashed()) {
-      perform(select.chosen(0), Optional.empty());
+      perform(select.forMember(0), Optional.empty());
     } else {
       state.hash();
-      recirculate(steps, () -> perform(select.chosen(0), Optional.empty()));
+      recirculate(steps, () -> perform(select.forMember(0), Optional.empty()));
     }
     state.become(before);
     return true;
@@ -232,6 +239,11 @@ final class PipelineRun implements Action.Visitor<Boolean> {
 
   @Override
   public Boolean clone(Action.Clone clone) {
+    if (running.orElseThrow().key().table() == Table.TUNNEL_OUT
+        && clone.actions().contains(Action.resubmit(Table.TUNNEL_OUT))) {
+      // This copy of a long packet only makes Linux send the same error as the controller.
+      return true;
+    }
     var outer = steps;
     var before = state.copy();
     var inner = new ArrayList<Step>();

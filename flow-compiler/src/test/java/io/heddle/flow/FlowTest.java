@@ -40,6 +40,22 @@ class FlowTest {
   }
 
   @Test
+  void flowsThatMakeOrdinaryPacketsExpensiveAreRefused() {
+    var snat = Bits.of(ConnectionState.SOURCE_TRANSLATED.bit());
+    var translated = Match.ALL.and(Field.CT_STATE, snat, snat);
+    var state =
+        assertThrows(
+            IllegalArgumentException.class, () -> Flow.of(Table.SWITCH_IN_CHOOSE, 1, translated));
+    assertTrue(state.getMessage().contains("TC lacks"), state.getMessage());
+    var move = Action.move(Field.IPV4_SRC, Field.IPV4_DST);
+    var address =
+        assertThrows(
+            IllegalArgumentException.class,
+            () -> Flow.of(Table.SWITCH_IN_TRACK, 1, Match.of(Field.ETH_TYPE, 0x800), move));
+    assertTrue(address.getMessage().contains("a megaflow for each"), address.getMessage());
+  }
+
+  @Test
   void theLearnedTableIsNotWritten() {
     refused(() -> Flow.of(Table.LEARNED, 1, TO_PORT));
     var elsewhere = new Action.Learn(Table.LOCATE, 1, 1, 1, List.of());
@@ -250,6 +266,8 @@ class FlowTest {
     known.addAll(List.of(Table.ROUTER_IN_TRACK, Table.ROUTER_IN_RETURN, Table.GATEWAY_TRACK));
     // A packet that is too long for its tunnel comes here in place of SWITCH_OUT_TRACK.
     known.add(Table.TUNNEL_OUT);
+    // This one tracks in place of SWITCH_IN_TRACK.
+    known.add(Table.SWITCH_IN_TRANSLATE);
     for (var way : WAYS) {
       assertTrue(way.size() <= Bounds.RECIRCULATIONS, way::toString);
       known.addAll(way);

@@ -283,6 +283,11 @@ record FlowShape(
     }
 
     @Override
+    public List<Step> stacked(Action.Stacked stacked) {
+      return List.of();
+    }
+
+    @Override
     public List<Step> resubmit(Action.Resubmit resubmit) {
       return List.of(new LookUp(resubmit.table()));
     }

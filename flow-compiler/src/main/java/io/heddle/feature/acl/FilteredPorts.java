@@ -31,6 +31,7 @@ import io.heddle.topology.Topology.PortOf;
 import io.heddle.topology.Uplinks;
 import io.heddle.v1.PortBinding;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -93,6 +94,7 @@ final class FilteredPorts {
     if (!filters) {
       return;
     }
+    var untracked = new HashSet<Long>();
     for (var uuid : network.related(BoundPorts.PORTS_AT, site)) {
       var placed = network.ask(new WhereaboutsOf(uuid)).placed().orElseThrow();
       var port = placed.port();
@@ -103,6 +105,9 @@ final class FilteredPorts {
               ? here.findFirst().flatMap(one -> Zones.at(one, network))
               : Optional.<Action.ZoneOwner>empty();
       emitOwn(port, filter, ExitBands.PORTS, zone, site.chassis(), out);
+      if (UntrackedPorts.include(port, filter, network) && untracked.add(port.groupSet())) {
+        UntrackedPorts.emit(port, filter, new Layer.Host(site.chassis()), out);
+      }
       if (port.ofFunction() && zone.isPresent()) {
         Functions.emitReplies(port, new Layer.Host(site.chassis()), out);
       }

@@ -87,6 +87,8 @@ public final class FilteredSwitches implements Feature {
         Rule.forEach(Topology.NETWORK_ENDS, FilteredPorts::emitLink),
         Rule.forEach(Domain.rows(KeptNumbers.class), KeptConnections::emit),
         Rule.forEach(Domain.keys(Topology.LOCAL_PORTS), FilteredPorts::emitLocal),
+        Rule.forEach(
+            new Domain.Once(), (once, network, out) -> UntrackedPorts.report(network, out)),
         Rule.forEach(new Domain.Once(), (once, network, out) -> emitUsual(network, out)));
   }
 
@@ -198,6 +200,9 @@ public final class FilteredSwitches implements Feature {
       boolean rules = Stream.of(RuleSet.values()).anyMatch(set -> filter.tiers(set) > 0);
       boolean dropsInvalid = rules && !filter.tracksAll() && network.ask(new DropsInvalid());
       Sessions.emitSwitch(here, leaving, dropsInvalid, drops, layer, out);
+      if (filter.has(Need.SERVICES) && !leaving) {
+        Sessions.emitRefusedRequests(here, drops, layer, out);
+      }
       if (filter.tracksAll()) {
         out.flow(layer, Flow.of(Tables.stateless(leaving), StatelessBands.TRACKED, here).proceed());
       }

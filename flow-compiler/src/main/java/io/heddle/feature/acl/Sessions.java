@@ -8,13 +8,15 @@ import io.heddle.flow.Bits;
 import io.heddle.flow.ConnectionState;
 import io.heddle.flow.EgressTables.SessionBands;
 import io.heddle.flow.Field;
+import io.heddle.flow.FilterTables.TrackBands;
+import io.heddle.flow.Flag;
 import io.heddle.flow.Flow;
 import io.heddle.flow.IpAddress;
 import io.heddle.flow.Match;
 import io.heddle.flow.Register;
 import io.heddle.flow.Table;
-import io.heddle.flow.Translation;
 import io.heddle.pipeline.DropSamples;
+import io.heddle.pipeline.Transport;
 import io.heddle.plan.Decision;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Layer;
@@ -36,6 +38,7 @@ import java.util.UUID;
  */
 final class Sessions {
   // Priorities above those of all rules.
+  private static final int WHOLE_LABEL = 65_400;
   static final int NEIGHBOURS = 65_000;
   private static final int INVALID = 64_900;
   private static final int PERSISTENT = 64_850;
@@ -130,6 +133,11 @@ final class Sessions {
       var table = Tables.replies(leaving);
       var first = Tables.first(leaving);
       out.flow(new Layer.Pipeline(), Tables.untracked(Flow.of(table, 0, Match.ALL), leaving));
+      // No label has all bits, but megaflows then match the whole one. Some cards cannot match a
+      // part.
+      out.flow(
+          new Layer.Pipeline(),
+          Flow.of(first, WHOLE_LABEL, Match.ALL.and(Field.CT_LABEL, Field.CT_LABEL.all())));
       for (var answers : List.of(replies(Match.ALL), errors(Match.ALL))) {
         out.flow(new Layer.Pipeline(), Flow.of(table, 10, answers, found(leaving)).then(first));
       }
@@ -256,25 +264,34 @@ final class Sessions {
     var table = leaving ? Table.SWITCH_OUT_TRACK : Table.SWITCH_IN_TRACK;
     var untracked = here.and(Field.FLAGS, Bits.ZERO, Register.ZONE.bits());
     // Floods have no look-ups to spare, so packets without a connection skip the next table.
-    out.flow(layer, Tables.untracked(Flow.of(table, 120, untracked), leaving));
-    out.flow(layer, Tables.untracked(Flow.of(table, 1, here), leaving));
-    // Open vSwitch takes neighbour discovery for invalid.
+    out.flow(layer, Tables.untracked(Flow.of(table, TrackBands.WITHOUT_ZONE, untracked), leaving));
+    out.flow(layer, Tables.untracked(Flow.of(table, TrackBands.OTHERS, here), leaving));
+
     for (int type = 133; type <= 136; type++) {
       var neighbours =
           IpAddress.Family.IPV6.of(here).and(Field.IP_PROTO, 58).and(Field.ICMPV6_TYPE, type);
-      out.flow(layer, Tables.untracked(Flow.of(table, 110, neighbours), leaving));
+      out.flow(layer, Tables.untracked(Flow.of(table, TrackBands.NEIGHBOURS, neighbours), leaving));
     }
-    var translation = Optional.of(Translation.EXISTING).filter(existing -> leaving && balances);
-    var track =
-        new Action.Ct(
-            Action.Zone.In.REGISTER,
-            false,
-            Optional.of(Tables.replies(leaving)),
-            translation,
-            List.of());
+    var track = Transport.track(Tables.replies(leaving), leaving && balances);
     for (var family : IpAddress.Family.values()) {
       var unicast = family.of(here).and(Field.ETH_DST, Bits.ZERO, Bits.of(0x0100_0000_0000L));
-      out.flow(layer, Flow.of(table, 100, unicast, track));
+      out.flow(layer, Flow.of(table, TrackBands.TRACKED, unicast, track));
+    }
+  }
+
+  /** Ends the connections of translated requests that a rule refuses before the load balancers. */
+  static void emitRefusedRequests(Match here, DropSamples drops, Layer layer, Emission.Sink out) {
+    var table = Table.SWITCH_IN_SESSION;
+    var begun =
+        state(
+            here.and(Flag.BACKEND_STACKED, true),
+            Set.of(ConnectionState.TRACKED, ConnectionState.ESTABLISHED),
+            Set.of());
+    for (var transport : Transport.ALL) {
+      var end = new ArrayList<>(drops.in(table));
+      end.addAll(transport.toBackend());
+      end.add(store(false, Tables.REFUSED));
+      out.flow(layer, Flow.of(table, SessionBands.ENDING.plus(1), transport.of(begun), end));
     }
   }
 

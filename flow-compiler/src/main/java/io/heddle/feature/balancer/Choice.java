@@ -47,6 +47,9 @@ final class Choice {
 
   private static final int ORDER = 50;
 
+  /** The lowest bits of a source port choose one of so many rotations of the back ends. */
+  private static final int ROTATIONS = 16;
+
   private static final int FRAGMENTS = 70;
   private static final int PINGS = 80;
   private static final int ICMP = 1;
@@ -142,14 +145,30 @@ final class Choice {
     }
   }
 
-  /** In the userspace datapath, the hash of {@link Action.Select} omits the ports of UDP. */
+  /**
+   * In the userspace datapath, the hash of {/** In the userspace datapath, the hash of {@link
+   * Action.Select} omits the ports of UDP, and OpenFlow 1.3 cannot ask for another one. So the
+   * source port rotates its result. With more back ends than rotations, one client would not reach
+   * all, so each connection takes an upcall.
+   */
   private static void emitDatagrams(int count, Balancing balancing, Emission.Sink out) {
-    var actions = choose(Hash.SYMMETRIC_L3L4_UDP, count);
+    var layer = new Layer.Userspace();
     for (var family : Family.values()) {
       var datagrams = family.of(begins(count)).and(Field.IP_PROTO, UDP);
-      out.flow(
-          new Layer.Userspace(),
-          Flow.of(balancing.choose(), DATAGRAMS, datagrams, actions).then(balancing.backend()));
+      if (count > ROTATIONS) {
+        var actions = choose(Hash.SYMMETRIC_L3L4_UDP, count);
+        out.flow(
+            layer,
+            Flow.of(balancing.choose(), DATAGRAMS, datagrams, actions).then(balancing.backend()));
+        continue;
+      }
+      for (int bits = 0; bits < ROTATIONS; bits++) {
+        var ports = datagrams.and(Field.UDP_SRC, Bits.of(bits), Bits.of(ROTATIONS - 1));
+        var select = new Action.Select(count, balancing.backend(), bits * count / ROTATIONS);
+        if (select.rotation() != 0) {
+          out.flow(layer, Flow.of(balancing.choose(), DATAGRAMS, ports, select));
+        }
+      }
     }
   }
 

@@ -6,6 +6,7 @@ import io.heddle.flow.Bits;
 import io.heddle.flow.ConnectionState;
 import io.heddle.flow.Field;
 import io.heddle.flow.FilterTables.HairpinBands;
+import io.heddle.flow.FilterTables.TrackBands;
 import io.heddle.flow.Flow;
 import io.heddle.flow.IpAddress;
 import io.heddle.flow.IpAddress.Family;
@@ -13,6 +14,7 @@ import io.heddle.flow.Match;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
 import io.heddle.flow.Translation;
+import io.heddle.pipeline.Transport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -84,6 +86,11 @@ final class DatagramHairpins {
       var toClient = replies(datagrams.and(family.destination(), client.bits()));
       flows.add(Flow.of(Table.SWITCH_IN_SERVICE_TRACK, REPLIES, toClient, reply));
     }
+    // A reply can have the port of a service.
+    flows.add(
+        Transport.untranslated(
+            TrackBands.SERVICES,
+            here.and(Field.IP_PROTO, Services.UDP).and(family.destination(), client.bits())));
     // A router's SNAT can give other clients this address too. Replies to them stay untranslated.
     var untranslated = replies(here.and(family.destination(), client.bits()));
     flows.add(

@@ -10,6 +10,7 @@ import io.heddle.flow.Action;
 import io.heddle.flow.Bits;
 import io.heddle.flow.ConnectionState;
 import io.heddle.flow.Field;
+import io.heddle.flow.Flag;
 import io.heddle.flow.Flow;
 import io.heddle.flow.IpAddress.Family;
 import io.heddle.flow.Match;
@@ -33,11 +34,10 @@ final class DirectConnections {
   private static final int PRIORITY = 50;
 
   private static final Bits FRAGMENT = Bits.of(1);
-  private static final Bits REQUEST = Bits.of(ConnectionState.TRACKED.bit());
-  private static final Bits STATE =
+  private static final Bits TRACKED = Bits.of(ConnectionState.TRACKED.bit());
+  private static final Bits NO_REQUEST =
       Bits.of(
-          ConnectionState.TRACKED.bit()
-              | ConnectionState.INVALID.bit()
+          ConnectionState.INVALID.bit()
               | ConnectionState.REPLY.bit()
               | ConnectionState.RELATED.bit());
 
@@ -83,15 +83,18 @@ final class DirectConnections {
         ip.in(ip.family().destination(), Service.here(backend.source(), network))
             .and(Field.SERVICE_SOURCE, network.ask(new KeyOf(backend.source())))
             .and(Field.SERVICE, 0)
-            .and(Field.CT_STATE, REQUEST, STATE)
+            .and(Flag.SWITCH_SEARCHES, true)
             .and(Field.IP_FRAG, Bits.ZERO, FRAGMENT);
     var packets = new LinkedHashSet<Match>();
     for (var use : network.related(Services.BACKENDS, backend)) {
       var service = use.service();
+      // Before tracking, only a port tells requests from replies.
       packets.add(
           service.protocol() == 0
-              ? to
-              : to.and(Field.IP_PROTO, service.protocol()).and(service.port(false), use.port()));
+              ? to.and(Field.CT_STATE, TRACKED, TRACKED.or(NO_REQUEST))
+              : to.and(Field.CT_STATE, Bits.ZERO, NO_REQUEST)
+                  .and(Field.IP_PROTO, service.protocol())
+                  .and(service.port(false), use.port()));
     }
     var layer = Balancing.SWITCH.layer(backend);
     int priority = PRIORITY + (backend.chassis().isPresent() ? 1 : 0);

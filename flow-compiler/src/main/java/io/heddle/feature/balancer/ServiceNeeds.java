@@ -45,6 +45,10 @@ final class ServiceNeeds {
         .anyMatch(source -> !network.related(Services.REJECTING, source).isEmpty())) {
       needs.add(Need.REJECTIONS);
     }
+    if (network.related(Services.SOURCES_IN, logicalSwitch).stream()
+        .anyMatch(source -> !network.related(Services.WITHOUT_PORT, source).isEmpty())) {
+      needs.add(Need.SERVICES_WITHOUT_PORT);
+    }
     return needs;
   }
 

@@ -300,6 +300,21 @@ public final class Services {
                                 backend.port() == 0 ? service.port() : backend.port())));
           });
 
+  /** The ports of the back ends that switches may have. */
+  static final Relation<BackendPorts.Port, Source> BACKEND_PORTS =
+      ofServices(
+          "BACKEND_PORTS",
+          (offered, source, frontend) ->
+              offered.offers().backends().get(frontend).stream()
+                  .filter(any -> !(source instanceof Source.OfRouter))
+                  .map(
+                      backend ->
+                          new BackendPorts.Port(
+                              backend.ip().family(),
+                              frontend.protocol(),
+                              backend.of(frontend.endpoint()).port()))
+                  .map(port -> new Pair<>(port, source)));
+
   private interface PairsOf<K, V> {
     Stream<Pair<K, V>> of(Offered offered, Source source, Frontend frontend);
   }
@@ -345,7 +360,16 @@ public final class Services {
   }
 
   static final List<Relation<?, ?>> RELATIONS =
-      List.of(OFFERS, SIZES, FILLED, REJECTING, WITHOUT_PORT, DATAGRAMS, BACKENDS, SOURCES_IN);
+      List.of(
+          OFFERS,
+          SIZES,
+          FILLED,
+          REJECTING,
+          WITHOUT_PORT,
+          DATAGRAMS,
+          BACKENDS,
+          BACKEND_PORTS,
+          SOURCES_IN);
 
   /** The number of a source in flows; 0 for those that a switch or router has itself. */
   public record KeyOf(Source source) implements Query<Integer> {

@@ -23,7 +23,7 @@ import io.heddle.flow.Punt;
 import io.heddle.flow.Register;
 import io.heddle.flow.Stage;
 import io.heddle.flow.Table;
-import io.heddle.flow.Translation;
+import io.heddle.pipeline.Transport;
 import io.heddle.plan.Coverage;
 import io.heddle.plan.Decision;
 import io.heddle.plan.Emission;
@@ -37,7 +37,6 @@ import io.heddle.v1.LoadBalancerGroup;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -63,6 +62,11 @@ public final class SwitchServices implements Feature {
 
   private static Bits bits(ConnectionState... states) {
     return Bits.of(Set.of(states).stream().mapToInt(ConnectionState::bit).sum());
+  }
+
+  /** Matches packets that have all these states. */
+  static Match in(ConnectionState... states) {
+    return Match.ALL.and(Field.CT_STATE, bits(states), bits(states));
   }
 
   @Override
@@ -99,6 +103,7 @@ public final class SwitchServices implements Feature {
             Rule.forEach(Domain.rows(Chassis.class), DirectConnections::emitChassis),
             Rule.forEach(Domain.keys(Services.BACKENDS), DirectConnections::emit),
             Rule.forEach(Domain.keys(Services.OFFERS), Reports::emitRivals),
+            BackendPorts.RULE,
             Rule.forEach(Hairpins.PORTS, Hairpins::emit),
             Rule.forEach(Domain.rows(LoadBalancer.class), Reports::emit),
             Rule.forEach(Domain.keys(ServiceScopes.SCOPES), Reports::emitScope),
@@ -124,6 +129,7 @@ public final class SwitchServices implements Feature {
     var others = Match.of(Field.SERVICE, 0);
     out.flow(layer, Flow.of(Table.SWITCH_IN_SERVICE_TRACK, 100, others).proceed());
     DirectConnections.emit(layer, out);
+    KnownRequests.emit(layer, out);
     for (var family : Family.values()) {
       var begins = family.packets().and(Field.CT_STATE, NEW, NEW);
       out.flow(
@@ -169,12 +175,7 @@ public final class SwitchServices implements Feature {
 
   /** Applies the translation of an existing connection. */
   private static Action existing() {
-    return new Action.Ct(
-        Action.Zone.In.REGISTER,
-        false,
-        Optional.of(Table.SWITCH_IN_CHOOSE),
-        Optional.of(Translation.EXISTING),
-        List.of());
+    return Transport.track(Table.SWITCH_IN_CHOOSE, true);
   }
 
   /**
@@ -183,17 +184,23 @@ public final class SwitchServices implements Feature {
    * has it, services for all ports follow in reverse order, of which the first one counts.
    */
   static List<Action> lookUps(Set<Source> sources, Reads network) {
-    var withPort =
-        sources.stream()
-            .map(source -> (long) network.ask(new Services.KeyOf(source)))
-            .sorted(Comparator.reverseOrder());
     var withoutPort =
         sources.stream()
             .filter(source -> !network.related(Services.WITHOUT_PORT, source).isEmpty())
             .map(source -> Service.withoutPort(network.ask(new Services.KeyOf(source))))
             .sorted();
-    return Stream.concat(withPort, withoutPort)
-        .flatMap(key -> Stream.of(load(Field.SERVICE_SOURCE, key), resubmit(Stage.SERVICE_LOOKUP)))
+    return searching(Stream.concat(withPort(sources, network), withoutPort));
+  }
+
+  private static Stream<Long> withPort(Set<Source> sources, Reads network) {
+    return sources.stream()
+        .map(source -> (long) network.ask(new Services.KeyOf(source)))
+        .sorted(Comparator.reverseOrder());
+  }
+
+  private static List<Action> searching(Stream<Long> keys) {
+    return keys.flatMap(
+            key -> Stream.of(load(Field.SERVICE_SOURCE, key), resubmit(Stage.SERVICE_LOOKUP)))
         .toList();
   }
 
@@ -203,14 +210,27 @@ public final class SwitchServices implements Feature {
         Match.of(Field.DATAPATH, datapath)
             .and(Field.CT_STATE, TRACKED, TRACKED)
             .and(Field.ETH_DST, Bits.ZERO, GROUP);
-    var lookUps = lookUps(network.related(Services.SOURCES_IN, logicalSwitch), network);
+    var sources = network.related(Services.SOURCES_IN, logicalSwitch);
+    KnownRequests.emitSwitch(
+        Match.of(Field.DATAPATH, datapath),
+        inSwitch(searching(withPort(sources, network))),
+        new Layer.Datapath(logicalSwitch),
+        out);
+    var actions = inSwitch(lookUps(sources, network));
     for (var family : Family.values()) {
-      var actions = new ArrayList<Action>(List.of(load(Field.SERVICE, 0)));
-      actions.addAll(lookUps);
+
       out.flow(
           new Layer.Datapath(logicalSwitch),
           Flow.of(Table.SWITCH_IN_SERVICES, SwitchServicesBands.SEARCH, family.of(here), actions)
               .then(Table.SWITCH_IN_SERVICE_TRACK));
     }
+  }
+
+  private static List<Action> inSwitch(List<Action> lookUps) {
+    var actions =
+        new ArrayList<>(List.of(load(Field.SERVICE, 0), Action.set(Flag.SWITCH_SEARCHES)));
+    actions.addAll(lookUps);
+    actions.add(clear(Flag.SWITCH_SEARCHES));
+    return actions;
   }
 }

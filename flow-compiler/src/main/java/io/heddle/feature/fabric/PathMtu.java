@@ -90,6 +90,7 @@ public final class PathMtu implements Feature {
   private static void emit(Emission.Sink out) {
     emit(Family.IPV4, Punt.ICMPV4_FRAGMENTATION_NEEDED, Punt.ICMPV4_TUNNEL_TOO_NARROW, out);
     emit(Family.IPV6, Punt.ICMPV6_PACKET_TOO_BIG, Punt.ICMPV6_TUNNEL_TOO_NARROW, out);
+    KernelErrors.emit(out);
     // Long frames to group addresses get no error: each chassis would cause one.
     var toGroup = TOO_LARGE.and(Field.ETH_DST, GROUP_BIT, GROUP_BIT);
     out.flow(
@@ -120,8 +121,7 @@ public final class PathMtu implements Feature {
     // TC refuses a cached flow with a branch to the controller, but not one that recirculates.
     // Conntrack would hold fragments back.
     var ownPass =
-        new Action.Ct(
-            RARE_ZONE, false, Optional.of(Table.TUNNEL_ERROR), Optional.empty(), List.of());
+        new Action.Ct(RARE_ZONE, false, Optional.of(Table.TUNNEL_OUT), Optional.empty(), List.of());
     out.flow(
         layer,
         Flow.of(
@@ -129,7 +129,18 @@ public final class PathMtu implements Feature {
             TunnelOutBands.TOO_LARGE_IP.top(),
             large.and(Field.IP_FRAG, Bits.ZERO, Bits.of(1)),
             load(Field.PUNT, byRouter.number()),
+            Action.clear(Flag.TOO_LARGE),
+            Action.set(Flag.OWN_PASS),
             ownPass));
+    out.flow(
+        layer,
+        Flow.of(
+                Table.TUNNEL_OUT,
+                TunnelOutBands.OWN_PASS,
+                family.of(Match.ALL.and(Flag.OWN_PASS, true)),
+                Action.clear(Flag.OWN_PASS),
+                KernelErrors.copy())
+            .then(Table.TUNNEL_ERROR));
     // This is no group address, and the error comes from the real one.
     var escaped = family.of(NextHopMacs.ESCAPED.and(TOO_LARGE));
     out.flow(

@@ -11,8 +11,10 @@ import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
 import io.heddle.flow.FilterTables.HairpinBands;
 import io.heddle.flow.FilterTables.SwitchServicesBands;
+import io.heddle.flow.FilterTables.TrackBands;
 import io.heddle.flow.Flag;
 import io.heddle.flow.Flow;
+import io.heddle.flow.IpAddress.Family;
 import io.heddle.flow.LookupTables.LookupBands;
 import io.heddle.flow.LookupTables.UnknownBands;
 import io.heddle.flow.Match;
@@ -21,6 +23,7 @@ import io.heddle.flow.StatefulActions.Spec;
 import io.heddle.flow.Table;
 import io.heddle.flow.TransmissionTables.UplinkBands;
 import io.heddle.model.net.PortAddresses;
+import io.heddle.pipeline.Transport;
 import io.heddle.plan.Decision;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Layer;
@@ -89,6 +92,9 @@ final class Returns {
     out.flow(
         host,
         Flow.of(Table.SWITCH_IN_SERVICES, SwitchServicesBands.FROM_FUNCTIONS, from).proceed());
+    for (var family : Family.values()) {
+      out.flow(host, Transport.untranslated(TrackBands.SERVICES.top(), family.of(from)));
+    }
     // The function would get it again at its other port.
     var several = from.and(Field.ETH_DST, GROUP, GROUP);
     out.flow(

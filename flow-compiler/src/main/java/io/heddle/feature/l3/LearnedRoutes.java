@@ -183,7 +183,7 @@ public final class LearnedRoutes implements Feature {
     var to = target.get();
     var match =
         family(row).of(Match.of(Field.DATAPATH, to.datapath())).and(Field.ECMP_GROUP, to.key());
-    var group = new NextHops.Group(to.datapath(), to.key(), Set.of(family(row)), hops);
+    var group = new NextHops.Group(to.datapath(), to.key(), Set.of(family(row)), hops, network);
     CHOICE.emit(group, ANY_HOST, match, to.layer(), out);
 
     var byGateway = new LinkedHashMap<UUID, List<Hop.Out>>();
@@ -195,7 +195,7 @@ public final class LearnedRoutes implements Feature {
     byGateway.forEach(
         (chassis, own) -> {
           if (own.size() < hops.size()) {
-            var local = new NextHops.Group(to.datapath(), to.key(), group.families(), own);
+            var local = new NextHops.Group(to.datapath(), to.key(), group.families(), own, network);
             CHOICE.emit(local, OWN_GATEWAY, match, new Layer.Host(chassis), out);
           }
         });

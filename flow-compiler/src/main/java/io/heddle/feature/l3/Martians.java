@@ -21,9 +21,13 @@ import java.util.stream.Stream;
  */
 public final class Martians implements Feature {
 
-  /** IPv4: this network, loopback, groups to broadcast; IPv6: unspecified, loopback, groups. */
+  /**
+   * IPv4: this network, loopback, groups to broadcast; IPv6: unspecified, loopback and the forms of
+   * IPv4 addresses (RFC 4942 section 2.2), groups. Megaflows of Open vSwitch before 3.5 match as
+   * many bits of a source as these have.
+   */
   private static final List<String> NETWORKS =
-      List.of("0.0.0.0/8", "127.0.0.0/8", "224.0.0.0/3", "::/128", "::1/128", "ff00::/8");
+      List.of("0.0.0.0/8", "127.0.0.0/8", "224.0.0.0/3", "::/16", "ff00::/8");
 
   @Override
   public Coverage coverage() {

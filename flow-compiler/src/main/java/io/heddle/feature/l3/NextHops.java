@@ -3,6 +3,7 @@ package io.heddle.feature.l3;
 import static io.heddle.flow.Action.load;
 import static io.heddle.flow.Action.move;
 
+import io.heddle.engine.Reads;
 import io.heddle.feature.l3.Routes.Hop;
 import io.heddle.flow.Action;
 import io.heddle.flow.Field;
@@ -15,6 +16,7 @@ import io.heddle.flow.Table;
 import io.heddle.pipeline.MixedHops;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Layer;
+import io.heddle.topology.GlobalOptions;
 import io.heddle.topology.Routing.RouterPort;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,13 +57,25 @@ record NextHops(Table table, Table members, Table next, List<Action> also) {
    * @param group its number, unique among the router's groups in this table
    * @param families the IP versions of the packets; only one if a hop has no address
    * @param hops at least one
+   * @param cached whether the datapath's own hash chooses, so that connections share megaflows
    */
-  record Group(int datapath, int group, Set<Family> families, List<Hop.Out> hops) {}
+  record Group(int datapath, int group, Set<Family> families, List<Hop.Out> hops, boolean cached) {
+    Group(int datapath, int group, Set<Family> families, List<Hop.Out> hops, Reads network) {
+      this(
+          datapath,
+          group,
+          families,
+          hops,
+          hops.size() > 1
+              && hops.size() < 1 << Action.Select.WIDTH
+              && GlobalOptions.isTrue("ecmp_dp_hash", false, network));
+    }
+  }
 
   /** Emits the flows for packets that fulfil any of the matches. */
   void emit(Group group, Priority priority, List<Match> matches, Layer layer, Emission.Sink out) {
     for (var match : matches) {
-      out.flow(layer, Flow.of(table, priority, match, first(group)).then(after(group)));
+      out.flow(layer, continued(Flow.of(table, priority, match, first(group)), group));
     }
     emitMembers(group, MEMBER, layer, out);
   }
@@ -71,7 +85,7 @@ record NextHops(Table table, Table members, Table next, List<Action> also) {
    * number on the chassis that have both.
    */
   void emit(Group group, int priority, Match match, Layer layer, Emission.Sink out) {
-    out.flow(layer, Flow.of(table, priority, match, first(group)).then(after(group)));
+    out.flow(layer, continued(Flow.of(table, priority, match, first(group)), group));
     emitMembers(group, priority, layer, out);
   }
 
@@ -80,11 +94,14 @@ record NextHops(Table table, Table members, Table next, List<Action> also) {
         new ArrayList<Action>(
             group.hops().size() == 1 ? to(group.hops().get(0), group) : choice(group));
     actions.addAll(also);
+    if (group.cached()) {
+      actions.add(new Action.Select(group.hops().size(), members));
+    }
     return actions;
   }
 
-  private Table after(Group group) {
-    return group.hops().size() == 1 ? next : members;
+  private Flow continued(Flow flow, Group group) {
+    return group.cached() ? flow : flow.then(group.hops().size() == 1 ? next : members);
   }
 
   private void emitMembers(Group group, int priority, Layer layer, Emission.Sink out) {
@@ -112,9 +129,10 @@ record NextHops(Table table, Table members, Table next, List<Action> also) {
   }
 
   private static List<Action> choice(Group group) {
-    return List.of(
-        load(Field.ECMP_GROUP, group.group()),
-        new Action.Multipath(group.hops().size(), Field.ECMP_MEMBER));
+    var number = load(Field.ECMP_GROUP, group.group());
+    return group.cached()
+        ? List.of(number)
+        : List.of(number, new Action.Multipath(group.hops().size(), Field.ECMP_MEMBER));
   }
 
   private static List<Action> to(Hop.Out hop, Group group) {

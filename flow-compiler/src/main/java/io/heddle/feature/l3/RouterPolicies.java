@@ -184,7 +184,8 @@ public final class RouterPolicies implements Feature {
             ? List.<Action>of()
             : List.of(Action.load(Field.PACKET_MARK, Integer.toUnsignedLong(policy.mark())));
     if (policy.verdict() instanceof Verdict.Reroute reroute) {
-      var group = new NextHops.Group(datapath, policy.key(), reroute.families(), reroute.hops());
+      var group =
+          new NextHops.Group(datapath, policy.key(), reroute.families(), reroute.hops(), network);
       NextHops.ofPolicies(table, mark).emit(group, priority, here, layer, out);
       return;
     }

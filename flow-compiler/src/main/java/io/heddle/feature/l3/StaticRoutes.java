@@ -99,7 +99,8 @@ public final class StaticRoutes implements Feature {
           .ifPresentOrElse(
               uuid -> out.flow(layer, flow, Decision.of(uuid)), () -> out.flow(layer, flow));
     } else {
-      var group = new NextHops.Group(router.datapath(), outs.get(0).key(), Set.of(family), outs);
+      var group =
+          new NextHops.Group(router.datapath(), outs.get(0).key(), Set.of(family), outs, network);
       boolean symmetric = !SymmetricReplies.ports(key, network).isEmpty();
       var next = symmetric ? NextHops.OF_SYMMETRIC_ROUTES : NextHops.OF_ROUTES;
       var hash =

@@ -182,7 +182,8 @@ public final class AddressTranslation implements Feature {
         layer,
         Flow.of(Table.ROUTER_IN_NAT, RouterNatBands.UNTRANSLATED, Match.ALL)
             .then(Table.ROUTER_IN_LOCAL));
-    // TC lacks the states snat and dnat, so the search for established packets ends above them.
+    // TC lacks the states snat and dnat, so the search for established and untracked packets ends
+    // above them.
     var established = TRACKED.or(Bits.of(ConnectionState.ESTABLISHED.bit()));
     var reply = Bits.of(ConnectionState.REPLY.bit());
     for (var settled :
@@ -196,6 +197,8 @@ public final class AddressTranslation implements Feature {
           layer,
           Flow.of(Table.TRANSLATED, 105, settled, ctClear(), clear(Flag.TRANSLATES)).proceed());
     }
+    var untracked = Match.ALL.and(Field.CT_STATE, Bits.ZERO, TRACKED);
+    out.flow(layer, Flow.of(Table.TRANSLATED, 105, untracked).proceed());
     // Open vSwitch does not translate a packet if no port is left for its connection. The packet
     // must not leave with its logical address.
     out.flow(

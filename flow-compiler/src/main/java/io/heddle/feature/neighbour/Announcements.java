@@ -1,17 +1,22 @@
 package io.heddle.feature.neighbour;
 
+import com.google.common.hash.Hashing;
 import io.heddle.engine.Reads;
 import io.heddle.feature.neighbour.NeighbourMacs.Learned;
 import io.heddle.feature.neighbour.NeighbourMacs.Neighbour;
+import io.heddle.flow.Action;
+import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
 import io.heddle.flow.Flow;
 import io.heddle.flow.IpAddress;
 import io.heddle.flow.IpAddress.Family;
 import io.heddle.flow.Match;
 import io.heddle.flow.Meter;
+import io.heddle.flow.Priority;
 import io.heddle.flow.Punt;
 import io.heddle.flow.SwitchInTables.AdmissionBands;
 import io.heddle.flow.Table;
+import io.heddle.model.net.PortAddresses;
 import io.heddle.pipeline.ProtocolLimit;
 import io.heddle.pipeline.ProtocolLimit.Protocol;
 import io.heddle.plan.Emission;
@@ -20,6 +25,7 @@ import io.heddle.topology.Addressing.Address;
 import io.heddle.topology.Routing.RouterPortNamed;
 import io.heddle.topology.Routing.RouterPortOf;
 import io.heddle.topology.Topology.DatapathKey;
+import io.heddle.topology.Uplinks;
 import java.util.List;
 import java.util.UUID;
 
@@ -31,6 +37,9 @@ import java.util.UUID;
  *
  * <p>Frames with the known MAC address are not reported, and neither are addresses that no router
  * has learned: a router asks for those itself.
+ *
+ * <p>In a physical network all hosts see these frames, so each also learns the new address by
+ * itself and follows it without a controller. The learned flow goes when the row changes.
  */
 final class Announcements {
 
@@ -45,7 +54,36 @@ final class Announcements {
    */
   private static final int SHARES = 8;
 
+  private static final int NEIGHBOURS_HOPS = 255;
+
   private Announcements() {}
+
+  /** Replaces the MAC address from a row, if the host has heard another one since. */
+  static List<Action> following(UUID logicalSwitch, IpAddress ip, Reads network) {
+    return isPhysical(logicalSwitch, network)
+        ? List.of(Action.load(Field.NEIGHBOUR_KEY, key(ip)), Action.resubmit(Table.MOVED_NEIGHBOUR))
+        : List.of();
+  }
+
+  private static boolean isPhysical(UUID logicalSwitch, Reads network) {
+    return !network.related(Uplinks.NETWORK_PORTS, logicalSwitch).isEmpty();
+  }
+
+  private static Bits key(IpAddress ip) {
+    return Bits.of(
+        Hashing.crc32().hashBytes(ip.bits().bytes(ip.family().width() / Byte.SIZE)).padToLong());
+  }
+
+  /** Open vSwitch counts the flow that is replaced, so the limit is 2. */
+  private static Action learn(IpAddress ip, long known, Field announced) {
+    var specs =
+        List.<Action.Spec>of(
+            new Action.Spec.MatchField(Field.DATAPATH, Field.DATAPATH),
+            new Action.Spec.MatchValue(key(ip), Field.NEIGHBOUR_KEY),
+            new Action.Spec.MatchValue(Bits.of(known), Field.ETH_DST),
+            new Action.Spec.LoadField(announced, Field.ETH_DST));
+    return new Action.Learn(Table.MOVED_NEIGHBOUR, 1, 0, 2, specs);
+  }
 
   /**
    * Emits the flows for an address in a switch. If several rows contain it, the first has the
@@ -79,24 +117,30 @@ final class Announcements {
             .toList();
     var layer = new Layer.Datapath(address.logicalSwitch());
     for (var from : announcements(address.ip(), Match.of(Field.DATAPATH, datapath))) {
-      // If routers know different MAC addresses, all announcements are reported.
-      if (macs.size() == 1) {
-        var unchanged = from.match().and(from.mac(), macs.get(0));
-        out.flow(
-            layer,
-            Flow.of(Table.SWITCH_IN_ADMISSION, AdmissionBands.KNOWN_NEIGHBOURS, unchanged)
-                .proceed());
-      }
       int share = Meter.share(datapath, address.ip().bits().low() & SHARES - 1);
+      var report = new ProtocolLimit(router, from.protocol()).punt(from.reason(), share, network);
+      out.flow(layer, admitted(AdmissionBands.NEW_NEIGHBOURS, from.match(), report));
+      // If routers know different MAC addresses, all announcements are reported.
+      if (macs.size() > 1) {
+        continue;
+      }
+      var unchanged = from.match().and(from.mac(), macs.get(0));
+      if (!isPhysical(address.logicalSwitch(), network)) {
+        out.flow(layer, admitted(AdmissionBands.KNOWN_NEIGHBOURS, unchanged));
+        continue;
+      }
+      // The address may also move back.
+      var learn = learn(address.ip(), macs.get(0), from.mac());
+      out.flow(layer, admitted(AdmissionBands.KNOWN_NEIGHBOURS, unchanged, learn));
       out.flow(
           layer,
-          Flow.of(
-                  Table.SWITCH_IN_ADMISSION,
-                  AdmissionBands.NEW_NEIGHBOURS,
-                  from.match(),
-                  new ProtocolLimit(router, from.protocol()).punt(from.reason(), share, network))
-              .proceed());
+          admitted(AdmissionBands.NEW_NEIGHBOURS.top(), from.match().and(from.mac(), 0), report));
+      out.flow(layer, admitted(AdmissionBands.NEW_NEIGHBOURS.plus(1), from.valid(), learn, report));
     }
+  }
+
+  private static Flow admitted(Priority priority, Match frames, Action... actions) {
+    return Flow.of(Table.SWITCH_IN_ADMISSION, priority, frames, actions).proceed();
   }
 
   /**
@@ -105,6 +149,12 @@ final class Announcements {
    * @param mac the field that contains the holder's MAC address
    */
   private record Announcement(Match match, Field mac, Protocol protocol) {
+    /** Those with a unicast address that no router has forwarded (RFC 4861 section 7.1). */
+    Match valid() {
+      var unicast = match.and(mac, Bits.ZERO, Bits.of(PortAddresses.GROUP));
+      return protocol == Protocol.ARP ? unicast : unicast.and(Field.IP_TTL, NEIGHBOURS_HOPS);
+    }
+
     Punt reason() {
       return protocol == Protocol.ARP ? Punt.NEIGHBOUR_ANNOUNCED_ARP : Punt.NEIGHBOUR_ANNOUNCED_ND;
     }

@@ -183,19 +183,20 @@ public final class MacBindings implements Feature {
               // key.
               var from =
                   Match.of(Field.DATAPATH, segment.datapath()).and(Field.ETH_SRC, segment.mac());
+              var actions =
+                  new ArrayList<>(List.of(load(Field.ETH_DST, PortAddresses.macBits(mac))));
+              if (priority.equals(NeighbourBands.LEARNED_BINDINGS)) {
+                actions.addAll(
+                    Announcements.following(segment.logicalSwitch(), neighbour.ip(), network));
+              }
+              // Removes the group with which the packet came here to find its next hop.
+              actions.add(load(Field.OUTPORT, 0));
+              actions.add(clear(Flag.FROM_TUNNEL));
               for (var match :
                   MixedHops.to(neighbour.ip(), segment.logicalSwitch(), from, network)) {
                 out.flow(
                     segment.layer(),
-                    Flow.of(
-                            Table.NEIGHBOUR,
-                            priority,
-                            match,
-                            load(Field.ETH_DST, PortAddresses.macBits(mac)),
-                            // Removes the group with which the packet came here to find its next
-                            // hop.
-                            load(Field.OUTPORT, 0),
-                            clear(Flag.FROM_TUNNEL))
+                    Flow.of(Table.NEIGHBOUR, priority, match, actions)
                         .then(SwitchNeeds.afterRouters(segment.logicalSwitch(), network)));
               }
             });

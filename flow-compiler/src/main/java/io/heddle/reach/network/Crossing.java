@@ -7,6 +7,7 @@ import io.heddle.feature.acl.Filters;
 import io.heddle.model.gateway.GatewayChoice;
 import io.heddle.model.schema.RowIdentity;
 import io.heddle.pipeline.StrictFilters;
+import io.heddle.pipeline.UntrackedGroups;
 import io.heddle.reach.network.AclRules.Identity;
 import io.heddle.reach.network.Cause.Role;
 import io.heddle.reach.sets.Estimate;
@@ -97,6 +98,9 @@ public final class Crossing {
     if (to.type() != PortClass.Type.VM || !common.stateful()) {
       return rules;
     }
+    if (maySkipTracking(to)) {
+      return doubtingInvalid(rules);
+    }
     if (!network.ask(new Filters.DropsInvalid())) {
       return StrictFilters.in(network) ? doubtingInvalid(rules) : rules;
     }
@@ -161,6 +165,10 @@ public final class Crossing {
       known = request.or(untracked).not();
       first = tracked(request, untracked, entering);
     }
+    if (maySkipTracking(server)) {
+      known = known.doubted();
+      first = first.doubting(entering.sure().not());
+    }
     var last =
         tracks(client)
             ? tracked(
@@ -168,9 +176,12 @@ public final class Crossing {
                 stateless(client, RuleSet.LEAVING, server.identity(), reply),
                 leaving.passing())
             : exempt(known, client).or(leaving.passing());
+    if (maySkipTracking(client)) {
+      last = last.doubting(leaving.passing().sure().not());
+    }
     for (var uplink : between(client, server)) {
       var again =
-          tracks(client)
+          tracks(client) && !maySkipTracking(client)
               ? stateless(client, RuleSet.LEAVING, uplink.identity(), reply).not()
               : passing(client, RuleSet.LEAVING, uplink.identity(), reply);
       if (namesPorts() || StrictFilters.in(network)) {
@@ -179,7 +190,12 @@ public final class Crossing {
       last =
           new Estimate(last.sure().and(rules(uplink, reply).sure()).and(again.sure()), space.all());
     }
-    boolean unclear = model.zonedLinks() || model.balancesAgain();
+    // Between two VMs, the localnet ports of both hosts track both directions.
+    boolean symmetric =
+        client.type() == PortClass.Type.VM
+            && server.type() == PortClass.Type.VM
+            && !network.ask(new SwitchRules.Of(logicalSwitch)).stateless();
+    boolean unclear = model.zonedLinks() || (model.balancesAgain() && !symmetric);
     var passing = unclear ? Estimate.atMost(space.all()) : first.and(last);
     var parts =
         List.of(
@@ -253,6 +269,10 @@ public final class Crossing {
     return new Estimate(
         request.or(reply).not().sure().or(reply.and(rules).sure()),
         reply.not().or(rules).possible());
+  }
+
+  private boolean maySkipTracking(PortClass port) {
+    return UntrackedGroups.cover(port.identity().groups(), network);
   }
 
   private boolean tracks(PortClass port) {

@@ -19,11 +19,13 @@ import io.heddle.reach.sets.HeaderField;
 import io.heddle.reach.sets.PacketSet;
 import io.heddle.reach.sets.PacketSpace.Subnet;
 import io.heddle.rule.RouterNames;
+import io.heddle.topology.Addressing;
 import io.heddle.topology.Endpoint;
 import io.heddle.topology.Routing.RouterPortOf;
 import io.heddle.v1.AddressSet;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
+import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Nat;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -40,6 +42,7 @@ import java.util.stream.Stream;
 
 /** The translations at the gateway ports of a router, in the order of the compiler's flows. */
 public final class NatRewrites {
+  private static final int OWN_SERVICES = 155;
   private static final int FAULTY = 170;
   private static final int PLAIN = 200;
   private static final int STEP = 5;
@@ -71,7 +74,19 @@ public final class NatRewrites {
    * @param distributed whether the host of its VM may apply it, instead of the gateway
    */
   public record Placed(
-      UUID uuid, Nat row, Nats.Rule rule, boolean faulty, UUID port, boolean distributed) {}
+      UUID uuid, Nat row, Nats.Rule rule, boolean faulty, UUID port, boolean distributed) {
+    /** Whether the VM that the row names has its logical address. */
+    private boolean isAtSender(Reads network) {
+      return distributed
+          && network.index(LogicalSwitchPort.class, "name", row.getLogicalPort()).stream()
+              .flatMap(vm -> network.ask(new Addressing.AddressesOf(vm)).held().stream())
+              .anyMatch(held -> held.ips().contains(rule.logical()));
+    }
+
+    private Placed central() {
+      return new Placed(uuid, row, rule, faulty, port, false);
+    }
+  }
 
   public record RulesOf(UUID router) implements Query<List<Placed>> {
     @Override
@@ -121,8 +136,14 @@ public final class NatRewrites {
    * The translations of the sources of packets that leave a router.
    *
    * @param origin what has translated their destination in this router
+   * @param ofVms whether they come straight from the VMs that have their sources
    */
-  public record Sources(UUID router, UUID gate, Origin origin) implements Query<Rewrites> {
+  public record Sources(UUID router, UUID gate, Origin origin, boolean ofVms)
+      implements Query<Rewrites> {
+    public Sources(UUID router, UUID gate, Origin origin) {
+      this(router, gate, origin, false);
+    }
+
     @Override
     public Rewrites answer(Reads network) {
       var model = network.ask(new RouterModel.Of(router));
@@ -134,7 +155,7 @@ public final class NatRewrites {
         if (!nat.rule().ofSources() || !here) {
           continue;
         }
-        add(nat, true, entries, network);
+        add(ofVms && nat.isAtSender(network) ? nat.central() : nat, true, entries, network);
         // The router's own packets keep their source.
         var external =
             Stream.of(nat.rule().external()).filter(ip -> !ip.equals(nat.rule().logical()));
@@ -144,6 +165,9 @@ public final class NatRewrites {
             new Entry<>(
                 OWN, nat.distributed() ? packets.doubted() : packets, Optional.empty(), row(nat)));
       }
+      if (!model.central()) {
+        addOwnServices(entries, network);
+      }
       if (origin == Origin.SERVICE || !model.zoned()) {
         // A service can ask to keep the source.
         entries = doubted(entries);
@@ -152,6 +176,31 @@ public final class NatRewrites {
         addForced(model, entries, network);
       }
       return Rewrites.of(HeaderField.SOURCE, entries, space);
+    }
+
+    /** Clients of the router's own services get its address, unless a row gives them another. */
+    private void addOwnServices(List<Entry<Optional<Rewrite>>> entries, Reads network) {
+      var addresses = network.ask(new RouterAddresses.Of(router));
+      var row = Cause.row(LogicalRouter.class, router);
+      var families = EnumSet.noneOf(Family.class);
+      for (var prefix : network.ask(new RouterPortOf(gate)).orElseThrow().networks()) {
+        var source = Packets.subnet(prefix).ip();
+        var services =
+            addresses.held(
+                one ->
+                    addresses.isNearService(one)
+                        && one.at().equals(Optional.of(gate))
+                        && one.ip().family() == source.family());
+        if (families.add(source.family()) && !services.isEmpty()) {
+          var packets = Packets.space(network).addresses(HeaderField.DESTINATION, services);
+          entries.add(
+              new Entry<>(
+                  OWN_SERVICES,
+                  Estimate.exactly(packets),
+                  Optional.of(Rewrite.to(row, source)),
+                  row));
+        }
+      }
     }
 
     /** The addresses that the router may use, so that replies return to it. */

@@ -32,7 +32,7 @@ public final class Packets {
 
   /** Addresses that no router forwards (RFC 1812 section 5.3.7, RFC 4291 section 2). */
   private static final List<Subnet> MARTIANS =
-      subnets("0.0.0.0/8", "127.0.0.0/8", "224.0.0.0/3", "::/127", "ff00::/8");
+      subnets("0.0.0.0/8", "127.0.0.0/8", "224.0.0.0/3", "::/16", "ff00::/8");
 
   /** Heap bytes for each node that a space may have: an eighth of the heap is for nodes. */
   private static final int HEAP_PER_NODE = 8 * 30;

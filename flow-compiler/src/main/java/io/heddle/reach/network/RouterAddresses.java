@@ -46,6 +46,13 @@ public record RouterAddresses(List<IpAddress> own, List<Held> held) {
     return held.stream().filter(which).map(Held::ip).toList();
   }
 
+  /**
+   * Whether packets from inside reach a service by the route into the network of a gateway port.
+   */
+  boolean isNearService(Held one) {
+    return one.ofService() && one.at().isPresent() && !own.contains(one.ip());
+  }
+
   /** The addresses that a router's options name as sources of translated connections. */
   static List<IpAddress> forced(Map<String, String> options) {
     return Stream.of("dnat_force_snat_ip", "lb_force_snat_ip")
@@ -133,12 +140,35 @@ public record RouterAddresses(List<IpAddress> own, List<Held> held) {
           addresses.held(
               one ->
                   direction == Direction.REPLY
-                      || one.detour()
+                      || (one.detour() && !addresses.isNearService(one))
                       || one.at().isEmpty()
                       || gate.isPresent()
                       || central);
       return Estimate.exactly(packets.space.addresses(field, dropped).or(packets.martian).not())
           .doubting(packets.space.addresses(field, doubtful));
+    }
+  }
+
+  /**
+   * The packets from addresses that a gateway port gives to clients inside. Replies from inside are
+   * routed to that port.
+   */
+  record Masqueraded(UUID router, UUID gate) implements Query<PacketSet> {
+    @Override
+    public PacketSet answer(Reads network) {
+      var addresses = network.ask(new Of(router));
+      var at = Optional.of(gate);
+      var sources =
+          new ArrayList<>(addresses.held(one -> one.at().equals(at) && one.droppedAt().equals(at)));
+      if (!addresses.held(one -> one.ofService() && one.at().equals(at)).isEmpty()) {
+        network
+            .ask(new Routing.RouterPortOf(gate))
+            .orElseThrow()
+            .networks()
+            .forEach(prefix -> sources.add(Packets.subnet(prefix).ip()));
+      }
+      sources.removeAll(addresses.held(Held::detour));
+      return Packets.space(network).addresses(HeaderField.SOURCE, sources);
     }
   }
 

@@ -228,7 +228,14 @@ final class RouterWalk {
     if (!model.gates().contains(port.uuid())) {
       return send(port, via, scope, path);
     }
-    var table = network.ask(new NatRewrites.Sources(port.router(), port.uuid(), origin));
+    boolean ofVms =
+        entrance.gate().isEmpty()
+            && entrance
+                .back()
+                .flatMap(Back::previous)
+                .filter(from -> from.type() == PortClass.Type.VM)
+                .isPresent();
+    var table = network.ask(new NatRewrites.Sources(port.router(), port.uuid(), origin, ofVms));
     var sent =
         RewriteWalk.through(
             walk, table, scope, (rest, now) -> send(port, via, rest, path.after(now)));
@@ -334,7 +341,15 @@ final class RouterWalk {
       var forwarded =
           network.ask(
               new RouterAddresses.Forwarded(exits.router(), Optional.empty(), Direction.REPLY));
-      return Packets.space(network).union(parts).and(forwarded.sure());
+      var routed = forwarded.sure();
+      var link = network.ask(new RouterModel.LinkOf(back.port())).map(PortClass::anonymous);
+      if (link.isPresent()
+          && link.equals(back.previous())
+          && !network.ask(new RouterModel.Of(exits.router())).central()) {
+        routed =
+            routed.or(network.ask(new RouterAddresses.Masqueraded(exits.router(), back.port())));
+      }
+      return Packets.space(network).union(parts).and(routed);
     }
   }
 

@@ -64,6 +64,15 @@ final class ActionBytes implements Action.Visitor<MessageBuffer> {
   }
 
   @Override
+  public MessageBuffer stacked(Action.Stacked stacked) {
+    return nicira(stacked.push() ? Protocol.NX_STACK_PUSH : Protocol.NX_STACK_POP, 24)
+        .u16(0)
+        .u32(stacked.header().header())
+        .u16(stacked.header().width())
+        .zeros(6);
+  }
+
+  @Override
   public MessageBuffer output(Action.Output output) {
     return out.u16(Protocol.ACTION_OUTPUT).u16(16).u32(output.port()).zeros(8);
   }

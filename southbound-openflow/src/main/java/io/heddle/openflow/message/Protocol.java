@@ -152,6 +152,8 @@ public final class Protocol {
   public static final int NX_FORMAT_PACKET_IN2 = 2;
   public static final int NX_PACKET_IN2 = 30;
   public static final int NX_REG_MOVE = 6;
+  public static final int NX_STACK_PUSH = 27;
+  public static final int NX_STACK_POP = 28;
   public static final int NX_REG_LOAD = 7;
   public static final int NX_NOTE = 8;
   public static final int NX_MULTIPATH = 10;

@@ -182,7 +182,14 @@ record ReadFlow(Flow.Key key, long cookie, List<Action> actions, Optional<Table>
     }
     int members = group & (1 << Action.Select.WIDTH) - 1;
     var next = table((byte) (group >>> Action.Select.WIDTH));
-    return members == 1 ? new Action.Apart(next) : new Action.Select(members, next);
+    return members == 1 ? new Action.Apart(next) : new Action.Select(members, next, group >>> 20);
+  }
+
+  private static Action stacked(boolean push, ByteBuffer in) {
+    expect("the offset", in, 2, 0);
+    var header = whole(in.getInt());
+    expect("the width, and padding", in, 1, 0, 1, header.width(), 6, 0);
+    return new Action.Stacked(push, header);
   }
 
   private static Action vlan(Action.Vlan vlan, int type, ByteBuffer in) {
@@ -213,6 +220,8 @@ record ReadFlow(Flow.Key key, long cookie, List<Action> actions, Optional<Table>
         int to = in.getShort();
         yield new Action.Move(whole(in.getInt()), from, whole(in.getInt()), to, width);
       }
+      case Protocol.NX_STACK_PUSH -> stacked(true, in);
+      case Protocol.NX_STACK_POP -> stacked(false, in);
       case Protocol.NX_MULTIPATH -> {
         var hash = Action.Multipath.Hash.values()[in.getShort()];
         expect("basis and padding", in, 2, 0, 2, 0);

@@ -1,0 +1,95 @@
+package io.heddle.feature.acl;
+
+import io.heddle.engine.Reads;
+import io.heddle.feature.acl.Filters.Filter;
+import io.heddle.flow.Action;
+import io.heddle.flow.Bits;
+import io.heddle.flow.ConnectionState;
+import io.heddle.flow.Field;
+import io.heddle.flow.FilterTables.TrackBands;
+import io.heddle.flow.Flow;
+import io.heddle.flow.IpAddress.Family;
+import io.heddle.flow.Match;
+import io.heddle.flow.Table;
+import io.heddle.model.problem.Impact;
+import io.heddle.packet.HeaderOffsets;
+import io.heddle.pipeline.SwitchNeeds.Need;
+import io.heddle.pipeline.Transport;
+import io.heddle.pipeline.UntrackedGroups;
+import io.heddle.plan.Emission;
+import io.heddle.plan.Layer;
+import io.heddle.topology.Topology.Port;
+import io.heddle.v1.PortGroup;
+import java.util.List;
+
+/**
+ * Lets the TCP and UDP of {@link UntrackedGroups} skip connection tracking. The rules then judge
+ * each packet, also replies, so they accept nothing more.
+ */
+final class UntrackedPorts {
+  /** Above the flows that pass tracked packets to the rules. */
+  private static final int ERRORS = 6;
+
+  private static final Bits INVALID =
+      Bits.of(ConnectionState.TRACKED.bit() | ConnectionState.INVALID.bit());
+
+  private UntrackedPorts() {}
+
+  /**
+   * Rules about the state of connections, network functions and services without ports need all
+   * connections.
+   */
+  static boolean include(Port port, Filter filter, Reads network) {
+    return filter.has(Need.TRACKING)
+        && !filter.has(Need.SERVICES_WITHOUT_PORT)
+        && !filter.traits().contains(Filters.Trait.ONE_SIDED)
+        && !filter.traits().contains(Filters.Trait.FUNCTIONS)
+        && UntrackedGroups.cover(port.groups(), network);
+  }
+
+  /** Emits the flows for a port and all others of its switch with the same groups. */
+  static void emit(Port port, Filter filter, Layer layer, Emission.Sink out) {
+    var ports = Match.of(Field.DATAPATH, port.datapath()).and(Field.CLASS, port.groupSet());
+    boolean balances = filter.has(Need.SERVICES);
+    var band = balances ? TrackBands.UNTRACKED : TrackBands.NEVER_TRACKED;
+    for (var transport : Transport.ALL) {
+      var packets = transport.whole(ports);
+      var entering =
+          balances
+              ? Flow.of(
+                  Table.SWITCH_IN_TRANSLATE, band, Transport.fresh(packets.and(Field.SERVICE, 0)))
+              : Flow.of(Table.SWITCH_IN_TRACK, band, packets);
+      out.flow(layer, Tables.untracked(entering, false));
+      out.flow(layer, Tables.untracked(Flow.of(Table.SWITCH_OUT_TRACK, band, packets), true));
+    }
+    // ICMP errors about these packets belong to no known connection.
+    for (var family : Family.values()) {
+      var errors =
+          family
+              .of(ports)
+              .and(
+                  Field.IP_PROTO, family == Family.IPV4 ? HeaderOffsets.ICMP : HeaderOffsets.ICMPV6)
+              .and(Field.CT_STATE, INVALID, INVALID);
+      for (boolean leaving : List.of(false, true)) {
+        out.flow(
+            layer,
+            Tables.untracked(
+                Flow.of(Tables.replies(leaving), ERRORS, errors, Action.ctClear()), leaving));
+      }
+    }
+  }
+
+  static void report(Reads network, Emission.Sink out) {
+    for (var name : UntrackedGroups.names(network)) {
+      if (network.index(PortGroup.class, "name", name).isEmpty()) {
+        out.problem(
+            Impact.NOTICE,
+            "NbGlobal",
+            "",
+            "options:untracked_port_groups names "
+                + name
+                + ", which is no port group; create it or remove the name");
+      }
+    }
+  }
+}

@@ -1,0 +1,50 @@
+package io.heddle.pipeline;
+
+import com.google.common.base.Splitter;
+import io.heddle.engine.Query;
+import io.heddle.engine.Reads;
+import io.heddle.topology.GlobalOptions;
+import io.heddle.v1.Acl;
+import io.heddle.v1.PortGroup;
+import java.util.List;
+import java.util.UUID;
+
+/**
+ * The port groups whose ports need no connection tracking, by the option {@code
+ * untracked_port_groups}.
+ */
+public final class UntrackedGroups {
+  private static final Splitter NAMES = Splitter.onPattern("[\\s,;@]+").omitEmptyStrings();
+
+  private UntrackedGroups() {}
+
+  public static List<String> names(Reads network) {
+    return network.related(GlobalOptions.OPTIONS, "untracked_port_groups").stream()
+        .flatMap(NAMES::splitToStream)
+        .toList();
+  }
+
+  /** Whether a port in these groups is in an untracked one, and in no other one with an ACL. */
+  public static boolean cover(List<UUID> groups, Reads network) {
+    return !names(network).isEmpty() && network.ask(new Cover(groups));
+  }
+
+  private record Cover(List<UUID> groups) implements Query<Boolean> {
+    @Override
+    public Boolean answer(Reads network) {
+      var names = names(network);
+      var others =
+          groups.stream()
+              .filter(
+                  uuid ->
+                      network
+                          .get(PortGroup.class, uuid)
+                          .filter(row -> names.contains(row.getName()))
+                          .isEmpty())
+              .toList();
+      return others.size() < groups.size()
+          && others.stream()
+              .allMatch(uuid -> network.index(Acl.class, "port_groups", uuid.toString()).isEmpty());
+    }
+  }
+}
