@@ -39,6 +39,7 @@ boot() { # HOST MTU
   echo 0 >"$dir/cards"
   "$here/emulated/prepare" >&2
   [ ! -e "$dir/disk" ] || "$here/emulated/prepare-disk" >&2
+  [ ! -e "$dir/offload" ] || "$here/emulated/prepare-offload" >&2
   ip -n "$(namespace net)" tuntap add dev "m-$name" mode tap
   ip -n "$(namespace net)" tuntap add dev "u-$name" mode tap
   ip -n "$(namespace net)" link set "m-$name" master management up
@@ -56,7 +57,8 @@ boot() { # HOST MTU
 
 # On a busy machine the kernel would find that no timer works, and panic: hence no_timer_check.
 start_emulator() { # HOST MTU
-  local name=$1 dir=$state/hosts/$1 mac card more=()
+  local name=$1 dir=$state/hosts/$1 mac card more=() kernel=$emulated/vmlinuz
+  [ ! -e "$dir/offload" ] || kernel=$emulated/../vmlinuz-offload
   mac=$(awk -F . '{printf "52:54:%02x:%02x", $3, $4}' "$dir/management")
   for ((card = 0; card < cards; card++)); do
     more+=(-netdev "tap,id=c$card,ifname=$card-$name,script=no,downscript=no")
@@ -68,7 +70,7 @@ start_emulator() { # HOST MTU
     -M pc,accel=tcg -cpu max -m 512 -serial "file:$dir/log/console" \
     -netdev "tap,id=m,ifname=m-$name,script=no,downscript=no" -device "virtio-net-pci,netdev=m,mac=$mac:00:01" \
     -netdev "tap,id=u,ifname=u-$name,script=no,downscript=no" -device "virtio-net-pci,netdev=u,mac=$mac:00:02" "${more[@]}" \
-    -kernel "$emulated/vmlinuz" -initrd "$emulated/initrd" \
+    -kernel "$kernel" -initrd "$emulated/initrd" \
     -append "console=ttyS0 quiet panic=-1 no_timer_check nosoftlockup mitigations=off \
       management=$(cat "$dir/management")/22 underlay=$(cat "$dir/underlay") mtu=$2" \
     </dev/null >"$dir/log/emulator" 2>&1 9>&- || fail "no machine can be emulated: $(cat "$dir/log/emulator")"

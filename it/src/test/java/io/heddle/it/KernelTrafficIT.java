@@ -6,9 +6,12 @@ import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import io.heddle.it.TrafficNetwork.Narrow;
 import io.heddle.it.lab.Host;
+import io.heddle.it.packets.Megaflow;
+import io.heddle.v1.Chassis;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntConsumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
@@ -55,6 +58,9 @@ class KernelTrafficIT extends LabTest {
     for (var type : List.of("geneve", "vxlan", "gre")) {
       tests.add(dynamicTest(type + " tunnels", () -> tunnels(type)));
       add(type + ": lease and downloads", () -> leaseAndDownloads(type));
+      if (type.equals("geneve") || (ALL && type.equals("vxlan"))) {
+        add(type + ": long packets without a controller", this::longPacketsAlone);
+      }
       if (ALL || type.equals("geneve")) {
         Stream.of(TrafficPath.values()).forEach(path -> addPath(type, path));
       }
@@ -62,6 +68,7 @@ class KernelTrafficIT extends LabTest {
     add("removed back ends", () -> network.assertLeavesRemovedBackends(ALL ? 10 : 3));
     tests.add(
         dynamicTest("no flow is refused", () -> hosts.forEach(KernelTrafficIT::assertNoRefusal)));
+    add("offload to TC", this::offload);
     return tests.stream().onClose(this::close);
   }
 
@@ -141,6 +148,71 @@ class KernelTrafficIT extends LabTest {
       network.run("download", path.connections.get(0), 4, DOWNLOAD);
       assertStaysInKernel(path, 4);
     }
+  }
+
+  /** Within a switch, out of a router and into one. A first transfer finds the next hops. */
+  private void longPacketsAlone() {
+    network.narrow(Narrow.TUNNEL);
+    network.use(TrafficPath.SNAT);
+    var connections = List.of(TrafficPath.SNAT.connections.get(0), TrafficPath.NEIGHBOUR);
+    IntConsumer transfers =
+        bytes ->
+            connections.forEach(
+                connection ->
+                    List.of(4, 6)
+                        .forEach(version -> network.run("exchanges", connection, version, bytes)));
+    transfers.accept(1);
+    withoutController(() -> transfers.accept(20_000));
+    Northbound.await(
+        "the hosts",
+        TrafficNetwork.PATIENCE,
+        () -> northbound.connected() == northbound.rows(Chassis.class).size());
+  }
+
+  /**
+   * Debian's kernels lack NET_TC_SKB_EXT, so TC takes only flows without conntrack. Offload stays
+   * on, so this comes last.
+   */
+  private void offload() {
+    tunnels("geneve");
+    hosts.forEach(
+        host ->
+            host.vsctl(
+                "set",
+                "Open_vSwitch",
+                ".",
+                "other_config:hw-offload=true",
+                "other_config:max-idle=300000"));
+    Northbound.await(
+        "hosts that check no lengths",
+        TrafficNetwork.PATIENCE,
+        () ->
+            northbound.rows(Chassis.class).stream()
+                    .filter(row -> row.getDatapathCapabilitiesMap().containsValue("off"))
+                    .count()
+                == hosts.size());
+    network.use(TrafficPath.SNAT);
+    nbctl(
+        "--if-exists lb-del udp -- acl-del secured -- lb-add web 10.96.0.1:80 10.0.5.6:81 -- ls-lb-add inner web"
+            .split(" ", -1));
+    nbctl("set", "NB_Global", ".", "options:untracked_port_groups=secured");
+    northbound.awaitInstalled();
+    for (int version : List.of(4, 6)) {
+      hosts.forEach(host -> host.appctl("revalidator/purge"));
+      network.run("steady", TrafficPath.NEIGHBOUR, version, STEADY);
+      for (var host : hosts) {
+        var flows =
+            Megaflow.ofTransport(host.appctl("dpctl/dump-flows", "-m")).stream()
+                .map(Megaflow::match)
+                .filter(match -> match.contains("proto=17"))
+                .toList();
+        assertEquals(
+            List.of(true, true),
+            flows.stream().map(match -> match.contains("dp:tc")).toList(),
+            flows::toString);
+      }
+    }
+    nbctl("remove", "NB_Global", ".", "options", "untracked_port_groups");
   }
 
   /** The first packets pass ovs-vswitchd once for each cached flow; later ones must not. */

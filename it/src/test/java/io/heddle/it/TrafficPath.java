@@ -38,6 +38,9 @@ enum TrafficPath {
       new Connection(true, external(15), 8080, inner(2)),
       new Connection(true, external(84), 80, inner(1)));
 
+  /** To the other VM of the switch. */
+  static final Connection NEIGHBOUR = new Connection(false, inner(6), 8080, inner(5));
+
   /** The addresses of one end, for IPv4 and IPv6. */
   record Addresses(String ipv4, String ipv6) {
     String of(int version) {

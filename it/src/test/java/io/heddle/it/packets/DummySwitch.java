@@ -62,6 +62,7 @@ public final class DummySwitch implements TestSwitch, AutoCloseable {
   private final Set<String> bridges = new HashSet<>();
   private List<String> addresses = List.of();
   private int files;
+  private boolean caches;
 
   /**
    * @param number distinguishes switches: 1 to 254
@@ -237,7 +238,20 @@ public final class DummySwitch implements TestSwitch, AutoCloseable {
       }
     }
     // Flows learned from this packet must apply to the next one, so nothing may stay cached.
-    purge();
+    if (!caches) {
+      purge();
+    }
+  }
+
+  /** From now on, megaflows stay until {@link #purge}. */
+  void keepMegaflows() {
+    caches = true;
+    folder.vsctl(
+        words("set Open_vSwitch . other_config:max-idle=600000 other_config:min-revalidate-pps=0"));
+  }
+
+  List<Megaflow> megaflows() {
+    return Megaflow.ofTransport(control.call("dpctl/dump-flows", "-m", DATAPATH));
   }
 
   @Override

@@ -72,7 +72,7 @@ final class RealHosts implements TestScene.Witness, AutoCloseable {
     this(new ConnectedSwitches<>(pool));
   }
 
-  private RealHosts(ConnectedSwitches<?> switches) throws ListenException {
+  RealHosts(ConnectedSwitches<?> switches) throws ListenException {
     this.switches = switches;
     var problems = new Problems();
     this.compiler =
