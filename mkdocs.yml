@@ -57,6 +57,7 @@ nav:
   - Operate:
       - hosts.md
       - sizing.md
+      - packet-cost.md
       - changes.md
       - cluster.md
       - upgrading.md
