@@ -282,7 +282,7 @@ public sealed interface TransmissionTables permits Table {
      * Errors of the kernel's tunnels, and the copies that ask for them; above all ways to a
      * chassis.
      */
-    Band KERNEL_ERRORS = Band.of(330, 332);
+    Band KERNEL_ERRORS = Band.of(330, 333);
 
     /** Long packets in their own pass. */
     Band OWN_PASS = Band.at(320);
@@ -341,7 +341,7 @@ public sealed interface TransmissionTables permits Table {
 
   /** Addresses packets to another chassis in the physical network that carries them. */
   Table DIRECT_OUT =
-      Table.at(Stage.TUNNELS, 2).matching(DATAPATH, CHASSIS).dropping(DropCause.NONE);
+      Table.at(Stage.TUNNELS, 2).matching(DATAPATH, CHASSIS, ETH_DST).dropping(DropCause.NONE);
 
   /**
    * Gives packets for chassis that speak OVN's dialect the datapath and the ports that OVN expects.

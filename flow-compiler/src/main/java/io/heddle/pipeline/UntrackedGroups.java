@@ -5,6 +5,7 @@ import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.topology.GlobalOptions;
 import io.heddle.v1.Acl;
+import io.heddle.v1.DomainSet;
 import io.heddle.v1.PortGroup;
 import java.util.List;
 import java.util.UUID;
@@ -24,7 +25,10 @@ public final class UntrackedGroups {
         .toList();
   }
 
-  /** Whether a port in these groups is in an untracked one, and in no other one with an ACL. */
+  /**
+   * Whether a port in these groups is in an untracked one, in no other one with an ACL, and no
+   * client of a domain set.
+   */
   public static boolean cover(List<UUID> groups, Reads network) {
     return !names(network).isEmpty() && network.ask(new Cover(groups));
   }
@@ -43,6 +47,9 @@ public final class UntrackedGroups {
                           .isEmpty())
               .toList();
       return others.size() < groups.size()
+          && groups.stream()
+              .allMatch(
+                  uuid -> network.index(DomainSet.class, "clients", uuid.toString()).isEmpty())
           && others.stream()
               .allMatch(uuid -> network.index(Acl.class, "port_groups", uuid.toString()).isEmpty());
     }

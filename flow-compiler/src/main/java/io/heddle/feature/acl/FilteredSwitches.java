@@ -12,6 +12,7 @@ import io.heddle.feature.acl.Filters.FilterOf;
 import io.heddle.flow.Action;
 import io.heddle.flow.EgressTables.StatelessBands;
 import io.heddle.flow.Field;
+import io.heddle.flow.FilterTables.TrackBands;
 import io.heddle.flow.Flag;
 import io.heddle.flow.Flow;
 import io.heddle.flow.Match;
@@ -20,6 +21,7 @@ import io.heddle.flow.Table;
 import io.heddle.pipeline.DropSamples;
 import io.heddle.pipeline.SwitchNeeds;
 import io.heddle.pipeline.SwitchNeeds.Need;
+import io.heddle.pipeline.UntrackedGroups;
 import io.heddle.plan.Coverage;
 import io.heddle.plan.Decision;
 import io.heddle.plan.Emission;
@@ -211,6 +213,11 @@ public final class FilteredSwitches implements Feature {
       if (!filter.drops()) {
         Sessions.emitAccepted(here, leaving, layer, out);
       }
+    } else if (leaving && filter.has(Need.SENDERS) && !UntrackedGroups.names(network).isEmpty()) {
+      // The flows that track the port numbers of back ends name no switch.
+      out.flow(
+          layer,
+          Tables.untracked(Flow.of(Table.SWITCH_OUT_TRACK, TrackBands.WITHOUT_ZONE, here), true));
     }
   }
 }

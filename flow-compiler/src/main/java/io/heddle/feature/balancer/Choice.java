@@ -146,10 +146,9 @@ final class Choice {
   }
 
   /**
-   * In the userspace datapath, the hash of {/** In the userspace datapath, the hash of {@link
-   * Action.Select} omits the ports of UDP, and OpenFlow 1.3 cannot ask for another one. So the
-   * source port rotates its result. With more back ends than rotations, one client would not reach
-   * all, so each connection takes an upcall.
+   * In the userspace datapath, the hash of {@link Action.Select} omits the ports of UDP, and
+   * OpenFlow 1.3 cannot ask for another one. So the source port rotates its result. With more back
+   * ends than rotations, one client would not reach all, so each connection takes an upcall.
    */
   private static void emitDatagrams(int count, Balancing balancing, Emission.Sink out) {
     var layer = new Layer.Userspace();

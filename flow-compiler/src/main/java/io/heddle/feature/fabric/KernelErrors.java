@@ -3,6 +3,7 @@ package io.heddle.feature.fabric;
 import static io.heddle.flow.Action.clear;
 import static io.heddle.flow.Action.load;
 
+import io.heddle.engine.Reads;
 import io.heddle.flow.Action;
 import io.heddle.flow.ArrivalTables.TunnelExemptBands;
 import io.heddle.flow.Bits;
@@ -14,11 +15,14 @@ import io.heddle.flow.IpAddress.Family;
 import io.heddle.flow.Match;
 import io.heddle.flow.ReservedPorts;
 import io.heddle.flow.Stage;
+import io.heddle.flow.SwitchInTables.AdmissionBands;
 import io.heddle.flow.Table;
 import io.heddle.flow.TransmissionTables.TunnelErrorBands;
 import io.heddle.flow.TransmissionTables.TunnelOutBands;
 import io.heddle.model.net.PortAddresses;
+import io.heddle.model.schema.FormatVersion;
 import io.heddle.packet.HeaderOffsets;
+import io.heddle.pipeline.HasVersion;
 import io.heddle.plan.Emission;
 import io.heddle.plan.Layer;
 import java.util.List;
@@ -37,6 +41,8 @@ final class KernelErrors {
   private static final Bits MARK_BITS = Bits.of(0xffff_ffff_0000L);
   private static final Match COPIES = Match.ALL.and(Field.ETH_DST, MARK, MARK_BITS);
 
+  private static final int ABOVE_DIRECT_LINKS = 110;
+
   private KernelErrors() {}
 
   /** Sends the copy from {@link Table#TUNNEL_OUT}. */
@@ -47,6 +53,15 @@ final class KernelErrors {
         load(Field.OUTPORT, 0),
         clear(Flag.ANSWER),
         Action.resubmit(Table.TUNNEL_OUT));
+  }
+
+  /** Hosts with the flows of older releases would take a copy for multicast. */
+  static void emitUpgrade(Reads network, Emission.Sink out) {
+    if (!network.ask(new HasVersion(FormatVersion.KERNEL_ERRORS))) {
+      out.flow(
+          new Layer.Pipeline(),
+          Flow.of(Table.TUNNEL_OUT, TunnelOutBands.KERNEL_ERRORS.plus(2), COPIES));
+    }
   }
 
   static void emit(Emission.Sink out) {
@@ -61,8 +76,14 @@ final class KernelErrors {
               TunnelOutBands.KERNEL_ERRORS.plus(1),
               COPIES.and(Field.CHASSIS, several)));
     }
+    out.flow(layer, Flow.of(Table.DIRECT_OUT, ABOVE_DIRECT_LINKS, COPIES));
     // A copy arrives if the route has a larger MTU than the chassis reports.
     out.flow(layer, Flow.of(Table.TUNNEL_EXEMPT, TunnelExemptBands.KERNEL_ERRORS.top(), COPIES));
+    // In a tunnel, replies have the group bit in their source, which would turn these into the
+    // mark.
+    var similar =
+        Match.ALL.and(Field.ETH_SRC, Bits.of(MARK.low() & ~PortAddresses.GROUP), MARK_BITS);
+    out.flow(layer, Flow.of(Table.SWITCH_IN_ADMISSION, AdmissionBands.RESERVED_ADDRESSES, similar));
     var marked = Match.ALL.and(Field.ETH_SRC, MARK, MARK_BITS);
     for (var errors :
         List.of(

@@ -82,6 +82,8 @@ public final class PathMtu implements Feature {
         Rule.forEach(
             Domain.keys(Underlay.CARRIED),
             (once, network, out) -> emitTunnels(network.related(Underlay.CARRIED, once), out)),
+        Rule.forEach(
+            new Domain.Once(), (once, network, out) -> KernelErrors.emitUpgrade(network, out)),
         Rule.forEach(Domain.rows(Chassis.class), PathMtu::emitReceiver),
         Rule.forEach(Domain.rows(LogicalRouterPort.class), PathMtu::emitPort),
         Rule.forEach(Domain.rows(Encap.class), PathMtu::emitUnderlay));

@@ -56,6 +56,12 @@ final class Announcements {
 
   private static final int NEIGHBOURS_HOPS = 255;
 
+  /**
+   * A host may miss the return of a next hop, so it goes back to the row after this time without an
+   * announcement.
+   */
+  private static final int FOLLOWED_SECONDS = 3600;
+
   private Announcements() {}
 
   /** Replaces the MAC address from a row, if the host has heard another one since. */
@@ -82,7 +88,7 @@ final class Announcements {
             new Action.Spec.MatchValue(key(ip), Field.NEIGHBOUR_KEY),
             new Action.Spec.MatchValue(Bits.of(known), Field.ETH_DST),
             new Action.Spec.LoadField(announced, Field.ETH_DST));
-    return new Action.Learn(Table.MOVED_NEIGHBOUR, 1, 0, 2, specs);
+    return new Action.Learn(Table.MOVED_NEIGHBOUR, 1, FOLLOWED_SECONDS, 2, specs);
   }
 
   /**

@@ -207,6 +207,12 @@ public record FormatVersion(int version, String schema) {
   /** From this version on, EvpnRoute rows show static MAC addresses. */
   public static final int EVPN_STICKY_MACS = 9;
 
+  /** From this version on, the audit log has invitations, joins and revocations. */
+  public static final int AUDITED_ACCESS = 9;
+
+  /** From this version on, hosts drop the copies of long packets that make Linux send an error. */
+  public static final int KERNEL_ERRORS = 9;
+
   /** The oldest cluster version that this build can join. */
   public static final int OLDEST = 1;
 
