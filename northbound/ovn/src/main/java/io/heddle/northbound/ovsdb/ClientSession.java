@@ -26,10 +26,10 @@ import io.heddle.northbound.ovsdb.settings.OvsdbLimits;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Deque;
-import java.util.HashSet;
 import java.util.Iterator;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -37,7 +37,7 @@ import java.util.function.Supplier;
 
 /**
  * The protocol state of one client. Only the client's thread calls its methods, except {@link
- * #signal} and {@link #notifyLock}.
+ * #signal}, {@link #checkLocks} and {@link #notifyLock}.
  *
  * <p>Messages are built only when the client has taken the previous ones, so a slow client costs no
  * more than a fast one: its answers wait, its monitors lag behind the newest commit, and its
@@ -76,7 +76,7 @@ final class ClientSession {
   private final Server server;
   private final Monitors monitors;
   private final ClientTransactions transactions;
-  private final Set<String> locks = new HashSet<>();
+  private final Set<String> locks = ConcurrentHashMap.newKeySet();
   private final Deque<Answer> answers = new ArrayDeque<>();
   private final AtomicBoolean signalled = new AtomicBoolean();
 
@@ -291,6 +291,18 @@ final class ClientSession {
   boolean awaitsServer() {
     return client.isReady()
         && (transactions.committing() > 0 || (!answers.isEmpty() && !isDue(answers.peek())));
+  }
+
+  /** A client that may no longer write must not keep its locks from a successor. */
+  void checkLocks() {
+    if (!locks.isEmpty()) {
+      client.execute(
+          () -> {
+            if (!closed && !client.endpointClient().hasRole(Role.WRITE)) {
+              close("the client has locks, but no longer the role write");
+            }
+          });
+    }
   }
 
   boolean owns(String lock) {

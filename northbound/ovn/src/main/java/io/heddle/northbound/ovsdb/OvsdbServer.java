@@ -127,6 +127,8 @@ public final class OvsdbServer implements AutoCloseable {
     }
     BackgroundTasks.repeat(
         threads, self::update, INDEX_MILLIS, INDEX_MILLIS, TimeUnit.MILLISECONDS);
+    BackgroundTasks.repeat(
+        threads, () -> sessions.forEach(ClientSession::checkLocks), 1, 1, TimeUnit.SECONDS);
     long unused = SharedContents.UNUSED.toMillis();
     BackgroundTasks.repeat(
         threads, server.contents()::sweep, unused, unused, TimeUnit.MILLISECONDS);

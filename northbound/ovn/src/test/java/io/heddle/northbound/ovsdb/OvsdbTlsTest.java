@@ -185,6 +185,27 @@ class OvsdbTlsTest {
     }
   }
 
+  @Test
+  void anIdleClientLosesItsLockWithItsRole() throws Exception {
+    try (var old = peer("operator");
+        var successor = peer("hv1")) {
+      assertEquals("{\"locked\":true}", old.result("lock", "[\"leader\"]").toString());
+      var next =
+          Files.writeString(
+              folder.resolve("next"), "read certificate operator\nwrite certificate hv1\n");
+      Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+      becomes(true, () -> mayRead(successor));
+      if (!successor
+          .result("lock", "[\"leader\"]")
+          .getAsJsonObject()
+          .get("locked")
+          .getAsBoolean()) {
+        assertEquals("locked", successor.read().get("method").getAsString());
+      }
+      assertTrue(old.isClosed());
+    }
+  }
+
   private static boolean mayRead(JsonClient client) {
     try {
       var error = client.ask("list_dbs", "[]").get("error");
