@@ -67,7 +67,7 @@ class OpenApiPageTest {
             Map.of("post", operation(method)));
       }
     }
-    Schema.rows().kinds().stream().map(Kind::descriptor).forEach(this::reference);
+    schemas.put("AnyRow", rows());
     schemas.put(
         "Failure", object(Map.of("error", reference(com.google.rpc.Status.getDescriptor()))));
     var api =
@@ -157,6 +157,29 @@ class OpenApiPageTest {
         Map.of(stream ? "application/x-ndjson" : "application/json", Map.of("schema", schema)));
   }
 
+  /** One of the kinds, which "@type" tells apart. */
+  private Map<String, Object> rows() {
+    var mapping = new TreeMap<String, String>();
+    for (var type : Schema.rows().kinds().stream().map(Kind::descriptor).toList()) {
+      var url = "type.googleapis.com/" + type.getFullName();
+      var tag =
+          ImmutableMap.of(
+              "type",
+              "object",
+              "required",
+              List.of("@type"),
+              "properties",
+              Map.of("@type", Map.of("const", url)));
+      schemas.put("Typed" + type.getName(), Map.of("allOf", List.of(tag, reference(type))));
+      mapping.put(url, SCHEMAS + "Typed" + type.getName());
+    }
+    return ImmutableMap.of(
+        "oneOf",
+        mapping.values().stream().map(schema -> Map.of("$ref", schema)).toList(),
+        "discriminator",
+        ImmutableMap.of("propertyName", "@type", "mapping", mapping));
+  }
+
   private Map<String, Object> reference(Descriptor type) {
     var name = type.getFullName().replace("heddle.v1.", "");
     if (schemas.putIfAbsent(name, "") == null) {
@@ -217,7 +240,11 @@ class OpenApiPageTest {
               "string",
               "enum",
               field.getEnumType().getValues().stream().map(GenericDescriptor::getName).toList());
-      case MESSAGE -> reference(field.getMessageType());
+      case MESSAGE ->
+          field.getMessageType().getName().equals("Any")
+                  && field.getFullName().startsWith("heddle.")
+              ? Map.of("$ref", SCHEMAS + "AnyRow")
+              : reference(field.getMessageType());
     };
   }
 
