@@ -13,7 +13,7 @@ public final class Secrets {
   public static final String HIDDEN = "(hidden)";
 
   private static final Pattern NAMES =
-      Pattern.compile("(?i)passw|passphrase|secret|psk|token|private[-_]key");
+      Pattern.compile("(?i)passw|passphrase|secret|psk|token|(private|api|access)[-_]?key");
 
   private Secrets() {}
 

@@ -45,6 +45,7 @@ class MistypedCommandsTest {
   void similarNamesAreSuggested() {
     served.commit(TestServer.aSwitch("blue"));
     assertTrue(run(2, "lits").contains("Did you mean: heddlectl list?"));
+    assertTrue(run(2, "netwrok", "list").contains("Did you mean: heddlectl network?"));
     assertTrue(run(2, "Status").contains("Did you mean: heddlectl status?"));
     assertTrue(run(2, "frobnicate").contains("The commands are show, apply, "));
     assertEquals(

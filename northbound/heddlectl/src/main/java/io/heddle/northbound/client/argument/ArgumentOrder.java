@@ -25,8 +25,8 @@ public final class ArgumentOrder {
         ordered.add(0, ordered.remove(i));
         return ordered;
       } else if (!word.startsWith("-") && !afterOption) {
-        // A mistyped command.
-        return words;
+        // A mistyped command. The parser would take a later word for the command.
+        return words.subList(0, i + 1);
       } else {
         // The next word may be the option's value.
         afterOption = word.startsWith("-") && word.indexOf('=') < 0;
