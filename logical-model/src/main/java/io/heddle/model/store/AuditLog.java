@@ -1,10 +1,12 @@
 package io.heddle.model.store;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.TransactionResult;
 import io.heddle.v1.AuditRecord;
 import io.heddle.v1.ChassisPrivate;
+import io.heddle.v1.Identity;
 import io.heddle.v1.KindChanges;
 import io.heddle.v1.Transaction;
 import io.vavr.collection.Queue;
@@ -13,6 +15,7 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -46,16 +49,44 @@ public final class AuditLog {
   /** Adds a record if a client requested the transaction and it changed more than heartbeats. */
   public AuditLog with(Transaction transaction, TransactionResult applied) {
     boolean nothing = applied.changes().stream().allMatch(AuditLog::isHeartbeat);
-    if (transaction.getObservation() || nothing) {
+    var access = transaction.hasOrigin() && transaction.getObservation() ? access(applied) : "";
+    if ((transaction.getObservation() && access.isEmpty()) || nothing) {
       return this;
     }
     long revision = applied.snapshot().revision();
-    var record = AuditRecord.newBuilder().setRevision(revision);
+    var record = AuditRecord.newBuilder().setRevision(revision).setAccess(access);
     if (transaction.hasOrigin()) {
       record.setOrigin(transaction.getOrigin());
     }
     changes(applied.changes()).forEach(record::addChanges);
     return with(new Kept(revision, record.build().toByteArray()));
+  }
+
+  /**
+   * Only Heddle writes identities, so their transactions are observations also if a client has
+   * asked for them.
+   */
+  private static String access(TransactionResult applied) {
+    if (FormatVersion.of(applied.snapshot()) < FormatVersion.AUDITED_ACCESS) {
+      return "";
+    }
+    return applied.changes().stream()
+        .filter(change -> change.kind().type() == Identity.class)
+        .flatMap(change -> change.after().stream())
+        .map(row -> access(row.as(Identity.class)))
+        .collect(Collectors.joining(", "));
+  }
+
+  private static String access(Identity row) {
+    boolean invited = !row.getToken().isEmpty();
+    var role = invited ? row.getTokenRole() : row.getRole();
+    var verb = row.getRevoked() ? "revoked" : "admitted";
+    return "%s the %s %s%s"
+        .formatted(
+            invited ? "invited" : verb,
+            row.getType(),
+            row.getName(),
+            role.isEmpty() ? "" : " as " + role);
   }
 
   /** Neutron's agents update these rows each time Neutron checks whether they are alive. */

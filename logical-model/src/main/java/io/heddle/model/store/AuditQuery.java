@@ -92,7 +92,11 @@ public record AuditQuery(
         origin.getDoor(),
         origin.getAddress(),
         origin.getMember(),
-        record.getChangesList().stream().map(AuditQuery::words).collect(Collectors.joining(", ")));
+        record.getAccess().isEmpty()
+            ? record.getChangesList().stream()
+                .map(AuditQuery::words)
+                .collect(Collectors.joining(", "))
+            : record.getAccess());
   }
 
   /** Formats the identity of a client; empty if it was not authenticated. */

@@ -23,13 +23,16 @@ final class EnrolmentService extends EnrolmentGrpc.EnrolmentImplBase {
   @Override
   public void invite(InviteRequest request, StreamObserver<InviteResponse> client) {
     var done = "Invited the " + request.getType() + " " + request.getName();
-    UnaryCalls.answerChange(client, enrolment.invite(request), LOG, done);
+    UnaryCalls.answerChange(
+        client, enrolment.invite(request, Caller.current().origin()), LOG, done);
   }
 
   @Override
   public void revoke(RevokeRequest request, StreamObserver<RevokeResponse> client) {
     var revoked =
-        enrolment.revoke(request.getName()).thenApply(row -> RevokeResponse.getDefaultInstance());
+        enrolment
+            .revoke(request.getName(), Caller.current().origin())
+            .thenApply(row -> RevokeResponse.getDefaultInstance());
     UnaryCalls.answerChange(client, revoked, LOG, "Revoked " + request.getName());
   }
 }

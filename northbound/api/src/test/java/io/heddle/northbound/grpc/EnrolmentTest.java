@@ -24,8 +24,10 @@ import io.heddle.northbound.raft.PatientSettings;
 import io.heddle.northbound.raft.RaftStore;
 import io.heddle.runtime.Assembly;
 import io.heddle.runtime.Scheduler;
+import io.heddle.tls.Pem;
 import io.heddle.tls.Tls;
 import io.heddle.tls.TlsPeer;
+import io.heddle.v1.AuditRecord;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Identity;
@@ -140,6 +142,40 @@ class EnrolmentTest {
     enrolment.revoke("app").join();
     call("second", "ListProblems", "has no role");
     shell("second/heddle-join renew", "replaced or revoked");
+    assertEquals(
+        List.of(
+            "revoked the client app",
+            "admitted the client app as write",
+            "invited the client app as write",
+            "admitted the client app as read",
+            "invited the client app as read"),
+        store
+            .audit()
+            .newestFirst(0, Long.MAX_VALUE)
+            .map(AuditRecord::getAccess)
+            .filter(words -> !words.isEmpty())
+            .toList());
+  }
+
+  @Test
+  void furtherNamesOfAMemberOutlastItsRenewals() throws Exception {
+    var other = new ClusterFolder(Files.createDirectory(top.resolve("other")));
+    other.createAuthority();
+    other.configure("m1", new TreeMap<>(Map.of("m1", "192.0.2.1:6646")), Instant.now());
+    var verify =
+        "openssl verify -CAfile other/ca.pem -verify_hostname heddle.example.net -verify_ip 2001:db8::9 other/certificate.pem";
+    other.nameAlso("Heddle.example.net., [2001:db8::9]", Instant.now());
+    shell(verify, ": OK");
+    refused("neither an IP address nor a DNS name", () -> other.nameAlso("a/b", Instant.now()));
+    assertTrue(other.renew(Instant.now().plus(Duration.ofDays(31))));
+    shell(verify, ": OK");
+    other.nameAlso("", Instant.now());
+    shell(verify, "mismatch");
+
+    assertTrue(other.renew(Instant.now().plus(Duration.ofDays(1000))));
+    var late = Pem.certificates(Files.readString(other.tls().certificate().file())).get(0);
+    var span = Duration.between(late.getNotBefore().toInstant(), late.getNotAfter().toInstant());
+    assertTrue(span.toDays() < 825, "Safari refuses " + span);
   }
 
   @Test
@@ -203,6 +239,7 @@ class EnrolmentTest {
     assertTrue(
         peer("m2").enrolled().orElseThrow().isMemberWith(tls.own().enrolled().orElseThrow()));
 
+    other.nameAlso("heddle.example.net", Instant.now());
     var ended = new CompletableFuture<String>();
     assertEquals(Optional.empty(), tls.members().refusal(ended, peer("m2"), ended::complete));
     MemberJoin.fetch(

@@ -7,6 +7,9 @@ import io.heddle.model.cluster.MemberMessenger;
 import io.heddle.model.cluster.Membership;
 import io.heddle.model.counter.CounterReader;
 import io.heddle.model.observation.ConnectionReader;
+import io.heddle.model.problem.Impact;
+import io.heddle.model.problem.Problem;
+import io.heddle.model.problem.Problems;
 import io.heddle.model.store.Store;
 import io.heddle.model.wiring.Boards;
 import io.heddle.northbound.access.AccessControl;
@@ -29,9 +32,12 @@ import io.heddle.runtime.Scheduler;
 import io.heddle.tls.ListenerTls;
 import io.heddle.tls.TlsException;
 import io.heddle.v1.Installation.Listener;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -124,6 +130,8 @@ public final class Northbound {
     int web_port() default 9654;
 
     boolean web_tls() default false;
+
+    String web_names() default "";
   }
 
   private static final Logger LOG = LoggerFactory.getLogger(Northbound.class);
@@ -138,6 +146,7 @@ public final class Northbound {
       @Reference Boards boards,
       @Reference ListenerTls listenerTls)
       throws CannotListenException, TlsException, AccessException {
+    folder(config).ifPresent(folder -> name(folder, config.web_names(), boards.problems()));
     var access = access(config);
     var grpc =
         new GrpcSettings(
@@ -242,6 +251,24 @@ public final class Northbound {
 
   private static Optional<ClusterFolder> folder(Config config) {
     return Optional.of(ClusterFolder.in(Path.of(config.data()))).filter(ClusterFolder::exists);
+  }
+
+  /** Networks work without these names, so a wrong one does not stop the start. */
+  private static void name(ClusterFolder folder, String names, Problems problems) {
+    var found = new ArrayList<Problem>();
+    try {
+      folder.nameAlso(names, Instant.now());
+    } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
+      found.add(
+          new Problem(
+              Impact.NOTICE,
+              "Web",
+              "names",
+              "the certificate lacks the names of web.names: "
+                  + e.getMessage()
+                  + "; correct that, and restart Heddle"));
+    }
+    problems.replace("names", found);
   }
 
   private static AccessControl access(Config config) throws AccessException {

@@ -70,7 +70,10 @@ public final class AccessControl implements AutoCloseable {
   }
 
   ClientIdentity enrolled(TlsPeer peer) {
-    return new ClientIdentity(Origin.Proof.CERTIFICATE, peer.toString(), enrolled.apply(peer));
+    return new ClientIdentity(
+        Origin.Proof.CERTIFICATE,
+        peer.names().stream().findFirst().orElse(""),
+        enrolled.apply(peer));
   }
 
   Grants grants() {

@@ -22,7 +22,7 @@ public record Credentials(
   }
 
   /** As in "192.0.2.1:4711"; empty without a connection. */
-  String address() {
+  public String address() {
     return from.filter(InetSocketAddress.class::isInstance)
         .map(InetSocketAddress.class::cast)
         .map(

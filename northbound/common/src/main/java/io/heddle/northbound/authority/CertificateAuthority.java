@@ -26,6 +26,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collections;
 import java.util.Date;
 import java.util.List;
 import java.util.Set;
@@ -79,6 +80,9 @@ public final class CertificateAuthority {
 
   /** Certificates are valid from this long before their creation, because clocks differ. */
   private static final Duration BEFORE = Duration.ofHours(1);
+
+  /** Safari refuses certificates that span more than 825 days, also from private authorities. */
+  private static final Duration SPAN = Duration.ofDays(820);
 
   private static final Set<PosixFilePermission> OWNER_ONLY =
       PosixFilePermissions.fromString("rw-------");
@@ -157,8 +161,8 @@ public final class CertificateAuthority {
   }
 
   /**
-   * Returns the certificate of a member, host or client in PEM. It is valid as long back as the
-   * authority, so a clock that is behind locks no machine out.
+   * Returns the certificate of a member, host or client in PEM. It is valid far back, so a clock
+   * that is behind locks no machine out.
    */
   String enrol(
       Enrolled.Type type, String name, List<String> others, PublicKey holder, Instant until)
@@ -167,7 +171,9 @@ public final class CertificateAuthority {
         new JcaX509v3CertificateBuilder(
             certificate,
             number(),
-            certificate.getNotBefore(),
+            Date.from(
+                Collections.max(
+                    List.of(certificate.getNotBefore().toInstant(), until.minus(SPAN)))),
             Date.from(until),
             type.subject(JoinToken.validName(name)),
             holder);

@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * The folder {@code cluster} in a member's data: the authority, the member's key and certificate,
@@ -38,6 +39,7 @@ public record ClusterFolder(Path path) {
   public static final List<String> BACKED_UP = List.of("ca.pem", "ca-key.pem", SETTINGS);
 
   private static final int HTTP_PORT = 9655;
+  private static final Splitter LIST = Splitter.onPattern("[\\s,]+").omitEmptyStrings();
   public static final String MEMBER = "HEDDLE_CLUSTER_MEMBER";
   public static final String MEMBERS = "HEDDLE_CLUSTER_MEMBERS";
 
@@ -104,7 +106,7 @@ public record ClusterFolder(Path path) {
   public void configure(String member, SortedMap<String, String> members, Instant now)
       throws IOException, GeneralSecurityException {
     var address = HostAndPort.fromString(members.get(member)).getHost();
-    certify(member, address, now);
+    certify(member, address, furtherNames(), now);
     var settings = new Properties();
     settings.setProperty(MEMBER, member);
     settings.setProperty("HEDDLE_TLS_CERTIFICATE", tls().certificate().file().toString());
@@ -162,8 +164,7 @@ public record ClusterFolder(Path path) {
 
   /** Reads "NAME=HOST:PORT" of each member. Commas or spaces separate them. */
   public static SortedMap<String, String> members(String list) {
-    return new TreeMap<>(
-        Splitter.onPattern("[\\s,]+").omitEmptyStrings().withKeyValueSeparator('=').split(list));
+    return new TreeMap<>(LIST.withKeyValueSeparator('=').split(list));
   }
 
   static String list(SortedMap<String, String> members) {
@@ -193,11 +194,29 @@ public record ClusterFolder(Path path) {
         .anyMatch(certificate -> certificate.getNotAfter().toInstant().isAfter(due))) {
       return false;
     }
-    certify(member(), address(), now);
+    certify(member(), address(), furtherNames(), now);
     return true;
   }
 
-  private void certify(String member, String address, Instant now)
+  /**
+   * Replaces the further DNS names and IP addresses in the member's certificate.
+   *
+   * @param list separated by commas or spaces
+   */
+  public void nameAlso(String list, Instant now) throws IOException, GeneralSecurityException {
+    var names = LIST.splitToStream(list).map(name -> name.replaceAll("[\\[\\]]|\\.$", "")).toList();
+    if (!names.equals(furtherNames())) {
+      certify(member(), address(), names, now);
+      PrivateFile.write(path.resolve("names"), String.join("\n", names));
+    }
+  }
+
+  private List<String> furtherNames() throws IOException {
+    var file = path.resolve("names");
+    return Files.exists(file) ? Files.readAllLines(file) : List.of();
+  }
+
+  private void certify(String member, String address, List<String> further, Instant now)
       throws IOException, GeneralSecurityException {
     PrivateFile.write(
         tls().certificate().file(),
@@ -205,7 +224,7 @@ public record ClusterFolder(Path path) {
             .enrol(
                 Enrolled.Type.MEMBER,
                 member,
-                List.of(address),
+                Stream.concat(Stream.of(address), further.stream()).toList(),
                 key(),
                 now.plus(EnrolmentLimits.CERTIFICATE)));
   }

@@ -1,12 +1,14 @@
 package io.heddle.northbound.authority;
 
 import com.google.common.net.HostAndPort;
+import com.google.protobuf.Timestamp;
 import io.heddle.model.cluster.Membership;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.store.Store;
 import io.heddle.northbound.access.Role;
 import io.heddle.tls.Enrolled;
 import io.heddle.v1.Identity;
+import io.heddle.v1.Origin;
 import io.heddle.v1.api.InviteRequest;
 import io.heddle.v1.api.InviteResponse;
 import java.io.IOException;
@@ -68,11 +70,16 @@ public final class Enrolment {
                 HexFormat.of().parseHex(Enrolled.fingerprint(folder.key().getEncoded())));
   }
 
+  /** Invites in the name of this member. */
   public CompletableFuture<InviteResponse> invite(InviteRequest request) {
-    return CompletableFuture.completedFuture(request).thenCompose(this::inviting);
+    return invite(request, here().build());
   }
 
-  private CompletableFuture<InviteResponse> inviting(InviteRequest request) {
+  public CompletableFuture<InviteResponse> invite(InviteRequest request, Origin origin) {
+    return CompletableFuture.completedFuture(request).thenCompose(asked -> inviting(asked, origin));
+  }
+
+  private CompletableFuture<InviteResponse> inviting(InviteRequest request, Origin origin) {
     var type =
         Enrolled.Type.of(request.getType())
             .orElseThrow(
@@ -100,6 +107,7 @@ public final class Enrolment {
             .build();
     return change(
             name,
+            origin,
             ATTEMPTS,
             known -> {
               known
@@ -146,9 +154,15 @@ public final class Enrolment {
             .formatted(pin, server, type, token.text());
   }
 
+  /** Revokes in the name of this member. */
   public CompletableFuture<Identity> revoke(String name) {
+    return revoke(name, here().build());
+  }
+
+  public CompletableFuture<Identity> revoke(String name, Origin origin) {
     return change(
         name,
+        origin,
         ATTEMPTS,
         known -> {
           require(
@@ -163,9 +177,12 @@ public final class Enrolment {
 
   /** Uses up a token, and gives its name this key. */
   CompletableFuture<Identity> redeem(
-      Enrolled.Type type, String name, String secret, PublicKey key) {
+      Enrolled.Type type, String name, String secret, PublicKey key, String from) {
+    var origin =
+        here().setProof(Origin.Proof.TOKEN).setWho(name).setDoor("http").setAddress(from).build();
     return change(
         name,
+        origin,
         ATTEMPTS,
         known -> {
           var row =
@@ -219,6 +236,12 @@ public final class Enrolment {
     return authority.enrol(type, name, List.of(), key, until);
   }
 
+  private Origin.Builder here() {
+    return Origin.newBuilder()
+        .setTime(Timestamp.newBuilder().setSeconds(clock.instant().getEpochSecond()))
+        .setMember(membership.view().self());
+  }
+
   private Instant until() {
     return clock.instant().plus(EnrolmentLimits.CERTIFICATE);
   }
@@ -236,7 +259,7 @@ public final class Enrolment {
   }
 
   private CompletableFuture<Identity> change(
-      String name, int attempts, Function<Optional<Identity>, Identity> change) {
+      String name, Origin origin, int attempts, Function<Optional<Identity>, Identity> change) {
     return store
         .fresh()
         .thenCompose(
@@ -244,14 +267,14 @@ public final class Enrolment {
               var identities = new Identities(snapshot);
               var next = change.apply(identities.named(name));
               return store
-                  .commit(identities.writing(List.of(next)))
+                  .commit(identities.writing(List.of(next)).toBuilder().setOrigin(origin).build())
                   .thenCompose(
                       outcome -> {
                         if (outcome instanceof Outcome.Refused refused) {
                           require(
                               attempts > 1,
                               "the store refuses the change: " + refused.violations());
-                          return change(name, attempts - 1, change);
+                          return change(name, origin, attempts - 1, change);
                         }
                         return CompletableFuture.completedFuture(next);
                       });

@@ -54,7 +54,9 @@ record Identities(Snapshot snapshot) {
     return peer.enrolled()
         .flatMap(
             enrolled ->
-                named(peer.toString())
+                peer.names().stream()
+                    .findFirst()
+                    .flatMap(this::named)
                     .filter(row -> row.getFormerKeysList().contains(enrolled.key())))
         .map(row -> "it is a former member " + peer + "; stop it");
   }

@@ -87,7 +87,7 @@ public final class JoinRequests implements HttpService {
       return;
     }
     BackgroundTasks.whenComplete(
-        enrolment.redeem(type, name, secret.get(), key),
+        enrolment.redeem(type, name, secret.get(), key, call.credentials().address()),
         (row, failure) -> {
           if (failure != null) {
             exchange.reply(
