@@ -30,8 +30,8 @@ class ObservationBench {
 
   private static final String RULES =
       """
-      - {kind: Acl, switches: [s], direction: to-lport, priority: 1, action: allow-related, match: ip4}
-      - {kind: Acl, switches: [s], direction: from-lport, priority: 2, action: drop, match: udp.dst == 9}
+      - {kind: Acl, switches: [near, far], direction: to-lport, priority: 2, action: allow-related, match: ip4}
+      - {kind: Acl, switches: [near, far], direction: from-lport, priority: 2, action: drop, match: udp.dst == 9}
       """;
 
   /** Sends datagrams that a rule drops, from another port than the measured client's. */
@@ -41,7 +41,7 @@ class ObservationBench {
       sender = socket.socket(type=socket.SOCK_DGRAM)
       while True:
           for i in range(200):
-              sender.sendto(b'', ('10.0.0.2', 9))
+              sender.sendto(b'', ('10.0.1.1', 9))
           time.sleep(0.01)
       """;
 
@@ -60,9 +60,9 @@ class ObservationBench {
           ConnectionBench.Client.connect(lab, database, near, lab.host("hv2", "192.0.2.2"));
       northbound.commit(RULES);
       northbound.commit(
-          "{kind: LogicalSwitchPort, name: p4, logical_switch: s, addresses: [02:00:00:00:00:04]}");
-      var flooder = lab.vm("vm4", near, "p4", "02:00:00:00:00:04", "10.0.0.4/24");
-      var stream = new Throughput.Path(new Vm(lab, "vm1"), new Vm(lab, "vm2"), "10.0.0.2");
+          "{kind: LogicalSwitchPort, name: p4, logical_switch: near, addresses: [02:00:00:00:00:04]}");
+      var flooder = lab.vm("vm4", near, "p4", "02:00:00:00:00:04", "10.0.1.4/24");
+      var stream = new Throughput.Path(new Vm(lab, "vm1"), new Vm(lab, "vm2"), "10.0.2.2");
       BiConsumer<String, DoubleSupplier> compare =
           (what, measure) -> compare(what, measure, on -> observe(controller, northbound, on));
 
