@@ -12,6 +12,7 @@ import io.heddle.feature.direct.DirectLinks.CarriedRouter;
 import io.heddle.feature.direct.DirectLinks.Carrier;
 import io.heddle.feature.direct.DirectLinks.CarriersOf;
 import io.heddle.feature.direct.DirectLinks.DetoursOf;
+import io.heddle.feature.fabric.KernelErrors;
 import io.heddle.feature.fabric.NextHopMacs;
 import io.heddle.feature.gateway.Gateways.PlaceOf;
 import io.heddle.feature.gateway.LocalRouting.OwnMac;
@@ -120,6 +121,7 @@ public final class DirectRouting implements Feature {
     var uplink = network.first(Uplinks.UPLINKS, site).orElseThrow();
     int by = network.ask(new DatapathKey(carrier.logicalSwitch()));
     long mac = mac(carrier, chassis, network);
+    out.flow(layer, Flow.of(Table.DIRECT_OUT, 110, KernelErrors.COPIES.and(Field.DATAPATH, by)));
     out.flow(
         layer,
         Flow.of(

@@ -34,14 +34,14 @@ import java.util.List;
  * copy of each long packet, to an address that marks the error and contains the port to which it
  * returns.
  */
-final class KernelErrors {
+public final class KernelErrors {
   /** A local group address, without the 16 bits for the port. */
   private static final Bits MARK = Bits.of(0x0bfd_7fff_0000L);
 
   private static final Bits MARK_BITS = Bits.of(0xffff_ffff_0000L);
-  private static final Match COPIES = Match.ALL.and(Field.ETH_DST, MARK, MARK_BITS);
 
-  private static final int ABOVE_DIRECT_LINKS = 110;
+  /** Only tunnels may get these. */
+  public static final Match COPIES = Match.ALL.and(Field.ETH_DST, MARK, MARK_BITS);
 
   private KernelErrors() {}
 
@@ -76,7 +76,7 @@ final class KernelErrors {
               TunnelOutBands.KERNEL_ERRORS.plus(1),
               COPIES.and(Field.CHASSIS, several)));
     }
-    out.flow(layer, Flow.of(Table.DIRECT_OUT, ABOVE_DIRECT_LINKS, COPIES));
+
     // A copy arrives if the route has a larger MTU than the chassis reports.
     out.flow(layer, Flow.of(Table.TUNNEL_EXEMPT, TunnelExemptBands.KERNEL_ERRORS.top(), COPIES));
     // In a tunnel, replies have the group bit in their source, which would turn these into the
