@@ -88,5 +88,11 @@ nav:
       - testing.md
       - labs.md
       - ARCHITECTURE.md
+      - module-logical-model.md
+      - module-northbound.md
+      - module-flow-compiler.md
+      - module-southbound-openflow.md
+      - module-southbound-ovsdb.md
+      - module-karaf-features.md
       - decisions.md
       - tables.md

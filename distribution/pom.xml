@@ -245,6 +245,7 @@
                       <replaceregex flags="g" pattern="\.\./distribution/src/(main/assembly/examples|container)/" replace="../examples/"/>
                       <replaceregex flags="g" pattern="\.\./[a-z/-]+/src/main/proto/" replace="../proto/"/>
                       <replaceregex flags="g" pattern="\[([^\]]+)\]\(\.\./([a-z/-]+/src/main/java|it)/[^)]+\)" replace="\1"/>
+                      <replaceregex flags="g" pattern="\[([^\]]+)\]\((\.\./)?[a-z-]+/ARCHITECTURE[^)]+\)" replace="\1"/>
                     </tokenfilter>
                   </filterchain>
                 </copy>

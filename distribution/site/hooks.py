@@ -27,8 +27,10 @@ PARSER = MarkdownIt("commonmark").enable("table")
 
 
 def on_files(files, config):
-    """Adds the pages of the top folder, and the libraries."""
+    """Adds the pages of the top folder and of the modules, and the libraries."""
     pages = {RENAMED.get(page.name, page.name): page for page in TOP.glob("*.md")}
+    for page in TOP.glob("*/ARCHITECTURE.md"):
+        pages[f"module-{page.parent.name}.md"] = page
     for name, source in {**pages, **ASSETS}.items():
         file = File(name, str(TOP), config["site_dir"], False)
         file.abs_src_path = str(source)

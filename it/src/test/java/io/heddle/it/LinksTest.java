@@ -24,7 +24,11 @@ class LinksTest {
   void everyLinkHasItsTarget() throws IOException {
     var dead = new ArrayList<String>();
     int links = 0;
-    for (var folder : List.of(TOP, DOCS)) {
+    var folders = new ArrayList<>(List.of(TOP, DOCS));
+    try (var files = Files.list(TOP)) {
+      files.filter(module -> Files.exists(module.resolve("ARCHITECTURE.md"))).forEach(folders::add);
+    }
+    for (var folder : folders) {
       for (var page : pages(folder)) {
         for (var link : LINK.matcher(prose(page)).results().toList()) {
           links++;

@@ -15,7 +15,7 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** Compares the table of topics in ARCHITECTURE.md with the code. */
+/** Compares the table of topics in the compiler's ARCHITECTURE.md with the code. */
 class TopicsTest {
   private static final Path SOURCES = Path.of("../flow-compiler/src/main/java/io/heddle/feature");
   private static final Pattern ROW = Pattern.compile("(?m)^\\| `(\\w+)` \\|[^|]*\\|([^|]*)\\|$");
@@ -51,7 +51,7 @@ class TopicsTest {
   }
 
   private static Map<String, Set<String>> declared() throws IOException {
-    var page = Files.readString(Path.of("../ARCHITECTURE.md"));
+    var page = Files.readString(Path.of("../flow-compiler/ARCHITECTURE.md"));
     int start = page.indexOf("\n## Topics\n");
     var topics = new LinkedHashMap<String, Set<String>>();
     ROW.matcher(page.substring(start, page.indexOf("\n## ", start + 1)))
