@@ -12,6 +12,7 @@ final class VirtualLoop implements Loop {
   private final VirtualScheduler process;
   private final SplittableRandom random;
   private final long id;
+  private final String name;
   private final Queue<Runnable> tasks = new ArrayDeque<>();
 
   /** Whether a task runs, or its turn is scheduled. */
@@ -19,7 +20,8 @@ final class VirtualLoop implements Loop {
 
   private boolean closed;
 
-  VirtualLoop(VirtualTime time, VirtualScheduler process) {
+  VirtualLoop(VirtualTime time, VirtualScheduler process, String name) {
+    this.name = name;
     this.time = time;
     this.process = process;
     this.random = time.random().split();
@@ -85,7 +87,7 @@ final class VirtualLoop implements Loop {
   private void turn() {
     if (process.mayRun(this::resume)) {
       if (!tasks.isEmpty()) {
-        process.run(id, random, tasks.remove());
+        process.run(name, id, random, tasks.remove());
       }
       busy = false;
       wake();

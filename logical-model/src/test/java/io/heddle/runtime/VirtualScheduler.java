@@ -6,7 +6,9 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -37,6 +39,7 @@ public final class VirtualScheduler implements Scheduler {
   private boolean paused;
   private boolean dead;
   private long tasks;
+  private final Set<String> active = new HashSet<>();
 
   VirtualScheduler(VirtualTime time, SplittableRandom random) {
     this.time = time;
@@ -72,6 +75,13 @@ public final class VirtualScheduler implements Scheduler {
   /** The number of its tasks that have begun. */
   public long tasks() {
     return tasks;
+  }
+
+  /** The names of the loops that have run a task since the last call. */
+  public Set<String> takeActiveLoops() {
+    var names = Set.copyOf(active);
+    active.clear();
+    return names;
   }
 
   public boolean isDead() {
@@ -110,7 +120,7 @@ public final class VirtualScheduler implements Scheduler {
 
   @Override
   public Loop loop(String name) {
-    return new VirtualLoop(time, this);
+    return new VirtualLoop(time, this, name);
   }
 
   @Override
@@ -120,7 +130,7 @@ public final class VirtualScheduler implements Scheduler {
 
   @Override
   public Timer after(Duration delay, Runnable task) {
-    return new VirtualLoop(time, this).after(delay, task);
+    return new VirtualLoop(time, this, "timers").after(delay, task);
   }
 
   @Override
@@ -140,7 +150,8 @@ public final class VirtualScheduler implements Scheduler {
     return time.runUntil(future::isDone, limit);
   }
 
-  void run(long thread, SplittableRandom random, Runnable task) {
+  void run(String name, long thread, SplittableRandom random, Runnable task) {
+    active.add(name);
     tasks++;
     time.run(this, thread, random, task);
   }
@@ -181,7 +192,7 @@ public final class VirtualScheduler implements Scheduler {
 
     @Override
     public Executor serial() {
-      var loop = new VirtualLoop(time, VirtualScheduler.this);
+      var loop = new VirtualLoop(time, VirtualScheduler.this, "pools");
       loops.add(loop);
       if (loops.get(0).isClosed()) {
         loop.close();

@@ -3,6 +3,7 @@ package io.heddle.feature.dns;
 import io.heddle.flow.Bits;
 import io.heddle.flow.Field;
 import io.heddle.flow.Stage;
+import io.heddle.model.store.Chore;
 import io.heddle.model.store.Store;
 import io.heddle.packet.Packet;
 import io.heddle.punt.ConnectedSwitches;
@@ -56,6 +57,7 @@ final class ControllerHeartbeat implements PacketInHandler {
   private final AtomicInteger early = new AtomicInteger(REPEATED);
 
   private final Loop loop;
+  private final Chore beats;
   private final Scheduler scheduler;
 
   ControllerHeartbeat(PacketInServices services) {
@@ -63,7 +65,14 @@ final class ControllerHeartbeat implements PacketInHandler {
     this.scheduler = services.scheduler();
     this.store = services.store();
     this.switches = services.switches();
-    loop.every(Duration.ofSeconds(SECONDS), this::send);
+    this.beats =
+        new Chore(
+            store,
+            scheduler,
+            loop,
+            Duration.ofSeconds(SECONDS),
+            Chore.whileAny(Dns.class),
+            this::send);
   }
 
   /** Makes a switch send the queries of a port directly to the resolver for some time. */
@@ -113,6 +122,7 @@ final class ControllerHeartbeat implements PacketInHandler {
 
   @Override
   public void close() {
+    beats.close();
     loop.close();
   }
 }

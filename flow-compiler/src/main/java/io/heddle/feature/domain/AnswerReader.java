@@ -4,6 +4,7 @@ import io.heddle.flow.Field;
 import io.heddle.flow.IpAddress;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
+import io.heddle.model.store.Chore;
 import io.heddle.packet.Datagram;
 import io.heddle.packet.HeaderOffsets;
 import io.heddle.packet.IpFragments;
@@ -42,6 +43,7 @@ final class AnswerReader implements PacketInHandler {
 
   private final PacketInServices services;
   private final Loop loop;
+  private final Chore ticks;
   private final SwitchPorts ports;
   private final ExpiringRows addresses;
   private final ExpiringRows aliases;
@@ -59,7 +61,14 @@ final class AnswerReader implements PacketInHandler {
         new ExpiringRows(ResolvedAddress.getDefaultInstance(), "addresses", services, loop);
     this.aliases = new ExpiringRows(ResolvedAlias.getDefaultInstance(), "aliases", services, loop);
     this.held = new HeldAnswers(services, loop, addresses, aliases);
-    loop.every(TICK, this::tick);
+    this.ticks =
+        new Chore(
+            services.store(),
+            services.scheduler(),
+            loop,
+            TICK,
+            Chore.whileAny(DomainSet.class),
+            this::tick);
   }
 
   @Override
@@ -131,6 +140,7 @@ final class AnswerReader implements PacketInHandler {
 
   @Override
   public void close() {
+    ticks.close();
     loop.close();
     addresses.close();
     aliases.close();
@@ -170,7 +180,9 @@ final class AnswerReader implements PacketInHandler {
   private void tick() {
     afterFlows().forEach(services.switches()::inject);
     synchronized (streams) {
-      streams.values().removeIf(client -> client.isIdle(services.scheduler().nanos()));
+      streams
+          .values()
+          .removeIf(client -> !sendsHeartbeats() || client.isIdle(services.scheduler().nanos()));
     }
     addresses.sweep();
     aliases.sweep();

@@ -71,6 +71,7 @@ final class MembershipWatch implements PacketInHandler {
   private final Set<UUID> full = new HashSet<>();
 
   private Snapshot snapshot;
+  private boolean reported;
   private long nextSweep;
   private long nextQueries;
 
@@ -111,6 +112,7 @@ final class MembershipWatch implements PacketInHandler {
                         .ifPresent(memberships::remove));
       }
     }
+    wake();
   }
 
   private void written(IgmpGroup row) {
@@ -126,7 +128,9 @@ final class MembershipWatch implements PacketInHandler {
   @Override
   public synchronized void connected(UUID chassis, Injector back) {
     since.put(chassis, scheduler.nanos());
-    querier.connected(chassis);
+    if (!switches.all().isEmpty()) {
+      querier.connected(chassis);
+    }
   }
 
   @Override
@@ -252,8 +256,14 @@ final class MembershipWatch implements PacketInHandler {
       nextQueries = now + MulticastLimits.QUERY_TICK.toNanos();
       querier.tick(switches.all(), snapshot, now);
     }
-    alarm.at(nextSweep);
-    alarm.at(nextQueries);
+    wake();
+  }
+
+  private void wake() {
+    if (!switches.all().isEmpty() || !memberships.isEmpty() || reported) {
+      alarm.at(nextSweep);
+      alarm.at(nextQueries);
+    }
   }
 
   /** Ends memberships that were not reported in time. */
@@ -339,6 +349,7 @@ final class MembershipWatch implements PacketInHandler {
                             + " multicast groups, the limit in other_config:mcast_table_size, and"
                             + " can join no more; increase it"))
             .toList());
+    reported = !full.isEmpty();
     full.clear();
   }
 

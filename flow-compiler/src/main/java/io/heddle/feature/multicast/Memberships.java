@@ -75,4 +75,8 @@ final class Memberships {
   UUID switchOf(Membership membership) {
     return all.get(membership).logicalSwitch();
   }
+
+  boolean isEmpty() {
+    return all.isEmpty();
+  }
 }

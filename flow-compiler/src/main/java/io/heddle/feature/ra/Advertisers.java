@@ -91,6 +91,11 @@ public final class Advertisers implements AutoCloseable {
     return changes;
   }
 
+  /** Whether there are no advertisers, and no changes to take. */
+  synchronized boolean areIdle() {
+    return byName.isEmpty() && changed.stream().allMatch(Set::isEmpty);
+  }
+
   private void begin(Snapshot from) {
     snapshot = from;
     from.rows(LogicalRouterPort.class).values().forEach(row -> update(from, name(row)));

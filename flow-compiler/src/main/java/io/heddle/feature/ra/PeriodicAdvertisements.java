@@ -9,6 +9,8 @@ import io.heddle.flow.ReservedPorts;
 import io.heddle.flow.Stage;
 import io.heddle.model.gateway.PhysicalNetworks;
 import io.heddle.model.state.Snapshot;
+import io.heddle.model.store.Chore;
+import io.heddle.model.store.Store;
 import io.heddle.packet.Packet;
 import io.heddle.punt.Deadlines;
 import io.heddle.punt.Injection;
@@ -83,11 +85,20 @@ public final class PeriodicAdvertisements implements PacketInHandler {
     this.random = random;
   }
 
-  /** Checks every second from now on what is due. */
-  public PeriodicAdvertisements start(Scheduler scheduler) {
-    running
-        .add(scheduler.loop("heddle-advertisements"))
-        .every(Duration.ofSeconds(1), () -> tick(scheduler.nanos()));
+  /**
+   * Checks every second what is due. The advertisers have subscribed earlier, so they see each
+   * commit first.
+   */
+  public PeriodicAdvertisements start(Store store, Scheduler scheduler) {
+    var loop = running.add(scheduler.loop("heddle-advertisements"));
+    running.add(
+        new Chore(
+            store,
+            scheduler,
+            loop,
+            Duration.ofSeconds(1),
+            any -> !advertisers.areIdle(),
+            () -> tick(scheduler.nanos())));
     return this;
   }
 
@@ -107,7 +118,7 @@ public final class PeriodicAdvertisements implements PacketInHandler {
     advertisers
         .takeChanges()
         .forEach((name, advertiser) -> follow(name, advertiser, snapshot, now));
-    rows = snapshot;
+    rows = known.isEmpty() ? Snapshot.empty() : snapshot;
     deadlines.due(now).stream()
         .limit(MOST_AT_ONCE)
         .forEach(name -> advertise(known.get(name), now));

@@ -86,7 +86,7 @@ public final class RouterAdvertisements implements Feature {
                             new Advertisers(services.store()),
                             services.switches(),
                             services.scheduler().random())
-                        .start(services.scheduler()))
+                        .start(services.store(), services.scheduler()))
             .alsoAsDeputy());
   }
 

@@ -3,12 +3,35 @@ package io.heddle.it.simulation;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.heddle.runtime.VirtualScheduler;
 import java.time.Duration;
+import java.util.Set;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /** Parts without work set no timers. */
 class QuietMemberTest {
   private static final int SECONDS = 20;
+
+  /** The loops that watch members, hosts, tunnels and the next hops of routers. */
+  private static final Set<String> NEEDED =
+      Set.of(
+          "heddle-chassis-numbers",
+          "heddle-cluster-problems",
+          "heddle-division",
+          "heddle-neighbours",
+          "heddle-openflow-clock",
+          "heddle-ovsdb-timer",
+          "heddle-progress",
+          "heddle-silent-members",
+          "heddle-store-watch",
+          "heddle-tunnels",
+          "heddle-upgrade",
+          "messages",
+          "openflow",
+          "ovsdb",
+          "pools",
+          "raft");
 
   @Test
   void aQuietMemberRunsFewTasks() {
@@ -21,5 +44,23 @@ class QuietMemberTest {
     long tasks = cost.tasks() / SECONDS / cloud.members().size();
     assertEquals(0, cost.commits());
     assertTrue(tasks <= 75, tasks + " tasks a second");
+  }
+
+  @Test
+  void anUnusedFeatureRunsNoTaskInAQuietMinute() {
+    var cloud = new GrowingCloud();
+    cloud.join(2);
+    cloud.addTenants(1);
+    cloud.rest(Duration.ofSeconds(40));
+    var processes =
+        cloud.cluster().members().stream()
+            .map(member -> member.life().orElseThrow().scheduler)
+            .toList();
+    processes.forEach(VirtualScheduler::takeActiveLoops);
+    cloud.rest(Duration.ofMinutes(1));
+    var active = new TreeSet<String>();
+    processes.forEach(process -> active.addAll(process.takeActiveLoops()));
+    active.removeAll(NEEDED);
+    assertEquals(Set.of(), active);
   }
 }

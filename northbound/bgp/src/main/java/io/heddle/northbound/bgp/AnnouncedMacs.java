@@ -14,11 +14,13 @@ import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.BatchWriter;
 import io.heddle.model.store.BatchWriter.Batches;
+import io.heddle.model.store.Chore;
 import io.heddle.model.store.Edit;
 import io.heddle.model.store.Store;
 import io.heddle.runtime.Loop;
 import io.heddle.runtime.Scheduler;
 import io.heddle.v1.AnnouncedMac;
+import io.heddle.v1.BgpPeer;
 import io.heddle.v1.Operation;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -52,6 +54,7 @@ final class AnnouncedMacs implements AutoCloseable {
   private final Loop thread;
   private final BatchWriter<Mac> writer;
   private final Membership.Subscription views;
+  private final Chore reviews;
 
   // Only for the thread.
   private final Map<Destination, AnnouncedMac> routes = new HashMap<>();
@@ -73,11 +76,19 @@ final class AnnouncedMacs implements AutoCloseable {
     speaker.onAnnounced(this::changed);
     this.views = membership.subscribe(view -> thread.execute(this::review));
     changed(announcements.destinations());
-    thread.every(EvpnLimits.SEQUENCE_MEMORY.dividedBy(60), this::review);
+    this.reviews =
+        new Chore(
+            store,
+            scheduler,
+            thread,
+            EvpnLimits.SEQUENCE_MEMORY.dividedBy(60),
+            Chore.whileAny(BgpPeer.class).or(Chore.whileAny(AnnouncedMac.class)),
+            this::review);
   }
 
   @Override
   public void close() {
+    reviews.close();
     views.close();
   }
 
