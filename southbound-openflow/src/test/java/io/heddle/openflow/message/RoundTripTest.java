@@ -191,7 +191,7 @@ class RoundTripTest {
     private Action action(int depth) {
       var field = any(FIELDS);
       var action =
-          switch (random.nextInt(depth == 0 ? 20 : 21)) {
+          switch (random.nextInt(depth == 0 ? 21 : 22)) {
             case 0 -> {
               int width = 1 + random.nextInt(Math.min(field.width(), MOST_BITS_LOADED));
               int offset = random.nextInt(field.width() - width + 1);
@@ -230,6 +230,7 @@ class RoundTripTest {
             case 15 -> backendUse();
             case 17 -> new Action.Isolate();
             case 18 -> new Action.Queue(1 + random.nextInt(0xffff));
+            case 20 -> new Action.Stacked(random.nextBoolean(), field);
             case 19 -> any(Action.Vlan.values());
             case 16 ->
                 any(

@@ -6,6 +6,7 @@ import io.heddle.model.state.Snapshot;
 import io.heddle.ovsdb.host.HostRows.Bridge;
 import io.heddle.ovsdb.host.HostRows.Controller;
 import io.heddle.ovsdb.host.HostRows.OpenVSwitch;
+import io.heddle.ovsdb.wire.Reconnection;
 import io.heddle.ovsdb.wire.RowValues;
 import io.heddle.ovsdb.wire.SocketAddresses;
 import io.heddle.runtime.Sha256;

@@ -3,6 +3,7 @@ package io.heddle.ovsdb.host;
 import io.heddle.model.net.AddressText;
 import io.heddle.ovsdb.host.HostRows.ManagerRow;
 import io.heddle.ovsdb.host.HostRows.OpenVSwitch;
+import io.heddle.ovsdb.wire.Reconnection;
 import io.heddle.ovsdb.wire.RowValues;
 import java.util.ArrayList;
 import java.util.HashMap;

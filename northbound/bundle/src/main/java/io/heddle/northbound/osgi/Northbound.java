@@ -37,7 +37,6 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -257,7 +256,7 @@ public final class Northbound {
   private static void name(ClusterFolder folder, String names, Problems problems) {
     var found = new ArrayList<Problem>();
     try {
-      folder.nameAlso(names, Instant.now());
+      folder.nameAlso(names, Scheduler.system().clock().instant());
     } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
       found.add(
           new Problem(

@@ -1,6 +1,5 @@
-package io.heddle.ovsdb.host;
+package io.heddle.ovsdb.wire;
 
-import io.heddle.ovsdb.wire.RowValues;
 import java.util.OptionalInt;
 
 /**
@@ -10,25 +9,25 @@ import java.util.OptionalInt;
  *     attempt after the present pause, which doubles from one second up to this value
  * @param inactivityProbe silence after which the host sends a probe, and again until it disconnects
  */
-record Reconnection(int maxBackoff, int inactivityProbe) {
+public record Reconnection(int maxBackoff, int inactivityProbe) {
   /** Without TLS a connection costs a member almost nothing, so hosts may return at once. */
   static final Reconnection PLAIN = new Reconnection(1_000, 5_000);
 
   /** Gives a busy member time for the handshake, and keeps connections while it pauses. */
   static final Reconnection ENCRYPTED = new Reconnection(8_000, 15_000);
 
-  static Reconnection of(String target) {
+  public static Reconnection of(String target) {
     return target.startsWith("ssl:") ? ENCRYPTED : PLAIN;
   }
 
   /** Whether a row has these values. */
-  boolean isIn(OptionalInt backoff, OptionalInt probe) {
+  public boolean isIn(OptionalInt backoff, OptionalInt probe) {
     return backoff.equals(OptionalInt.of(maxBackoff))
         && probe.equals(OptionalInt.of(inactivityProbe));
   }
 
   /** The target and its timers, as columns of a Controller or Manager row. */
-  static RowValues columns(String target) {
+  public static RowValues columns(String target) {
     var timers = of(target);
     return RowValues.of()
         .with("target", target)
