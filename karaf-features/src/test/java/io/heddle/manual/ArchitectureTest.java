@@ -9,6 +9,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static java.util.stream.Collectors.counting;
 import static java.util.stream.Collectors.groupingBy;
+import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -30,6 +31,8 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -509,12 +512,24 @@ class ArchitectureTest {
   @Test
   void timeAndThreadsComeFromTheScheduler() throws IOException {
     var calls = RealTime.calls(CLASSES);
-    for (var exception : RealTime.exceptions()) {
-      assertTrue(
-          calls.keySet().removeIf(type -> RealTime.covers(exception, type)),
-          "remove " + exception + " from real-time.txt");
-    }
+    assertEquals(
+        List.of(), ExceptedClasses.remove("real-time.txt", calls.keySet()), "needless lines");
     assertEquals(Map.of(), calls);
+  }
+
+  /** Such code misses a change as soon as it reads a further row. */
+  @Test
+  void onlyListedClassesHandleChanges() throws IOException {
+    var handlers = new TreeSet<String>();
+    CLASSES
+        .get("io.heddle.model.state.Change")
+        .getMethod("kind")
+        .getAccessesToSelf()
+        .forEach(call -> handlers.add(ExceptedClasses.name(call.getOriginOwner())));
+    var needless = ExceptedClasses.remove("change-handlers.txt", handlers);
+    assertAll(
+        () -> assertEquals(List.of(), needless, "needless lines"),
+        () -> assertEquals(Set.of(), handlers));
   }
 
   /**

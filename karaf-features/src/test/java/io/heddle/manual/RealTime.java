@@ -5,10 +5,6 @@ import static java.util.stream.Collectors.joining;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaCodeUnitAccess;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -18,7 +14,6 @@ import java.util.stream.Stream;
 
 /** Finds the calls that a seed cannot repeat, because they bypass the {@code Scheduler}. */
 final class RealTime {
-  private static final Path EXCEPTIONS = Path.of("src/test/resources/real-time.txt");
 
   /** Each matches {@code Class.method(Parameter,…)}, with simple names. */
   private static final Pattern CALLS =
@@ -62,7 +57,7 @@ final class RealTime {
   static SortedMap<String, SortedSet<String>> calls(JavaClasses classes) {
     var found = new TreeMap<String, SortedSet<String>>();
     for (var type : classes) {
-      var name = type.getName().replaceAll("^io\\.heddle\\.|\\$.*", "");
+      var name = ExceptedClasses.name(type);
       Stream.concat(
               type.getCodeUnitCallsFromSelf().stream(),
               type.getCodeUnitReferencesFromSelf().stream())
@@ -71,17 +66,6 @@ final class RealTime {
           .forEach(call -> found.computeIfAbsent(name, first -> new TreeSet<>()).add(call));
     }
     return found;
-  }
-
-  /** Returns the names of classes, and those of packages with a final dot. */
-  static List<String> exceptions() throws IOException {
-    return Files.readAllLines(EXCEPTIONS).stream()
-        .filter(line -> !line.isBlank() && !line.startsWith("#"))
-        .toList();
-  }
-
-  static boolean covers(String exception, String type) {
-    return exception.endsWith(".") ? type.startsWith(exception) : type.equals(exception);
   }
 
   private static String text(JavaCodeUnitAccess<?> call) {
