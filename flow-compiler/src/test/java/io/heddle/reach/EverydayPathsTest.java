@@ -49,6 +49,19 @@ class EverydayPathsTest extends GuardedNetwork {
   }
 
   @Test
+  void aServiceOfTheProviderNetworkDoesNotTouchThePathsToTheOwnRouter() {
+    scene.perform("row LoadBalancer name=other vips.10.96.0.1:80=198.51.100.32:80");
+    scene.perform("set LogicalSwitch pub load_balancer=other");
+    scene.perform("row Nat routers=r type=snat external_ip=198.51.100.1 logical_ip=10.0.1.0/24");
+    scene.perform(FLOATING);
+    scene.perform("row LoadBalancer name=sql vips.198.51.100.80:5432=10.0.2.21:5432");
+    scene.perform("set LogicalRouter r load_balancer=sql");
+    accept("198.51.100.1");
+    holds(SQL_VIA + "198.51.100.21");
+    holds(SQL_VIA + "198.51.100.80");
+  }
+
+  @Test
   void aVmSendsFromItsDistributedFloatingIp() {
     scene.perform("port p on pub at hv2 addresses \"0a:31 198.51.100.31\"");
     scene.perform("set LogicalSwitchPort p port_groups=db");

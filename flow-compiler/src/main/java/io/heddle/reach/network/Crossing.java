@@ -190,10 +190,11 @@ public final class Crossing {
       last =
           new Estimate(last.sure().and(rules(uplink, reply).sure()).and(again.sure()), space.all());
     }
-    // Between two VMs, the localnet ports of both hosts track both directions.
+    // Between two VMs, or from a router to itself, a localnet port sees both directions or none.
     boolean symmetric =
-        client.type() == PortClass.Type.VM
-            && server.type() == PortClass.Type.VM
+        client.type() == server.type()
+            && (client.type() == PortClass.Type.VM
+                || (client.type() == PortClass.Type.LINK && client.equals(server)))
             && !network.ask(new SwitchRules.Of(logicalSwitch)).stateless();
     boolean unclear = model.zonedLinks() || (model.balancesAgain() && !symmetric);
     var passing = unclear ? Estimate.atMost(space.all()) : first.and(last);
