@@ -165,7 +165,7 @@ final class SingleSwitchNetwork implements AutoCloseable {
     /** A trace also follows the further pass that only a packet too long for its tunnel has. */
     private long count(Pattern pattern) {
       return Stream.of(text.split("(?m)^recirc\\(", -1))
-          .filter(pass -> !pass.contains("Resuming from table " + Table.TUNNEL_ERROR.number()))
+          .filter(pass -> !pass.contains("Resuming from table " + Table.TUNNEL_OUT.number()))
           .flatMap(pass -> pattern.matcher(pass).results())
           .count();
     }
