@@ -11,8 +11,7 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * The port groups whose ports need no connection tracking, by the option {@code
- * untracked_port_groups}.
+ * The port groups that need no connection tracking, by the option {@code untracked_port_groups}.
  */
 public final class UntrackedGroups {
   private static final Splitter NAMES = Splitter.onPattern("[\\s,;@]+").omitEmptyStrings();
