@@ -136,8 +136,8 @@ public sealed interface ArrivalTables permits Table {
     Band REJECTIONS = Band.at(100);
 
     /**
-     * Copies of long packets, and the kernel's errors about them; above replies, whose bit these
-     * have.
+     * Copies of long packets, and the kernel's errors about them; above replies, which have this
+     * address bit too.
      */
     Band KERNEL_ERRORS = Band.of(95, 96);
 

@@ -85,7 +85,7 @@ public sealed interface FilterTables permits Table {
     Band NEVER_TRACKED = Band.at(108);
 
     /**
-     * Packets from and to the ports of back ends; above untracked ports, whose replies need their
+     * Packets from and to the ports of back ends; above untracked ports, since replies need their
      * translation.
      */
     Band BACKEND_PORTS = Band.of(106, 107);
@@ -93,7 +93,7 @@ public sealed interface FilterTables permits Table {
     /** Other packets of untracked ports. */
     Band UNTRACKED = Band.at(105);
 
-    /** Packets whose services are searched first, or that must not be translated yet. */
+    /** Packets that need a service look-up first, or that must not be translated yet. */
     Band SERVICES = Band.of(101, 102);
 
     /** All other packets that are tracked. */
