@@ -85,9 +85,9 @@
             <Embed-Dependency>jdd</Embed-Dependency>
             <!-- Services that the component class registers in code. -->
             <Provide-Capability>
-              osgi.service;objectClass:List&lt;String&gt;="io.heddle.plan.Plans",
+              osgi.service;objectClass:List&lt;String&gt;="io.heddle.framework.plan.Plans",
               osgi.service;objectClass:List&lt;String&gt;="io.heddle.compiler.CompileLoop",
-              osgi.service;objectClass:List&lt;String&gt;="io.heddle.punt.PacketInReceiver"
+              osgi.service;objectClass:List&lt;String&gt;="io.heddle.framework.punt.PacketInReceiver"
             </Provide-Capability>
           </instructions>
         </configuration>

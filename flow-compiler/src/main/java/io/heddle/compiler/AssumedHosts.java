@@ -1,5 +1,6 @@
 package io.heddle.compiler;
 
+import io.heddle.analysis.trace.TracedNetwork;
 import io.heddle.model.apply.StateMachine;
 import io.heddle.model.gateway.GatewayChoice;
 import io.heddle.model.host.PortClaims;
@@ -8,7 +9,6 @@ import io.heddle.model.host.RemoteChassis;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Edit;
-import io.heddle.trace.TracedNetwork;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.Encap;
 import io.heddle.v1.LogicalRouterPort;

@@ -1,10 +1,10 @@
 package io.heddle.compiler;
 
-import io.heddle.flow.Punt;
-import io.heddle.punt.Injection;
-import io.heddle.punt.Injector;
-import io.heddle.punt.PacketInReceiver;
-import io.heddle.punt.PuntedPacket;
+import io.heddle.framework.flow.Punt;
+import io.heddle.framework.punt.Injection;
+import io.heddle.framework.punt.Injector;
+import io.heddle.framework.punt.PacketInReceiver;
+import io.heddle.framework.punt.PuntedPacket;
 import java.util.List;
 import java.util.UUID;
 

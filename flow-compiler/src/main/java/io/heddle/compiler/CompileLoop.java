@@ -1,5 +1,9 @@
 package io.heddle.compiler;
 
+import io.heddle.framework.plan.Feature;
+import io.heddle.framework.plan.Plans;
+import io.heddle.framework.plan.Plans.Follower;
+import io.heddle.framework.punt.PuntedPacket;
 import io.heddle.model.analysis.Forecast;
 import io.heddle.model.apply.StateMachine;
 import io.heddle.model.bgp.Announcements;
@@ -12,10 +16,6 @@ import io.heddle.model.progress.Progress;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Store;
-import io.heddle.plan.Feature;
-import io.heddle.plan.Plans;
-import io.heddle.plan.Plans.Follower;
-import io.heddle.punt.PuntedPacket;
 import io.heddle.runtime.Loop;
 import io.heddle.runtime.Scheduler;
 import io.heddle.v1.EvpnRoute;

@@ -1,5 +1,7 @@
 package io.heddle.compiler;
 
+import io.heddle.framework.punt.TunnelTrials;
+import io.heddle.framework.punt.TunnelTrials.Trial;
 import io.heddle.model.cluster.Ownership;
 import io.heddle.model.host.TunnelPlan;
 import io.heddle.model.net.TunnelProtocol;
@@ -10,8 +12,6 @@ import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Edit;
 import io.heddle.model.store.Store;
-import io.heddle.punt.TunnelTrials;
-import io.heddle.punt.TunnelTrials.Trial;
 import io.heddle.runtime.PeriodicWriter;
 import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Chassis;

@@ -2,7 +2,7 @@ package io.heddle.compiler;
 
 import com.google.common.collect.Sets;
 import io.heddle.engine.Engine.Changed;
-import io.heddle.plan.Layer;
+import io.heddle.framework.plan.Layer;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.heddle.compiler;
 
 import com.google.common.collect.Maps;
-import io.heddle.plan.Layer;
-import io.heddle.plan.Units;
+import io.heddle.framework.plan.Layer;
+import io.heddle.framework.plan.Units;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

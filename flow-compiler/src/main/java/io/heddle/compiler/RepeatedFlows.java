@@ -1,10 +1,10 @@
 package io.heddle.compiler;
 
-import io.heddle.flow.Flow;
-import io.heddle.plan.Layer;
-import io.heddle.plan.LongHashMap;
-import io.heddle.plan.Unit;
-import io.heddle.plan.Units;
+import io.heddle.framework.flow.Flow;
+import io.heddle.framework.plan.Layer;
+import io.heddle.framework.plan.LongHashMap;
+import io.heddle.framework.plan.Unit;
+import io.heddle.framework.plan.Units;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -92,10 +92,10 @@ import io.heddle.feature.remote.TransitRouters;
 import io.heddle.feature.security.PortSecurity;
 import io.heddle.feature.sender.Senders;
 import io.heddle.feature.virtual.VirtualAddresses;
+import io.heddle.framework.plan.Feature;
+import io.heddle.framework.punt.PacketInDispatcher;
+import io.heddle.framework.punt.PacketIns;
 import io.heddle.model.store.Store;
-import io.heddle.plan.Feature;
-import io.heddle.punt.PacketInDispatcher;
-import io.heddle.punt.PacketIns;
 import io.heddle.runtime.Scheduler;
 import java.util.List;
 

@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.heddle.framework.plan.Layer;
+import io.heddle.framework.plan.Layer.Datapaths;
 import io.heddle.model.net.DatapathCapability;
 import io.heddle.model.store.Edit;
-import io.heddle.plan.Layer;
-import io.heddle.plan.Layer.Datapaths;
 import io.heddle.v1.Chassis;
 import java.util.Set;
 import org.junit.jupiter.api.Test;

@@ -1,8 +1,8 @@
 package io.heddle.compiler;
 
+import io.heddle.framework.plan.Plans;
 import io.heddle.model.progress.Progress;
 import io.heddle.model.store.Edit;
-import io.heddle.plan.Plans;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.Operation;
 import java.util.List;

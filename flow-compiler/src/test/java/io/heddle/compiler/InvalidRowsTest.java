@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.feature.Features;
-import io.heddle.flow.Flow;
+import io.heddle.framework.flow.Flow;
 import io.heddle.model.DeltaReplay;
 import io.heddle.model.Seeds;
 import io.heddle.model.problem.Problem;

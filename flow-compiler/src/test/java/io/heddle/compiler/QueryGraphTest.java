@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.collect.Multiset;
 import com.google.common.collect.Sets;
+import io.heddle.framework.topology.Presence;
 import io.heddle.model.store.Edit;
-import io.heddle.topology.Presence;
 import io.heddle.v1.Dns;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;

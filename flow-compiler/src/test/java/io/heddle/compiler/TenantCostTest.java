@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.collect.Sets;
-import io.heddle.flow.Flow;
+import io.heddle.framework.flow.Flow;
+import io.heddle.framework.plan.Layer;
+import io.heddle.framework.topology.Presence;
 import io.heddle.model.store.Edit;
-import io.heddle.plan.Layer;
-import io.heddle.topology.Presence;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.MacBinding;

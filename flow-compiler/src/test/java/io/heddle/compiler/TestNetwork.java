@@ -1,13 +1,13 @@
 package io.heddle.compiler;
 
 import io.heddle.feature.Features;
+import io.heddle.framework.plan.Feature;
 import io.heddle.model.DeltaReplay;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.state.TransactionResult;
 import io.heddle.model.store.Edit;
-import io.heddle.plan.Feature;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.Encap;
 import io.heddle.v1.LogicalSwitch;

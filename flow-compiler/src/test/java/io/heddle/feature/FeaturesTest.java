@@ -2,7 +2,7 @@ package io.heddle.feature;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.heddle.flow.Punt;
+import io.heddle.framework.flow.Punt;
 import java.util.Arrays;
 import java.util.Comparator;
 import org.junit.jupiter.api.Test;

@@ -1,6 +1,6 @@
 package io.heddle.firewall;
 
-import io.heddle.packet.Packet;
+import io.heddle.framework.packet.Packet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;

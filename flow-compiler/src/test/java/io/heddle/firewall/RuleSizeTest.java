@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.compiler.TestNetwork;
-import io.heddle.flow.Flow;
+import io.heddle.framework.flow.Flow;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.store.Edit;
 import io.heddle.v1.Acl;

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.heddle.compiler.Network;
 import io.heddle.compiler.TestNetwork;
 import io.heddle.feature.Features;
-import io.heddle.flow.Flow;
+import io.heddle.framework.flow.Flow;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.store.Edit;
 import io.heddle.v1.Acl;

@@ -2,10 +2,10 @@ package io.heddle.packets;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import io.heddle.framework.packet.WordReader;
 import io.heddle.model.schema.Column;
 import io.heddle.model.schema.Kind;
 import io.heddle.model.schema.Schema;
-import io.heddle.packet.WordReader;
 import io.heddle.v1.Format;
 import java.util.LinkedHashSet;
 import java.util.Set;

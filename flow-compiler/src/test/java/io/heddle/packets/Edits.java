@@ -1,6 +1,7 @@
 package io.heddle.packets;
 
 import com.google.protobuf.Message;
+import io.heddle.framework.packet.WordReader;
 import io.heddle.model.host.Mtu;
 import io.heddle.model.host.TunnelPorts;
 import io.heddle.model.net.DatapathCapability;
@@ -9,7 +10,6 @@ import io.heddle.model.schema.Row;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Edit;
-import io.heddle.packet.WordReader;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.Encap;
 import io.heddle.v1.LogicalSwitch;

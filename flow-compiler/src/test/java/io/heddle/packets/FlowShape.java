@@ -1,18 +1,18 @@
 package io.heddle.packets;
 
-import static io.heddle.flow.Action.load;
-import static io.heddle.flow.Action.move;
-import static io.heddle.flow.Action.resubmit;
+import static io.heddle.framework.flow.Action.load;
+import static io.heddle.framework.flow.Action.move;
+import static io.heddle.framework.flow.Action.resubmit;
 
-import io.heddle.flow.Action;
-import io.heddle.flow.Bits;
-import io.heddle.flow.Field;
-import io.heddle.flow.Flag;
-import io.heddle.flow.Flow;
-import io.heddle.flow.Match;
-import io.heddle.flow.Register;
-import io.heddle.flow.ReservedPorts;
-import io.heddle.flow.Table;
+import io.heddle.framework.flow.Action;
+import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.Flag;
+import io.heddle.framework.flow.Flow;
+import io.heddle.framework.flow.Match;
+import io.heddle.framework.flow.Register;
+import io.heddle.framework.flow.ReservedPorts;
+import io.heddle.framework.flow.Table;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.compiler.Network;
-import io.heddle.flow.Bits;
-import io.heddle.flow.IpAddress;
+import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.IpAddress;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;

@@ -2,7 +2,7 @@ package io.heddle.packets;
 
 import com.google.common.collect.Interner;
 import com.google.common.collect.Interners;
-import io.heddle.flow.Flow;
+import io.heddle.framework.flow.Flow;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;

@@ -3,9 +3,9 @@ package io.heddle.packets;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import io.heddle.flow.Flow;
-import io.heddle.flow.LookupTables;
-import io.heddle.flow.Table;
+import io.heddle.framework.flow.Flow;
+import io.heddle.framework.flow.LookupTables;
+import io.heddle.framework.flow.Table;
 import io.heddle.model.MemoryStore;
 import java.io.IOException;
 import java.nio.file.Path;

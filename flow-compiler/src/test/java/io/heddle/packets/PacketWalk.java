@@ -1,7 +1,7 @@
 package io.heddle.packets;
 
-import io.heddle.flow.Register;
-import io.heddle.flow.Table;
+import io.heddle.framework.flow.Register;
+import io.heddle.framework.flow.Table;
 import io.heddle.packets.FlowShape.Step;
 import java.util.HashMap;
 import java.util.HashSet;

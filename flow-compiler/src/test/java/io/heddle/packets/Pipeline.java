@@ -1,8 +1,8 @@
 package io.heddle.packets;
 
-import io.heddle.flow.Flow;
-import io.heddle.flow.Register;
-import io.heddle.flow.Table;
+import io.heddle.framework.flow.Flow;
+import io.heddle.framework.flow.Register;
+import io.heddle.framework.flow.Table;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;

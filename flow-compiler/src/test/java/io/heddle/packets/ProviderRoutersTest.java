@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.compiler.Network;
 import io.heddle.feature.Features;
+import io.heddle.framework.topology.Presence;
 import io.heddle.model.MemoryStore;
-import io.heddle.topology.Presence;
 import io.heddle.v1.Chassis;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.heddle.packets;
 
-import io.heddle.flow.Register;
+import io.heddle.framework.flow.Register;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Map;

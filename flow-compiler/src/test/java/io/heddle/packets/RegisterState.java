@@ -1,8 +1,8 @@
 package io.heddle.packets;
 
-import io.heddle.flow.Field;
-import io.heddle.flow.Register;
-import io.heddle.flow.Table;
+import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.Register;
+import io.heddle.framework.flow.Table;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.HashMap;

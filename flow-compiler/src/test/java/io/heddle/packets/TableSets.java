@@ -1,6 +1,6 @@
 package io.heddle.packets;
 
-import io.heddle.flow.Table;
+import io.heddle.framework.flow.Table;
 import java.util.Arrays;
 import java.util.stream.IntStream;
 

@@ -2,10 +2,10 @@ package io.heddle.packets;
 
 import io.heddle.compiler.Network;
 import io.heddle.feature.Features;
-import io.heddle.flow.Match;
-import io.heddle.flow.Table;
-import io.heddle.plan.Feature;
-import io.heddle.plan.Unit;
+import io.heddle.framework.flow.Match;
+import io.heddle.framework.flow.Table;
+import io.heddle.framework.plan.Feature;
+import io.heddle.framework.plan.Unit;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

@@ -1,11 +1,23 @@
 package io.heddle.packets;
 
+import io.heddle.analysis.explain.Explainer;
+import io.heddle.analysis.explain.Question;
+import io.heddle.analysis.trace.Failures;
+import io.heddle.analysis.trace.LearnedState;
+import io.heddle.analysis.trace.Trace;
+import io.heddle.analysis.trace.TraceText;
+import io.heddle.analysis.trace.TracedNetwork;
+import io.heddle.analysis.trace.Tracer;
 import io.heddle.compiler.Network;
-import io.heddle.explain.Explainer;
-import io.heddle.explain.Question;
 import io.heddle.feature.Features;
-import io.heddle.flow.ConnectionState;
-import io.heddle.flow.IpAddress;
+import io.heddle.framework.flow.ConnectionState;
+import io.heddle.framework.flow.IpAddress;
+import io.heddle.framework.packet.Packet;
+import io.heddle.framework.packet.WordReader;
+import io.heddle.framework.punt.Injection;
+import io.heddle.framework.punt.PacketInReceiver;
+import io.heddle.framework.punt.PuntedPacket;
+import io.heddle.framework.topology.Addressing;
 import io.heddle.model.analysis.Reachability;
 import io.heddle.model.net.AddressText;
 import io.heddle.model.state.Change;
@@ -13,19 +25,7 @@ import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Edit;
 import io.heddle.model.store.Store;
-import io.heddle.packet.Packet;
-import io.heddle.packet.WordReader;
-import io.heddle.punt.Injection;
-import io.heddle.punt.PacketInReceiver;
-import io.heddle.punt.PuntedPacket;
 import io.heddle.runtime.StoppableTime;
-import io.heddle.topology.Addressing;
-import io.heddle.trace.Failures;
-import io.heddle.trace.LearnedState;
-import io.heddle.trace.Trace;
-import io.heddle.trace.TraceText;
-import io.heddle.trace.TracedNetwork;
-import io.heddle.trace.Tracer;
 import io.heddle.v1.Operation;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -273,9 +273,9 @@ public final class TestScene {
   }
 
   private TracedNetwork compiled() {
-    Map<UUID, List<io.heddle.plan.Unit>> plans =
+    Map<UUID, List<io.heddle.framework.plan.Unit>> plans =
         network.chassis().stream().collect(Collectors.toMap(c -> c, c -> network.plan(c).toList()));
-    Function<UUID, List<io.heddle.plan.Unit>> planned =
+    Function<UUID, List<io.heddle.framework.plan.Unit>> planned =
         chassis -> plans.getOrDefault(chassis, List.of());
     return failures().equals(Failures.NONE)
         ? TracedNetwork.of(snapshot, planned)

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.collect.Sets;
-import io.heddle.flow.Table;
+import io.heddle.framework.flow.Table;
 import io.heddle.it.lab.Host;
 import io.heddle.it.lab.Lab;
 import io.heddle.it.lab.RunningProgram;

@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.StatusRuntimeException;
+import io.heddle.analysis.reach.GuardWatch;
+import io.heddle.analysis.reach.UntimedAnalysis;
 import io.heddle.model.Needs;
 import io.heddle.model.activity.ActivityReader;
 import io.heddle.model.activity.LogLevels;
@@ -35,8 +37,6 @@ import io.heddle.northbound.ovsdb.settings.OvsdbServerSettings;
 import io.heddle.northbound.raft.RaftStore;
 import io.heddle.northbound.raft.TestCluster;
 import io.heddle.northbound.rowfile.RowFile;
-import io.heddle.reach.GuardWatch;
-import io.heddle.reach.UntimedAnalysis;
 import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Acl;
 import io.heddle.v1.AddressSet;

@@ -2,7 +2,7 @@ package io.heddle.it;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.heddle.flow.Table;
+import io.heddle.framework.flow.Table;
 import io.heddle.it.lab.Host.Cable;
 import io.heddle.it.lab.Vm;
 import io.heddle.northbound.client.Heddlectl;

@@ -3,12 +3,12 @@ package io.heddle.it;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.heddle.flow.Meter;
-import io.heddle.flow.Punt;
-import io.heddle.flow.Table;
+import io.heddle.framework.flow.Meter;
+import io.heddle.framework.flow.Punt;
+import io.heddle.framework.flow.Table;
+import io.heddle.framework.packet.Packet;
 import io.heddle.it.lab.Host;
 import io.heddle.it.lab.Vm;
-import io.heddle.packet.Packet;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.MacBinding;
 import java.time.Duration;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.compiler.Network;
 import io.heddle.feature.Features;
-import io.heddle.flow.Table;
+import io.heddle.framework.flow.Table;
 import io.heddle.it.LabMember.Ports;
 import io.heddle.it.lab.Host;
 import io.heddle.it.lab.Lab;

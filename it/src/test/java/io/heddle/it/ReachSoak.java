@@ -2,7 +2,7 @@ package io.heddle.it;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.heddle.reach.ReachTrial;
+import io.heddle.analysis.reach.ReachTrial;
 import org.junit.jupiter.api.Test;
 
 /** Many random networks handle packets as a simple model predicts. */

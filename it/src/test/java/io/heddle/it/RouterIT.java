@@ -3,7 +3,7 @@ package io.heddle.it;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.heddle.flow.Table;
+import io.heddle.framework.flow.Table;
 import io.heddle.it.lab.Host;
 import io.heddle.it.lab.Vm;
 import java.time.Duration;

@@ -2,13 +2,13 @@ package io.heddle.console;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
+import io.heddle.analysis.trace.Trace;
+import io.heddle.analysis.trace.TraceText;
+import io.heddle.analysis.trace.TracedNetwork;
 import io.heddle.compiler.CompileLoop;
 import io.heddle.compiler.PacketTrace;
+import io.heddle.framework.packet.Packet;
 import io.heddle.northbound.view.RowJson;
-import io.heddle.packet.Packet;
-import io.heddle.trace.Trace;
-import io.heddle.trace.TraceText;
-import io.heddle.trace.TracedNetwork;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;

@@ -1,6 +1,6 @@
 package io.heddle.metrics;
 
-import io.heddle.flow.Meter;
+import io.heddle.framework.flow.Meter;
 import io.heddle.model.activity.LossyTunnels;
 import io.heddle.model.host.RemoteChassis;
 import io.heddle.model.schema.Row;

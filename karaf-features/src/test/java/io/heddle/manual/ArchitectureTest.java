@@ -20,11 +20,11 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
-import io.heddle.flow.Bits;
-import io.heddle.flow.IpAddress;
+import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.IpAddress;
+import io.heddle.framework.plan.Layer;
 import io.heddle.northbound.migration.follower.OvnConnections;
 import io.heddle.northbound.migration.follower.OvnNetwork;
-import io.heddle.plan.Layer;
 import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -148,7 +148,7 @@ class ArchitectureTest {
         CLASSES.stream()
             .filter(type -> type.isTopLevelClass() && !type.getPackageName().endsWith(".internal"))
             .collect(groupingBy(JavaClass::getPackageName, counting()));
-    assertTrue(files.get("io.heddle.topology") <= 25, () -> "" + files);
+    assertTrue(files.get("io.heddle.framework.topology") <= 25, () -> "" + files);
     files.values().removeIf(count -> count <= 40);
     assertEquals(Map.of(), files);
   }
@@ -158,11 +158,11 @@ class ArchitectureTest {
     ArchRule rule =
         noClasses()
             .that()
-            .resideInAPackage("io.heddle.topology..")
+            .resideInAPackage("io.heddle.framework.topology..")
             .should()
             .dependOnClassesThat(
                 resideInAnyPackage(COMPILER)
-                    .and(not(resideInAnyPackage("io.heddle.topology..", "io.heddle.engine..")))
+                    .and(not(resideInAnyPackage("io.heddle.framework.topology..")))
                     .and(not(belongToAnyOf(IpAddress.class, Bits.class, Layer.class))));
     rule.check(CLASSES);
   }
@@ -173,7 +173,7 @@ class ArchitectureTest {
         new SliceAssignment() {
           @Override
           public SliceIdentifier getIdentifierOf(JavaClass type) {
-            return type.getPackageName().equals("io.heddle.topology")
+            return type.getPackageName().equals("io.heddle.framework.topology")
                 ? SliceIdentifier.of(type.getName().replaceFirst("\\$.*", ""))
                 : SliceIdentifier.ignore();
           }
@@ -196,9 +196,9 @@ class ArchitectureTest {
             .resideOutsideOfPackages(
                 "io.heddle.feature..",
                 "io.heddle.compiler.wiring..",
-                "io.heddle.check..",
-                "io.heddle.explain..",
-                "io.heddle.reach..")
+                "io.heddle.compiler.check..",
+                "io.heddle.analysis.explain..",
+                "io.heddle.analysis.reach..")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("io.heddle.feature..");
@@ -258,28 +258,30 @@ class ArchitectureTest {
     ArchRule rule =
         noClasses()
             .that()
-            .resideInAPackage("io.heddle.flow..")
+            .resideInAPackage("io.heddle.framework.flow..")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("io.heddle.model..", "io.heddle.engine..", "io.heddle.v1..");
     rule.check(CLASSES);
   }
 
+  /** The compiler knows all three, the analysis the features, and these only the framework. */
   @Test
-  void engineKnowsNoFlows() {
-    ArchRule rule =
-        noClasses()
-            .that()
-            .resideInAPackage("io.heddle.engine..")
-            .should()
-            .dependOnClassesThat()
-            .resideInAnyPackage(
-                "io.heddle.flow..",
-                "io.heddle.plan..",
-                "io.heddle.topology..",
-                "io.heddle.compiler..",
-                "io.heddle.feature..");
-    rule.check(CLASSES);
+  void flowsDoNotDependOnTheirAnalysis() {
+    assertEquals(
+        Set.of(
+            "io.heddle.framework..",
+            "io.heddle.feature..",
+            "io.heddle.analysis..",
+            "io.heddle.compiler.."),
+        Set.of(COMPILER));
+    noClasses()
+        .that()
+        .resideInAnyPackage("io.heddle.framework..", "io.heddle.feature..")
+        .should()
+        .dependOnClassesThat()
+        .resideInAnyPackage("io.heddle.analysis..", "io.heddle.compiler..")
+        .check(CLASSES);
   }
 
   @Test
@@ -331,7 +333,7 @@ class ArchitectureTest {
     ArchRule rule =
         noClasses()
             .that()
-            .resideOutsideOfPackage("io.heddle.reach.sets")
+            .resideOutsideOfPackage("io.heddle.analysis.reach.sets")
             .should()
             .dependOnClassesThat()
             .resideInAPackage("jdd..");
@@ -347,7 +349,10 @@ class ArchitectureTest {
     ArchRule rule =
         noClasses()
             .that()
-            .resideInAnyPackage("io.heddle.reach..", "io.heddle.explain..", "io.heddle.trace..")
+            .resideInAnyPackage(
+                "io.heddle.analysis.reach..",
+                "io.heddle.analysis.explain..",
+                "io.heddle.analysis.trace..")
             .should()
             .dependOnClassesThat(
                 resideInAnyPackage(SOUTHBOUND)
@@ -462,10 +467,10 @@ class ArchitectureTest {
     ArchRule rule =
         noClasses()
             .that()
-            .resideOutsideOfPackage("io.heddle.expression..")
+            .resideOutsideOfPackage("io.heddle.framework.expression..")
             .should()
             .dependOnClassesThat()
-            .resideInAnyPackage("org.antlr..", "io.heddle.expression.internal..");
+            .resideInAnyPackage("org.antlr..", "io.heddle.framework.expression.internal..");
     rule.check(CLASSES);
   }
 

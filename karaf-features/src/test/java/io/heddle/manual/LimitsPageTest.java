@@ -3,7 +3,7 @@ package io.heddle.manual;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.heddle.flow.Meter;
+import io.heddle.framework.flow.Meter;
 import io.heddle.model.GeneratedPage;
 import io.heddle.model.schema.Schema;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.heddle.metrics;
 
-import io.heddle.flow.Meter;
-import io.heddle.flow.Punt;
+import io.heddle.framework.flow.Meter;
+import io.heddle.framework.flow.Punt;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.activity.LossyTunnels;
 import io.heddle.model.bgp.BgpState;

@@ -2,7 +2,7 @@ package io.heddle.metrics;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.heddle.flow.Punt;
+import io.heddle.framework.flow.Punt;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.store.Edit;
 import io.heddle.openflow.PortPackets.Source;

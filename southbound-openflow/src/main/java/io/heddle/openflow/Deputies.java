@@ -1,8 +1,8 @@
 package io.heddle.openflow;
 
+import io.heddle.framework.punt.PacketInReceiver;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
-import io.heddle.punt.PacketInReceiver;
 import io.heddle.v1.Controller;
 import java.time.Duration;
 import java.util.OptionalLong;

@@ -1,6 +1,7 @@
 package io.heddle.openflow;
 
-import io.heddle.flow.Match;
+import io.heddle.framework.flow.Match;
+import io.heddle.framework.plan.Unit;
 import io.heddle.model.counter.CounterLimits;
 import io.heddle.model.counter.RowCount;
 import io.heddle.model.counter.SingleFlow;
@@ -9,7 +10,6 @@ import io.heddle.openflow.message.Protocol;
 import io.heddle.openflow.message.Requests;
 import io.heddle.openflow.message.SwitchError;
 import io.heddle.openflow.wire.OpenflowMessage;
-import io.heddle.plan.Unit;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.HashMap;

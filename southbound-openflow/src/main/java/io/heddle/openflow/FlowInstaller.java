@@ -1,6 +1,11 @@
 package io.heddle.openflow;
 
 import com.google.common.primitives.Bytes;
+import io.heddle.framework.pipeline.NatAddresses;
+import io.heddle.framework.plan.FlowSum;
+import io.heddle.framework.plan.Layer;
+import io.heddle.framework.plan.Plans.PlanChange;
+import io.heddle.framework.plan.Units;
 import io.heddle.openflow.SwitchProblems.MissingFunction;
 import io.heddle.openflow.message.ChecksumGroup;
 import io.heddle.openflow.message.Protocol;
@@ -13,11 +18,6 @@ import io.heddle.openflow.update.LastSession;
 import io.heddle.openflow.update.Meters;
 import io.heddle.openflow.update.Reconciler;
 import io.heddle.openflow.update.SwitchPlan;
-import io.heddle.pipeline.NatAddresses;
-import io.heddle.plan.FlowSum;
-import io.heddle.plan.Layer;
-import io.heddle.plan.Plans.PlanChange;
-import io.heddle.plan.Units;
 import io.heddle.v1.Chassis;
 import java.nio.ByteBuffer;
 import java.util.Map;

@@ -1,6 +1,7 @@
 package io.heddle.openflow;
 
 import com.google.common.collect.Iterators;
+import io.heddle.framework.punt.Injection;
 import io.heddle.openflow.message.ChecksumGroup;
 import io.heddle.openflow.message.Protocol;
 import io.heddle.openflow.message.Requests;
@@ -11,7 +12,6 @@ import io.heddle.openflow.update.EndedConnections;
 import io.heddle.openflow.update.RepeatedDeletions;
 import io.heddle.openflow.update.ZonePreparation;
 import io.heddle.openflow.wire.ByteSlice;
-import io.heddle.punt.Injection;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;

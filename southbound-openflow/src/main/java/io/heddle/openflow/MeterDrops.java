@@ -1,6 +1,6 @@
 package io.heddle.openflow;
 
-import io.heddle.flow.Meter;
+import io.heddle.framework.flow.Meter;
 import io.heddle.openflow.message.Protocol;
 import io.heddle.openflow.message.Requests;
 import io.heddle.openflow.message.SwitchError;

@@ -1,5 +1,7 @@
 package io.heddle.openflow;
 
+import io.heddle.framework.plan.Plans;
+import io.heddle.framework.punt.PacketInReceiver;
 import io.heddle.model.cluster.Generation;
 import io.heddle.model.cluster.Membership;
 import io.heddle.model.cluster.Ownership;
@@ -9,8 +11,6 @@ import io.heddle.model.wiring.Boards;
 import io.heddle.model.wiring.LaterParts.SwitchAnswers;
 import io.heddle.openflow.wire.ListenException;
 import io.heddle.openflow.wire.SwitchSockets;
-import io.heddle.plan.Plans;
-import io.heddle.punt.PacketInReceiver;
 import io.heddle.runtime.Scheduler;
 
 /** The OpenFlow side of a member. */

@@ -1,5 +1,7 @@
 package io.heddle.openflow;
 
+import io.heddle.framework.plan.Plans;
+import io.heddle.framework.punt.PacketInReceiver;
 import io.heddle.model.cluster.Ownership;
 import io.heddle.model.counter.CounterReader;
 import io.heddle.model.counter.CounterReport;
@@ -10,8 +12,6 @@ import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Store;
 import io.heddle.openflow.wire.ListenException;
 import io.heddle.openflow.wire.SwitchSockets;
-import io.heddle.plan.Plans;
-import io.heddle.punt.PacketInReceiver;
 import io.heddle.runtime.Loop;
 import io.heddle.runtime.Pool;
 import io.heddle.runtime.Scheduler;

@@ -1,15 +1,15 @@
 package io.heddle.openflow;
 
-import io.heddle.flow.Meter;
-import io.heddle.flow.Table;
+import io.heddle.framework.flow.Meter;
+import io.heddle.framework.flow.Table;
+import io.heddle.framework.punt.PacketInReceiver;
+import io.heddle.framework.punt.PuntedPacket;
 import io.heddle.openflow.message.PacketIn;
 import io.heddle.openflow.message.Protocol;
 import io.heddle.openflow.message.Receipt;
 import io.heddle.openflow.message.Requests;
 import io.heddle.openflow.wire.OpenflowChannel;
 import io.heddle.openflow.wire.OpenflowMessage;
-import io.heddle.punt.PacketInReceiver;
-import io.heddle.punt.PuntedPacket;
 import io.heddle.runtime.Alarm;
 import io.heddle.runtime.Loop;
 import io.heddle.runtime.Scheduler;

@@ -1,8 +1,8 @@
 package io.heddle.openflow;
 
-import io.heddle.flow.Field;
-import io.heddle.flow.Punt;
-import io.heddle.punt.PuntedPacket;
+import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.Punt;
+import io.heddle.framework.punt.PuntedPacket;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

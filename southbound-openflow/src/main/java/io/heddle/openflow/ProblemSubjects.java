@@ -1,12 +1,12 @@
 package io.heddle.openflow;
 
+import io.heddle.framework.plan.Layer;
+import io.heddle.framework.plan.UnitKey;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Snapshot;
 import io.heddle.openflow.update.Reconciler.Refused;
-import io.heddle.plan.Layer;
-import io.heddle.plan.UnitKey;
 import java.util.Optional;
 import java.util.UUID;
 

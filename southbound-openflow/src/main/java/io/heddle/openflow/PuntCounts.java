@@ -1,7 +1,7 @@
 package io.heddle.openflow;
 
-import io.heddle.flow.Meter;
-import io.heddle.flow.Punt;
+import io.heddle.framework.flow.Meter;
+import io.heddle.framework.flow.Punt;
 import java.util.Map;
 
 /**

@@ -1,9 +1,9 @@
 package io.heddle.openflow;
 
+import io.heddle.framework.punt.PuntedPacket;
 import io.heddle.openflow.message.Receipt;
 import io.heddle.openflow.message.Requests;
 import io.heddle.openflow.wire.OpenflowChannel;
-import io.heddle.punt.PuntedPacket;
 import io.heddle.runtime.Scheduler;
 import java.util.ArrayList;
 import java.util.List;

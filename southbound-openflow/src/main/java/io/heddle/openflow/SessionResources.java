@@ -1,9 +1,9 @@
 package io.heddle.openflow;
 
+import io.heddle.framework.plan.Plans;
+import io.heddle.framework.punt.Injection;
+import io.heddle.framework.punt.PacketInReceiver;
 import io.heddle.openflow.update.LastSession;
-import io.heddle.plan.Plans;
-import io.heddle.punt.Injection;
-import io.heddle.punt.PacketInReceiver;
 import io.heddle.runtime.Alarm;
 import io.heddle.runtime.JoinQueue;
 import io.heddle.runtime.Scheduler;

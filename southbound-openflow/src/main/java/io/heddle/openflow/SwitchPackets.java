@@ -1,15 +1,15 @@
 package io.heddle.openflow;
 
-import io.heddle.flow.Bits;
-import io.heddle.flow.Field;
-import io.heddle.flow.Punt;
+import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.Punt;
+import io.heddle.framework.punt.FairQueue;
+import io.heddle.framework.punt.Injection;
+import io.heddle.framework.punt.Injector;
+import io.heddle.framework.punt.PacketInReceiver;
+import io.heddle.framework.punt.PuntedPacket;
 import io.heddle.openflow.message.Requests;
 import io.heddle.openflow.wire.OpenflowChannel;
-import io.heddle.punt.FairQueue;
-import io.heddle.punt.Injection;
-import io.heddle.punt.Injector;
-import io.heddle.punt.PacketInReceiver;
-import io.heddle.punt.PuntedPacket;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Optional;

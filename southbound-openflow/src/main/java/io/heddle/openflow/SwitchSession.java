@@ -1,6 +1,7 @@
 package io.heddle.openflow;
 
-import io.heddle.flow.Meter;
+import io.heddle.framework.flow.Meter;
+import io.heddle.framework.plan.Plans;
 import io.heddle.model.counter.RowCount;
 import io.heddle.model.net.Durations;
 import io.heddle.openflow.message.Protocol;
@@ -9,7 +10,6 @@ import io.heddle.openflow.message.SwitchError;
 import io.heddle.openflow.message.TunnelOption;
 import io.heddle.openflow.wire.OpenflowChannel;
 import io.heddle.openflow.wire.OpenflowMessage;
-import io.heddle.plan.Plans;
 import io.heddle.runtime.Alarm;
 import io.heddle.runtime.JoinQueue;
 import io.heddle.v1.DomainSet;

@@ -1,5 +1,7 @@
 package io.heddle.openflow;
 
+import io.heddle.framework.plan.Plans;
+import io.heddle.framework.punt.PacketInReceiver;
 import io.heddle.model.cluster.Ownership;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
@@ -10,8 +12,6 @@ import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
 import io.heddle.openflow.wire.ChannelEnd;
 import io.heddle.openflow.wire.OpenflowChannel;
-import io.heddle.plan.Plans;
-import io.heddle.punt.PacketInReceiver;
 import io.heddle.runtime.Alarm;
 import io.heddle.runtime.Loop;
 import io.heddle.runtime.Scheduler;

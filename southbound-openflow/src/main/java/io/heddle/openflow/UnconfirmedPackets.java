@@ -1,7 +1,7 @@
 package io.heddle.openflow;
 
+import io.heddle.framework.punt.PuntedPacket;
 import io.heddle.openflow.message.Receipt;
-import io.heddle.punt.PuntedPacket;
 import io.heddle.runtime.Scheduler;
 import java.util.LinkedHashMap;
 import java.util.List;

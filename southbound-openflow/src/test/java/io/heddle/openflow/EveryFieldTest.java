@@ -1,19 +1,19 @@
 package io.heddle.openflow;
 
-import static io.heddle.flow.Translation.EXISTING;
+import static io.heddle.framework.flow.Translation.EXISTING;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.heddle.flow.Action;
-import io.heddle.flow.Bits;
-import io.heddle.flow.Field;
-import io.heddle.flow.Flow;
-import io.heddle.flow.IpAddress;
-import io.heddle.flow.Match;
-import io.heddle.flow.Prerequisites;
-import io.heddle.flow.StatefulActions.Zone;
-import io.heddle.flow.Table;
-import io.heddle.flow.Translation;
+import io.heddle.framework.flow.Action;
+import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.Flow;
+import io.heddle.framework.flow.IpAddress;
+import io.heddle.framework.flow.Match;
+import io.heddle.framework.flow.Prerequisites;
+import io.heddle.framework.flow.StatefulActions.Zone;
+import io.heddle.framework.flow.Table;
+import io.heddle.framework.flow.Translation;
 import io.heddle.openflow.message.FlowBytes;
 import io.heddle.openflow.message.MessageBuffer;
 import java.util.ArrayList;

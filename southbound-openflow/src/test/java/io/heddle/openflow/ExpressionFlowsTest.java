@@ -3,11 +3,11 @@ package io.heddle.openflow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.heddle.expression.Expression;
-import io.heddle.expression.Member;
-import io.heddle.expression.Names;
-import io.heddle.flow.Flow;
-import io.heddle.flow.Table;
+import io.heddle.framework.expression.Expression;
+import io.heddle.framework.expression.Member;
+import io.heddle.framework.expression.Names;
+import io.heddle.framework.flow.Flow;
+import io.heddle.framework.flow.Table;
 import io.heddle.openflow.message.FlowBytes;
 import io.heddle.openflow.message.MessageBuffer;
 import java.util.ArrayList;

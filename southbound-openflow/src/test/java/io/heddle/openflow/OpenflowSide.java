@@ -3,6 +3,8 @@ package io.heddle.openflow;
 import static io.heddle.model.Eventually.NEVER;
 import static io.heddle.model.Eventually.eventually;
 
+import io.heddle.framework.plan.Unit;
+import io.heddle.framework.punt.PacketInReceiver;
 import io.heddle.model.Eventually;
 import io.heddle.model.FreePort;
 import io.heddle.model.MemoryStore;
@@ -15,8 +17,6 @@ import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Edit;
 import io.heddle.openflow.wire.ListenException;
 import io.heddle.openflow.wire.SwitchSockets;
-import io.heddle.plan.Unit;
-import io.heddle.punt.PacketInReceiver;
 import io.heddle.runtime.StoppableTime;
 import io.heddle.v1.Chassis;
 import java.net.InetAddress;

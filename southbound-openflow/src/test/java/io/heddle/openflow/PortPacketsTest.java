@@ -2,14 +2,14 @@ package io.heddle.openflow;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.heddle.flow.Action;
-import io.heddle.flow.Bits;
-import io.heddle.flow.Field;
-import io.heddle.flow.Punt;
+import io.heddle.framework.flow.Action;
+import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.Punt;
+import io.heddle.framework.packet.Packet;
+import io.heddle.framework.punt.PuntedPacket;
 import io.heddle.openflow.PortPackets.Count;
 import io.heddle.openflow.PortPackets.Source;
-import io.heddle.packet.Packet;
-import io.heddle.punt.PuntedPacket;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

@@ -2,14 +2,14 @@ package io.heddle.openflow;
 
 import static io.heddle.openflow.TablePlans.unit;
 
-import io.heddle.flow.Action;
-import io.heddle.flow.Bits;
-import io.heddle.flow.Field;
-import io.heddle.flow.Flow;
-import io.heddle.flow.Match;
-import io.heddle.flow.Stage;
-import io.heddle.flow.Table;
-import io.heddle.plan.Unit;
+import io.heddle.framework.flow.Action;
+import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.Flow;
+import io.heddle.framework.flow.Match;
+import io.heddle.framework.flow.Stage;
+import io.heddle.framework.flow.Table;
+import io.heddle.framework.plan.Unit;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

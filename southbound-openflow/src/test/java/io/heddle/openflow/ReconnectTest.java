@@ -7,7 +7,7 @@ import static io.heddle.openflow.SwitchUpdateTest.units;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.heddle.flow.Table;
+import io.heddle.framework.flow.Table;
 import io.heddle.model.Needs;
 import io.heddle.openflow.message.Protocol;
 import java.nio.ByteBuffer;

@@ -2,9 +2,9 @@ package io.heddle.openflow;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.heddle.framework.packet.Packet;
 import io.heddle.model.Eventually;
 import io.heddle.model.MemoryStore;
-import io.heddle.packet.Packet;
 import io.heddle.packets.Script;
 import io.heddle.packets.TestScene;
 import java.io.IOException;

@@ -1,12 +1,12 @@
 package io.heddle.openflow;
 
-import io.heddle.flow.Flow;
-import io.heddle.plan.Layer;
-import io.heddle.plan.Plans;
-import io.heddle.plan.Plans.PlanChange;
-import io.heddle.plan.Unit;
-import io.heddle.plan.UnitKey;
-import io.heddle.plan.Units;
+import io.heddle.framework.flow.Flow;
+import io.heddle.framework.plan.Layer;
+import io.heddle.framework.plan.Plans;
+import io.heddle.framework.plan.Plans.PlanChange;
+import io.heddle.framework.plan.Unit;
+import io.heddle.framework.plan.UnitKey;
+import io.heddle.framework.plan.Units;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

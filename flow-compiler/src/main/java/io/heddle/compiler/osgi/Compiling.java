@@ -2,13 +2,13 @@ package io.heddle.compiler.osgi;
 
 import io.heddle.compiler.CompileLoop;
 import io.heddle.compiler.wiring.CompilerParts;
+import io.heddle.framework.plan.Plans;
+import io.heddle.framework.punt.PacketInReceiver;
 import io.heddle.model.cluster.MemberMessenger;
 import io.heddle.model.cluster.Membership;
 import io.heddle.model.store.Store;
 import io.heddle.model.wiring.Boards;
 import io.heddle.model.wiring.LaterParts.CompilerAnswers;
-import io.heddle.plan.Plans;
-import io.heddle.punt.PacketInReceiver;
 import io.heddle.runtime.Assembly;
 import io.heddle.runtime.Scheduler;
 import org.osgi.framework.BundleContext;

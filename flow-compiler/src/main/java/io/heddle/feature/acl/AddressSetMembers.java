@@ -2,16 +2,16 @@ package io.heddle.feature.acl;
 
 import io.heddle.engine.Domain;
 import io.heddle.engine.Relation;
+import io.heddle.framework.plan.Coverage;
+import io.heddle.framework.plan.Feature;
+import io.heddle.framework.rule.AddressSets;
 import io.heddle.model.problem.Impact;
-import io.heddle.plan.Coverage;
-import io.heddle.plan.Feature;
-import io.heddle.rule.AddressSets;
 import io.heddle.v1.AddressSet;
 import java.util.List;
 
 /**
  * Reports members of address sets that are no addresses. The rules that depend on them have
- * problems of their own; see {@link io.heddle.rule.RulePackets}.
+ * problems of their own; see {@link io.heddle.framework.rule.RulePackets}.
  */
 public final class AddressSetMembers implements Feature {
   @Override

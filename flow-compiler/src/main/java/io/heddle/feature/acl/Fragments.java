@@ -1,23 +1,23 @@
 package io.heddle.feature.acl;
 
-import static io.heddle.flow.Action.load;
+import static io.heddle.framework.flow.Action.load;
 
-import io.heddle.flow.Action;
-import io.heddle.flow.Bits;
-import io.heddle.flow.ConnectionState;
-import io.heddle.flow.EgressTables.SessionBands;
-import io.heddle.flow.Field;
-import io.heddle.flow.Flow;
-import io.heddle.flow.IpAddress;
-import io.heddle.flow.Match;
-import io.heddle.flow.Priority;
-import io.heddle.flow.Stage;
-import io.heddle.flow.StatefulActions.Learn;
-import io.heddle.flow.StatefulActions.Spec;
-import io.heddle.flow.Table;
-import io.heddle.plan.Decision;
-import io.heddle.plan.Emission;
-import io.heddle.plan.Layer;
+import io.heddle.framework.flow.Action;
+import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.ConnectionState;
+import io.heddle.framework.flow.EgressTables.SessionBands;
+import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.Flow;
+import io.heddle.framework.flow.IpAddress;
+import io.heddle.framework.flow.Match;
+import io.heddle.framework.flow.Priority;
+import io.heddle.framework.flow.Stage;
+import io.heddle.framework.flow.StatefulActions.Learn;
+import io.heddle.framework.flow.StatefulActions.Spec;
+import io.heddle.framework.flow.Table;
+import io.heddle.framework.plan.Decision;
+import io.heddle.framework.plan.Emission;
+import io.heddle.framework.plan.Layer;
 import java.util.List;
 
 /**

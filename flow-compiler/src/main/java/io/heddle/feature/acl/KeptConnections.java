@@ -1,13 +1,13 @@
 package io.heddle.feature.acl;
 
 import io.heddle.engine.Reads;
-import io.heddle.flow.Bits;
-import io.heddle.flow.Field;
-import io.heddle.flow.Flow;
-import io.heddle.flow.Match;
-import io.heddle.plan.Decision;
-import io.heddle.plan.Emission;
-import io.heddle.plan.Layer;
+import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.Flow;
+import io.heddle.framework.flow.Match;
+import io.heddle.framework.plan.Decision;
+import io.heddle.framework.plan.Emission;
+import io.heddle.framework.plan.Layer;
 import io.heddle.v1.KeptNumbers;
 import java.util.List;
 import java.util.UUID;

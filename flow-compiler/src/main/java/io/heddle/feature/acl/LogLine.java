@@ -1,12 +1,12 @@
 package io.heddle.feature.acl;
 
-import io.heddle.flow.Bits;
-import io.heddle.flow.Field;
-import io.heddle.flow.IpAddress;
+import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.IpAddress;
+import io.heddle.framework.packet.HeaderOffsets;
+import io.heddle.framework.packet.Packet;
 import io.heddle.model.net.Quoted;
 import io.heddle.model.schema.Row;
-import io.heddle.packet.HeaderOffsets;
-import io.heddle.packet.Packet;
 import io.heddle.v1.Acl;
 import java.util.ArrayList;
 import java.util.HexFormat;

@@ -1,14 +1,14 @@
 package io.heddle.feature.acl;
 
-import io.heddle.flow.Field;
-import io.heddle.flow.Flag;
+import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.Flag;
+import io.heddle.framework.punt.Injector;
+import io.heddle.framework.punt.PacketInHandler;
+import io.heddle.framework.punt.PuntedPacket;
+import io.heddle.framework.punt.SwitchPorts;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Store;
-import io.heddle.punt.Injector;
-import io.heddle.punt.PacketInHandler;
-import io.heddle.punt.PuntedPacket;
-import io.heddle.punt.SwitchPorts;
 import io.heddle.v1.Acl;
 import io.heddle.v1.LogicalSwitch;
 import java.util.HashMap;

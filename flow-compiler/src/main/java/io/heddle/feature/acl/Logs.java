@@ -2,12 +2,12 @@ package io.heddle.feature.acl;
 
 import io.heddle.engine.Reads;
 import io.heddle.feature.acl.Acls.Verdict;
-import io.heddle.flow.Action;
-import io.heddle.flow.Limit;
-import io.heddle.flow.Meter;
-import io.heddle.flow.Punt;
-import io.heddle.pipeline.MeterRows;
-import io.heddle.topology.Routing;
+import io.heddle.framework.flow.Action;
+import io.heddle.framework.flow.Limit;
+import io.heddle.framework.flow.Meter;
+import io.heddle.framework.flow.Punt;
+import io.heddle.framework.pipeline.MeterRows;
+import io.heddle.framework.topology.Routing;
 import io.heddle.v1.Acl;
 import java.util.Collection;
 import java.util.List;

@@ -1,17 +1,17 @@
 package io.heddle.feature.acl;
 
-import io.heddle.flow.Bits;
-import io.heddle.flow.Field;
-import io.heddle.flow.Flag;
-import io.heddle.flow.Stage;
+import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.Flag;
+import io.heddle.framework.flow.Stage;
+import io.heddle.framework.packet.HeaderOffsets;
+import io.heddle.framework.packet.Packet;
+import io.heddle.framework.packet.Rejection;
+import io.heddle.framework.punt.Injection;
+import io.heddle.framework.punt.PuntedPacket;
+import io.heddle.framework.punt.Replies;
 import io.heddle.model.schema.Strictness;
 import io.heddle.model.store.Store;
-import io.heddle.packet.HeaderOffsets;
-import io.heddle.packet.Packet;
-import io.heddle.packet.Rejection;
-import io.heddle.punt.Injection;
-import io.heddle.punt.PuntedPacket;
-import io.heddle.punt.Replies;
 import java.util.HashMap;
 import java.util.List;
 

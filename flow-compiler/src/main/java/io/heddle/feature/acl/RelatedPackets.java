@@ -2,13 +2,13 @@ package io.heddle.feature.acl;
 
 import io.heddle.feature.acl.Acls.Stored;
 import io.heddle.feature.acl.Samples.Observation;
-import io.heddle.flow.Bits;
-import io.heddle.flow.ConnectionState;
-import io.heddle.flow.Field;
-import io.heddle.flow.Flow;
-import io.heddle.plan.Decision;
-import io.heddle.plan.Emission;
-import io.heddle.plan.Layer;
+import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.ConnectionState;
+import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.Flow;
+import io.heddle.framework.plan.Decision;
+import io.heddle.framework.plan.Emission;
+import io.heddle.framework.plan.Layer;
 import java.util.Set;
 import java.util.UUID;
 

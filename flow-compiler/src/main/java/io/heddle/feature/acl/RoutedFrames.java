@@ -3,18 +3,18 @@ package io.heddle.feature.acl;
 import io.heddle.engine.Reads;
 import io.heddle.feature.acl.Filters.Filter;
 import io.heddle.feature.gateway.LocalRouting;
-import io.heddle.flow.Action;
-import io.heddle.flow.Bits;
-import io.heddle.flow.ConnectionState;
-import io.heddle.flow.Field;
-import io.heddle.flow.Flag;
-import io.heddle.flow.Flow;
-import io.heddle.flow.Match;
-import io.heddle.pipeline.SwitchNeeds.Need;
-import io.heddle.plan.Emission;
-import io.heddle.plan.Layer;
-import io.heddle.topology.Routing.RouterPort;
-import io.heddle.topology.Topology.Port;
+import io.heddle.framework.flow.Action;
+import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.ConnectionState;
+import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.Flag;
+import io.heddle.framework.flow.Flow;
+import io.heddle.framework.flow.Match;
+import io.heddle.framework.pipeline.SwitchNeeds.Need;
+import io.heddle.framework.plan.Emission;
+import io.heddle.framework.plan.Layer;
+import io.heddle.framework.topology.Routing.RouterPort;
+import io.heddle.framework.topology.Topology.Port;
 
 /**
  * Frames that a host routes over a physical network with services to another host. The receiver's

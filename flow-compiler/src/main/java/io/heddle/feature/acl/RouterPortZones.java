@@ -2,12 +2,12 @@ package io.heddle.feature.acl;
 
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
-import io.heddle.flow.Action;
+import io.heddle.framework.flow.Action;
+import io.heddle.framework.pipeline.Zones;
+import io.heddle.framework.plan.Emission;
+import io.heddle.framework.topology.Routing.RouterPortBehind;
 import io.heddle.model.gateway.GatewayChoice;
 import io.heddle.model.problem.Impact;
-import io.heddle.pipeline.Zones;
-import io.heddle.plan.Emission;
-import io.heddle.topology.Routing.RouterPortBehind;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitchPort;
 import java.util.Optional;

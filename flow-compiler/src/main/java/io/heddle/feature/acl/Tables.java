@@ -1,16 +1,16 @@
 package io.heddle.feature.acl;
 
-import static io.heddle.flow.Action.load;
+import static io.heddle.framework.flow.Action.load;
 
-import io.heddle.flow.Action;
-import io.heddle.flow.Field;
-import io.heddle.flow.Flag;
-import io.heddle.flow.Flow;
-import io.heddle.flow.Match;
-import io.heddle.flow.Stage;
-import io.heddle.flow.Table;
-import io.heddle.pipeline.RejectedPackets;
-import io.heddle.rule.RuleSet;
+import io.heddle.framework.flow.Action;
+import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.Flag;
+import io.heddle.framework.flow.Flow;
+import io.heddle.framework.flow.Match;
+import io.heddle.framework.flow.Stage;
+import io.heddle.framework.flow.Table;
+import io.heddle.framework.pipeline.RejectedPackets;
+import io.heddle.framework.rule.RuleSet;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -2,9 +2,9 @@ package io.heddle.feature.acl;
 
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
-import io.heddle.expression.BadExpression;
-import io.heddle.expression.Expression;
-import io.heddle.pipeline.StrictFilters;
+import io.heddle.framework.expression.BadExpression;
+import io.heddle.framework.expression.Expression;
+import io.heddle.framework.pipeline.StrictFilters;
 import java.util.List;
 
 /**

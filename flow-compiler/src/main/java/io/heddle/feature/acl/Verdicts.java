@@ -1,10 +1,10 @@
 package io.heddle.feature.acl;
 
-import io.heddle.flow.Action;
-import io.heddle.flow.Flow;
-import io.heddle.flow.Table;
-import io.heddle.pipeline.RejectedPackets;
-import io.heddle.rule.RuleSet;
+import io.heddle.framework.flow.Action;
+import io.heddle.framework.flow.Flow;
+import io.heddle.framework.flow.Table;
+import io.heddle.framework.pipeline.RejectedPackets;
+import io.heddle.framework.rule.RuleSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;

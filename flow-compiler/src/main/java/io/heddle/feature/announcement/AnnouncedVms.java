@@ -1,9 +1,13 @@
 package io.heddle.feature.announcement;
 
-import io.heddle.flow.Bits;
-import io.heddle.flow.Field;
-import io.heddle.flow.IpAddress;
-import io.heddle.flow.Stage;
+import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.IpAddress;
+import io.heddle.framework.flow.Stage;
+import io.heddle.framework.packet.Packet;
+import io.heddle.framework.punt.Injection;
+import io.heddle.framework.topology.Addressing;
+import io.heddle.framework.topology.PortVlans;
 import io.heddle.model.gateway.AnnouncementPeriod;
 import io.heddle.model.gateway.PhysicalNetworks;
 import io.heddle.model.host.PortClaims;
@@ -12,10 +16,6 @@ import io.heddle.model.net.Address;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
-import io.heddle.packet.Packet;
-import io.heddle.punt.Injection;
-import io.heddle.topology.Addressing;
-import io.heddle.topology.PortVlans;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;

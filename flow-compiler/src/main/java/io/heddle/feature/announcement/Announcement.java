@@ -1,6 +1,6 @@
 package io.heddle.feature.announcement;
 
-import io.heddle.flow.IpAddress;
+import io.heddle.framework.flow.IpAddress;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.UUID;

@@ -1,18 +1,18 @@
 package io.heddle.feature.balancer;
 
-import static io.heddle.flow.Action.load;
+import static io.heddle.framework.flow.Action.load;
 
 import com.google.common.hash.Hashing;
-import io.heddle.flow.Action;
-import io.heddle.flow.Bits;
-import io.heddle.flow.Field;
-import io.heddle.flow.Flow;
-import io.heddle.flow.StatefulActions.Learn;
-import io.heddle.flow.StatefulActions.Spec;
-import io.heddle.flow.Table;
-import io.heddle.plan.Decision;
-import io.heddle.plan.Emission;
-import io.heddle.topology.Endpoint;
+import io.heddle.framework.flow.Action;
+import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.Flow;
+import io.heddle.framework.flow.StatefulActions.Learn;
+import io.heddle.framework.flow.StatefulActions.Spec;
+import io.heddle.framework.flow.Table;
+import io.heddle.framework.plan.Decision;
+import io.heddle.framework.plan.Emission;
+import io.heddle.framework.topology.Endpoint;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -2,18 +2,18 @@ package io.heddle.feature.balancer;
 
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
-import io.heddle.flow.Field;
-import io.heddle.flow.FilterTables.TrackBands;
-import io.heddle.flow.Flow;
-import io.heddle.flow.IpAddress.Family;
-import io.heddle.flow.Match;
-import io.heddle.flow.Priority;
-import io.heddle.flow.Table;
-import io.heddle.pipeline.Transport;
-import io.heddle.pipeline.UntrackedGroups;
-import io.heddle.plan.Emission;
-import io.heddle.plan.Feature.Rule;
-import io.heddle.plan.Layer;
+import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.FilterTables.TrackBands;
+import io.heddle.framework.flow.Flow;
+import io.heddle.framework.flow.IpAddress.Family;
+import io.heddle.framework.flow.Match;
+import io.heddle.framework.flow.Priority;
+import io.heddle.framework.flow.Table;
+import io.heddle.framework.pipeline.Transport;
+import io.heddle.framework.pipeline.UntrackedGroups;
+import io.heddle.framework.plan.Emission;
+import io.heddle.framework.plan.Feature.Rule;
+import io.heddle.framework.plan.Layer;
 
 /**
  * The packets that even {@link UntrackedGroups} track: those from the port of a back end, which may

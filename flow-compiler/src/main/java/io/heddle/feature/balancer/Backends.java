@@ -1,6 +1,6 @@
 package io.heddle.feature.balancer;
 
-import static io.heddle.flow.Action.load;
+import static io.heddle.framework.flow.Action.load;
 
 import io.heddle.engine.Reads;
 import io.heddle.feature.balancer.Services.Offer;
@@ -8,16 +8,16 @@ import io.heddle.feature.balancer.Services.Offers;
 import io.heddle.feature.balancer.Services.OffersOf;
 import io.heddle.feature.balancer.Services.Scope;
 import io.heddle.feature.balancer.Services.Source;
-import io.heddle.flow.Action;
-import io.heddle.flow.Field;
-import io.heddle.flow.Flow;
-import io.heddle.flow.Table;
-import io.heddle.flow.Translation;
-import io.heddle.pipeline.MovingConnections;
-import io.heddle.plan.Decision;
-import io.heddle.plan.Emission;
-import io.heddle.topology.Endpoint;
-import io.heddle.topology.Routing;
+import io.heddle.framework.flow.Action;
+import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.Flow;
+import io.heddle.framework.flow.Table;
+import io.heddle.framework.flow.Translation;
+import io.heddle.framework.pipeline.MovingConnections;
+import io.heddle.framework.plan.Decision;
+import io.heddle.framework.plan.Emission;
+import io.heddle.framework.topology.Endpoint;
+import io.heddle.framework.topology.Routing;
 import io.heddle.v1.LoadBalancer;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,20 +1,20 @@
 package io.heddle.feature.balancer;
 
-import static io.heddle.flow.Action.load;
+import static io.heddle.framework.flow.Action.load;
 
 import io.heddle.feature.balancer.Services.Source;
-import io.heddle.flow.Action;
-import io.heddle.flow.Bits;
-import io.heddle.flow.Field;
-import io.heddle.flow.Flag;
-import io.heddle.flow.Flow;
-import io.heddle.flow.Match;
-import io.heddle.flow.Stage;
-import io.heddle.flow.Table;
-import io.heddle.flow.Translation;
-import io.heddle.pipeline.RejectedPackets;
-import io.heddle.pipeline.Zones;
-import io.heddle.plan.Layer;
+import io.heddle.framework.flow.Action;
+import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.Flag;
+import io.heddle.framework.flow.Flow;
+import io.heddle.framework.flow.Match;
+import io.heddle.framework.flow.Stage;
+import io.heddle.framework.flow.Table;
+import io.heddle.framework.flow.Translation;
+import io.heddle.framework.pipeline.RejectedPackets;
+import io.heddle.framework.pipeline.Zones;
+import io.heddle.framework.plan.Layer;
 import java.util.List;
 import java.util.Optional;
 

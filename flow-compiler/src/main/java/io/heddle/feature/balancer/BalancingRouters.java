@@ -9,7 +9,7 @@ import io.heddle.feature.balancer.Services.Source;
 import io.heddle.feature.nat.Gate.At;
 import io.heddle.feature.nat.Gate.GatesOf;
 import io.heddle.feature.nat.GatewayConnections;
-import io.heddle.topology.Routing.RouterAddress;
+import io.heddle.framework.topology.Routing.RouterAddress;
 import io.heddle.v1.LogicalRouter;
 import java.util.List;
 import java.util.Optional;

@@ -1,21 +1,21 @@
 package io.heddle.feature.balancer;
 
-import static io.heddle.flow.Action.load;
-import static io.heddle.flow.Action.resubmit;
+import static io.heddle.framework.flow.Action.load;
+import static io.heddle.framework.flow.Action.resubmit;
 
-import io.heddle.flow.Action;
-import io.heddle.flow.Bits;
-import io.heddle.flow.DropCause;
-import io.heddle.flow.Field;
-import io.heddle.flow.Flow;
-import io.heddle.flow.GroupActions.Multipath.Hash;
-import io.heddle.flow.IpAddress.Family;
-import io.heddle.flow.Match;
-import io.heddle.flow.Punt;
-import io.heddle.flow.Stage;
-import io.heddle.plan.Decision;
-import io.heddle.plan.Emission;
-import io.heddle.plan.Layer;
+import io.heddle.framework.flow.Action;
+import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.DropCause;
+import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.Flow;
+import io.heddle.framework.flow.GroupActions.Multipath.Hash;
+import io.heddle.framework.flow.IpAddress.Family;
+import io.heddle.framework.flow.Match;
+import io.heddle.framework.flow.Punt;
+import io.heddle.framework.flow.Stage;
+import io.heddle.framework.plan.Decision;
+import io.heddle.framework.plan.Emission;
+import io.heddle.framework.plan.Layer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;

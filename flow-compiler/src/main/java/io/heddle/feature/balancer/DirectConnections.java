@@ -1,24 +1,24 @@
 package io.heddle.feature.balancer;
 
-import static io.heddle.flow.Action.load;
+import static io.heddle.framework.flow.Action.load;
 
 import io.heddle.engine.Reads;
 import io.heddle.feature.balancer.Services.Backend;
 import io.heddle.feature.balancer.Services.KeyOf;
 import io.heddle.feature.balancer.Services.Source;
-import io.heddle.flow.Action;
-import io.heddle.flow.Bits;
-import io.heddle.flow.ConnectionState;
-import io.heddle.flow.Field;
-import io.heddle.flow.Flag;
-import io.heddle.flow.Flow;
-import io.heddle.flow.IpAddress.Family;
-import io.heddle.flow.Match;
-import io.heddle.flow.Table;
-import io.heddle.flow.Translation;
-import io.heddle.plan.Emission;
-import io.heddle.plan.Layer;
-import io.heddle.topology.UserspaceDatapath;
+import io.heddle.framework.flow.Action;
+import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.ConnectionState;
+import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.Flag;
+import io.heddle.framework.flow.Flow;
+import io.heddle.framework.flow.IpAddress.Family;
+import io.heddle.framework.flow.Match;
+import io.heddle.framework.flow.Table;
+import io.heddle.framework.flow.Translation;
+import io.heddle.framework.plan.Emission;
+import io.heddle.framework.plan.Layer;
+import io.heddle.framework.topology.UserspaceDatapath;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;

@@ -1,17 +1,17 @@
 package io.heddle.feature.balancer;
 
-import io.heddle.flow.Action;
-import io.heddle.flow.ConnectionState;
-import io.heddle.flow.Field;
-import io.heddle.flow.FilterTables.TrackBands;
-import io.heddle.flow.Flag;
-import io.heddle.flow.Flow;
-import io.heddle.flow.IpAddress.Family;
-import io.heddle.flow.Match;
-import io.heddle.flow.Table;
-import io.heddle.pipeline.Transport;
-import io.heddle.plan.Emission;
-import io.heddle.plan.Layer;
+import io.heddle.framework.flow.Action;
+import io.heddle.framework.flow.ConnectionState;
+import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.FilterTables.TrackBands;
+import io.heddle.framework.flow.Flag;
+import io.heddle.framework.flow.Flow;
+import io.heddle.framework.flow.IpAddress.Family;
+import io.heddle.framework.flow.Match;
+import io.heddle.framework.flow.Table;
+import io.heddle.framework.pipeline.Transport;
+import io.heddle.framework.plan.Emission;
+import io.heddle.framework.plan.Layer;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,20 +1,20 @@
 package io.heddle.feature.balancer;
 
-import static io.heddle.flow.Action.load;
+import static io.heddle.framework.flow.Action.load;
 
 import io.heddle.engine.Reads;
 import io.heddle.feature.balancer.Services.DatagramAddress;
 import io.heddle.feature.balancer.Services.Offer;
 import io.heddle.feature.balancer.Services.Source;
-import io.heddle.flow.Action;
-import io.heddle.flow.Bits;
-import io.heddle.flow.Field;
-import io.heddle.flow.Flow;
-import io.heddle.flow.IpAddress.Family;
-import io.heddle.flow.Match;
-import io.heddle.flow.Table;
-import io.heddle.plan.Decision;
-import io.heddle.plan.Emission;
+import io.heddle.framework.flow.Action;
+import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.Flow;
+import io.heddle.framework.flow.IpAddress.Family;
+import io.heddle.framework.flow.Match;
+import io.heddle.framework.flow.Table;
+import io.heddle.framework.plan.Decision;
+import io.heddle.framework.plan.Emission;
 import java.util.ArrayList;
 import java.util.Optional;
 

@@ -1,8 +1,8 @@
 package io.heddle.feature.balancer;
 
 import io.heddle.feature.balancer.Services.Frontend;
-import io.heddle.flow.GroupActions.Multipath.Hash;
-import io.heddle.flow.IpAddress.Family;
+import io.heddle.framework.flow.GroupActions.Multipath.Hash;
+import io.heddle.framework.flow.IpAddress.Family;
 import java.util.Optional;
 import java.util.Set;
 

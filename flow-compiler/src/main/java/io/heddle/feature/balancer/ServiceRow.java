@@ -1,9 +1,9 @@
 package io.heddle.feature.balancer;
 
 import io.heddle.feature.balancer.Services.Frontend;
-import io.heddle.flow.IpAddress;
-import io.heddle.rule.Templates;
-import io.heddle.topology.Endpoint;
+import io.heddle.framework.flow.IpAddress;
+import io.heddle.framework.rule.Templates;
+import io.heddle.framework.topology.Endpoint;
 import io.heddle.v1.LoadBalancer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

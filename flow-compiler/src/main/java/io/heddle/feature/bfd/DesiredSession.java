@@ -2,7 +2,7 @@ package io.heddle.feature.bfd;
 
 import inet.ipaddr.IPAddress;
 import io.heddle.feature.neighbour.Links.Link;
-import io.heddle.flow.IpAddress;
+import io.heddle.framework.flow.IpAddress;
 import java.util.UUID;
 
 /** The session that a row asks for, if any. */

@@ -1,9 +1,9 @@
 package io.heddle.feature.bfd;
 
-import io.heddle.flow.IpAddress;
+import io.heddle.framework.flow.IpAddress;
+import io.heddle.framework.topology.Addressing;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.model.schema.Row;
-import io.heddle.topology.Addressing;
 import io.heddle.v1.LogicalSwitchPort;
 import java.util.Collections;
 import java.util.Comparator;

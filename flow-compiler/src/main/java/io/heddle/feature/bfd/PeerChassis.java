@@ -1,14 +1,14 @@
 package io.heddle.feature.bfd;
 
 import io.heddle.feature.bfd.HostPorts.Claim;
-import io.heddle.flow.IpAddress;
+import io.heddle.framework.flow.IpAddress;
+import io.heddle.framework.topology.LinkedSwitches;
 import io.heddle.model.host.PortClaims;
 import io.heddle.model.host.ProviderPort;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
-import io.heddle.topology.LinkedSwitches;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.PortBinding;
 import java.util.HashMap;

@@ -1,6 +1,6 @@
 package io.heddle.feature.bfd;
 
-import io.heddle.flow.IpAddress;
+import io.heddle.framework.flow.IpAddress;
 import java.util.UUID;
 
 /** A fact on which the owner of a session depends. */

@@ -2,7 +2,7 @@ package io.heddle.feature.delegation;
 
 import io.heddle.feature.dhcp.Message6;
 import io.heddle.feature.dhcp.Message6.Option;
-import io.heddle.flow.Bits;
+import io.heddle.framework.flow.Bits;
 import io.heddle.model.net.Prefix;
 import java.nio.ByteBuffer;
 import java.security.SecureRandom;

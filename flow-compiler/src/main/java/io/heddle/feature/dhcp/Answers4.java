@@ -1,7 +1,7 @@
 package io.heddle.feature.dhcp;
 
-import io.heddle.flow.Bits;
-import io.heddle.packet.Datagram;
+import io.heddle.framework.flow.Bits;
+import io.heddle.framework.packet.Datagram;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;

@@ -2,8 +2,8 @@ package io.heddle.feature.dhcp;
 
 import inet.ipaddr.mac.MACAddress;
 import io.heddle.feature.dhcp.Message6.Option;
-import io.heddle.flow.Bits;
-import io.heddle.packet.Datagram;
+import io.heddle.framework.flow.Bits;
+import io.heddle.framework.packet.Datagram;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

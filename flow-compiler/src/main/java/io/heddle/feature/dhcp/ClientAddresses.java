@@ -1,12 +1,12 @@
 package io.heddle.feature.dhcp;
 
 import com.google.common.collect.Iterables;
-import io.heddle.flow.Bits;
+import io.heddle.framework.flow.Bits;
+import io.heddle.framework.topology.Addressing;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.model.net.PortAddresses.Known;
 import io.heddle.model.net.Prefix;
-import io.heddle.topology.Addressing;
 import io.heddle.v1.LogicalSwitchPort;
 import java.util.List;
 import java.util.Optional;

@@ -1,17 +1,17 @@
 package io.heddle.feature.dhcp;
 
-import io.heddle.flow.Bits;
-import io.heddle.flow.Field;
-import io.heddle.flow.Flag;
-import io.heddle.flow.Stage;
+import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.Flag;
+import io.heddle.framework.flow.Stage;
+import io.heddle.framework.packet.Datagram;
+import io.heddle.framework.punt.Injection;
+import io.heddle.framework.punt.PuntedPacket;
+import io.heddle.framework.punt.Replies;
+import io.heddle.framework.punt.SwitchPorts;
+import io.heddle.framework.topology.PortVlans;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Store;
-import io.heddle.packet.Datagram;
-import io.heddle.punt.Injection;
-import io.heddle.punt.PuntedPacket;
-import io.heddle.punt.Replies;
-import io.heddle.punt.SwitchPorts;
-import io.heddle.topology.PortVlans;
 import io.heddle.v1.DhcpOptions;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;

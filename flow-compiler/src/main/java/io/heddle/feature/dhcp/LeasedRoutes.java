@@ -1,8 +1,8 @@
 package io.heddle.feature.dhcp;
 
 import io.heddle.feature.dhcp.OfferedRoutes.Route;
-import io.heddle.flow.Bits;
-import io.heddle.flow.IpAddress;
+import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.IpAddress;
 import io.heddle.model.net.Prefix;
 import io.heddle.v1.DhcpOptions;
 import io.heddle.v1.LogicalSwitchPort;

@@ -1,23 +1,23 @@
 package io.heddle.feature.dhcp;
 
-import static io.heddle.flow.Action.load;
+import static io.heddle.framework.flow.Action.load;
 
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.feature.dhcp.Dhcp.Client;
-import io.heddle.flow.Field;
-import io.heddle.flow.Match;
+import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.Match;
+import io.heddle.framework.pipeline.PortShare;
+import io.heddle.framework.plan.Coverage;
+import io.heddle.framework.plan.Emission;
+import io.heddle.framework.plan.Feature;
+import io.heddle.framework.plan.Layer;
+import io.heddle.framework.topology.Addressing.Mac;
+import io.heddle.framework.topology.Machines;
+import io.heddle.framework.topology.Topology;
+import io.heddle.framework.topology.Topology.Port;
+import io.heddle.framework.topology.Topology.PortOf;
 import io.heddle.model.gateway.ServedMachines;
-import io.heddle.pipeline.PortShare;
-import io.heddle.plan.Coverage;
-import io.heddle.plan.Emission;
-import io.heddle.plan.Feature;
-import io.heddle.plan.Layer;
-import io.heddle.topology.Addressing.Mac;
-import io.heddle.topology.Machines;
-import io.heddle.topology.Topology;
-import io.heddle.topology.Topology.Port;
-import io.heddle.topology.Topology.PortOf;
 import io.heddle.v1.LogicalSwitchPort;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package io.heddle.feature.dhcp;
 
-import io.heddle.flow.IpAddress;
+import io.heddle.framework.flow.IpAddress;
 import io.heddle.v1.DhcpOptions;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

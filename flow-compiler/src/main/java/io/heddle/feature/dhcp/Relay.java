@@ -1,15 +1,15 @@
 package io.heddle.feature.dhcp;
 
 import inet.ipaddr.IPAddress;
-import io.heddle.flow.Bits;
-import io.heddle.flow.Field;
-import io.heddle.flow.Stage;
+import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.Stage;
+import io.heddle.framework.packet.Datagram;
+import io.heddle.framework.punt.Injection;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
 import io.heddle.model.net.Prefix;
 import io.heddle.model.schema.RowSource;
-import io.heddle.packet.Datagram;
-import io.heddle.punt.Injection;
 import io.heddle.v1.DhcpRelay;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;

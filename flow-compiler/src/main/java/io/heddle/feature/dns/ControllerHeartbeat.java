@@ -1,16 +1,16 @@
 package io.heddle.feature.dns;
 
-import io.heddle.flow.Bits;
-import io.heddle.flow.Field;
-import io.heddle.flow.Stage;
+import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.Stage;
+import io.heddle.framework.packet.Packet;
+import io.heddle.framework.punt.ConnectedSwitches;
+import io.heddle.framework.punt.Injection;
+import io.heddle.framework.punt.Injector;
+import io.heddle.framework.punt.PacketInHandler;
+import io.heddle.framework.punt.PacketInServices;
 import io.heddle.model.store.Chore;
 import io.heddle.model.store.Store;
-import io.heddle.packet.Packet;
-import io.heddle.punt.ConnectedSwitches;
-import io.heddle.punt.Injection;
-import io.heddle.punt.Injector;
-import io.heddle.punt.PacketInHandler;
-import io.heddle.punt.PacketInServices;
 import io.heddle.runtime.Loop;
 import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Dns;

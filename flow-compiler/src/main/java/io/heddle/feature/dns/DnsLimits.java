@@ -7,7 +7,7 @@ public final class DnsLimits {
   /**
    * Queries for other names that a port sends within an {@link #INTERVAL}. Further queries of the
    * port go directly to the resolver. This is less than the rate of {@link
-   * io.heddle.flow.Meter#DNS}, which drops queries.
+   * io.heddle.framework.flow.Meter#DNS}, which drops queries.
    */
   public static final int OTHER_NAMES = 2_000;
 

@@ -1,22 +1,22 @@
 package io.heddle.feature.dns;
 
-import static io.heddle.flow.Action.load;
+import static io.heddle.framework.flow.Action.load;
 
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
-import io.heddle.flow.Field;
-import io.heddle.flow.Match;
-import io.heddle.pipeline.PortShare;
-import io.heddle.plan.Coverage;
-import io.heddle.plan.Emission;
-import io.heddle.plan.Feature;
-import io.heddle.topology.Addressing;
-import io.heddle.topology.Nodes;
-import io.heddle.topology.Presence;
-import io.heddle.topology.Segments;
-import io.heddle.topology.Segments.PeerOf;
-import io.heddle.topology.Topology.Port;
-import io.heddle.topology.Topology.PortOf;
+import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.Match;
+import io.heddle.framework.pipeline.PortShare;
+import io.heddle.framework.plan.Coverage;
+import io.heddle.framework.plan.Emission;
+import io.heddle.framework.plan.Feature;
+import io.heddle.framework.topology.Addressing;
+import io.heddle.framework.topology.Nodes;
+import io.heddle.framework.topology.Presence;
+import io.heddle.framework.topology.Segments;
+import io.heddle.framework.topology.Segments.PeerOf;
+import io.heddle.framework.topology.Topology.Port;
+import io.heddle.framework.topology.Topology.PortOf;
 import java.util.List;
 import java.util.UUID;
 

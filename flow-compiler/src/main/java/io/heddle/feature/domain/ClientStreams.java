@@ -1,9 +1,9 @@
 package io.heddle.feature.domain;
 
-import io.heddle.flow.IpAddress;
-import io.heddle.packet.HeaderOffsets;
-import io.heddle.packet.Packet;
-import io.heddle.packet.ReceivedPacket;
+import io.heddle.framework.flow.IpAddress;
+import io.heddle.framework.packet.HeaderOffsets;
+import io.heddle.framework.packet.Packet;
+import io.heddle.framework.packet.ReceivedPacket;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.LinkedHashMap;

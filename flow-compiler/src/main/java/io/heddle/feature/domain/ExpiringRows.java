@@ -2,6 +2,7 @@ package io.heddle.feature.domain;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import io.heddle.framework.punt.PacketInServices;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Outcome;
@@ -9,7 +10,6 @@ import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Edit;
 import io.heddle.model.store.FairChanges;
 import io.heddle.model.store.Store;
-import io.heddle.punt.PacketInServices;
 import io.heddle.runtime.BackgroundTasks;
 import io.heddle.runtime.Loop;
 import io.heddle.v1.DomainSet;

@@ -2,8 +2,8 @@ package io.heddle.feature.domain;
 
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
+import io.heddle.framework.punt.PacketInServices;
 import io.heddle.model.state.Snapshot;
-import io.heddle.punt.PacketInServices;
 import io.heddle.runtime.Loop;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.DomainSet;

@@ -1,6 +1,6 @@
 package io.heddle.feature.domain;
 
-import io.heddle.flow.IpAddress;
+import io.heddle.framework.flow.IpAddress;
 import io.heddle.model.net.DomainPattern;
 import java.io.IOException;
 import java.util.ArrayList;

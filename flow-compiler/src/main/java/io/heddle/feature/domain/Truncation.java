@@ -1,11 +1,11 @@
 package io.heddle.feature.domain;
 
-import io.heddle.flow.Bits;
-import io.heddle.flow.Field;
-import io.heddle.packet.Datagram;
-import io.heddle.packet.HeaderOffsets;
-import io.heddle.packet.Packet;
-import io.heddle.packet.ReceivedPacket;
+import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Field;
+import io.heddle.framework.packet.Datagram;
+import io.heddle.framework.packet.HeaderOffsets;
+import io.heddle.framework.packet.Packet;
+import io.heddle.framework.packet.ReceivedPacket;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Optional;

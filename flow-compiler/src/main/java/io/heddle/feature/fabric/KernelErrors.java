@@ -1,30 +1,30 @@
 package io.heddle.feature.fabric;
 
-import static io.heddle.flow.Action.clear;
-import static io.heddle.flow.Action.load;
+import static io.heddle.framework.flow.Action.clear;
+import static io.heddle.framework.flow.Action.load;
 
 import io.heddle.engine.Reads;
-import io.heddle.flow.Action;
-import io.heddle.flow.ArrivalTables.TunnelExemptBands;
-import io.heddle.flow.Bits;
-import io.heddle.flow.ControlTables.ErrorBands;
-import io.heddle.flow.Field;
-import io.heddle.flow.Flag;
-import io.heddle.flow.Flow;
-import io.heddle.flow.IpAddress.Family;
-import io.heddle.flow.Match;
-import io.heddle.flow.ReservedPorts;
-import io.heddle.flow.Stage;
-import io.heddle.flow.SwitchInTables.AdmissionBands;
-import io.heddle.flow.Table;
-import io.heddle.flow.TransmissionTables.TunnelErrorBands;
-import io.heddle.flow.TransmissionTables.TunnelOutBands;
+import io.heddle.framework.flow.Action;
+import io.heddle.framework.flow.ArrivalTables.TunnelExemptBands;
+import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.ControlTables.ErrorBands;
+import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.Flag;
+import io.heddle.framework.flow.Flow;
+import io.heddle.framework.flow.IpAddress.Family;
+import io.heddle.framework.flow.Match;
+import io.heddle.framework.flow.ReservedPorts;
+import io.heddle.framework.flow.Stage;
+import io.heddle.framework.flow.SwitchInTables.AdmissionBands;
+import io.heddle.framework.flow.Table;
+import io.heddle.framework.flow.TransmissionTables.TunnelErrorBands;
+import io.heddle.framework.flow.TransmissionTables.TunnelOutBands;
+import io.heddle.framework.packet.HeaderOffsets;
+import io.heddle.framework.pipeline.HasVersion;
+import io.heddle.framework.plan.Emission;
+import io.heddle.framework.plan.Layer;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.model.schema.FormatVersion;
-import io.heddle.packet.HeaderOffsets;
-import io.heddle.pipeline.HasVersion;
-import io.heddle.plan.Emission;
-import io.heddle.plan.Layer;
 import java.util.List;
 
 /**

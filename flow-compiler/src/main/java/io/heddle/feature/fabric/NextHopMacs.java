@@ -1,14 +1,14 @@
 package io.heddle.feature.fabric;
 
-import static io.heddle.flow.Action.load;
+import static io.heddle.framework.flow.Action.load;
 
-import io.heddle.flow.Action;
-import io.heddle.flow.Bits;
-import io.heddle.flow.Field;
-import io.heddle.flow.IpAddress.Family;
-import io.heddle.flow.Match;
-import io.heddle.flow.Punt;
-import io.heddle.flow.ReservedPorts;
+import io.heddle.framework.flow.Action;
+import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.IpAddress.Family;
+import io.heddle.framework.flow.Match;
+import io.heddle.framework.flow.Punt;
+import io.heddle.framework.flow.ReservedPorts;
 import io.heddle.model.net.PortAddresses;
 import java.util.ArrayList;
 import java.util.List;

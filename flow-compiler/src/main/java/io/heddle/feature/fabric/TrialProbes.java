@@ -1,5 +1,8 @@
 package io.heddle.feature.fabric;
 
+import io.heddle.framework.punt.PacketInServices;
+import io.heddle.framework.punt.TunnelTrials;
+import io.heddle.framework.punt.TunnelTrials.Trial;
 import io.heddle.model.cluster.Ownership;
 import io.heddle.model.host.RemoteChassis;
 import io.heddle.model.host.TunnelPlan;
@@ -7,9 +10,6 @@ import io.heddle.model.net.TunnelProtocol;
 import io.heddle.model.net.TunnelUse;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.state.Snapshot;
-import io.heddle.punt.PacketInServices;
-import io.heddle.punt.TunnelTrials;
-import io.heddle.punt.TunnelTrials.Trial;
 import io.heddle.runtime.Alarm;
 import io.heddle.runtime.Loop;
 import io.heddle.v1.Chassis;

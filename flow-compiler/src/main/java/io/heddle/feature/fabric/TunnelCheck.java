@@ -1,7 +1,12 @@
 package io.heddle.feature.fabric;
 
-import io.heddle.flow.Bits;
-import io.heddle.flow.Field;
+import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Field;
+import io.heddle.framework.punt.ConnectedSwitches;
+import io.heddle.framework.punt.Injector;
+import io.heddle.framework.punt.PacketInHandler;
+import io.heddle.framework.punt.PacketInServices;
+import io.heddle.framework.punt.PuntedPacket;
 import io.heddle.model.activity.LossyTunnels;
 import io.heddle.model.cluster.Ownership;
 import io.heddle.model.host.Encryption;
@@ -14,11 +19,6 @@ import io.heddle.model.problem.Problems;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Store;
-import io.heddle.punt.ConnectedSwitches;
-import io.heddle.punt.Injector;
-import io.heddle.punt.PacketInHandler;
-import io.heddle.punt.PacketInServices;
-import io.heddle.punt.PuntedPacket;
 import io.heddle.runtime.Loop;
 import io.heddle.v1.Chassis;
 import java.util.ArrayList;

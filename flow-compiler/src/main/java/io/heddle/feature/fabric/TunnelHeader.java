@@ -1,18 +1,18 @@
 package io.heddle.feature.fabric;
 
-import static io.heddle.flow.Action.load;
-import static io.heddle.flow.Action.move;
-import static io.heddle.flow.Action.set;
+import static io.heddle.framework.flow.Action.load;
+import static io.heddle.framework.flow.Action.move;
+import static io.heddle.framework.flow.Action.set;
 
-import io.heddle.flow.Action;
-import io.heddle.flow.ArrivalTables.TunnelExemptBands;
-import io.heddle.flow.Bits;
-import io.heddle.flow.Field;
-import io.heddle.flow.Flag;
-import io.heddle.flow.Flow;
-import io.heddle.flow.Match;
-import io.heddle.flow.PacketActions.Move;
-import io.heddle.flow.Table;
+import io.heddle.framework.flow.Action;
+import io.heddle.framework.flow.ArrivalTables.TunnelExemptBands;
+import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.Flag;
+import io.heddle.framework.flow.Flow;
+import io.heddle.framework.flow.Match;
+import io.heddle.framework.flow.PacketActions.Move;
+import io.heddle.framework.flow.Table;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.model.net.TunnelType;
 import java.util.ArrayList;

@@ -1,9 +1,9 @@
 package io.heddle.feature.function;
 
+import io.heddle.framework.topology.Routing;
 import io.heddle.model.host.PortClaims;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.RowSource;
-import io.heddle.topology.Routing;
 import io.heddle.v1.Acl;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.NetworkFunction;

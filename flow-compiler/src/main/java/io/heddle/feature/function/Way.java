@@ -1,12 +1,12 @@
 package io.heddle.feature.function;
 
-import static io.heddle.flow.Action.load;
+import static io.heddle.framework.flow.Action.load;
 
-import io.heddle.flow.Action;
-import io.heddle.flow.Field;
-import io.heddle.flow.Match;
-import io.heddle.flow.Stage;
-import io.heddle.topology.Topology.Port;
+import io.heddle.framework.flow.Action;
+import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.Match;
+import io.heddle.framework.flow.Stage;
+import io.heddle.framework.topology.Topology.Port;
 import java.util.List;
 
 /**

@@ -1,18 +1,18 @@
 package io.heddle.feature.gateway;
 
-import static io.heddle.flow.Action.load;
-import static io.heddle.flow.Action.resubmit;
+import static io.heddle.framework.flow.Action.load;
+import static io.heddle.framework.flow.Action.resubmit;
 
 import io.heddle.engine.Reads;
 import io.heddle.feature.gateway.GatewayPeers.Seat;
-import io.heddle.flow.Action;
-import io.heddle.flow.Bits;
-import io.heddle.flow.Field;
-import io.heddle.flow.Match;
-import io.heddle.flow.Stage;
+import io.heddle.framework.flow.Action;
+import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.Match;
+import io.heddle.framework.flow.Stage;
+import io.heddle.framework.topology.Remotes;
+import io.heddle.framework.topology.Topology.ChassisKey;
 import io.heddle.model.net.WatchPort;
-import io.heddle.topology.Remotes;
-import io.heddle.topology.Topology.ChassisKey;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;

@@ -1,24 +1,24 @@
 package io.heddle.feature.gateway;
 
-import static io.heddle.flow.Action.load;
-import static io.heddle.flow.Action.resubmit;
+import static io.heddle.framework.flow.Action.load;
+import static io.heddle.framework.flow.Action.resubmit;
 
 import com.google.common.hash.Hashing;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
-import io.heddle.flow.Action;
-import io.heddle.flow.Field;
-import io.heddle.flow.Match;
-import io.heddle.flow.Stage;
+import io.heddle.framework.flow.Action;
+import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.Match;
+import io.heddle.framework.flow.Stage;
+import io.heddle.framework.plan.Layer;
+import io.heddle.framework.topology.BoundPorts.Site;
+import io.heddle.framework.topology.Remotes;
+import io.heddle.framework.topology.Topology.ChassisKey;
+import io.heddle.framework.topology.Topology.DatapathKey;
+import io.heddle.framework.topology.Uplinks;
+import io.heddle.framework.topology.Uplinks.Uplink;
 import io.heddle.model.gateway.GatewayChoice;
 import io.heddle.model.net.WatchPort;
-import io.heddle.plan.Layer;
-import io.heddle.topology.BoundPorts.Site;
-import io.heddle.topology.Remotes;
-import io.heddle.topology.Topology.ChassisKey;
-import io.heddle.topology.Topology.DatapathKey;
-import io.heddle.topology.Uplinks;
-import io.heddle.topology.Uplinks.Uplink;
 import io.heddle.v1.Chassis;
 import java.util.Comparator;
 import java.util.List;

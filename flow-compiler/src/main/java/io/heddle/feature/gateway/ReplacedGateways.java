@@ -1,28 +1,28 @@
 package io.heddle.feature.gateway;
 
-import static io.heddle.flow.Action.load;
-import static io.heddle.flow.Action.output;
-import static io.heddle.flow.Action.resubmit;
+import static io.heddle.framework.flow.Action.load;
+import static io.heddle.framework.flow.Action.output;
+import static io.heddle.framework.flow.Action.resubmit;
 
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.feature.gateway.GatewayPeers.Seat;
-import io.heddle.flow.Action;
-import io.heddle.flow.Bits;
-import io.heddle.flow.Field;
-import io.heddle.flow.Flow;
-import io.heddle.flow.GroupActions.FirstLive;
-import io.heddle.flow.Stage;
-import io.heddle.flow.StatefulActions.Spec;
-import io.heddle.flow.Table;
-import io.heddle.plan.Coverage;
-import io.heddle.plan.Emission;
-import io.heddle.plan.Feature;
-import io.heddle.plan.Layer;
-import io.heddle.topology.BoundPorts.Site;
-import io.heddle.topology.Topology.ChassisKey;
-import io.heddle.topology.Topology.DatapathKey;
-import io.heddle.topology.Uplinks;
+import io.heddle.framework.flow.Action;
+import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.Flow;
+import io.heddle.framework.flow.GroupActions.FirstLive;
+import io.heddle.framework.flow.Stage;
+import io.heddle.framework.flow.StatefulActions.Spec;
+import io.heddle.framework.flow.Table;
+import io.heddle.framework.plan.Coverage;
+import io.heddle.framework.plan.Emission;
+import io.heddle.framework.plan.Feature;
+import io.heddle.framework.plan.Layer;
+import io.heddle.framework.topology.BoundPorts.Site;
+import io.heddle.framework.topology.Topology.ChassisKey;
+import io.heddle.framework.topology.Topology.DatapathKey;
+import io.heddle.framework.topology.Uplinks;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,29 +1,29 @@
 package io.heddle.feature.gateway;
 
-import static io.heddle.flow.Action.load;
-import static io.heddle.flow.Action.output;
+import static io.heddle.framework.flow.Action.load;
+import static io.heddle.framework.flow.Action.output;
 
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.feature.gateway.GatewayPeers.Link;
 import io.heddle.feature.gateway.GatewayPeers.Seat;
-import io.heddle.flow.Action;
-import io.heddle.flow.ArrivalTables.TunnelInBands;
-import io.heddle.flow.Bits;
-import io.heddle.flow.Field;
-import io.heddle.flow.Flow;
-import io.heddle.flow.GroupActions.FirstLive;
-import io.heddle.flow.Stage;
-import io.heddle.flow.StatefulActions.Spec;
-import io.heddle.flow.Table;
+import io.heddle.framework.flow.Action;
+import io.heddle.framework.flow.ArrivalTables.TunnelInBands;
+import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.Flow;
+import io.heddle.framework.flow.GroupActions.FirstLive;
+import io.heddle.framework.flow.Stage;
+import io.heddle.framework.flow.StatefulActions.Spec;
+import io.heddle.framework.flow.Table;
+import io.heddle.framework.plan.Coverage;
+import io.heddle.framework.plan.Emission;
+import io.heddle.framework.plan.Feature;
+import io.heddle.framework.plan.Feature.Rule;
+import io.heddle.framework.plan.Layer;
+import io.heddle.framework.topology.GlobalOptions;
+import io.heddle.framework.topology.Topology.ChassisKey;
 import io.heddle.model.net.WatchPort;
-import io.heddle.plan.Coverage;
-import io.heddle.plan.Emission;
-import io.heddle.plan.Feature;
-import io.heddle.plan.Feature.Rule;
-import io.heddle.plan.Layer;
-import io.heddle.topology.GlobalOptions;
-import io.heddle.topology.Topology.ChassisKey;
 import java.util.List;
 
 /**

@@ -1,7 +1,7 @@
 package io.heddle.feature.health;
 
-import io.heddle.flow.IpAddress;
-import io.heddle.topology.Endpoint;
+import io.heddle.framework.flow.IpAddress;
+import io.heddle.framework.topology.Endpoint;
 import io.heddle.v1.LoadBalancer;
 import java.util.HashMap;
 import java.util.List;

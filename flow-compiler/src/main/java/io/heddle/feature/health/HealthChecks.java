@@ -2,12 +2,12 @@ package io.heddle.feature.health;
 
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
-import io.heddle.flow.IpAddress;
+import io.heddle.framework.flow.IpAddress;
+import io.heddle.framework.rule.Templates;
+import io.heddle.framework.topology.BoundPorts;
+import io.heddle.framework.topology.Endpoint;
 import io.heddle.model.host.ServiceMonitors;
 import io.heddle.model.schema.RowSource;
-import io.heddle.rule.Templates;
-import io.heddle.topology.BoundPorts;
-import io.heddle.topology.Endpoint;
 import io.heddle.v1.ChassisTemplateVar;
 import io.heddle.v1.LoadBalancer;
 import io.heddle.v1.LoadBalancerHealthCheck;

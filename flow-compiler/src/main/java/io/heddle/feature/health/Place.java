@@ -1,7 +1,7 @@
 package io.heddle.feature.health;
 
 import io.heddle.feature.health.ServiceProbes.Sender;
-import io.heddle.flow.IpAddress;
+import io.heddle.framework.flow.IpAddress;
 import java.util.UUID;
 
 /**

@@ -2,10 +2,10 @@ package io.heddle.feature.health;
 
 import io.heddle.feature.health.HealthChecks.Check;
 import io.heddle.feature.health.HealthChecks.Target;
-import io.heddle.flow.IpAddress;
+import io.heddle.framework.flow.IpAddress;
+import io.heddle.framework.topology.Endpoint;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.model.schema.RowSource;
-import io.heddle.topology.Endpoint;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.LogicalSwitchPortHealthCheck;
 import java.util.ArrayList;

@@ -1,23 +1,23 @@
 package io.heddle.feature.l2;
 
-import static io.heddle.flow.Action.load;
-import static io.heddle.flow.Action.resubmit;
+import static io.heddle.framework.flow.Action.load;
+import static io.heddle.framework.flow.Action.resubmit;
 
 import io.heddle.engine.Reads;
 import io.heddle.feature.l2.Floods.Quota;
-import io.heddle.flow.Action;
-import io.heddle.flow.Field;
-import io.heddle.flow.Flow;
-import io.heddle.flow.Match;
-import io.heddle.flow.Priority;
-import io.heddle.flow.ReservedPorts;
-import io.heddle.flow.Stage;
-import io.heddle.flow.Table;
-import io.heddle.flow.TransmissionTables.LocateBands;
-import io.heddle.pipeline.SwitchNeeds.Need;
-import io.heddle.topology.Segments.CarryingPorts;
-import io.heddle.topology.Topology;
-import io.heddle.topology.Topology.PortOf;
+import io.heddle.framework.flow.Action;
+import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.Flow;
+import io.heddle.framework.flow.Match;
+import io.heddle.framework.flow.Priority;
+import io.heddle.framework.flow.ReservedPorts;
+import io.heddle.framework.flow.Stage;
+import io.heddle.framework.flow.Table;
+import io.heddle.framework.flow.TransmissionTables.LocateBands;
+import io.heddle.framework.pipeline.SwitchNeeds.Need;
+import io.heddle.framework.topology.Segments.CarryingPorts;
+import io.heddle.framework.topology.Topology;
+import io.heddle.framework.topology.Topology.PortOf;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;

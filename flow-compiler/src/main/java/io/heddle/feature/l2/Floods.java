@@ -2,12 +2,12 @@ package io.heddle.feature.l2;
 
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
-import io.heddle.pipeline.Bounds;
-import io.heddle.pipeline.SwitchNeeds.Need;
-import io.heddle.topology.BoundPorts;
-import io.heddle.topology.Nodes.Node;
-import io.heddle.topology.Segments;
-import io.heddle.topology.Segments.Linked;
+import io.heddle.framework.pipeline.Bounds;
+import io.heddle.framework.pipeline.SwitchNeeds.Need;
+import io.heddle.framework.topology.BoundPorts;
+import io.heddle.framework.topology.Nodes.Node;
+import io.heddle.framework.topology.Segments;
+import io.heddle.framework.topology.Segments.Linked;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;

@@ -1,22 +1,22 @@
 package io.heddle.feature.l2;
 
-import static io.heddle.flow.Action.load;
+import static io.heddle.framework.flow.Action.load;
 
 import io.heddle.engine.Reads;
 import io.heddle.feature.gateway.Gateways.Watched;
-import io.heddle.flow.Action;
-import io.heddle.flow.Bits;
-import io.heddle.flow.Field;
-import io.heddle.flow.Flow;
-import io.heddle.flow.Match;
-import io.heddle.flow.Stage;
-import io.heddle.flow.Table;
+import io.heddle.framework.flow.Action;
+import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.Flow;
+import io.heddle.framework.flow.Match;
+import io.heddle.framework.flow.Stage;
+import io.heddle.framework.flow.Table;
+import io.heddle.framework.plan.Emission;
+import io.heddle.framework.plan.Layer;
+import io.heddle.framework.topology.BoundPorts.WhereaboutsOf;
+import io.heddle.framework.topology.Topology.ChassisKey;
+import io.heddle.framework.topology.Topology.Port;
 import io.heddle.model.net.WatchPort;
-import io.heddle.plan.Emission;
-import io.heddle.plan.Layer;
-import io.heddle.topology.BoundPorts.WhereaboutsOf;
-import io.heddle.topology.Topology.ChassisKey;
-import io.heddle.topology.Topology.Port;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;

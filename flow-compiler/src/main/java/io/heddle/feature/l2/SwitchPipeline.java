@@ -1,26 +1,26 @@
 package io.heddle.feature.l2;
 
-import static io.heddle.flow.Action.load;
-import static io.heddle.flow.Action.resubmit;
+import static io.heddle.framework.flow.Action.load;
+import static io.heddle.framework.flow.Action.resubmit;
 
-import io.heddle.flow.ArrivalTables.TunnelInBands;
-import io.heddle.flow.Bits;
-import io.heddle.flow.EgressTables.DeliverBands;
-import io.heddle.flow.Field;
-import io.heddle.flow.Flag;
-import io.heddle.flow.Flow;
-import io.heddle.flow.LookupTables.LookupBands;
-import io.heddle.flow.LookupTables.UnknownBands;
-import io.heddle.flow.Match;
-import io.heddle.flow.ReservedPorts;
-import io.heddle.flow.Stage;
-import io.heddle.flow.SwitchInTables.AdmissionBands;
-import io.heddle.flow.Table;
-import io.heddle.flow.TransmissionTables.LocateBands;
-import io.heddle.plan.Coverage;
-import io.heddle.plan.Emission;
-import io.heddle.plan.Feature;
-import io.heddle.plan.Layer;
+import io.heddle.framework.flow.ArrivalTables.TunnelInBands;
+import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.EgressTables.DeliverBands;
+import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.Flag;
+import io.heddle.framework.flow.Flow;
+import io.heddle.framework.flow.LookupTables.LookupBands;
+import io.heddle.framework.flow.LookupTables.UnknownBands;
+import io.heddle.framework.flow.Match;
+import io.heddle.framework.flow.ReservedPorts;
+import io.heddle.framework.flow.Stage;
+import io.heddle.framework.flow.SwitchInTables.AdmissionBands;
+import io.heddle.framework.flow.Table;
+import io.heddle.framework.flow.TransmissionTables.LocateBands;
+import io.heddle.framework.plan.Coverage;
+import io.heddle.framework.plan.Emission;
+import io.heddle.framework.plan.Feature;
+import io.heddle.framework.plan.Layer;
 import java.util.List;
 
 /**

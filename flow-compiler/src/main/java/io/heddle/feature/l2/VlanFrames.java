@@ -1,12 +1,12 @@
 package io.heddle.feature.l2;
 
-import static io.heddle.flow.Action.load;
+import static io.heddle.framework.flow.Action.load;
 
-import io.heddle.flow.Action;
-import io.heddle.flow.Bits;
-import io.heddle.flow.Field;
-import io.heddle.flow.Match;
-import io.heddle.topology.PortVlans;
+import io.heddle.framework.flow.Action;
+import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.Match;
+import io.heddle.framework.topology.PortVlans;
 import java.util.ArrayList;
 import java.util.List;
 

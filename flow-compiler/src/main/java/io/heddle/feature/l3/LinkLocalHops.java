@@ -1,14 +1,14 @@
 package io.heddle.feature.l3;
 
 import io.heddle.engine.Reads;
-import io.heddle.flow.IpAddress;
-import io.heddle.topology.Addressing;
-import io.heddle.topology.Addressing.Address;
-import io.heddle.topology.Routing;
-import io.heddle.topology.Routing.PeerOf;
-import io.heddle.topology.Routing.RouterPort;
-import io.heddle.topology.Routing.RouterPortOf;
-import io.heddle.topology.Uplinks;
+import io.heddle.framework.flow.IpAddress;
+import io.heddle.framework.topology.Addressing;
+import io.heddle.framework.topology.Addressing.Address;
+import io.heddle.framework.topology.Routing;
+import io.heddle.framework.topology.Routing.PeerOf;
+import io.heddle.framework.topology.Routing.RouterPort;
+import io.heddle.framework.topology.Routing.RouterPortOf;
+import io.heddle.framework.topology.Uplinks;
 import io.heddle.v1.LogicalRouterPort;
 import java.util.List;
 import java.util.Optional;

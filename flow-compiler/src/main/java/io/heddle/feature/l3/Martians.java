@@ -1,16 +1,16 @@
 package io.heddle.feature.l3;
 
-import io.heddle.flow.Field;
-import io.heddle.flow.Flow;
-import io.heddle.flow.IpAddress;
-import io.heddle.flow.Match;
-import io.heddle.flow.RouterInTables.RouterLocalBands;
-import io.heddle.flow.Table;
+import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.Flow;
+import io.heddle.framework.flow.IpAddress;
+import io.heddle.framework.flow.Match;
+import io.heddle.framework.flow.RouterInTables.RouterLocalBands;
+import io.heddle.framework.flow.Table;
+import io.heddle.framework.plan.Coverage;
+import io.heddle.framework.plan.Emission;
+import io.heddle.framework.plan.Feature;
+import io.heddle.framework.plan.Layer;
 import io.heddle.model.net.Prefix;
-import io.heddle.plan.Coverage;
-import io.heddle.plan.Emission;
-import io.heddle.plan.Feature;
-import io.heddle.plan.Layer;
 import java.util.List;
 import java.util.stream.Stream;
 

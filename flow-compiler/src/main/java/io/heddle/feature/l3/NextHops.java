@@ -1,23 +1,23 @@
 package io.heddle.feature.l3;
 
-import static io.heddle.flow.Action.load;
-import static io.heddle.flow.Action.move;
+import static io.heddle.framework.flow.Action.load;
+import static io.heddle.framework.flow.Action.move;
 
 import io.heddle.engine.Reads;
 import io.heddle.feature.l3.Routes.Hop;
-import io.heddle.flow.Action;
-import io.heddle.flow.Field;
-import io.heddle.flow.Flow;
-import io.heddle.flow.IpAddress.Family;
-import io.heddle.flow.Match;
-import io.heddle.flow.Priority;
-import io.heddle.flow.RouterInTables.RouterPortBands;
-import io.heddle.flow.Table;
-import io.heddle.pipeline.MixedHops;
-import io.heddle.plan.Emission;
-import io.heddle.plan.Layer;
-import io.heddle.topology.GlobalOptions;
-import io.heddle.topology.Routing.RouterPort;
+import io.heddle.framework.flow.Action;
+import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.Flow;
+import io.heddle.framework.flow.IpAddress.Family;
+import io.heddle.framework.flow.Match;
+import io.heddle.framework.flow.Priority;
+import io.heddle.framework.flow.RouterInTables.RouterPortBands;
+import io.heddle.framework.flow.Table;
+import io.heddle.framework.pipeline.MixedHops;
+import io.heddle.framework.plan.Emission;
+import io.heddle.framework.plan.Layer;
+import io.heddle.framework.topology.GlobalOptions;
+import io.heddle.framework.topology.Routing.RouterPort;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

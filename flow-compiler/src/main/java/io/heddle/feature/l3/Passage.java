@@ -1,21 +1,21 @@
 package io.heddle.feature.l3;
 
-import static io.heddle.flow.Action.ctClear;
-import static io.heddle.flow.Action.load;
+import static io.heddle.framework.flow.Action.ctClear;
+import static io.heddle.framework.flow.Action.load;
 
 import io.heddle.engine.Reads;
 import io.heddle.feature.fabric.NextHopMacs;
-import io.heddle.flow.Action;
-import io.heddle.flow.Bits;
-import io.heddle.flow.Field;
-import io.heddle.flow.Flow;
-import io.heddle.flow.IpAddress.Family;
-import io.heddle.flow.Match;
-import io.heddle.flow.ReservedPorts;
-import io.heddle.flow.RoutingTables.NeighbourBands;
-import io.heddle.flow.Table;
-import io.heddle.topology.Routing.RouterPort;
-import io.heddle.topology.Topology.ChassisKey;
+import io.heddle.framework.flow.Action;
+import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.Flow;
+import io.heddle.framework.flow.IpAddress.Family;
+import io.heddle.framework.flow.Match;
+import io.heddle.framework.flow.ReservedPorts;
+import io.heddle.framework.flow.RoutingTables.NeighbourBands;
+import io.heddle.framework.flow.Table;
+import io.heddle.framework.topology.Routing.RouterPort;
+import io.heddle.framework.topology.Topology.ChassisKey;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;

@@ -1,7 +1,7 @@
 package io.heddle.feature.l3;
 
 import io.heddle.engine.Reads;
-import io.heddle.topology.Routing;
+import io.heddle.framework.topology.Routing;
 import io.heddle.v1.LogicalRouterPolicy;
 import java.util.UUID;
 

@@ -2,12 +2,12 @@ package io.heddle.feature.l3;
 
 import inet.ipaddr.IPAddressString;
 import io.heddle.engine.Reads;
-import io.heddle.expression.Product;
 import io.heddle.feature.l3.Policies.Verdict;
 import io.heddle.feature.l3.Routes.Hop;
-import io.heddle.flow.IpAddress;
-import io.heddle.flow.IpAddress.Family;
-import io.heddle.flow.Match;
+import io.heddle.framework.expression.Product;
+import io.heddle.framework.flow.IpAddress;
+import io.heddle.framework.flow.IpAddress.Family;
+import io.heddle.framework.flow.Match;
 import io.heddle.v1.LogicalRouterPolicy;
 import java.util.Arrays;
 import java.util.List;

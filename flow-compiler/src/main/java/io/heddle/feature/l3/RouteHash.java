@@ -1,20 +1,20 @@
 package io.heddle.feature.l3;
 
-import static io.heddle.flow.Action.load;
+import static io.heddle.framework.flow.Action.load;
 
-import io.heddle.flow.Action;
-import io.heddle.flow.Bits;
-import io.heddle.flow.Field;
-import io.heddle.flow.Flow;
-import io.heddle.flow.GroupActions.Multipath;
-import io.heddle.flow.GroupActions.Multipath.Hash;
-import io.heddle.flow.IpAddress.Family;
-import io.heddle.flow.Match;
-import io.heddle.flow.PacketActions.Move;
-import io.heddle.flow.Table;
-import io.heddle.packet.HeaderOffsets;
-import io.heddle.plan.Emission;
-import io.heddle.plan.Layer;
+import io.heddle.framework.flow.Action;
+import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.Flow;
+import io.heddle.framework.flow.GroupActions.Multipath;
+import io.heddle.framework.flow.GroupActions.Multipath.Hash;
+import io.heddle.framework.flow.IpAddress.Family;
+import io.heddle.framework.flow.Match;
+import io.heddle.framework.flow.PacketActions.Move;
+import io.heddle.framework.flow.Table;
+import io.heddle.framework.packet.HeaderOffsets;
+import io.heddle.framework.plan.Emission;
+import io.heddle.framework.plan.Layer;
 import io.heddle.v1.StaticRoute;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,21 +1,21 @@
 package io.heddle.feature.l3;
 
-import static io.heddle.flow.Action.clear;
-import static io.heddle.flow.Action.ctClear;
-import static io.heddle.flow.Action.load;
-import static io.heddle.flow.Action.resubmit;
+import static io.heddle.framework.flow.Action.clear;
+import static io.heddle.framework.flow.Action.ctClear;
+import static io.heddle.framework.flow.Action.load;
+import static io.heddle.framework.flow.Action.resubmit;
 
 import io.heddle.engine.Reads;
 import io.heddle.feature.mirror.Mirroring;
-import io.heddle.flow.Action;
-import io.heddle.flow.Field;
-import io.heddle.flow.Flag;
-import io.heddle.flow.Register;
-import io.heddle.flow.Stage;
-import io.heddle.topology.Routing;
-import io.heddle.topology.Routing.RouteTable;
-import io.heddle.topology.Routing.RouterPort;
-import io.heddle.topology.Routing.TableNumber;
+import io.heddle.framework.flow.Action;
+import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.Flag;
+import io.heddle.framework.flow.Register;
+import io.heddle.framework.flow.Stage;
+import io.heddle.framework.topology.Routing;
+import io.heddle.framework.topology.Routing.RouteTable;
+import io.heddle.framework.topology.Routing.RouterPort;
+import io.heddle.framework.topology.Routing.TableNumber;
 import java.util.List;
 import java.util.stream.Stream;
 

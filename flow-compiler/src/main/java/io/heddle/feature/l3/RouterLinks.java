@@ -1,16 +1,16 @@
 package io.heddle.feature.l3;
 
 import io.heddle.engine.Reads;
-import io.heddle.plan.Emission;
-import io.heddle.topology.Routing;
-import io.heddle.topology.Routing.Attachment;
-import io.heddle.topology.Routing.Link;
-import io.heddle.topology.Routing.LinkOf;
-import io.heddle.topology.Routing.PeerOf;
-import io.heddle.topology.Routing.RouterPort;
-import io.heddle.topology.Routing.RouterPortNamed;
-import io.heddle.topology.Routing.RouterPortOf;
-import io.heddle.topology.Topology.PortOf;
+import io.heddle.framework.plan.Emission;
+import io.heddle.framework.topology.Routing;
+import io.heddle.framework.topology.Routing.Attachment;
+import io.heddle.framework.topology.Routing.Link;
+import io.heddle.framework.topology.Routing.LinkOf;
+import io.heddle.framework.topology.Routing.PeerOf;
+import io.heddle.framework.topology.Routing.RouterPort;
+import io.heddle.framework.topology.Routing.RouterPortNamed;
+import io.heddle.framework.topology.Routing.RouterPortOf;
+import io.heddle.framework.topology.Topology.PortOf;
 import io.heddle.v1.LogicalRouterPort;
 import java.util.Optional;
 import java.util.UUID;

@@ -3,7 +3,7 @@ package io.heddle.feature.l3;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.feature.neighbour.NeighbourMacs.Neighbour;
-import io.heddle.flow.IpAddress;
+import io.heddle.framework.flow.IpAddress;
 import io.heddle.v1.Bfd;
 import java.util.UUID;
 

@@ -1,22 +1,22 @@
 package io.heddle.feature.l3;
 
-import static io.heddle.flow.Action.clear;
-import static io.heddle.flow.Action.set;
+import static io.heddle.framework.flow.Action.clear;
+import static io.heddle.framework.flow.Action.set;
 
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
-import io.heddle.flow.Action;
-import io.heddle.flow.Field;
-import io.heddle.flow.Flag;
-import io.heddle.flow.Flow;
-import io.heddle.flow.Match;
-import io.heddle.flow.RouterInTables.RouterOwnBands;
-import io.heddle.flow.Table;
+import io.heddle.framework.flow.Action;
+import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.Flag;
+import io.heddle.framework.flow.Flow;
+import io.heddle.framework.flow.Match;
+import io.heddle.framework.flow.RouterInTables.RouterOwnBands;
+import io.heddle.framework.flow.Table;
+import io.heddle.framework.plan.Coverage;
+import io.heddle.framework.plan.Emission;
+import io.heddle.framework.plan.Feature;
+import io.heddle.framework.plan.Layer;
 import io.heddle.model.gateway.GatewayChoice;
-import io.heddle.plan.Coverage;
-import io.heddle.plan.Emission;
-import io.heddle.plan.Feature;
-import io.heddle.plan.Layer;
 import io.heddle.v1.LogicalRouterPort;
 import java.util.List;
 import java.util.UUID;

@@ -11,23 +11,23 @@ import io.heddle.feature.limits.RouterPaths.TooLong;
 import io.heddle.feature.limits.RouterPaths.TooLongAtRouter;
 import io.heddle.feature.limits.RouterPaths.TooLongAtSwitch;
 import io.heddle.feature.limits.RouterPaths.TooManyChecksAt;
+import io.heddle.framework.plan.Coverage;
+import io.heddle.framework.plan.Emission;
+import io.heddle.framework.plan.Feature;
+import io.heddle.framework.topology.BoundPorts;
+import io.heddle.framework.topology.Routing.RouterName;
+import io.heddle.framework.topology.Segments;
+import io.heddle.framework.topology.Topology.ChassisName;
+import io.heddle.framework.topology.Topology.PortOf;
 import io.heddle.model.problem.Impact;
-import io.heddle.plan.Coverage;
-import io.heddle.plan.Emission;
-import io.heddle.plan.Feature;
-import io.heddle.topology.BoundPorts;
-import io.heddle.topology.Routing.RouterName;
-import io.heddle.topology.Segments;
-import io.heddle.topology.Topology.ChassisName;
-import io.heddle.topology.Topology.PortOf;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalSwitch;
 import java.util.List;
 import java.util.UUID;
 
 /**
- * Reports networks that exceed the limits of Open vSwitch ({@link io.heddle.pipeline.Bounds})
- * before packets are lost.
+ * Reports networks that exceed the limits of Open vSwitch ({@link
+ * io.heddle.framework.pipeline.Bounds}) before packets are lost.
  */
 public final class ExceededLimits implements Feature {
   private static final String TOO_LONG =

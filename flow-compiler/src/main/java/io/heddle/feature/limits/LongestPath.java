@@ -1,6 +1,6 @@
 package io.heddle.feature.limits;
 
-import io.heddle.topology.Nodes.Node;
+import io.heddle.framework.topology.Nodes.Node;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Deque;

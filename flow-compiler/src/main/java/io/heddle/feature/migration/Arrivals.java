@@ -1,5 +1,9 @@
 package io.heddle.feature.migration;
 
+import io.heddle.framework.punt.Injector;
+import io.heddle.framework.punt.PacketInHandler;
+import io.heddle.framework.punt.PacketInServices;
+import io.heddle.framework.punt.PuntedPacket;
 import io.heddle.model.host.PortClaims;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
@@ -7,10 +11,6 @@ import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Edit;
 import io.heddle.model.store.Store;
-import io.heddle.punt.Injector;
-import io.heddle.punt.PacketInHandler;
-import io.heddle.punt.PacketInServices;
-import io.heddle.punt.PuntedPacket;
 import io.heddle.runtime.BackgroundTasks;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Operation;

@@ -1,26 +1,26 @@
 package io.heddle.feature.migration;
 
-import static io.heddle.flow.Action.load;
-import static io.heddle.flow.Action.resubmit;
+import static io.heddle.framework.flow.Action.load;
+import static io.heddle.framework.flow.Action.resubmit;
 
 import io.heddle.engine.Reads;
-import io.heddle.flow.Action;
-import io.heddle.flow.Bits;
-import io.heddle.flow.EgressTables.ExitBands;
-import io.heddle.flow.Field;
-import io.heddle.flow.Flag;
-import io.heddle.flow.Flow;
-import io.heddle.flow.Match;
-import io.heddle.flow.Stage;
-import io.heddle.flow.Table;
-import io.heddle.flow.TransmissionTables.LocateBands;
-import io.heddle.flow.TransmissionTables.UplinkBands;
+import io.heddle.framework.flow.Action;
+import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.EgressTables.ExitBands;
+import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.Flag;
+import io.heddle.framework.flow.Flow;
+import io.heddle.framework.flow.Match;
+import io.heddle.framework.flow.Stage;
+import io.heddle.framework.flow.Table;
+import io.heddle.framework.flow.TransmissionTables.LocateBands;
+import io.heddle.framework.flow.TransmissionTables.UplinkBands;
+import io.heddle.framework.plan.Emission;
+import io.heddle.framework.plan.Layer;
+import io.heddle.framework.topology.BoundPorts.Placed;
+import io.heddle.framework.topology.Topology.PortOf;
+import io.heddle.framework.topology.Uplinks;
 import io.heddle.model.net.PortAddresses;
-import io.heddle.plan.Emission;
-import io.heddle.plan.Layer;
-import io.heddle.topology.BoundPorts.Placed;
-import io.heddle.topology.Topology.PortOf;
-import io.heddle.topology.Uplinks;
 
 /**
  * Copies the frames for a port to all its interfaces that are not blocked. As in OVN, the copies

@@ -1,13 +1,13 @@
 package io.heddle.feature.multicast;
 
 import io.heddle.engine.Reads;
-import io.heddle.flow.EgressTables.DeliverBands;
-import io.heddle.flow.Field;
-import io.heddle.flow.IpAddress;
-import io.heddle.flow.Match;
-import io.heddle.flow.Priority;
-import io.heddle.flow.ReservedPorts;
-import io.heddle.topology.Topology.DatapathKey;
+import io.heddle.framework.flow.EgressTables.DeliverBands;
+import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.IpAddress;
+import io.heddle.framework.flow.Match;
+import io.heddle.framework.flow.Priority;
+import io.heddle.framework.flow.ReservedPorts;
+import io.heddle.framework.topology.Topology.DatapathKey;
 import java.util.Optional;
 import java.util.UUID;
 

@@ -1,9 +1,9 @@
 package io.heddle.feature.multicast;
 
-import io.heddle.flow.Bits;
-import io.heddle.flow.IpAddress;
-import io.heddle.flow.IpAddress.Family;
-import io.heddle.flow.Match;
+import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.IpAddress;
+import io.heddle.framework.flow.IpAddress.Family;
+import io.heddle.framework.flow.Match;
 import io.heddle.model.net.AddressText;
 import java.util.List;
 import java.util.Optional;

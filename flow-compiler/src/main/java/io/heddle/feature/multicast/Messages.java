@@ -1,8 +1,8 @@
 package io.heddle.feature.multicast;
 
-import io.heddle.flow.Field;
-import io.heddle.flow.IpAddress.Family;
-import io.heddle.flow.Match;
+import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.IpAddress.Family;
+import io.heddle.framework.flow.Match;
 import java.util.List;
 import java.util.stream.Stream;
 

@@ -1,15 +1,15 @@
 package io.heddle.feature.multicast;
 
 import io.heddle.feature.multicast.SnoopedSwitches.Snooped;
-import io.heddle.flow.Bits;
-import io.heddle.flow.Field;
-import io.heddle.flow.ReservedPorts;
-import io.heddle.flow.Stage;
+import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.ReservedPorts;
+import io.heddle.framework.flow.Stage;
+import io.heddle.framework.punt.ConnectedSwitches;
+import io.heddle.framework.punt.Injection;
+import io.heddle.framework.topology.LinkedSwitches;
 import io.heddle.model.schema.Strictness;
 import io.heddle.model.state.Snapshot;
-import io.heddle.punt.ConnectedSwitches;
-import io.heddle.punt.Injection;
-import io.heddle.topology.LinkedSwitches;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.PortBinding;
 import java.util.Collection;

@@ -1,11 +1,11 @@
 package io.heddle.feature.multicast;
 
 import io.heddle.feature.multicast.Snooping.Queries;
-import io.heddle.flow.Bits;
-import io.heddle.flow.IpAddress;
-import io.heddle.flow.IpAddress.Family;
-import io.heddle.packet.HeaderOffsets;
-import io.heddle.packet.Packet;
+import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.IpAddress;
+import io.heddle.framework.flow.IpAddress.Family;
+import io.heddle.framework.packet.HeaderOffsets;
+import io.heddle.framework.packet.Packet;
 import java.nio.ByteBuffer;
 import java.util.List;
 

@@ -1,10 +1,10 @@
 package io.heddle.feature.multicast;
 
-import io.heddle.flow.IpAddress;
-import io.heddle.flow.IpAddress.Family;
+import io.heddle.framework.flow.IpAddress;
+import io.heddle.framework.flow.IpAddress.Family;
+import io.heddle.framework.topology.Addressing;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
-import io.heddle.topology.Addressing;
 import io.heddle.v1.LogicalSwitch;
 import java.time.Duration;
 import java.util.List;

@@ -1,23 +1,23 @@
 package io.heddle.feature.nat;
 
-import static io.heddle.flow.Action.clear;
-import static io.heddle.flow.Action.ctClear;
-import static io.heddle.flow.Action.set;
+import static io.heddle.framework.flow.Action.clear;
+import static io.heddle.framework.flow.Action.ctClear;
+import static io.heddle.framework.flow.Action.set;
 
-import io.heddle.flow.Action;
-import io.heddle.flow.Bits;
-import io.heddle.flow.ConnectionState;
-import io.heddle.flow.Field;
-import io.heddle.flow.Flag;
-import io.heddle.flow.Flow;
-import io.heddle.flow.IcmpErrors;
-import io.heddle.flow.IpAddress;
-import io.heddle.flow.Match;
-import io.heddle.flow.RouterInTables.RouterNatBands;
-import io.heddle.flow.RoutingTables.GatewayBands;
-import io.heddle.flow.Table;
-import io.heddle.plan.Emission;
-import io.heddle.plan.Layer;
+import io.heddle.framework.flow.Action;
+import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.ConnectionState;
+import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.Flag;
+import io.heddle.framework.flow.Flow;
+import io.heddle.framework.flow.IcmpErrors;
+import io.heddle.framework.flow.IpAddress;
+import io.heddle.framework.flow.Match;
+import io.heddle.framework.flow.RouterInTables.RouterNatBands;
+import io.heddle.framework.flow.RoutingTables.GatewayBands;
+import io.heddle.framework.flow.Table;
+import io.heddle.framework.plan.Emission;
+import io.heddle.framework.plan.Layer;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -3,17 +3,17 @@ package io.heddle.feature.nat;
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.feature.nat.NatKeys.Inside;
-import io.heddle.flow.ControlTables.ErrorBands;
-import io.heddle.flow.Field;
-import io.heddle.flow.Flow;
-import io.heddle.flow.IpAddress;
-import io.heddle.flow.IpAddress.Family;
-import io.heddle.flow.Match;
-import io.heddle.flow.Punt;
-import io.heddle.flow.Stage;
-import io.heddle.flow.Table;
-import io.heddle.plan.Emission;
-import io.heddle.plan.Feature.Rule;
+import io.heddle.framework.flow.ControlTables.ErrorBands;
+import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.Flow;
+import io.heddle.framework.flow.IpAddress;
+import io.heddle.framework.flow.IpAddress.Family;
+import io.heddle.framework.flow.Match;
+import io.heddle.framework.flow.Punt;
+import io.heddle.framework.flow.Stage;
+import io.heddle.framework.flow.Table;
+import io.heddle.framework.plan.Emission;
+import io.heddle.framework.plan.Feature.Rule;
 import java.util.List;
 
 /**

@@ -1,22 +1,22 @@
 package io.heddle.feature.nat;
 
-import static io.heddle.flow.Action.ctClear;
-import static io.heddle.flow.Action.load;
+import static io.heddle.framework.flow.Action.ctClear;
+import static io.heddle.framework.flow.Action.load;
 
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.feature.nat.NatKeys.Entrance;
 import io.heddle.feature.nat.Nats.PlacesOf;
 import io.heddle.feature.nat.Translations.Scope;
-import io.heddle.flow.Action;
-import io.heddle.flow.Field;
-import io.heddle.flow.Flow;
-import io.heddle.flow.RouterInTables.RouterNatBands;
-import io.heddle.flow.Table;
-import io.heddle.pipeline.SwitchNeeds;
-import io.heddle.plan.Decision;
-import io.heddle.plan.Emission;
-import io.heddle.plan.Feature.Rule;
+import io.heddle.framework.flow.Action;
+import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.Flow;
+import io.heddle.framework.flow.RouterInTables.RouterNatBands;
+import io.heddle.framework.flow.Table;
+import io.heddle.framework.pipeline.SwitchNeeds;
+import io.heddle.framework.plan.Decision;
+import io.heddle.framework.plan.Emission;
+import io.heddle.framework.plan.Feature.Rule;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,22 +1,22 @@
 package io.heddle.feature.nat;
 
-import static io.heddle.flow.Action.load;
-import static io.heddle.flow.Action.set;
+import static io.heddle.framework.flow.Action.load;
+import static io.heddle.framework.flow.Action.set;
 
 import com.google.common.collect.ImmutableMap;
-import io.heddle.flow.Action;
-import io.heddle.flow.Bits;
-import io.heddle.flow.Field;
-import io.heddle.flow.Flag;
-import io.heddle.flow.Flow;
-import io.heddle.flow.IcmpErrors;
-import io.heddle.flow.IpAddress.Family;
-import io.heddle.flow.Match;
-import io.heddle.flow.Priority;
-import io.heddle.flow.Table;
-import io.heddle.flow.Translation;
-import io.heddle.plan.Emission;
-import io.heddle.plan.Layer;
+import io.heddle.framework.flow.Action;
+import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.Flag;
+import io.heddle.framework.flow.Flow;
+import io.heddle.framework.flow.IcmpErrors;
+import io.heddle.framework.flow.IpAddress.Family;
+import io.heddle.framework.flow.Match;
+import io.heddle.framework.flow.Priority;
+import io.heddle.framework.flow.Table;
+import io.heddle.framework.flow.Translation;
+import io.heddle.framework.plan.Emission;
+import io.heddle.framework.plan.Layer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,21 +1,21 @@
 package io.heddle.feature.nat;
 
-import static io.heddle.flow.Action.load;
+import static io.heddle.framework.flow.Action.load;
 
 import io.heddle.engine.Reads;
 import io.heddle.feature.gateway.Gateways.PlaceOf;
 import io.heddle.feature.gateway.Passages;
-import io.heddle.flow.Field;
-import io.heddle.flow.Flow;
-import io.heddle.flow.IpAddress;
-import io.heddle.flow.IpAddress.Family;
-import io.heddle.flow.Match;
-import io.heddle.flow.Punt;
-import io.heddle.flow.Stage;
-import io.heddle.flow.Table;
-import io.heddle.flow.TransmissionTables.TunnelErrorBands;
-import io.heddle.plan.Emission;
-import io.heddle.plan.Feature.Rule;
+import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.Flow;
+import io.heddle.framework.flow.IpAddress;
+import io.heddle.framework.flow.IpAddress.Family;
+import io.heddle.framework.flow.Match;
+import io.heddle.framework.flow.Punt;
+import io.heddle.framework.flow.Stage;
+import io.heddle.framework.flow.Table;
+import io.heddle.framework.flow.TransmissionTables.TunnelErrorBands;
+import io.heddle.framework.plan.Emission;
+import io.heddle.framework.plan.Feature.Rule;
 import java.util.List;
 import java.util.UUID;
 

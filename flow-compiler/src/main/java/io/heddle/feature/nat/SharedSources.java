@@ -3,17 +3,17 @@ package io.heddle.feature.nat;
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.feature.nat.NatKeys.SharedSource;
-import io.heddle.flow.Field;
-import io.heddle.flow.Flow;
-import io.heddle.flow.Match;
-import io.heddle.flow.RoutingTables.ToGatewayBands;
-import io.heddle.flow.Table;
-import io.heddle.plan.Decision;
-import io.heddle.plan.Emission;
-import io.heddle.plan.Feature.Rule;
-import io.heddle.topology.ConnectedDatapaths.RouterDomain;
-import io.heddle.topology.Routing;
-import io.heddle.topology.Routing.RouterPortOf;
+import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.Flow;
+import io.heddle.framework.flow.Match;
+import io.heddle.framework.flow.RoutingTables.ToGatewayBands;
+import io.heddle.framework.flow.Table;
+import io.heddle.framework.plan.Decision;
+import io.heddle.framework.plan.Emission;
+import io.heddle.framework.plan.Feature.Rule;
+import io.heddle.framework.topology.ConnectedDatapaths.RouterDomain;
+import io.heddle.framework.topology.Routing;
+import io.heddle.framework.topology.Routing.RouterPortOf;
 import java.util.List;
 
 /**

@@ -1,6 +1,6 @@
 package io.heddle.feature.nat;
 
-import io.heddle.flow.IpAddress;
+import io.heddle.framework.flow.IpAddress;
 import io.heddle.model.net.AddressText;
 import java.util.ArrayList;
 import java.util.HashSet;

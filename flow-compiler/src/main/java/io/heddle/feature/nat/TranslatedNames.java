@@ -1,13 +1,13 @@
 package io.heddle.feature.nat;
 
 import io.heddle.engine.Reads;
-import io.heddle.expression.Member;
-import io.heddle.expression.Names;
-import io.heddle.flow.Field;
-import io.heddle.rule.AddressSets;
-import io.heddle.rule.RulePlaces;
-import io.heddle.topology.Routing.RouterPort;
-import io.heddle.topology.Routing.RouterPortNamed;
+import io.heddle.framework.expression.Member;
+import io.heddle.framework.expression.Names;
+import io.heddle.framework.flow.Field;
+import io.heddle.framework.rule.AddressSets;
+import io.heddle.framework.rule.RulePlaces;
+import io.heddle.framework.topology.Routing.RouterPort;
+import io.heddle.framework.topology.Routing.RouterPortNamed;
 import io.heddle.v1.LogicalRouterPort;
 import java.util.List;
 import java.util.Optional;

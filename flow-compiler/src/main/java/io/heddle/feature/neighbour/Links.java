@@ -4,7 +4,7 @@ import inet.ipaddr.IPAddress;
 import inet.ipaddr.IPAddressNetwork.IPAddressGenerator;
 import inet.ipaddr.mac.MACAddress;
 import io.heddle.feature.neighbour.NeighbourMacs.Neighbour;
-import io.heddle.flow.IpAddress;
+import io.heddle.framework.flow.IpAddress;
 import io.heddle.model.host.RemoteChassis;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.model.net.Prefix;

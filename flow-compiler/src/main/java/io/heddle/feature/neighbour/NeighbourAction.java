@@ -1,7 +1,7 @@
 package io.heddle.feature.neighbour;
 
 import io.heddle.feature.neighbour.NeighbourMacs.Neighbour;
-import io.heddle.punt.PuntedPacket;
+import io.heddle.framework.punt.PuntedPacket;
 import java.util.Optional;
 import java.util.UUID;
 

@@ -1,21 +1,21 @@
 package io.heddle.feature.neighbour;
 
-import static io.heddle.flow.Action.clear;
-import static io.heddle.flow.Action.load;
-import static io.heddle.flow.Action.move;
+import static io.heddle.framework.flow.Action.clear;
+import static io.heddle.framework.flow.Action.load;
+import static io.heddle.framework.flow.Action.move;
 
-import io.heddle.flow.Action;
-import io.heddle.flow.Bits;
-import io.heddle.flow.Field;
-import io.heddle.flow.Flag;
-import io.heddle.flow.Flow;
-import io.heddle.flow.IpAddress;
-import io.heddle.flow.IpAddress.Family;
-import io.heddle.flow.LookupTables.ReplyBands;
-import io.heddle.flow.Match;
-import io.heddle.flow.Priority;
-import io.heddle.flow.Stage;
-import io.heddle.flow.Table;
+import io.heddle.framework.flow.Action;
+import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.Flag;
+import io.heddle.framework.flow.Flow;
+import io.heddle.framework.flow.IpAddress;
+import io.heddle.framework.flow.IpAddress.Family;
+import io.heddle.framework.flow.LookupTables.ReplyBands;
+import io.heddle.framework.flow.Match;
+import io.heddle.framework.flow.Priority;
+import io.heddle.framework.flow.Stage;
+import io.heddle.framework.flow.Table;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;

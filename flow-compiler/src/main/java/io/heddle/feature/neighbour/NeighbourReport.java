@@ -1,7 +1,7 @@
 package io.heddle.feature.neighbour;
 
 import io.heddle.feature.neighbour.NeighbourMacs.Neighbour;
-import io.heddle.flow.IpAddress;
+import io.heddle.framework.flow.IpAddress;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;

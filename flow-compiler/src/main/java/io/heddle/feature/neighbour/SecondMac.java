@@ -2,8 +2,8 @@ package io.heddle.feature.neighbour;
 
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
-import io.heddle.topology.Addressing;
-import io.heddle.topology.Addressing.Mac;
+import io.heddle.framework.topology.Addressing;
+import io.heddle.framework.topology.Addressing.Mac;
 
 /**
  * The second MAC address of a router's port. The port accepts frames for both addresses and sends

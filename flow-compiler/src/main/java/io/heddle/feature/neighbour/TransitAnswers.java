@@ -1,12 +1,12 @@
 package io.heddle.feature.neighbour;
 
-import io.heddle.flow.Bits;
-import io.heddle.flow.Field;
-import io.heddle.flow.Stage;
-import io.heddle.packet.Packet;
-import io.heddle.punt.Injection;
-import io.heddle.punt.PuntedPacket;
-import io.heddle.punt.Replies;
+import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.Stage;
+import io.heddle.framework.packet.Packet;
+import io.heddle.framework.punt.Injection;
+import io.heddle.framework.punt.PuntedPacket;
+import io.heddle.framework.punt.Replies;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

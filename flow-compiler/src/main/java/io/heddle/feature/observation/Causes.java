@@ -1,13 +1,13 @@
 package io.heddle.feature.observation;
 
 import io.heddle.feature.acl.Verdicts;
-import io.heddle.flow.DropCause;
-import io.heddle.flow.Flow;
-import io.heddle.flow.Punt;
-import io.heddle.flow.Stage;
-import io.heddle.flow.Table;
+import io.heddle.framework.flow.DropCause;
+import io.heddle.framework.flow.Flow;
+import io.heddle.framework.flow.Punt;
+import io.heddle.framework.flow.Stage;
+import io.heddle.framework.flow.Table;
+import io.heddle.framework.plan.Decision;
 import io.heddle.model.observation.Cause;
-import io.heddle.plan.Decision;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;

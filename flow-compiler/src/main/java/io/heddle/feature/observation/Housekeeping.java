@@ -1,11 +1,11 @@
 package io.heddle.feature.observation;
 
-import io.heddle.flow.Bits;
-import io.heddle.flow.Field;
-import io.heddle.flow.Flow;
-import io.heddle.flow.IpAddress.Family;
-import io.heddle.flow.Match;
-import io.heddle.flow.Table;
+import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.Flow;
+import io.heddle.framework.flow.IpAddress.Family;
+import io.heddle.framework.flow.Match;
+import io.heddle.framework.flow.Table;
 import io.heddle.model.observation.Cause;
 import java.util.ArrayList;
 import java.util.List;

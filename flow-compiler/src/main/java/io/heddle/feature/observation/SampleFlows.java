@@ -1,15 +1,15 @@
 package io.heddle.feature.observation;
 
-import io.heddle.flow.Action;
-import io.heddle.flow.Bits;
-import io.heddle.flow.ConnectionState;
-import io.heddle.flow.Field;
-import io.heddle.flow.Flow;
-import io.heddle.flow.IpAddress.Family;
-import io.heddle.flow.Limit;
-import io.heddle.flow.Match;
-import io.heddle.flow.Meter;
-import io.heddle.flow.Table;
+import io.heddle.framework.flow.Action;
+import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.ConnectionState;
+import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.Flow;
+import io.heddle.framework.flow.IpAddress.Family;
+import io.heddle.framework.flow.Limit;
+import io.heddle.framework.flow.Match;
+import io.heddle.framework.flow.Meter;
+import io.heddle.framework.flow.Table;
 import io.heddle.model.observation.Cause;
 import io.heddle.model.observation.Mark;
 import io.heddle.model.observation.ObservationLimits;

@@ -1,7 +1,7 @@
 package io.heddle.feature.qos;
 
-import io.heddle.expression.Product;
-import io.heddle.flow.Match;
+import io.heddle.framework.expression.Product;
+import io.heddle.framework.flow.Match;
 import java.util.List;
 
 /**

@@ -1,13 +1,13 @@
 package io.heddle.feature.qos;
 
 import io.heddle.engine.Reads;
-import io.heddle.flow.Action;
+import io.heddle.framework.flow.Action;
+import io.heddle.framework.pipeline.Zones;
+import io.heddle.framework.topology.BoundPorts.Placed;
+import io.heddle.framework.topology.BoundPorts.Site;
+import io.heddle.framework.topology.Uplinks;
+import io.heddle.framework.topology.Uplinks.Uplink;
 import io.heddle.model.host.PortQueue;
-import io.heddle.pipeline.Zones;
-import io.heddle.topology.BoundPorts.Placed;
-import io.heddle.topology.BoundPorts.Site;
-import io.heddle.topology.Uplinks;
-import io.heddle.topology.Uplinks.Uplink;
 import io.heddle.v1.LogicalSwitchPort;
 import java.util.Optional;
 

@@ -2,9 +2,9 @@ package io.heddle.feature.ra;
 
 import inet.ipaddr.IPAddress;
 import inet.ipaddr.mac.MACAddress;
+import io.heddle.framework.packet.HeaderOffsets;
+import io.heddle.framework.packet.Packet;
 import io.heddle.model.net.Prefix;
-import io.heddle.packet.HeaderOffsets;
-import io.heddle.packet.Packet;
 import io.heddle.v1.LogicalRouterPort;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -1,7 +1,11 @@
 package io.heddle.feature.sender;
 
-import io.heddle.flow.Bits;
-import io.heddle.flow.Field;
+import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Field;
+import io.heddle.framework.punt.Injector;
+import io.heddle.framework.punt.PacketInHandler;
+import io.heddle.framework.punt.PacketInServices;
+import io.heddle.framework.punt.PuntedPacket;
 import io.heddle.model.host.PortClaims;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.model.problem.DifferentMacs;
@@ -12,10 +16,6 @@ import io.heddle.model.store.BatchWriter;
 import io.heddle.model.store.BatchWriter.Batches;
 import io.heddle.model.store.Edit;
 import io.heddle.model.store.Store;
-import io.heddle.punt.Injector;
-import io.heddle.punt.PacketInHandler;
-import io.heddle.punt.PacketInServices;
-import io.heddle.punt.PuntedPacket;
 import io.heddle.runtime.Loop;
 import io.heddle.runtime.Scheduler;
 import io.heddle.v1.LogicalSwitch;

@@ -1,6 +1,11 @@
 package io.heddle.feature.virtual;
 
-import io.heddle.flow.Field;
+import io.heddle.framework.flow.Field;
+import io.heddle.framework.punt.Injector;
+import io.heddle.framework.punt.PacketInHandler;
+import io.heddle.framework.punt.PacketInServices;
+import io.heddle.framework.punt.PuntedPacket;
+import io.heddle.framework.punt.SwitchPorts;
 import io.heddle.model.host.PortClaims;
 import io.heddle.model.host.VirtualPort;
 import io.heddle.model.schema.Row;
@@ -8,11 +13,6 @@ import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Edit;
 import io.heddle.model.store.Store;
-import io.heddle.punt.Injector;
-import io.heddle.punt.PacketInHandler;
-import io.heddle.punt.PacketInServices;
-import io.heddle.punt.PuntedPacket;
-import io.heddle.punt.SwitchPorts;
 import io.heddle.runtime.BackgroundTasks;
 import io.heddle.runtime.Loop;
 import io.heddle.runtime.Scheduler;

@@ -2,12 +2,12 @@ package io.heddle.feature.announcement;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.heddle.analysis.trace.LearnedState;
+import io.heddle.analysis.trace.Tracer;
+import io.heddle.framework.packet.Packet;
+import io.heddle.framework.punt.Injection;
 import io.heddle.model.MemoryStore;
-import io.heddle.packet.Packet;
 import io.heddle.packets.TestScene;
-import io.heddle.punt.Injection;
-import io.heddle.trace.LearnedState;
-import io.heddle.trace.Tracer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

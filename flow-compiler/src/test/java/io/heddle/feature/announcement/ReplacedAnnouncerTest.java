@@ -2,11 +2,11 @@ package io.heddle.feature.announcement;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.heddle.analysis.trace.LearnedState;
+import io.heddle.analysis.trace.Trace;
+import io.heddle.analysis.trace.Tracer;
 import io.heddle.model.MemoryStore;
 import io.heddle.packets.TestScene;
-import io.heddle.trace.LearnedState;
-import io.heddle.trace.Trace;
-import io.heddle.trace.Tracer;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -3,7 +3,7 @@ package io.heddle.feature.balancer;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.heddle.feature.balancer.Services.Frontend;
-import io.heddle.topology.Endpoint;
+import io.heddle.framework.topology.Endpoint;
 import java.util.Set;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

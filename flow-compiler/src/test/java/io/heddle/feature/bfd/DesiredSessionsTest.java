@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Message;
+import io.heddle.framework.punt.RoutedHost;
 import io.heddle.model.gateway.Drain;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Change;
@@ -11,7 +12,6 @@ import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Edit;
 import io.heddle.model.store.Store;
-import io.heddle.punt.RoutedHost;
 import io.heddle.v1.Bfd;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.ClusterVersion;

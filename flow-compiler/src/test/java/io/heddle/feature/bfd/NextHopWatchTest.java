@@ -2,8 +2,11 @@ package io.heddle.feature.bfd;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.heddle.flow.Punt;
-import io.heddle.flow.Table;
+import io.heddle.framework.flow.Punt;
+import io.heddle.framework.flow.Table;
+import io.heddle.framework.punt.Injection;
+import io.heddle.framework.punt.PacketInDispatcher;
+import io.heddle.framework.punt.RoutedHost;
 import io.heddle.model.LocalMessenger;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.activity.LossyTunnels;
@@ -11,9 +14,6 @@ import io.heddle.model.cluster.Ownership;
 import io.heddle.model.migration.HostController;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.store.Edit;
-import io.heddle.punt.Injection;
-import io.heddle.punt.PacketInDispatcher;
-import io.heddle.punt.RoutedHost;
 import io.heddle.runtime.Loop;
 import io.heddle.runtime.Scheduler;
 import io.heddle.runtime.VirtualTime;

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.feature.dhcp.Answers4.Answer;
-import io.heddle.packet.Datagram;
+import io.heddle.framework.packet.Datagram;
 import io.heddle.v1.DhcpOptions;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;

@@ -3,7 +3,7 @@ package io.heddle.feature.dhcp;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.heddle.packet.Datagram;
+import io.heddle.framework.packet.Datagram;
 import io.heddle.v1.DhcpOptions;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;

@@ -2,17 +2,17 @@ package io.heddle.feature.dns;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.heddle.flow.Punt;
+import io.heddle.analysis.trace.LearnedState;
+import io.heddle.analysis.trace.Trace;
+import io.heddle.analysis.trace.Tracer;
+import io.heddle.framework.flow.Punt;
+import io.heddle.framework.packet.Datagram;
+import io.heddle.framework.packet.Packet;
+import io.heddle.framework.punt.Injection;
+import io.heddle.framework.punt.PuntedPacket;
 import io.heddle.model.MemoryStore;
-import io.heddle.packet.Datagram;
-import io.heddle.packet.Packet;
 import io.heddle.packets.TestScene;
-import io.heddle.punt.Injection;
-import io.heddle.punt.PuntedPacket;
 import io.heddle.runtime.VirtualTime;
-import io.heddle.trace.LearnedState;
-import io.heddle.trace.Trace;
-import io.heddle.trace.Tracer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.time.Duration;

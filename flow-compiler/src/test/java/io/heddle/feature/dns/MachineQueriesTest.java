@@ -2,13 +2,13 @@ package io.heddle.feature.dns;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.heddle.flow.Punt;
-import io.heddle.flow.Table;
+import io.heddle.analysis.trace.LearnedState;
+import io.heddle.analysis.trace.Tracer;
+import io.heddle.framework.flow.Punt;
+import io.heddle.framework.flow.Table;
+import io.heddle.framework.packet.Packet;
 import io.heddle.model.MemoryStore;
-import io.heddle.packet.Packet;
 import io.heddle.packets.TestScene;
-import io.heddle.trace.LearnedState;
-import io.heddle.trace.Tracer;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.PortBinding;
 import java.util.List;

@@ -2,16 +2,16 @@ package io.heddle.feature.dns;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.heddle.flow.Punt;
+import io.heddle.analysis.trace.LearnedState;
+import io.heddle.analysis.trace.Trace;
+import io.heddle.analysis.trace.Tracer;
+import io.heddle.framework.flow.Punt;
+import io.heddle.framework.packet.Datagram;
+import io.heddle.framework.packet.Packet;
+import io.heddle.framework.punt.PuntedPacket;
 import io.heddle.model.MemoryStore;
-import io.heddle.packet.Datagram;
-import io.heddle.packet.Packet;
 import io.heddle.packets.TestScene;
-import io.heddle.punt.PuntedPacket;
 import io.heddle.runtime.StoppableTime;
-import io.heddle.trace.LearnedState;
-import io.heddle.trace.Trace;
-import io.heddle.trace.Tracer;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.PortBinding;
 import java.io.IOException;

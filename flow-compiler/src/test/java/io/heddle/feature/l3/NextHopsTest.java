@@ -3,10 +3,10 @@ package io.heddle.feature.l3;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.heddle.compiler.TestNetwork;
-import io.heddle.flow.Action;
-import io.heddle.flow.Field;
-import io.heddle.flow.Flow;
-import io.heddle.flow.Table;
+import io.heddle.framework.flow.Action;
+import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.Flow;
+import io.heddle.framework.flow.Table;
 import io.heddle.model.store.Edit;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.LogicalRouter;

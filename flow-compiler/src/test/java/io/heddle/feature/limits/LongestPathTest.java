@@ -3,7 +3,7 @@ package io.heddle.feature.limits;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.heddle.topology.Nodes.Node;
+import io.heddle.framework.topology.Nodes.Node;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;

@@ -2,10 +2,10 @@ package io.heddle.feature.migration;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.heddle.framework.plan.Layer;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.schema.Schema;
 import io.heddle.packets.TestScene;
-import io.heddle.plan.Layer;
 import io.heddle.v1.Chassis;
 import java.util.List;
 import java.util.Set;

@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.compiler.TestNetwork;
 import io.heddle.engine.Query;
-import io.heddle.flow.IpAddress;
+import io.heddle.framework.flow.IpAddress;
+import io.heddle.framework.plan.Layer;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.store.Edit;
-import io.heddle.plan.Layer;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.IgmpGroup;

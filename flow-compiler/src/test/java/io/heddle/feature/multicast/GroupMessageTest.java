@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.feature.multicast.GroupMessage.Query;
 import io.heddle.feature.multicast.GroupMessage.Report;
-import io.heddle.packet.Packet;
+import io.heddle.framework.packet.Packet;
 import java.util.Arrays;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;

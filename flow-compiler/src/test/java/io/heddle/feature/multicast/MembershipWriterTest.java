@@ -2,9 +2,9 @@ package io.heddle.feature.multicast;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.heddle.framework.punt.RoutedHost;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.store.Edit;
-import io.heddle.punt.RoutedHost;
 import io.heddle.runtime.VirtualTime;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalSwitchPort;

@@ -3,12 +3,12 @@ package io.heddle.feature.neighbour;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import inet.ipaddr.IPAddressString;
-import io.heddle.flow.Action;
-import io.heddle.flow.IpAddress;
-import io.heddle.flow.Punt;
+import io.heddle.framework.flow.Action;
+import io.heddle.framework.flow.IpAddress;
+import io.heddle.framework.flow.Punt;
+import io.heddle.framework.packet.Packet;
+import io.heddle.framework.punt.PuntedPacket;
 import io.heddle.model.net.Prefix;
-import io.heddle.packet.Packet;
-import io.heddle.punt.PuntedPacket;
 import io.heddle.v1.LogicalRouter;
 import java.time.Duration;
 import java.util.Map;

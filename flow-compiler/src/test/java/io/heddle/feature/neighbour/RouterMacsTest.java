@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.heddle.feature.neighbour.NeighbourMacs.Neighbour;
+import io.heddle.framework.topology.Presence;
 import io.heddle.model.MemoryStore;
 import io.heddle.packets.TestScene;
-import io.heddle.topology.Presence;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;

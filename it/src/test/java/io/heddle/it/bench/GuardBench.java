@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.collect.Lists;
+import io.heddle.analysis.reach.Analyzer;
+import io.heddle.analysis.reach.GuardWatch;
 import io.heddle.model.analysis.AccessAnalysis;
 import io.heddle.model.apply.StateMachine;
 import io.heddle.model.cluster.MemberMessenger;
@@ -19,8 +21,6 @@ import io.heddle.model.store.Store;
 import io.heddle.northbound.guard.GuardedStore;
 import io.heddle.northbound.raft.RaftStore;
 import io.heddle.northbound.raft.settings.StoreSettings;
-import io.heddle.reach.Analyzer;
-import io.heddle.reach.GuardWatch;
 import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Acl;
 import io.heddle.v1.ClusterVersion;

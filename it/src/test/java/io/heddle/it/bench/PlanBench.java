@@ -5,6 +5,8 @@ import static io.heddle.it.bench.BenchFigures.print;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.heddle.analysis.reach.Analyzer;
+import io.heddle.analysis.reach.WarmUp;
 import io.heddle.compiler.CompileLoop;
 import io.heddle.compiler.Reach;
 import io.heddle.feature.Features;
@@ -18,8 +20,6 @@ import io.heddle.model.progress.Progress;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.store.Edit;
-import io.heddle.reach.Analyzer;
-import io.heddle.reach.WarmUp;
 import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Acl;
 import io.heddle.v1.ClusterVersion;

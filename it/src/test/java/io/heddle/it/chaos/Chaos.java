@@ -7,7 +7,7 @@ import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
 import io.heddle.compiler.Network;
 import io.heddle.feature.Features;
-import io.heddle.flow.Table;
+import io.heddle.framework.flow.Table;
 import io.heddle.it.Northbound;
 import io.heddle.it.lab.Host;
 import io.heddle.model.schema.Schema;

@@ -1,12 +1,12 @@
 package io.heddle.it.compare;
 
+import io.heddle.framework.packet.Packet;
 import io.heddle.it.compare.Difference.Incident;
 import io.heddle.it.oracle.Oracle;
 import io.heddle.it.oracle.Repeats;
 import io.heddle.it.packets.SwitchPool;
 import io.heddle.model.MemoryStore;
 import io.heddle.northbound.access.CannotListenException;
-import io.heddle.packet.Packet;
 import io.heddle.packets.TestScene;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -1,11 +1,11 @@
 package io.heddle.it.compare;
 
-import io.heddle.flow.Bits;
-import io.heddle.flow.Field;
-import io.heddle.flow.IpAddress;
-import io.heddle.flow.IpAddress.Family;
-import io.heddle.packet.Packet;
-import io.heddle.packet.ReceivedPacket;
+import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.IpAddress;
+import io.heddle.framework.flow.IpAddress.Family;
+import io.heddle.framework.packet.Packet;
+import io.heddle.framework.packet.ReceivedPacket;
 import java.util.Optional;
 import java.util.regex.Pattern;
 

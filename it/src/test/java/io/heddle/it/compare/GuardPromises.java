@@ -1,11 +1,11 @@
 package io.heddle.it.compare;
 
-import io.heddle.flow.IpAddress.Family;
+import io.heddle.analysis.reach.Analyzer;
+import io.heddle.framework.flow.IpAddress.Family;
 import io.heddle.it.compare.Attempt.Result;
 import io.heddle.model.apply.StateMachine;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Edit;
-import io.heddle.reach.Analyzer;
 import io.heddle.v1.Guard;
 import io.heddle.v1.GuardResult;
 import io.heddle.v1.GuardResult.Verdict;

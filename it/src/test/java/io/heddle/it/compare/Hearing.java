@@ -1,7 +1,7 @@
 package io.heddle.it.compare;
 
+import io.heddle.analysis.reach.Analyzer;
 import io.heddle.it.compare.Attempt.Result;
-import io.heddle.reach.Analyzer;
 import io.heddle.runtime.Scheduler;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -1,13 +1,13 @@
 package io.heddle.it.compare;
 
-import io.heddle.flow.Field;
-import io.heddle.flow.IpAddress;
-import io.heddle.flow.IpAddress.Family;
+import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.IpAddress;
+import io.heddle.framework.flow.IpAddress.Family;
+import io.heddle.framework.packet.Packet;
+import io.heddle.framework.packet.ReceivedPacket;
 import io.heddle.it.compare.Conversation.Arrival;
 import io.heddle.it.compare.Conversation.Course;
 import io.heddle.model.net.Prefix;
-import io.heddle.packet.Packet;
-import io.heddle.packet.ReceivedPacket;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

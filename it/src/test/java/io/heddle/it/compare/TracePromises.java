@@ -1,11 +1,11 @@
 package io.heddle.it.compare;
 
 import com.google.common.collect.Maps;
+import io.heddle.analysis.explain.Explainer;
+import io.heddle.analysis.explain.Explanation;
+import io.heddle.analysis.explain.Question;
+import io.heddle.analysis.trace.TracedNetwork;
 import io.heddle.compiler.Network;
-import io.heddle.explain.Explainer;
-import io.heddle.explain.Explanation;
-import io.heddle.explain.Question;
-import io.heddle.trace.TracedNetwork;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.heddle.it.compare;
 
-import io.heddle.packet.Packet;
+import io.heddle.analysis.trace.TracedNetwork;
+import io.heddle.analysis.trace.TracedNetwork.Wire;
+import io.heddle.framework.packet.Packet;
 import io.heddle.packets.TestScene;
-import io.heddle.trace.TracedNetwork;
-import io.heddle.trace.TracedNetwork.Wire;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -2,7 +2,7 @@ package io.heddle.it.oracle;
 
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multisets;
-import io.heddle.packet.Packet;
+import io.heddle.framework.packet.Packet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

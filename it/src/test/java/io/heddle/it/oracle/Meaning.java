@@ -1,9 +1,9 @@
 package io.heddle.it.oracle;
 
-import static io.heddle.packet.HeaderOffsets.word;
+import static io.heddle.framework.packet.HeaderOffsets.word;
 
-import io.heddle.packet.HeaderOffsets;
-import io.heddle.packet.Packet;
+import io.heddle.framework.packet.HeaderOffsets;
+import io.heddle.framework.packet.Packet;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;

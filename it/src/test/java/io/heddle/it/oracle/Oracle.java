@@ -3,15 +3,15 @@ package io.heddle.it.oracle;
 import static io.heddle.it.oracle.Rpc.json;
 
 import com.google.common.io.MoreFiles;
+import io.heddle.analysis.trace.Trace;
+import io.heddle.analysis.trace.TracedNetwork;
+import io.heddle.framework.packet.Packet;
 import io.heddle.it.packets.ConnectedSwitches;
 import io.heddle.it.packets.DummySwitch;
 import io.heddle.it.packets.SwitchPool;
 import io.heddle.model.MemoryStore;
 import io.heddle.northbound.access.CannotListenException;
-import io.heddle.packet.Packet;
 import io.heddle.packets.TestScene;
-import io.heddle.trace.Trace;
-import io.heddle.trace.TracedNetwork;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

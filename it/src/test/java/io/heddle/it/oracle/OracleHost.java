@@ -1,13 +1,13 @@
 package io.heddle.it.oracle;
 
+import io.heddle.analysis.trace.TracedNetwork;
+import io.heddle.analysis.trace.TracedNetwork.Wire;
+import io.heddle.framework.packet.Packet;
 import io.heddle.it.lab.Command;
 import io.heddle.it.packets.ConnectedSwitches;
 import io.heddle.it.packets.DummySwitch;
 import io.heddle.it.packets.Unixctl;
-import io.heddle.packet.Packet;
 import io.heddle.packets.TestScene;
-import io.heddle.trace.TracedNetwork;
-import io.heddle.trace.TracedNetwork.Wire;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.MirrorPort;

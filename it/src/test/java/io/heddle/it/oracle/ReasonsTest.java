@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.heddle.framework.packet.Packet;
 import io.heddle.model.ovn.OvnReason;
-import io.heddle.packet.Packet;
 import io.heddle.packets.Script;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package io.heddle.it.oracle;
 
-import io.heddle.packet.Packet;
+import io.heddle.framework.packet.Packet;
 import io.heddle.v1.ForwardingGroup;
 import io.heddle.v1.LoadBalancer;
 import io.heddle.v1.LogicalRouterPolicy;

@@ -3,6 +3,7 @@ package io.heddle.it.ovn;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.common.base.Splitter;
+import io.heddle.analysis.reach.OrdinaryGuards;
 import io.heddle.compiler.Network;
 import io.heddle.model.problem.DifferentMacs;
 import io.heddle.model.problem.RowProblems;
@@ -11,7 +12,6 @@ import io.heddle.model.state.Snapshot;
 import io.heddle.packets.Script;
 import io.heddle.packets.Script.Entry;
 import io.heddle.packets.TestScene;
-import io.heddle.reach.OrdinaryGuards;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import com.google.common.collect.Sets;
 import io.heddle.compiler.Network;
 import io.heddle.feature.Features;
-import io.heddle.flow.Flow;
+import io.heddle.framework.flow.Flow;
 import io.heddle.it.oracle.PlayedFiles;
 import io.heddle.it.packets.PacketFiles;
 import io.heddle.model.MemoryStore;

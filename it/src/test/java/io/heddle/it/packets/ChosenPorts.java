@@ -1,8 +1,8 @@
 package io.heddle.it.packets;
 
-import io.heddle.flow.Bits;
-import io.heddle.flow.Field;
-import io.heddle.packet.Packet;
+import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Field;
+import io.heddle.framework.packet.Packet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,9 +1,9 @@
 package io.heddle.it.packets;
 
-import io.heddle.flow.Field;
-import io.heddle.packet.Packet;
+import io.heddle.analysis.trace.TracedNetwork;
+import io.heddle.framework.flow.Field;
+import io.heddle.framework.packet.Packet;
 import io.heddle.packets.TestScene;
-import io.heddle.trace.TracedNetwork;
 import io.heddle.v1.Encap;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

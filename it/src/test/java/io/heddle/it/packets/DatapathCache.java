@@ -1,6 +1,6 @@
 package io.heddle.it.packets;
 
-import io.heddle.packet.Packet;
+import io.heddle.framework.packet.Packet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;

@@ -1,7 +1,7 @@
 package io.heddle.it.packets;
 
-import io.heddle.packet.Datagram;
-import io.heddle.packet.Packet;
+import io.heddle.framework.packet.Datagram;
+import io.heddle.framework.packet.Packet;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicBoolean;

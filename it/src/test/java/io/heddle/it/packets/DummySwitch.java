@@ -5,8 +5,8 @@ import static java.util.function.Predicate.not;
 
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
-import io.heddle.flow.Flow;
-import io.heddle.packet.Packet;
+import io.heddle.framework.flow.Flow;
+import io.heddle.framework.packet.Packet;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

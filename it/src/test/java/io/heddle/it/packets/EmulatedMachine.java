@@ -1,7 +1,7 @@
 package io.heddle.it.packets;
 
+import io.heddle.framework.packet.Packet;
 import io.heddle.it.lab.Command;
-import io.heddle.packet.Packet;
 import java.io.BufferedInputStream;
 import java.io.BufferedReader;
 import java.io.DataInputStream;

@@ -1,9 +1,9 @@
 package io.heddle.it.packets;
 
-import io.heddle.flow.Field;
-import io.heddle.flow.Flow;
-import io.heddle.flow.Table;
-import io.heddle.trace.LearnedState;
+import io.heddle.analysis.trace.LearnedState;
+import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.Flow;
+import io.heddle.framework.flow.Table;
 import java.util.Collection;
 import java.util.HexFormat;
 import java.util.Objects;

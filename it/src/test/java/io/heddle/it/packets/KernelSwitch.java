@@ -2,10 +2,10 @@ package io.heddle.it.packets;
 
 import static io.heddle.it.packets.SwitchFolder.words;
 
-import io.heddle.flow.Action;
-import io.heddle.flow.Flow;
+import io.heddle.framework.flow.Action;
+import io.heddle.framework.flow.Flow;
+import io.heddle.framework.packet.Packet;
 import io.heddle.model.net.DatapathCapability;
-import io.heddle.packet.Packet;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import com.google.common.base.Joiner;
 import com.google.common.base.Splitter;
+import io.heddle.framework.packet.Packet;
 import io.heddle.model.host.Ipv6Prefixes;
 import io.heddle.openflow.wire.ListenException;
-import io.heddle.packet.Packet;
 import io.heddle.packets.TestScene;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.compiler.TestNetwork;
+import io.heddle.framework.packet.Packet;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.store.Edit;
 import io.heddle.openflow.wire.ListenException;
-import io.heddle.packet.Packet;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPolicy;

@@ -1,6 +1,6 @@
 package io.heddle.it.packets;
 
-import io.heddle.packet.Packet;
+import io.heddle.framework.packet.Packet;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.RandomAccessFile;

@@ -1,9 +1,14 @@
 package io.heddle.it.packets;
 
+import io.heddle.analysis.trace.LearnedState;
+import io.heddle.analysis.trace.Trace;
+import io.heddle.analysis.trace.TracedNetwork;
+import io.heddle.analysis.trace.Tracer;
 import io.heddle.compiler.CompileLoop;
 import io.heddle.compiler.Network;
 import io.heddle.feature.Features;
-import io.heddle.flow.Table;
+import io.heddle.framework.flow.Table;
+import io.heddle.framework.packet.Packet;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.bgp.Announcements;
 import io.heddle.model.cluster.Ownership;
@@ -17,12 +22,7 @@ import io.heddle.openflow.OpenflowSettings;
 import io.heddle.openflow.OpenflowSouthbound;
 import io.heddle.openflow.wire.ListenException;
 import io.heddle.openflow.wire.SwitchSockets;
-import io.heddle.packet.Packet;
 import io.heddle.runtime.Scheduler;
-import io.heddle.trace.LearnedState;
-import io.heddle.trace.Trace;
-import io.heddle.trace.TracedNetwork;
-import io.heddle.trace.Tracer;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.Operation;
 import java.net.InetAddress;

@@ -1,7 +1,7 @@
 package io.heddle.it.packets;
 
-import io.heddle.flow.Flow;
-import io.heddle.packet.Packet;
+import io.heddle.framework.flow.Flow;
+import io.heddle.framework.packet.Packet;
 import java.util.List;
 import java.util.Map;
 

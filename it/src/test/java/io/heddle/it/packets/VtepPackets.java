@@ -1,13 +1,13 @@
 package io.heddle.it.packets;
 
-import io.heddle.flow.Field;
-import io.heddle.flow.IpAddress;
-import io.heddle.flow.IpAddress.Family;
+import io.heddle.analysis.trace.TracedNetwork;
+import io.heddle.analysis.trace.TracedNetwork.Wire;
+import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.IpAddress;
+import io.heddle.framework.flow.IpAddress.Family;
+import io.heddle.framework.packet.Packet;
 import io.heddle.model.bgp.EvpnHost;
-import io.heddle.packet.Packet;
 import io.heddle.packets.TestScene;
-import io.heddle.trace.TracedNetwork;
-import io.heddle.trace.TracedNetwork.Wire;
 import io.heddle.v1.EvpnRoute;
 import java.util.List;
 import java.util.Optional;

@@ -6,7 +6,7 @@ import static io.heddle.it.bench.BenchFigures.print;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.common.collect.Sets;
-import io.heddle.flow.Table;
+import io.heddle.framework.flow.Table;
 import io.heddle.it.lab.Command;
 import io.heddle.it.packets.DummySwitch;
 import io.heddle.it.packets.SwitchPool;

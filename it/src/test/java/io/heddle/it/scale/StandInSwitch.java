@@ -4,11 +4,11 @@ import static io.heddle.it.bench.BenchFigures.print;
 
 import com.google.common.base.Throwables;
 import io.heddle.feature.fabric.TunnelProbes;
-import io.heddle.flow.Bits;
-import io.heddle.flow.Field;
-import io.heddle.flow.Punt;
+import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.Punt;
+import io.heddle.framework.packet.Packet;
 import io.heddle.openflow.message.Protocol;
-import io.heddle.packet.Packet;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;

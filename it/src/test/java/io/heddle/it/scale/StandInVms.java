@@ -1,9 +1,9 @@
 package io.heddle.it.scale;
 
-import io.heddle.flow.Bits;
-import io.heddle.flow.Field;
-import io.heddle.packet.Datagram;
-import io.heddle.packet.Packet;
+import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Field;
+import io.heddle.framework.packet.Datagram;
+import io.heddle.framework.packet.Packet;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.EventLoop;

@@ -1,11 +1,11 @@
 package io.heddle.it.simulation;
 
-import io.heddle.flow.Bits;
-import io.heddle.flow.Field;
-import io.heddle.flow.Punt;
+import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.Punt;
+import io.heddle.framework.packet.Datagram;
+import io.heddle.framework.packet.Packet;
 import io.heddle.model.TestRows;
-import io.heddle.packet.Datagram;
-import io.heddle.packet.Packet;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,13 +1,13 @@
 package io.heddle.it.simulation;
 
 import io.heddle.feature.fabric.TunnelProbes;
-import io.heddle.flow.Bits;
-import io.heddle.flow.Field;
-import io.heddle.flow.Punt;
+import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.Punt;
+import io.heddle.framework.packet.Packet;
 import io.heddle.it.scale.Summaries;
 import io.heddle.it.simulation.SharedFlows.Flow;
 import io.heddle.openflow.message.Protocol;
-import io.heddle.packet.Packet;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;

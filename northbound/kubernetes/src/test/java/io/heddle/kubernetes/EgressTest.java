@@ -6,7 +6,7 @@ import static io.heddle.kubernetes.Manifests.policy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.heddle.flow.Field;
+import io.heddle.framework.flow.Field;
 import io.heddle.model.analysis.ExternalMarks;
 import io.heddle.model.net.Address;
 import io.heddle.model.store.Edit;

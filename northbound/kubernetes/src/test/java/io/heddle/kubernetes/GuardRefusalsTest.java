@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.heddle.analysis.reach.Analyzer;
+import io.heddle.analysis.reach.UntimedAnalysis;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.apply.GuardAdmission;
 import io.heddle.model.apply.StateMachine;
@@ -16,8 +18,6 @@ import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Edit;
 import io.heddle.model.store.Store;
-import io.heddle.reach.Analyzer;
-import io.heddle.reach.UntimedAnalysis;
 import io.heddle.v1.Acl;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Guard;

@@ -8,12 +8,12 @@ import static io.heddle.kubernetes.Manifests.slice;
 import static io.heddle.kubernetes.Manifests.twoNodes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.heddle.analysis.reach.Analyzer;
+import io.heddle.analysis.reach.OrdinaryGuards;
+import io.heddle.analysis.reach.UntimedAnalysis;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.store.Edit;
-import io.heddle.reach.Analyzer;
-import io.heddle.reach.OrdinaryGuards;
-import io.heddle.reach.UntimedAnalysis;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Guard;
 import io.heddle.v1.GuardResult.Verdict;

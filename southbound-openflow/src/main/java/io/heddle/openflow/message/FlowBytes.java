@@ -1,10 +1,10 @@
 package io.heddle.openflow.message;
 
-import io.heddle.flow.Action;
-import io.heddle.flow.Field;
-import io.heddle.flow.Flow;
-import io.heddle.flow.Match;
-import io.heddle.flow.Table;
+import io.heddle.framework.flow.Action;
+import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.Flow;
+import io.heddle.framework.flow.Match;
+import io.heddle.framework.flow.Table;
 import java.util.List;
 import java.util.Optional;
 

@@ -1,9 +1,9 @@
 package io.heddle.openflow.message;
 
-import io.heddle.flow.Bits;
-import io.heddle.flow.IpAddress;
-import io.heddle.flow.IpAddress.Family;
-import io.heddle.flow.StatefulActions.NatRule;
+import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.IpAddress;
+import io.heddle.framework.flow.IpAddress.Family;
+import io.heddle.framework.flow.StatefulActions.NatRule;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 

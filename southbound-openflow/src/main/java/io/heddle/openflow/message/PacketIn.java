@@ -1,12 +1,12 @@
 package io.heddle.openflow.message;
 
-import io.heddle.flow.Action;
-import io.heddle.flow.Bits;
-import io.heddle.flow.Field;
-import io.heddle.flow.Register;
+import io.heddle.framework.flow.Action;
+import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.Register;
+import io.heddle.framework.packet.Packet;
+import io.heddle.framework.punt.PuntedPacket;
 import io.heddle.openflow.wire.OpenflowMessage;
-import io.heddle.packet.Packet;
-import io.heddle.punt.PuntedPacket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;

@@ -1,6 +1,6 @@
 package io.heddle.openflow.message;
 
-import io.heddle.punt.PuntedPacket;
+import io.heddle.framework.punt.PuntedPacket;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -1,13 +1,13 @@
 package io.heddle.openflow.message;
 
-import io.heddle.flow.Action;
-import io.heddle.flow.Bits;
-import io.heddle.flow.Field;
-import io.heddle.flow.Limit;
-import io.heddle.flow.Match;
-import io.heddle.flow.Table;
+import io.heddle.framework.flow.Action;
+import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.Limit;
+import io.heddle.framework.flow.Match;
+import io.heddle.framework.flow.Table;
+import io.heddle.framework.punt.Injection;
 import io.heddle.openflow.wire.OpenflowMessage;
-import io.heddle.punt.Injection;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

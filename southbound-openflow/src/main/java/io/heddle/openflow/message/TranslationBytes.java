@@ -1,7 +1,7 @@
 package io.heddle.openflow.message;
 
-import io.heddle.flow.IpAddress;
-import io.heddle.flow.Translation;
+import io.heddle.framework.flow.IpAddress;
+import io.heddle.framework.flow.Translation;
 
 /** Encodes Open vSwitch's action "nat" (struct nx_action_nat in lib/ofp-actions.c). */
 final class TranslationBytes {

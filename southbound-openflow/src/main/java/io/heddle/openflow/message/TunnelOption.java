@@ -11,7 +11,7 @@ import java.util.List;
  * @param index number of the field
  */
 public record TunnelOption(int optionClass, int type, int length, int index) {
-  /** Mapping that {@link io.heddle.flow.Field#TUNNEL_PORTS} needs. */
+  /** Mapping that {@link io.heddle.framework.flow.Field#TUNNEL_PORTS} needs. */
   public static final TunnelOption PORTS = new TunnelOption(0x102, 0x80, 4, 0);
 
   /** Size of a reply before its mappings, in bytes. */

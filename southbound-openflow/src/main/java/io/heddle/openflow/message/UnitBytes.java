@@ -1,8 +1,8 @@
 package io.heddle.openflow.message;
 
-import io.heddle.flow.Flow;
+import io.heddle.framework.flow.Flow;
+import io.heddle.framework.plan.Unit;
 import io.heddle.openflow.wire.ByteSlice;
-import io.heddle.plan.Unit;
 import java.util.List;
 
 /** A unit's flows, encoded as consecutive messages that add them. Shared by all switches. */

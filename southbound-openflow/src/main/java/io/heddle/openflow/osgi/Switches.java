@@ -1,5 +1,7 @@
 package io.heddle.openflow.osgi;
 
+import io.heddle.framework.plan.Plans;
+import io.heddle.framework.punt.PacketInReceiver;
 import io.heddle.model.cluster.Generation;
 import io.heddle.model.cluster.Membership;
 import io.heddle.model.store.Store;
@@ -10,8 +12,6 @@ import io.heddle.openflow.OpenflowSessions;
 import io.heddle.openflow.OpenflowSettings;
 import io.heddle.openflow.wire.ListenException;
 import io.heddle.openflow.wire.SwitchSockets;
-import io.heddle.plan.Plans;
-import io.heddle.punt.PacketInReceiver;
 import io.heddle.runtime.Assembly;
 import io.heddle.runtime.Scheduler;
 import io.heddle.tls.ListenerTls;

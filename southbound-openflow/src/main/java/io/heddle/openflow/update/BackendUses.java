@@ -2,11 +2,11 @@ package io.heddle.openflow.update;
 
 import com.google.common.collect.HashMultimap;
 import com.google.common.collect.SetMultimap;
-import io.heddle.flow.Bits;
-import io.heddle.flow.IpAddress;
-import io.heddle.flow.IpAddress.Family;
-import io.heddle.flow.StatefulActions.BackendUse;
-import io.heddle.flow.StatefulActions.NatRule;
+import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.IpAddress;
+import io.heddle.framework.flow.IpAddress.Family;
+import io.heddle.framework.flow.StatefulActions.BackendUse;
+import io.heddle.framework.flow.StatefulActions.NatRule;
 import io.heddle.openflow.message.NatNotes;
 import io.heddle.openflow.message.Notes;
 import java.nio.ByteBuffer;

@@ -1,13 +1,13 @@
 package io.heddle.openflow.update;
 
-import io.heddle.flow.Action;
-import io.heddle.flow.Flow;
-import io.heddle.flow.StatefulActions.BackendUse;
+import io.heddle.framework.flow.Action;
+import io.heddle.framework.flow.Flow;
+import io.heddle.framework.flow.StatefulActions.BackendUse;
+import io.heddle.framework.plan.Unit;
 import io.heddle.openflow.message.FlowBytes;
 import io.heddle.openflow.message.MessageBuffer;
 import io.heddle.openflow.message.UnitBytes;
 import io.heddle.openflow.wire.ByteSlice;
-import io.heddle.plan.Unit;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.Iterator;

@@ -4,9 +4,9 @@ import com.google.common.base.Suppliers;
 import com.google.common.collect.HashMultimap;
 import com.google.common.collect.SetMultimap;
 import com.google.common.collect.Sets;
-import io.heddle.flow.StatefulActions.BackendUse;
-import io.heddle.flow.StatefulActions.NatRule;
-import io.heddle.pipeline.NatChanges;
+import io.heddle.framework.flow.StatefulActions.BackendUse;
+import io.heddle.framework.flow.StatefulActions.NatRule;
+import io.heddle.framework.pipeline.NatChanges;
 import java.util.HashSet;
 
 /** The NAT rules that one bundle adds and removes, by their zones. */

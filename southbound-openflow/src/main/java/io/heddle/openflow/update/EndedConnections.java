@@ -1,18 +1,18 @@
 package io.heddle.openflow.update;
 
 import com.google.common.collect.Sets;
-import io.heddle.flow.Flow;
-import io.heddle.flow.IpAddress;
-import io.heddle.flow.IpAddress.Family;
-import io.heddle.flow.StatefulActions.BackendUse;
-import io.heddle.flow.StatefulActions.NatRule;
+import io.heddle.framework.flow.Flow;
+import io.heddle.framework.flow.IpAddress;
+import io.heddle.framework.flow.IpAddress.Family;
+import io.heddle.framework.flow.StatefulActions.BackendUse;
+import io.heddle.framework.flow.StatefulActions.NatRule;
+import io.heddle.framework.pipeline.BackendZones;
+import io.heddle.framework.pipeline.MovingConnections;
+import io.heddle.framework.pipeline.NatAddresses;
+import io.heddle.framework.pipeline.NatChanges;
 import io.heddle.openflow.message.MessageBuffer;
 import io.heddle.openflow.message.Protocol;
 import io.heddle.openflow.message.SwitchError;
-import io.heddle.pipeline.BackendZones;
-import io.heddle.pipeline.MovingConnections;
-import io.heddle.pipeline.NatAddresses;
-import io.heddle.pipeline.NatChanges;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.heddle.openflow.update;
 
-import io.heddle.flow.Flow;
-import io.heddle.flow.Table;
+import io.heddle.framework.flow.Flow;
+import io.heddle.framework.flow.Table;
+import io.heddle.framework.plan.LongHashMap;
 import io.heddle.openflow.message.Multipart;
-import io.heddle.plan.LongHashMap;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HashSet;

@@ -1,9 +1,9 @@
 package io.heddle.openflow.update;
 
-import io.heddle.flow.Table;
+import io.heddle.framework.flow.Table;
+import io.heddle.framework.plan.FlowSum;
 import io.heddle.openflow.message.ChecksumGroup;
 import io.heddle.openflow.message.Protocol;
-import io.heddle.plan.FlowSum;
 import java.nio.ByteBuffer;
 import java.util.OptionalLong;
 

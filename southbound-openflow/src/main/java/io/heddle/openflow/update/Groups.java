@@ -1,6 +1,6 @@
 package io.heddle.openflow.update;
 
-import io.heddle.flow.Action;
+import io.heddle.framework.flow.Action;
 import io.heddle.openflow.message.MessageBuffer;
 import io.heddle.openflow.message.Requests;
 import java.util.Comparator;

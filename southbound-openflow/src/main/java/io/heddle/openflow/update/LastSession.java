@@ -1,7 +1,7 @@
 package io.heddle.openflow.update;
 
-import io.heddle.plan.Layer;
-import io.heddle.plan.Units;
+import io.heddle.framework.plan.Layer;
+import io.heddle.framework.plan.Units;
 import java.util.Map;
 
 /**

@@ -1,10 +1,10 @@
 package io.heddle.openflow.update;
 
-import io.heddle.flow.Action;
-import io.heddle.flow.Flow;
-import io.heddle.flow.Limit;
-import io.heddle.flow.Meter;
-import io.heddle.flow.Punt;
+import io.heddle.framework.flow.Action;
+import io.heddle.framework.flow.Flow;
+import io.heddle.framework.flow.Limit;
+import io.heddle.framework.flow.Meter;
+import io.heddle.framework.flow.Punt;
 import io.heddle.openflow.message.MessageBuffer;
 import io.heddle.openflow.message.Multipart;
 import io.heddle.openflow.message.Protocol;

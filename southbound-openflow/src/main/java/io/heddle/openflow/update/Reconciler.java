@@ -1,11 +1,11 @@
 package io.heddle.openflow.update;
 
-import io.heddle.flow.Action;
-import io.heddle.flow.StatefulActions.BackendUse;
-import io.heddle.plan.FlowSum;
-import io.heddle.plan.LongHashMap;
-import io.heddle.plan.Unit;
-import io.heddle.plan.UnitKey;
+import io.heddle.framework.flow.Action;
+import io.heddle.framework.flow.StatefulActions.BackendUse;
+import io.heddle.framework.plan.FlowSum;
+import io.heddle.framework.plan.LongHashMap;
+import io.heddle.framework.plan.Unit;
+import io.heddle.framework.plan.UnitKey;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.heddle.openflow.update;
 
-import io.heddle.flow.Action;
-import io.heddle.flow.StatefulActions.ZoneOwner;
+import io.heddle.framework.flow.Action;
+import io.heddle.framework.flow.StatefulActions.ZoneOwner;
 import io.heddle.openflow.message.NatNotes;
 import io.heddle.openflow.message.Notes;
 import io.heddle.openflow.message.Protocol;

@@ -1,16 +1,16 @@
 package io.heddle.openflow.message;
 
-import io.heddle.flow.Action;
-import io.heddle.flow.Bits;
-import io.heddle.flow.Field;
-import io.heddle.flow.Flag;
-import io.heddle.flow.Flow;
-import io.heddle.flow.IpAddress;
-import io.heddle.flow.Limit;
-import io.heddle.flow.Match;
-import io.heddle.flow.Meter;
-import io.heddle.flow.Table;
-import io.heddle.flow.Translation;
+import io.heddle.framework.flow.Action;
+import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.Flag;
+import io.heddle.framework.flow.Flow;
+import io.heddle.framework.flow.IpAddress;
+import io.heddle.framework.flow.Limit;
+import io.heddle.framework.flow.Match;
+import io.heddle.framework.flow.Meter;
+import io.heddle.framework.flow.Table;
+import io.heddle.framework.flow.Translation;
 import io.heddle.openflow.update.BackendUses;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

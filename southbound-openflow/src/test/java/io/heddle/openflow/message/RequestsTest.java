@@ -2,8 +2,8 @@ package io.heddle.openflow.message;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.heddle.flow.Action;
-import io.heddle.flow.Table;
+import io.heddle.framework.flow.Action;
+import io.heddle.framework.flow.Table;
 import org.junit.jupiter.api.Test;
 
 class RequestsTest {

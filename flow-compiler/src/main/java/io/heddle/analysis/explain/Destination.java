@@ -1,0 +1,20 @@
+package io.heddle.analysis.explain;
+
+import io.heddle.framework.flow.IpAddress;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The other end of a connection.
+ *
+ * @param port the port that must receive the packets; empty if only their address is known
+ */
+record Destination(Optional<PortEnd> port, List<IpAddress> addresses) {
+  static Destination of(PortEnd port) {
+    return new Destination(Optional.of(port), port.held().stream().map(PortEnd.Held::ip).toList());
+  }
+
+  static Destination of(List<IpAddress> addresses) {
+    return new Destination(Optional.empty(), addresses);
+  }
+}

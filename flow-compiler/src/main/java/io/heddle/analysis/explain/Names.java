@@ -1,0 +1,215 @@
+package io.heddle.analysis.explain;
+
+import io.heddle.framework.flow.IpAddress;
+import io.heddle.framework.topology.Addressing;
+import io.heddle.model.host.ProviderPort;
+import io.heddle.model.net.AddressText;
+import io.heddle.model.net.Prefix;
+import io.heddle.model.net.SimilarNames;
+import io.heddle.model.schema.Row;
+import io.heddle.model.schema.Schema;
+import io.heddle.model.state.Snapshot;
+import io.heddle.v1.Chassis;
+import io.heddle.v1.Dns;
+import io.heddle.v1.LogicalRouter;
+import io.heddle.v1.LogicalRouterPort;
+import io.heddle.v1.LogicalSwitch;
+import io.heddle.v1.LogicalSwitchPort;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Finds out what the names in a question mean. */
+final class Names {
+  /** The name that users of OpenStack give a port, whose logical port has a UUID as its name. */
+  private static final String OPENSTACK = "neutron:port_name";
+
+  private final Snapshot snapshot;
+
+  Names(Snapshot snapshot) {
+    this.snapshot = snapshot;
+  }
+
+  /** The port of the VM that sends. */
+  PortEnd sender(String name) throws Obstacle {
+    var exact = port(name);
+    if (exact.isEmpty() && AddressText.ip(name).isPresent()) {
+      throw new Obstacle(name + " is an address; name the port that sends" + holders(name));
+    }
+    var port = exact.isPresent() ? exact : called(name);
+    if (port.isEmpty()) {
+      throw unknown(name, "there is no logical port " + name);
+    }
+    if (isLink(port.get())) {
+      throw new Obstacle(
+          "%s is a port of type %s; name the port of a VM that sends"
+              .formatted(name, port.get().getType()));
+    }
+    return PortEnd.of(snapshot, port.get());
+  }
+
+  private static boolean isLink(LogicalSwitchPort port) {
+    return ProviderPort.is(port)
+        || port.getType().equals("router")
+        || port.getType().equals("switch")
+        || port.getType().equals("external");
+  }
+
+  private String holders(String address) {
+    var ip = IpAddress.of(AddressText.ip(address).orElseThrow().getBytes());
+    var names =
+        ports()
+            .filter(
+                port -> PortEnd.of(snapshot, port).held().stream().anyMatch(h -> h.ip().equals(ip)))
+            .map(LogicalSwitchPort::getName)
+            .sorted()
+            .toList();
+    return names.isEmpty() ? "" : " (" + some(names) + " has it)";
+  }
+
+  /** The port, address, router's port, name in DNS or load balancer to which packets go. */
+  Destination destination(Question question, PortEnd from) throws Obstacle {
+    var name = question.to();
+    var port = port(name);
+    if (port.isPresent()) {
+      return destination(port.get());
+    }
+    var address = AddressText.address(name).map(Addressing::ip);
+    if (address.isPresent()) {
+      requireMachine(name);
+      return Destination.of(List.of(address.get()));
+    }
+    var ofRouter = routerPort(name);
+    if (!ofRouter.isEmpty()) {
+      return Destination.of(ofRouter);
+    }
+    var resolved = resolved(name, from);
+    if (!resolved.isEmpty()) {
+      return Destination.of(resolved);
+    }
+    var called = called(name);
+    if (called.isPresent()) {
+      return destination(called.get());
+    }
+    var balanced = NamedServices.addresses(snapshot, question);
+    if (!balanced.isEmpty()) {
+      return Destination.of(balanced);
+    }
+    var answered = ResolvedNames.addresses(snapshot, from, name);
+    if (!answered.isEmpty()) {
+      return Destination.of(answered);
+    }
+    throw unknown(name, name + " is neither a logical port nor an IP address");
+  }
+
+  private static void requireMachine(String address) throws Obstacle {
+    var ip = AddressText.ip(address).orElseThrow();
+    if (ip.isMulticast() || ip.isMax()) {
+      throw new Obstacle(address + " is a group of machines; trace a packet to it with --packet");
+    }
+    if (ip.isLoopback() || ip.isZero()) {
+      throw new Obstacle(address + " is not the address of another machine");
+    }
+  }
+
+  private Destination destination(LogicalSwitchPort port) throws Obstacle {
+    var name = port.getName();
+    if (ProviderPort.is(port)) {
+      throw new Obstacle(
+          "%s leads to the physical network %s; name an address there"
+              .formatted(name, port.getOptionsOrDefault("network_name", "")));
+    }
+    return switch (port.getType()) {
+      case "router" -> Destination.of(routerPort(port.getOptionsOrDefault("router-port", "")));
+      case "switch" ->
+          throw new Obstacle(name + " leads to another switch; name a port or an address there");
+      case "external" ->
+          Destination.of(PortEnd.of(snapshot, port).held().stream().map(PortEnd.Held::ip).toList());
+      default -> Destination.of(PortEnd.of(snapshot, port));
+    };
+  }
+
+  private List<IpAddress> routerPort(String name) {
+    return snapshot
+        .values(LogicalRouterPort.class, "name", name)
+        .flatMap(port -> port.getNetworksList().stream())
+        .flatMap(network -> Prefix.parse(network).stream())
+        .map(prefix -> IpAddress.of(prefix.address().getBytes()))
+        .toList();
+  }
+
+  private Stream<LogicalSwitchPort> ports() {
+    return snapshot.values(LogicalSwitchPort.class);
+  }
+
+  private Optional<LogicalSwitchPort> port(String name) {
+    return snapshot.byName(LogicalSwitchPort.class, name);
+  }
+
+  /** The port with this name in OpenStack. */
+  private Optional<LogicalSwitchPort> called(String name) throws Obstacle {
+    var named =
+        ports().filter(port -> port.getExternalIdsOrDefault(OPENSTACK, "").equals(name)).toList();
+    if (named.size() > 1) {
+      throw new Obstacle(
+          "%d ports are called %s: %s"
+              .formatted(
+                  named.size(),
+                  name,
+                  some(named.stream().map(LogicalSwitchPort::getName).sorted().toList())));
+    }
+    return named.stream().findFirst();
+  }
+
+  /** The addresses that the sender's switch returns for a name. */
+  private List<IpAddress> resolved(String name, PortEnd from) throws Obstacle {
+    var wanted = name.endsWith(".") ? name.substring(0, name.length() - 1) : name;
+    var addresses =
+        snapshot.get(LogicalSwitch.class, from.logicalSwitch()).stream()
+            .flatMap(row -> row.getDnsRecordsList().stream())
+            .flatMap(uuid -> snapshot.get(Dns.class, UUID.fromString(uuid)).stream())
+            .flatMap(dns -> dns.getRecordsMap().entrySet().stream())
+            .filter(record -> record.getKey().equalsIgnoreCase(wanted))
+            .flatMap(record -> Stream.of(record.getValue().split("[ ,]+", -1)))
+            .flatMap(text -> AddressText.address(text).stream())
+            .map(Addressing::ip)
+            .distinct()
+            .toList();
+    var families = addresses.stream().collect(Collectors.groupingBy(IpAddress::family));
+    for (var same : families.values()) {
+      if (same.size() > 1) {
+        throw new Obstacle(
+            "%s has several addresses; name one of them: %s"
+                .formatted(name, some(same.stream().map(IpAddress::text).toList())));
+      }
+    }
+    return addresses;
+  }
+
+  private Obstacle unknown(String name, String fault) {
+    for (var kind :
+        Map.of(
+                LogicalSwitch.class, "a switch",
+                LogicalRouter.class, "a router",
+                Chassis.class, "a host")
+            .entrySet()) {
+      if (!snapshot.named(Schema.rows().kind(kind.getKey()), name).isEmpty()) {
+        return new Obstacle(name + " is " + kind.getValue() + "; name a port or an address");
+      }
+    }
+    return new Obstacle(fault + SimilarNames.hint(name, names()));
+  }
+
+  private List<String> names() {
+    return snapshot.rows(LogicalSwitchPort.class).values().stream().map(Row::name).toList();
+  }
+
+  static String some(List<String> names) {
+    int most = 4;
+    return String.join(", ", names.subList(0, Math.min(most, names.size())))
+        + (names.size() > most ? ", …" : "");
+  }
+}

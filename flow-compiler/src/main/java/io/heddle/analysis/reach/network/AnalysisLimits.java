@@ -1,0 +1,50 @@
+package io.heddle.analysis.reach.network;
+
+import java.time.Duration;
+
+/** Limits of the analysis of all packets. */
+public final class AnalysisLimits {
+  /** Time for one question. */
+  public static final Duration TIME = Duration.ofSeconds(20);
+
+  /** Time for the first question of a kind, which builds the model that later ones only update. */
+  public static final Duration FIRST_TIME = Duration.ofMinutes(2);
+
+  /** Time that a commit waits for its check if all guards about packets only warn. */
+  public static final Duration WARNING_TIME = Duration.ofSeconds(5);
+
+  /** BDD nodes of one model, some 30 bytes each. They also take at most an eighth of the heap. */
+  public static final int NODES = 16_000_000;
+
+  /** Routers on one path. */
+  public static final int ROUTERS_ON_PATH = 16;
+
+  /** Routers on all paths from one router's port to one destination. */
+  public static final int ROUTERS_ON_ALL_PATHS = 20_000;
+
+  /** Sentences in a plan. */
+  public static final int CHANGES = 100;
+
+  /** Pairs of a switch and a destination, and pairs of groups, that a plan compares. */
+  public static final int COMPARISONS = 30_000;
+
+  /** Pairs of groups whose replies a plan compares. */
+  public static final int REPLY_COMPARISONS = 2_000;
+
+  /** ACLs that one verification lists. */
+  public static final int UNUSED_ACLS = 1_000;
+
+  /**
+   * Time that the model for checks of commits stays in memory after a question, if there are no
+   * guards.
+   */
+  public static final Duration IDLE = Duration.ofMinutes(10);
+
+  /** Time after a start, and after work of the compiler, before the model for plans is built. */
+  public static final Duration WARM_UP_DELAY = Duration.ofSeconds(10);
+
+  /** Switches of a network whose model for plans is built before the first plan. */
+  public static final int WARM_UP_SWITCHES = 2_000;
+
+  private AnalysisLimits() {}
+}

@@ -1,0 +1,46 @@
+package io.heddle.analysis.trace;
+
+import io.heddle.framework.flow.Action;
+import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.IpAddress;
+import io.heddle.framework.flow.Translation.Kind;
+import io.heddle.framework.packet.MisplacedChecksum;
+import io.heddle.framework.packet.Packet;
+
+/**
+ * The ways in which the datapaths' connection tracking differs. Where a host has not reported its
+ * datapath, the tracer translates only the packets that Linux translates.
+ *
+ * @param userspace whether the host has reported that it uses the userspace datapath
+ * @param misplacesChecksums whether it may have the fault {@link MisplacedChecksum}
+ */
+record TrackingDatapath(boolean userspace, boolean misplacesChecksums) {
+  /**
+   * Whether an action translates a packet of a connection. Before the first reply, Linux does so
+   * only if the action names the translated end (nf_ct_nat in net/netfilter/nf_nat_ovs.c).
+   */
+  boolean translates(Action.Ct ct, boolean replied) {
+    return ct.translation()
+        .filter(how -> userspace || replied || how.kind() != Kind.EXISTING)
+        .isPresent();
+  }
+
+  /**
+   * Whether an action translates an ICMP error about a connection. In the connection's original
+   * direction, Linux does so only if the action commits.
+   */
+  boolean translatesError(Action.Ct ct, boolean isReply) {
+    return ct.translation().isPresent() && (userspace || isReply || ct.commit());
+  }
+
+  /**
+   * Returns an ICMP error with another address in its own header.
+   *
+   * @param protocol that of the connection
+   */
+  Packet translate(Packet error, Field address, IpAddress to, int protocol) {
+    return misplacesChecksums
+        ? MisplacedChecksum.translate(error, address, to.bits(), protocol)
+        : error.with(address, to.bits());
+  }
+}

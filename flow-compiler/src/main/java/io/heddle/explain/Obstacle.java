@@ -1,8 +1,0 @@
-package io.heddle.explain;
-
-/** Why a packet does not get through, in a sentence without its full stop. */
-final class Obstacle extends Exception {
-  Obstacle(String sentence) {
-    super(sentence);
-  }
-}

@@ -1,0 +1,55 @@
+package io.heddle.framework.expression;
+
+import io.heddle.framework.flow.Field;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+
+/** Resolves the names in an expression. */
+public interface Names {
+  /** For expressions without names. */
+  Names NONE =
+      new Names() {
+        @Override
+        public OptionalInt port(String name) {
+          return OptionalInt.empty();
+        }
+
+        @Override
+        public Optional<List<Member>> addressSet(String name) {
+          return Optional.empty();
+        }
+      };
+
+  /** Key of a logical port; empty if the port does not exist, so that no packet can match. */
+  OptionalInt port(String name);
+
+  /**
+   * Members of an address set; empty if the set does not exist. Addresses of another kind than the
+   * field that they are compared with match nothing.
+   */
+  Optional<List<Member>> addressSet(String name);
+
+  /**
+   * Whether {@link Product}s may refer to the address set by its name where possible ({@link
+   * Product.Members}), so that they do not depend on its members. The set must exist.
+   */
+  default boolean open(String addressSet) {
+    return false;
+  }
+
+  /** Names of the ports in a port group; empty if the group does not exist. */
+  default Optional<List<String>> portGroup(String name) {
+    return Optional.empty();
+  }
+
+  /** Whether the chassis that the expression is converted for has a port. */
+  default boolean resident(String port) {
+    return false;
+  }
+
+  /** Why packets never have a value in the field here; empty if they may have one. */
+  default Optional<String> absent(Field field) {
+    return Optional.empty();
+  }
+}

@@ -1,0 +1,192 @@
+package io.heddle.framework.pipeline;
+
+import com.google.common.collect.Sets;
+import io.heddle.framework.flow.IpAddress;
+import io.heddle.framework.flow.StatefulActions.NatRule;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+
+/**
+ * Finds the connections of one zone whose translation is outdated after a change of NAT rules. A
+ * {@link NatRule} also describes such connections: those that it would have begun.
+ */
+public final class NatChanges {
+  /** Beyond these, connections end whatever their other end is, because each request takes long. */
+  private static final int REMOTE_ADDRESSES = 64;
+
+  /**
+   * The addresses by which a switch finds connections; empty for any. It cannot compare prefixes.
+   */
+  public record Filter(
+      int zone,
+      Optional<IpAddress> source,
+      Optional<IpAddress> destination,
+      Optional<IpAddress> replySource,
+      Optional<IpAddress> replyDestination) {}
+
+  private NatChanges() {}
+
+  /** Returns the connections that would get another result if they began now. */
+  public static List<NatRule> outdated(Set<NatRule> before, Set<NatRule> after) {
+    var outdated = new ArrayList<NatRule>();
+    for (var removed : Sets.difference(before, after)) {
+      if (!alwaysGetTheirResult(removed, deciders(removed, removed.rank(), after))) {
+        outdated.add(removed);
+        if (removed.leaving() && removed.result().isEmpty()) {
+          // A distributed router stores an exempted connection only by its first reply.
+          outdated.add(part(removed, false, removed, removed.remote(), removed.rank()));
+        }
+      }
+    }
+    for (var added : Sets.difference(after, before)) {
+      for (var former : deciders(added, added.rank(), before)) {
+        if (!agree(former, added)) {
+          var narrow = added.length() > former.length() ? added : former;
+          outdated.add(
+              part(
+                  former,
+                  former.leaving(),
+                  narrow,
+                  added.remote().or(former::remote),
+                  added.rank()));
+        }
+      }
+    }
+    if (outdated.stream().filter(one -> one.remote().isPresent()).count() > REMOTE_ADDRESSES) {
+      outdated.replaceAll(one -> part(one, one.leaving(), one, Optional.empty(), one.rank()));
+    }
+    return outdated;
+  }
+
+  /** Returns the narrowest filter for some connections. */
+  public static Filter filter(NatRule connections) {
+    var own = Optional.of(connections.network()).filter(any -> isSingle(connections));
+    var result = connections.result().or(() -> own);
+    return connections.leaving()
+        ? new Filter(connections.zone(), own, connections.remote(), Optional.empty(), result)
+        : new Filter(connections.zone(), connections.remote(), own, result, Optional.empty());
+  }
+
+  /** Whether the {@link #filter} also finds connections that the present rules begin. */
+  public static boolean hitsValid(NatRule connections, Collection<NatRule> rules) {
+    var result = connections.result();
+    if (!isSingle(connections)) {
+      return result.isEmpty() || rules.stream().anyMatch(rule -> rule.result().equals(result));
+    }
+    var deciders = deciders(connections, Integer.MAX_VALUE, rules);
+    return deciders.stream().anyMatch(rule -> rule.result().equals(result))
+        || (result.isEmpty() && deciders.stream().noneMatch(rule -> covers(rule, connections)));
+  }
+
+  /** Splits connections by their sources if one {@link #filter} would also find valid ones. */
+  public static List<NatRule> narrowed(
+      NatRule connections,
+      Collection<NatRule> rules,
+      Function<NatRule, Optional<List<IpAddress>>> sources) {
+    if (isSingle(connections) || !hitsValid(connections, rules)) {
+      return List.of(connections);
+    }
+    return sources
+        .apply(connections)
+        .map(all -> all.stream().map(ip -> at(ip, connections)).toList())
+        .orElse(List.of(connections));
+  }
+
+  /**
+   * The external address of some connections if no rule has it any more. Another router may get it,
+   * so the connections of all protocols end.
+   */
+  public static Optional<IpAddress> released(NatRule connections, Collection<NatRule> rules) {
+    var address = external(connections);
+    return address.filter(
+        any -> rules.stream().map(NatChanges::external).noneMatch(address::equals));
+  }
+
+  public static boolean contains(NatRule rule, IpAddress ip) {
+    return ip.family() == rule.network().family()
+        && ip.network(rule.length()).equals(rule.network().network(rule.length()));
+  }
+
+  private static Optional<IpAddress> external(NatRule rule) {
+    return rule.result().map(result -> rule.leaving() ? result : rule.network());
+  }
+
+  private static NatRule at(IpAddress ip, NatRule of) {
+    return new NatRule(
+        of.zone(),
+        of.owned(),
+        of.leaving(),
+        ip,
+        ip.family().width(),
+        of.remote(),
+        of.rank(),
+        of.condition(),
+        of.result(),
+        of.ports());
+  }
+
+  private static boolean alwaysGetTheirResult(NatRule connections, List<NatRule> deciders) {
+    return deciders.stream().allMatch(rule -> agree(rule, connections))
+        && (connections.result().isEmpty()
+            || deciders.stream().anyMatch(rule -> covers(rule, connections)));
+  }
+
+  /** The rules up to a rank that may apply to some of the connections. */
+  private static List<NatRule> deciders(NatRule connections, int rank, Collection<NatRule> rules) {
+    var rivals =
+        rules.stream().filter(rule -> rule.rank() <= rank && overlap(rule, connections)).toList();
+    int lowest =
+        rivals.stream()
+            .filter(rule -> covers(rule, connections))
+            .map(NatRule::rank)
+            .max(Comparator.naturalOrder())
+            .orElse(Integer.MIN_VALUE);
+    return rivals.stream().filter(rule -> rule.rank() >= lowest).toList();
+  }
+
+  private static boolean overlap(NatRule one, NatRule other) {
+    int length = Math.min(one.length(), other.length());
+    return one.leaving() == other.leaving()
+        && one.network().family() == other.network().family()
+        && (one.remote().isEmpty()
+            || other.remote().isEmpty()
+            || one.remote().equals(other.remote()))
+        && one.network().network(length).equals(other.network().network(length));
+  }
+
+  /** Whether a rule that overlaps the connections selects all of them. */
+  private static boolean covers(NatRule rule, NatRule connections) {
+    return rule.condition() == 0
+        && rule.length() <= connections.length()
+        && (rule.remote().isEmpty() || connections.remote().isPresent());
+  }
+
+  private static boolean agree(NatRule one, NatRule other) {
+    return one.result().equals(other.result()) && one.ports() == other.ports();
+  }
+
+  private static boolean isSingle(NatRule rule) {
+    return rule.length() == rule.network().family().width();
+  }
+
+  /** The connections with the result of one rule, in the network of another. */
+  private static NatRule part(
+      NatRule of, boolean leaving, NatRule in, Optional<IpAddress> remote, int rank) {
+    return new NatRule(
+        of.zone(),
+        of.owned(),
+        leaving,
+        in.network(),
+        in.length(),
+        remote,
+        rank,
+        of.condition(),
+        of.result(),
+        of.ports());
+  }
+}

@@ -1,0 +1,163 @@
+package io.heddle.framework.plan;
+
+import io.heddle.engine.Reads;
+import io.heddle.framework.flow.Flow;
+import io.heddle.model.bgp.Announcement;
+import io.heddle.model.problem.Impact;
+import io.heddle.model.problem.Problem;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.UnaryOperator;
+
+/**
+ * The output of a feature for one key: flows by layer, routes for BGP, and problems.
+ *
+ * @param decisions what flows decide, by cookie
+ */
+public record Emission(
+    Map<Layer, List<Flow>> flows,
+    Map<Long, Decision> decisions,
+    List<Announcement> announcements,
+    List<Problem> problems) {
+
+  /** Initial capacity; most outputs have one or two flows. */
+  private static final int FEW = 2;
+
+  public static final Emission NOTHING = new Emission(Map.of(), Map.of(), List.of(), List.of());
+
+  /** Collects the output of a feature. */
+  public static final class Sink {
+    // Lists are created with their first element, because most sinks stay empty.
+
+    private List<Flow> flows = List.of();
+
+    /** Layer of each flow. */
+    private List<Layer> layers = List.of();
+
+    private Map<Long, Decision> decisions = Map.of();
+
+    private List<Announcement> announcements = List.of();
+    private List<Problem> problems = List.of();
+
+    /** Null outside a query. */
+    private Object key;
+
+    /** Returns the output for one key. The sink is as new afterwards, also after an exception. */
+    <K> Emission collect(Feature.Emitter<K> emitter, K of, Reads reads) {
+      key = of;
+      try {
+        emitter.emit(of, reads, this);
+        return emission();
+      } finally {
+        key = null;
+        flows = List.of();
+        layers = List.of();
+        decisions = Map.of();
+        announcements = List.of();
+        problems = List.of();
+      }
+    }
+
+    public void flow(Layer layer, Flow flow) {
+      flow.checkShared();
+      if (flows.isEmpty()) {
+        flows = new ArrayList<>(FEW);
+        layers = new ArrayList<>(FEW);
+      }
+      layers.add(layer);
+      flows.add(flow);
+    }
+
+    /** Adds a flow of which traces and counters show what it decides. */
+    public void flow(Layer layer, Flow flow, Decision decision) {
+      flow(layer, flow);
+      if (decisions.isEmpty()) {
+        decisions = new HashMap<>(FEW);
+      }
+      decisions.put(flow.cookie(), decision);
+    }
+
+    /** Adds a route that each member sends to its BGP peers. */
+    public void announce(Announcement announcement) {
+      if (announcements.isEmpty()) {
+        announcements = new ArrayList<>(FEW);
+      }
+      announcements.add(announcement);
+    }
+
+    boolean hasFlows() {
+      return !flows.isEmpty();
+    }
+
+    /** What a flow that was added decides. */
+    public Optional<Decision> decision(Flow flow) {
+      return decisions.isEmpty()
+          ? Optional.empty()
+          : Optional.ofNullable(decisions.get(flow.cookie()));
+    }
+
+    /**
+     * Replaces the flows that were added. They keep their layers and decisions.
+     *
+     * @param change returns the same object for a flow that stays
+     */
+    @SuppressWarnings("ReferenceEquality") // Equality would compute the cookies of all flows.
+    public void change(UnaryOperator<Flow> change) {
+      for (int i = 0; i < flows.size(); i++) {
+        var before = flows.get(i);
+        var after = change.apply(before);
+        if (after != before) {
+          flows.set(i, after);
+          decision(before).ifPresent(decision -> decisions.put(after.cookie(), decision));
+        }
+      }
+    }
+
+    /** Adds a problem of the usual impact: one port, rule or service does not work. */
+    public void problem(String kind, String name, String message) {
+      problem(Impact.FAILURE, kind, name, message);
+    }
+
+    /**
+     * @param message what is wrong, and what to do about it
+     */
+    public void problem(Impact impact, String kind, String name, String message) {
+      if (problems.isEmpty()) {
+        problems = new ArrayList<>(1);
+      }
+      var row = key instanceof UUID uuid ? Optional.of(uuid) : Optional.<UUID>empty();
+      problems.add(new Problem(kind, name, message, impact, row));
+    }
+
+    Emission emission() {
+      return flows.isEmpty() && announcements.isEmpty() && problems.isEmpty()
+          ? NOTHING
+          : new Emission(
+              byLayer(), Map.copyOf(decisions), List.copyOf(announcements), List.copyOf(problems));
+    }
+
+    private Map<Layer, List<Flow>> byLayer() {
+      int same = 1;
+      while (same < layers.size() && layers.get(same).equals(layers.get(0))) {
+        same++;
+      }
+      if (same == flows.size()) {
+        return Map.of(layers.get(0), same == 1 ? List.of(flows.get(0)) : List.copyOf(flows));
+      }
+      if (flows.size() == 2) {
+        return Map.of(layers.get(0), List.of(flows.get(0)), layers.get(1), List.of(flows.get(1)));
+      }
+      var all = new LinkedHashMap<Layer, List<Flow>>();
+      for (int i = 0; i < flows.size(); i++) {
+        all.computeIfAbsent(layers.get(i), l -> new ArrayList<>(FEW)).add(flows.get(i));
+      }
+      all.replaceAll((layer, list) -> List.copyOf(list));
+      return Map.copyOf(all);
+    }
+  }
+}

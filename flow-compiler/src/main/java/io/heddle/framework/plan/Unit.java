@@ -1,0 +1,62 @@
+package io.heddle.framework.plan;
+
+import io.heddle.framework.flow.Flow;
+import java.lang.ref.WeakReference;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * The flows of one feature for one subject, the smallest part of a plan that changes as a whole.
+ * All chassis share one object per unit, and units are compared by identity.
+ */
+public final class Unit {
+  private final UnitKey key;
+  private final List<Flow> flows;
+  private final Map<Long, Decision> decisions;
+
+  /** Null until the unit is sent. Weak, because the bytes would double the memory of its flows. */
+  private volatile WeakReference<Object> encoded;
+
+  public Unit(UnitKey key, List<Flow> flows, Map<Long, Decision> decisions) {
+    this.key = key;
+    this.flows = List.copyOf(flows);
+    this.decisions = Map.copyOf(decisions);
+  }
+
+  /** Creates a unit whose flows decide nothing that people ask about. */
+  public Unit(UnitKey key, List<Flow> flows) {
+    this(key, flows, Map.of());
+  }
+
+  public UnitKey key() {
+    return key;
+  }
+
+  public List<Flow> flows() {
+    return flows;
+  }
+
+  /** What flows decide, by cookie; may contain flows of the same subject in other layers. */
+  public Map<Long, Decision> decisions() {
+    return decisions;
+  }
+
+  /** What one of the unit's flows decides. */
+  public Optional<Decision> decision(Flow flow) {
+    return decisions.isEmpty()
+        ? Optional.empty()
+        : Optional.ofNullable(decisions.get(flow.cookie()));
+  }
+
+  /** Returns the encoded flows, which switches share that get the unit at about the same time. */
+  public <T> T encoded(Class<T> type, Function<Unit, T> encoder) {
+    var bytes = encoded == null ? null : encoded.get();
+    if (bytes == null) {
+      bytes = encoder.apply(this);
+      encoded = new WeakReference<>(bytes);
+    }
+    return type.cast(bytes);
+  }
+}
