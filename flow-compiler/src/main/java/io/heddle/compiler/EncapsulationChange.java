@@ -14,6 +14,7 @@ import io.heddle.model.store.Edit;
 import io.heddle.model.store.Store;
 import io.heddle.runtime.PeriodicWriter;
 import io.heddle.runtime.Scheduler;
+import io.heddle.runtime.Timings;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.Operation;
 import io.heddle.v1.SharedTunnel;
@@ -47,7 +48,7 @@ public final class EncapsulationChange implements AutoCloseable {
    * How long a tunnel stays after all switches have the flows that replace it. Open vSwitch updates
    * its cached flows later than it confirms new ones.
    */
-  static final Duration GRACE = Duration.ofSeconds(2);
+  static final Duration GRACE = Timings.REVALIDATION.multipliedBy(4);
 
   /** A use of a tunnel, identified by the revision that began it. */
   private record Begun(UUID row, long version) {}

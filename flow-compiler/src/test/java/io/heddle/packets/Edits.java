@@ -62,6 +62,12 @@ public final class Edits {
     return operations;
   }
 
+  /** Reads "KIND FIELD=VALUE…". */
+  public static Message value(String text) {
+    var words = new WordReader(text);
+    return AnyRow.read(AnyRow.kind(words.word("a kind")), words).value();
+  }
+
   /** Rows do not say what has failed. */
   private static List<List<Operation>> notInRows(WordReader words) {
     while (words.more()) {

@@ -148,6 +148,18 @@ final class Constants {
       return Duration.of(
           (Long) value(call.getArguments().get(0), file),
           ChronoUnit.valueOf(unit.toUpperCase(Locale.ROOT)));
+    } else if (tree instanceof MethodInvocationTree call
+        && call.getMethodSelect() instanceof MemberSelectTree method
+        && value(method.getExpression(), file) instanceof Duration base) {
+      long number = (Long) value(call.getArguments().get(0), file);
+      return switch (method.getIdentifier().toString()) {
+        case "multipliedBy" -> base.multipliedBy(number);
+        case "dividedBy" -> base.dividedBy(number);
+        case "plusSeconds" -> base.plusSeconds(number);
+        case "minusSeconds" -> base.minusSeconds(number);
+        case "plusMinutes" -> base.plusMinutes(number);
+        default -> throw new IllegalArgumentException("cannot evaluate " + tree + " in " + file);
+      };
     }
     throw new IllegalArgumentException("cannot evaluate " + tree + " in " + file);
   }

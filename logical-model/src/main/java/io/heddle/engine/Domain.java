@@ -2,8 +2,10 @@ package io.heddle.engine;
 
 import com.google.protobuf.Message;
 import io.heddle.engine.Relation.Pair;
+import io.heddle.model.schema.Index;
 import io.heddle.model.schema.Kind;
 import io.heddle.model.schema.Schema;
+import io.heddle.v1.LogicalSwitchPort;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -23,6 +25,9 @@ public sealed interface Domain<K> {
    */
   record Rows(Kind kind, Predicate<Message> test, Optional<Relation<Once, ?>> gate)
       implements Domain<UUID> {}
+
+  /** The rows with a value in an index that is a key of a relation. */
+  record Indexed(Index index, Relation<String, ?> values) implements Domain<UUID> {}
 
   /** Each key for which a relation has values. */
   record Keys<K>(Relation<K, ?> relation) implements Domain<K> {}
@@ -45,6 +50,12 @@ public sealed interface Domain<K> {
   /** All rows of a kind while a relation has values, and otherwise none. */
   static Domain<UUID> rowsWhile(Relation<Once, ?> gate, Class<? extends Message> type) {
     return new Rows(Schema.rows().kind(type), row -> true, Optional.of(gate));
+  }
+
+  /** The ports of the switches that are keys of a relation. Other ports cost no cell. */
+  static Domain<UUID> portsOf(Relation<String, ?> switches) {
+    return new Indexed(
+        Schema.rows().kind(LogicalSwitchPort.class).index("logical_switch"), switches);
   }
 
   static <K> Domain<K> keys(Relation<K, ?> relation) {

@@ -1,5 +1,7 @@
 package io.heddle.engine;
 
+import io.heddle.model.schema.Index;
+import io.heddle.model.schema.IndexKey;
 import io.heddle.model.schema.Kind;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Change;
@@ -38,6 +40,8 @@ final class DomainChanges {
       return of.gate().isEmpty() ? List.of(of.kind()) : List.of(of.kind(), of.gate().get());
     } else if (domain instanceof Domain.Keys<?> keys) {
       return List.of(keys.relation());
+    } else if (domain instanceof Domain.Indexed of) {
+      return List.of(of.index().kind(), of.values());
     }
     return domain instanceof Domain.Answers<?, ?> answers ? List.of(answers.facts()) : List.of();
   }
@@ -59,6 +63,8 @@ final class DomainChanges {
   void in(Domain<?> domain, BiConsumer<Object, Boolean> each) {
     if (domain instanceof Domain.Rows of) {
       inRows(of, each);
+    } else if (domain instanceof Domain.Indexed of) {
+      inIndex(of.index(), relations.get(of.values()), each);
     } else if (domain instanceof Domain.Keys<?> keys) {
       relations.get(keys.relation()).forEachKeyChange(each);
     } else if (domain instanceof Domain.Answers<?, ?> answers) {
@@ -84,6 +90,17 @@ final class DomainChanges {
       if (exists || arrival.existed()) {
         each.accept(arrival.uuid(), exists);
       }
+    }
+  }
+
+  private void inIndex(Index index, RelationState values, BiConsumer<Object, Boolean> each) {
+    values.forEachKeyChange(
+        (value, exists) ->
+            now.index(new IndexKey(index.kind(), index.name(), (String) value))
+                .forEach(uuid -> each.accept(uuid, exists)));
+    for (var arrival : rows.getOrDefault(index.kind(), List.of())) {
+      var value = arrival.row().map(row -> index.key(row.value()).value());
+      each.accept(arrival.uuid(), value.isPresent() && !values.of(value.get()).isEmpty());
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.heddle.engine;
 
+import io.heddle.model.schema.Kind;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
 import java.util.ArrayList;
@@ -29,6 +30,7 @@ public final class Engine {
   /** Approximate number of cells per row. */
   private static final int CELLS_PER_ROW = 12;
 
+  private final boolean ofPart;
   private final Graph graph = new Graph();
   private final Map<Relation<?, ?>, RelationState> relations = new LinkedHashMap<>();
   private final Map<Facts<?, ?>, RelationUpdater> updaters = new HashMap<>();
@@ -51,6 +53,19 @@ public final class Engine {
    */
   public Engine(
       List<Relation<?, ?>> relations, List<Partition<?>> partitions, List<Roots<?, ?>> families) {
+    this(relations, partitions, families, false);
+  }
+
+  /**
+   * @param ofPart whether it serves a {@link LiveQuery}, which sees status columns and reads few
+   *     rows
+   */
+  Engine(
+      List<Relation<?, ?>> relations,
+      List<Partition<?>> partitions,
+      List<Roots<?, ?>> families,
+      boolean ofPart) {
+    this.ofPart = ofPart;
     this.partitions = partitions;
     var listed = Set.copyOf(relations);
     relations.forEach(relation -> addRelation(relation, listed));
@@ -105,17 +120,19 @@ public final class Engine {
    * @return the roots whose answers have changed
    */
   public List<Changed<?>> update(Snapshot next, Collection<Change> changes) {
-    var rows = new VisibleRows(next);
+    var rows = new VisibleRows(next, ofPart);
     graph.moveTo(rows);
-    if (graph.queriesRun() == 0) {
+    if (graph.queriesRun() == 0 && !ofPart) {
       graph.expect(CELLS_PER_ROW * changes.size());
     }
     var arrivals = new DomainChanges(rows, relations, updaters);
     for (var change : changes) {
       change.forEachMove(graph.indexesRead(change.kind()), graph::touch);
-      if (VisibleRows.shows(change)) {
+      if (rows.shows(change)) {
         touch(change);
-        arrivals.add(change);
+        if (hasDomain(change.kind())) {
+          arrivals.add(change);
+        }
       }
     }
     arrivals.kinds().forEach(this::schedule);
@@ -129,7 +146,7 @@ public final class Engine {
     endings.clear();
     graph.sweep();
     // Drops the copies of rows.
-    graph.moveTo(new VisibleRows(next));
+    graph.moveTo(new VisibleRows(next, ofPart));
     return result;
   }
 
@@ -147,6 +164,11 @@ public final class Engine {
   /** Lets the next update drop the answer of {@link #ask}, and all that only this query read. */
   public void release(Query<?> query) {
     graph.abandon(query);
+  }
+
+  /** Whether rows of a kind are the keys of a domain. */
+  boolean hasDomain(Kind kind) {
+    return feeds.watches(kind) || families.watches(kind);
   }
 
   private void addRelation(Relation<?, ?> relation, Set<Relation<?, ?>> listed) {
@@ -214,7 +236,7 @@ public final class Engine {
   }
 
   private void touch(Change change) {
-    graph.rows(change.kind()).touch(change);
+    graph.cells(change.kind()).touch(change);
     if (change.before().isPresent() != change.after().isPresent()) {
       graph.touch(change.kind());
     }

@@ -1,6 +1,7 @@
 package io.heddle.engine;
 
 import com.google.protobuf.Message;
+import io.heddle.model.schema.AllRows;
 import io.heddle.model.schema.IndexKey;
 import io.heddle.model.schema.Kind;
 import io.heddle.model.schema.Row;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
 /** All cells; runs the queries over them. */
@@ -43,6 +45,13 @@ final class Graph implements Reads {
     }
   }
 
+  private record Shared<K, V>(BiFunction<K, AllRows, V> function, K key) implements Query<V> {
+    @Override
+    public V answer(Reads reads) {
+      return function.apply(key, reads);
+    }
+  }
+
   record PartKey(Partition<?> partition, Object node) {}
 
   record MembersKey(Partition<?> partition, Object least) {}
@@ -58,7 +67,7 @@ final class Graph implements Reads {
   private final Map<Kind, Set<String>> indexesRead = new HashMap<>();
 
   private final List<Cell> orphans = new ArrayList<>();
-  private VisibleRows snapshot = new VisibleRows(Snapshot.empty());
+  private VisibleRows snapshot = new VisibleRows(Snapshot.empty(), false);
 
   /**
    * Reads of the queries that are running, those of the innermost query last. May contain a cell
@@ -106,7 +115,7 @@ final class Graph implements Reads {
     cells.find(key).ifPresent(Cell::touch);
   }
 
-  RowCells rows(Kind kind) {
+  RowCells cells(Kind kind) {
     return rows.computeIfAbsent(kind, first -> new RowCells());
   }
 
@@ -216,7 +225,7 @@ final class Graph implements Reads {
 
   @Override
   public Optional<Row> row(Kind kind, UUID uuid) {
-    read(rows(kind).of(uuid));
+    read(cells(kind).of(uuid));
     return snapshot.row(kind, uuid);
   }
 
@@ -230,7 +239,7 @@ final class Graph implements Reads {
   @Override
   public List<Row> rows(Class<? extends Message> type, String index, String value) {
     var key = new IndexKey(Schema.rows().kind(type), index, value);
-    read(rows(key.kind()).of(key));
+    read(cells(key.kind()).of(key));
     var found = new ArrayList<Row>(1);
     snapshot.index(key).forEach(uuid -> snapshot.row(key.kind(), uuid).ifPresent(found::add));
     return found;
@@ -253,6 +262,11 @@ final class Graph implements Reads {
     @SuppressWarnings("unchecked")
     var answer = (V) memo.held();
     return answer;
+  }
+
+  @Override
+  public <K, V> V shared(BiFunction<K, AllRows, V> function, K key) {
+    return ask(new Shared<>(function, key));
   }
 
   @Override

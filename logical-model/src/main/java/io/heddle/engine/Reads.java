@@ -1,11 +1,12 @@
 package io.heddle.engine;
 
 import com.google.protobuf.Message;
+import io.heddle.model.schema.AllRows;
 import io.heddle.model.schema.IndexKey;
 import io.heddle.model.schema.Kind;
 import io.heddle.model.schema.Row;
-import io.heddle.model.schema.RowSource;
 import io.heddle.model.schema.Schema;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -16,7 +17,8 @@ import java.util.stream.Stream;
  * The only data that a query may read. Each read is recorded, also if it found nothing, and the
  * query runs again when the result of a read has changed.
  */
-public interface Reads extends RowSource {
+public interface Reads extends AllRows {
+  @Override
   Optional<Row> row(Kind kind, UUID uuid);
 
   Set<UUID> index(IndexKey key);
@@ -68,7 +70,14 @@ public interface Reads extends RowSource {
     return all(Schema.rows().kind(type));
   }
 
-  /** The values of all rows of a kind. */
+  @Override
+  default Map<UUID, Row> rows(Kind kind) {
+    var rows = new LinkedHashMap<UUID, Row>();
+    all(kind).forEach(uuid -> rows.put(uuid, row(kind, uuid).orElseThrow()));
+    return rows;
+  }
+
+  @Override
   default <T extends Message> Stream<T> values(Class<T> type) {
     return all(type).stream().flatMap(uuid -> get(type, uuid).stream());
   }

@@ -21,8 +21,9 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * The rows of a snapshot as queries see them: without the status that the controller reports to
- * clients. No answer can depend on these columns, so their changes need not run any query.
+ * The rows of a snapshot as queries see them. The compiler gets them without the status that the
+ * controller reports to clients. No answer can depend on these columns, so their changes need not
+ * run any query.
  */
 final class VisibleRows {
   /** The columns that remain, for each kind with a status. */
@@ -41,17 +42,19 @@ final class VisibleRows {
                   "hv_cfg_timestamp")));
 
   private final Snapshot snapshot;
+  private final Map<Kind, List<Column>> visible;
 
   /** Several queries read a row in the same update. */
   private final Map<Kind, Map<UUID, Optional<Row>>> copies = new HashMap<>();
 
-  VisibleRows(Snapshot snapshot) {
+  VisibleRows(Snapshot snapshot, boolean withStatus) {
+    this.visible = withStatus ? Map.of() : VISIBLE;
     this.snapshot = snapshot;
   }
 
   /** Whether queries can tell the two sides of a change apart. */
-  static boolean shows(Change change) {
-    var columns = VISIBLE.get(change.kind());
+  boolean shows(Change change) {
+    var columns = visible.get(change.kind());
     if (columns == null || change.before().isEmpty() || change.after().isEmpty()) {
       return true;
     }
@@ -62,7 +65,7 @@ final class VisibleRows {
   }
 
   Optional<Row> row(Kind kind, UUID uuid) {
-    var columns = VISIBLE.get(kind);
+    var columns = visible.get(kind);
     return columns == null
         ? snapshot.row(kind, uuid)
         : copies

@@ -32,7 +32,7 @@ public final class JoinQueue {
 
   /** Creates a queue for other work of joining hosts, with its own limit. */
   public JoinQueue(int turns) {
-    this.turns = turns;
+    this.turns = Threshold.JOINING_HOSTS.of(turns);
   }
 
   /**
@@ -44,6 +44,9 @@ public final class JoinQueue {
     var turn = new Turn(begin);
     synchronized (this) {
       waiting.add(turn);
+      if (running.size() >= turns) {
+        RareBranch.JOIN_QUEUE_FULL.reach();
+      }
     }
     proceed();
     return turn;

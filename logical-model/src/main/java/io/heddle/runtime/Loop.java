@@ -35,6 +35,11 @@ public interface Loop extends Executor, AutoCloseable {
     offer(task);
   }
 
+  /** Returns an executor that runs each task after a delay. */
+  default Executor delayed(Duration delay) {
+    return task -> after(delay, task);
+  }
+
   /** Runs a task after each pause. */
   default Timer every(Duration pause, Runnable task) {
     return repeat(pause, pause, task);

@@ -4,9 +4,9 @@ import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
 import io.heddle.openflow.wire.ChannelEnd;
 import io.heddle.runtime.Scheduler;
+import io.heddle.runtime.Timings;
 import io.heddle.tls.TlsFailure;
 import io.heddle.tls.TlsPeer;
-import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -18,7 +18,6 @@ import java.util.Set;
  * problems stay visible for a while after they end.
  */
 final class ConnectionProblems {
-  private static final Duration LIFE = Duration.ofSeconds(60);
 
   /**
    * Limit on remembered problems, so that repeated connections cannot fill the problem list. The
@@ -90,7 +89,7 @@ final class ConnectionProblems {
   void forgetOld() {
     long now = scheduler.nanos();
     since.entrySet().stream()
-        .filter(e -> now - e.getValue() > LIFE.toNanos())
+        .filter(e -> now - e.getValue() > Timings.REPORTED.toNanos())
         .map(Map.Entry::getKey)
         .toList()
         .forEach(this::forget);

@@ -3,6 +3,7 @@ package io.heddle.openflow;
 import io.heddle.framework.punt.PacketInReceiver;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
+import io.heddle.runtime.Timings;
 import io.heddle.v1.Controller;
 import java.time.Duration;
 import java.util.OptionalLong;
@@ -21,13 +22,13 @@ final class Deputies {
   static final Duration NEXT = Duration.ofMillis(600);
 
   /** Time between receipts without packets, while switches need heartbeats. */
-  static final Duration PULSE = Duration.ofSeconds(4);
+  static final Duration PULSE = Timings.HEARTBEAT.multipliedBy(4);
 
   /**
    * Time limit for any receipt while switches need heartbeats; shorter than they send copies of DNS
    * queries.
    */
-  static final Duration SILENCE = Duration.ofSeconds(8);
+  static final Duration SILENCE = PULSE.multipliedBy(2);
 
   private final ChassisDirectory directory;
   private final PacketInReceiver receiver;

@@ -15,7 +15,7 @@ import io.heddle.openflow.wire.SwitchSockets;
 import io.heddle.runtime.Loop;
 import io.heddle.runtime.Pool;
 import io.heddle.runtime.Scheduler;
-import java.time.Duration;
+import io.heddle.runtime.Timings;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
@@ -27,7 +27,6 @@ import java.util.function.Function;
  * refused flows.
  */
 public final class OpenflowSouthbound implements OpenflowSessions, CounterReader, AutoCloseable {
-  private static final Duration TIME_TO_END = Duration.ofSeconds(5);
 
   /** Threads that encode and compare flows; they never wait for a switch. */
   private static final int WORKERS = Math.max(2, Runtime.getRuntime().availableProcessors());
@@ -97,7 +96,7 @@ public final class OpenflowSouthbound implements OpenflowSessions, CounterReader
   /** Tasks that arrive later, from the network or a plan, are discarded. */
   private void finishPools() {
     var unused = puntPool.finish();
-    scheduler.await(pool.finish(), TIME_TO_END);
+    scheduler.await(pool.finish(), Timings.CLOSING);
   }
 
   /** Returns the open port, for settings that take any free port. */
@@ -128,11 +127,11 @@ public final class OpenflowSouthbound implements OpenflowSessions, CounterReader
     }
     closed = true;
     progress.hosts().closed(ConnectedHosts.Protocol.OPENFLOW);
-    board.leave(TIME_TO_END);
+    board.leave(Timings.CLOSING);
     clock.close();
     subscription.close();
     listening.close();
-    board.end(TIME_TO_END);
+    board.end(Timings.CLOSING);
     finishPools();
   }
 }

@@ -2,6 +2,7 @@ package io.heddle.ovsdb;
 
 import io.heddle.model.problem.Problem;
 import io.heddle.runtime.Scheduler;
+import io.heddle.runtime.Timings;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -12,7 +13,7 @@ import java.util.Map;
  */
 final class DroppedConnections {
   /** How long each problem is reported. */
-  static final Duration TOLD = Duration.ofSeconds(60);
+  static final Duration TOLD = Timings.REPORTED;
 
   /** Limit on remembered problems; the oldest is removed first. */
   static final int REMEMBERED = 100;

@@ -21,6 +21,7 @@ import io.heddle.ovsdb.wire.OvsdbConnection;
 import io.heddle.ovsdb.wire.SocketAddresses;
 import io.heddle.runtime.Pool;
 import io.heddle.runtime.Scheduler;
+import io.heddle.runtime.Timings;
 import io.heddle.tls.TlsFailure;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.Encap;
@@ -67,7 +68,7 @@ public final class OvsdbSouthbound implements OvsdbHosts, AutoCloseable {
       Set.of(Chassis.class, Encap.class, SharedTunnel.class, PortBinding.class);
 
   private static final Duration SWEEP = Duration.ofSeconds(1);
-  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
+
   private static final String ABSENT = "ovsdb/absent";
   private static final String DROPPED = "ovsdb/dropped";
 
@@ -333,7 +334,7 @@ public final class OvsdbSouthbound implements OvsdbHosts, AutoCloseable {
     context.sessions().forEach(session -> session.close("Heddle is being stopped"));
     transport.close();
     context.timer().close();
-    scheduler.await(workers.finish(), CLOSE_TIMEOUT);
+    scheduler.await(workers.finish(), Timings.CLOSING);
     context.pending().close();
     context.sessions().forEach(HostSession::forgetProblems);
     context.problems().replace(ABSENT, List.of());

@@ -6,6 +6,7 @@ import io.heddle.model.counter.CounterReport;
 import io.heddle.model.counter.LivePath;
 import io.heddle.model.counter.SingleFlow;
 import io.heddle.runtime.Scheduler;
+import io.heddle.runtime.Timings;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -18,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class LiveCheck {
   /** Open vSwitch adds packets to the counters of flows up to half a second later. */
-  private static final Duration COUNTING = Duration.ofSeconds(1);
+  private static final Duration COUNTING = Timings.REVALIDATION.multipliedBy(2);
 
   private final List<Visit> visits;
   private final Question question;

@@ -11,11 +11,9 @@ import io.heddle.framework.topology.PortVlans;
 import io.heddle.model.gateway.AnnouncementPeriod;
 import io.heddle.model.gateway.PhysicalNetworks;
 import io.heddle.model.host.PortClaims;
-import io.heddle.model.host.ProviderPort;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.PortAddresses;
-import io.heddle.model.state.Change;
-import io.heddle.model.state.Snapshot;
+import io.heddle.model.schema.AllRows;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
@@ -23,7 +21,6 @@ import io.heddle.v1.PortBinding;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.stream.Stream;
 
 /**
  * The announcements of VMs and containers whose chassis connects their switch with a physical
@@ -32,7 +29,7 @@ import java.util.stream.Stream;
 final class AnnouncedVms {
   private AnnouncedVms() {}
 
-  static Optional<Announcement> of(UUID uuid, LogicalSwitchPort port, Snapshot snapshot) {
+  static Optional<Announcement> of(UUID uuid, LogicalSwitchPort port, AllRows snapshot) {
     return claim(port, snapshot)
         .map(claim -> UUID.fromString(claim.getChassis()))
         .filter(at -> PhysicalNetworks.uplink(at, port.getLogicalSwitch(), snapshot).isPresent())
@@ -50,7 +47,7 @@ final class AnnouncedVms {
                                 snapshot.get(Chassis.class, at).flatMap(AnnouncementPeriod::of))));
   }
 
-  private static Optional<PortBinding> claim(LogicalSwitchPort port, Snapshot snapshot) {
+  private static Optional<PortBinding> claim(LogicalSwitchPort port, AllRows snapshot) {
     return PortClaims.of(port, snapshot).holder().map(claim -> claim.as(PortBinding.class));
   }
 
@@ -67,7 +64,7 @@ final class AnnouncedVms {
    * apply and the VM gets no copy. It skips the flows of the interface, which would take it for a
    * sign of the VM itself.
    */
-  static Optional<Injection> sent(Packet packet, LogicalSwitchPort port, Snapshot snapshot) {
+  static Optional<Injection> sent(Packet packet, LogicalSwitchPort port, AllRows snapshot) {
     var in =
         snapshot.get(LogicalSwitch.class, UUID.fromString(port.getLogicalSwitch())).orElseThrow();
     return claim(port, snapshot)
@@ -98,50 +95,5 @@ final class AnnouncedVms {
                 port.getPortSecurityList().stream()
                     .anyMatch(text -> text.regionMatches(true, 0, mac, 0, mac.length())))
         .isPresent();
-  }
-
-  /** The ports of all switches with a physical network. */
-  static Stream<UUID> all(Snapshot snapshot) {
-    return snapshot
-        .values(LogicalSwitchPort.class, "type", ProviderPort.LOCALNET)
-        .flatMap(port -> inSwitch(port, snapshot));
-  }
-
-  /** The ports whose chassis may have got or lost a physical network with a change. */
-  static Stream<UUID> connected(Change change, Snapshot after) {
-    var sides = change.sides();
-    if (change.kind().type() == LogicalSwitchPort.class) {
-      return sides
-          .map(row -> row.as(LogicalSwitchPort.class))
-          .filter(AnnouncedVms::isUplink)
-          .flatMap(port -> inSwitch(port, after));
-    } else if (change.kind().type() != PortBinding.class) {
-      return Stream.of();
-    }
-    return sides
-        .map(row -> row.as(PortBinding.class))
-        .filter(
-            claim ->
-                withIndex("name", claim.getLogicalPort(), after)
-                    .flatMap(uuid -> after.get(LogicalSwitchPort.class, uuid).stream())
-                    .anyMatch(AnnouncedVms::isUplink))
-        .flatMap(claim -> after.values(PortBinding.class, "chassis", claim.getChassis()))
-        .map(PortBinding::getLogicalPort)
-        .flatMap(
-            name ->
-                Stream.concat(
-                    withIndex("name", name, after), withIndex("parent_name", name, after)));
-  }
-
-  private static boolean isUplink(LogicalSwitchPort port) {
-    return port.getType().equals(ProviderPort.LOCALNET);
-  }
-
-  private static Stream<UUID> inSwitch(LogicalSwitchPort port, Snapshot snapshot) {
-    return withIndex("logical_switch", port.getLogicalSwitch(), snapshot);
-  }
-
-  private static Stream<UUID> withIndex(String column, String value, Snapshot snapshot) {
-    return snapshot.index(LogicalSwitchPort.class, column, value).stream();
   }
 }

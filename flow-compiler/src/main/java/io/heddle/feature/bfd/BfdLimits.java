@@ -14,13 +14,10 @@ public final class BfdLimits {
   public static final int SESSIONS = 2_048;
 
   /** Shortest time between two checks for due packets. */
-  static final Duration TICK = Duration.ofMillis(10);
+  static final Duration TICK = SHORTEST_INTERVAL.dividedBy(10);
 
   /** If a check is late by this much, the member may have missed packets itself. */
-  static final Duration LATE = Duration.ofMillis(100);
-
-  /** Time between a commit and the update of sessions. */
-  static final Duration SETTLING = Duration.ofMillis(20);
+  static final Duration LATE = SHORTEST_INTERVAL;
 
   /**
    * How long a session that was up stays up at a new owner that has no connection to its switch

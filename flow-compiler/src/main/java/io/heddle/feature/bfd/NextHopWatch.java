@@ -1,7 +1,11 @@
 package io.heddle.feature.bfd;
 
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.SetMultimap;
+import io.heddle.engine.LiveQuery;
 import io.heddle.feature.bfd.BfdFrames.ReceivedDatagram;
 import io.heddle.feature.bfd.DesiredSession.Watch;
+import io.heddle.feature.bfd.DesiredSessions.Desired;
 import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.punt.ConnectedSwitches;
 import io.heddle.framework.punt.Injector;
@@ -10,21 +14,19 @@ import io.heddle.framework.punt.PacketInServices;
 import io.heddle.framework.punt.PuntedPacket;
 import io.heddle.model.cluster.MemberMessenger;
 import io.heddle.model.cluster.Ownership;
-import io.heddle.model.migration.Migrations;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
-import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.BatchWriter;
 import io.heddle.model.store.BatchWriter.Batches;
 import io.heddle.model.store.Edit;
 import io.heddle.model.store.Store;
 import io.heddle.runtime.Loop;
+import io.heddle.runtime.RareBranch;
 import io.heddle.runtime.Scheduler;
 import io.heddle.runtime.Timer;
+import io.heddle.runtime.Timings;
 import io.heddle.v1.Bfd;
-import io.heddle.v1.Chassis;
-import io.heddle.v1.Migration;
 import io.heddle.v1.Operation;
 import java.time.Duration;
 import java.util.HashMap;
@@ -59,6 +61,11 @@ public final class NextHopWatch implements PacketInHandler {
 
   /** A session that this member keeps. */
   private record RunningSession(Watch watch, BfdSession session, FlapDamping damping) {
+    PacketSource source() {
+      return new PacketSource(
+          watch.link().routerDatapath(), watch.link().routerPort(), watch.peer());
+    }
+
     RunningSession with(Watch other) {
       return new RunningSession(other, session, damping);
     }
@@ -76,10 +83,10 @@ public final class NextHopWatch implements PacketInHandler {
   private final Loop loop;
 
   // Guarded by this.
-  private final DesiredSessions desiredSessions = new DesiredSessions();
+  private final LiveQuery<UUID, Desired> desired = DesiredSessions.query();
   private final SessionLimit sessionLimit = new SessionLimit(BfdLimits.SESSIONS);
   private final Map<UUID, RunningSession> running = new HashMap<>();
-  private final DependencyIndex<UUID, PacketSource> sources = new DependencyIndex<>();
+  private final SetMultimap<PacketSource, UUID> sources = HashMultimap.create();
   private Snapshot snapshot;
 
   /** The states of rows that this member writes although they have no session. */
@@ -88,8 +95,7 @@ public final class NextHopWatch implements PacketInHandler {
   /** Rows whose status may differ from their state. */
   private final Set<UUID> unchecked = new HashSet<>();
 
-  /** Whether chassis may have other owners since the last update. */
-  private boolean ownersChanged;
+  private Ownership owners = Ownership.NONE;
 
   private Optional<Timer> next = Optional.empty();
   private long nextAt;
@@ -104,12 +110,7 @@ public final class NextHopWatch implements PacketInHandler {
     this.switches = services.switches();
     var valid = services.store().valid();
     this.statuses = new BatchWriter<>("BFD statuses", valid, scheduler, loop, BATCHES);
-    synchronized (this) {
-      this.subscription = valid.subscribe(this::committed);
-      this.snapshot = subscription.from();
-      desiredSessions.begin(snapshot);
-      wake(scheduler.nanos());
-    }
+    this.subscription = desired.subscribe(valid, loop.delayed(Timings.GATHERING), this::follow);
     this.listening =
         memberMessenger.listen(
             SOURCE, (member, message) -> ReceivedDatagram.read(message).ifPresent(this::receive));
@@ -134,7 +135,7 @@ public final class NextHopWatch implements PacketInHandler {
   /** Handles a packet; returns whether this member keeps its session. */
   private synchronized boolean receive(ReceivedDatagram heard) {
     var source = new PacketSource(heard.datapath(), heard.port(), heard.from());
-    var found = sources.dependents(source).stream().findFirst();
+    var found = sources.get(source).stream().findFirst();
     if (found.isEmpty()) {
       return false;
     }
@@ -163,23 +164,6 @@ public final class NextHopWatch implements PacketInHandler {
     switches.inject(
         watch.chassis(),
         BfdFrames.out(watch.link(), watch.source(), watch.peer(), packet.mine(), packet));
-  }
-
-  private synchronized void committed(Snapshot after, List<Change> changes) {
-    var before = snapshot;
-    snapshot = after;
-    for (var change : changes) {
-      desiredSessions.follow(before, after, change);
-      ownersChanged |=
-          Ownership.dependsOn(change.kind()) || change.kind().type() == Migration.class;
-    }
-    if (outdated()) {
-      wake(scheduler.nanos() + BfdLimits.SETTLING.toNanos());
-    }
-  }
-
-  private boolean outdated() {
-    return desiredSessions.outdated() || ownersChanged;
   }
 
   /**
@@ -219,9 +203,7 @@ public final class NextHopWatch implements PacketInHandler {
     if (delay > BfdLimits.LATE.toNanos()) {
       running.values().forEach(k -> k.session().extendDetection(delay));
     }
-    if (outdated()) {
-      update(now);
-    }
+
     running.forEach(
         (uuid, k) -> {
           k.session().tick(now).ifPresent(packet -> send(k, packet));
@@ -232,41 +214,36 @@ public final class NextHopWatch implements PacketInHandler {
   }
 
   /** Starts and ends sessions after changes of rows or of the owners of chassis. */
-  private void update(long now) {
-    var owners = ownership.apply(snapshot);
-    var affected = new HashSet<>(desiredSessions.update(snapshot));
-    if (ownersChanged) {
-      affected.addAll(desiredSessions.rows());
-      ownersChanged = false;
+  private synchronized void follow(Snapshot rows, List<LiveQuery.Changed<UUID, Desired>> changes) {
+    var former = owners;
+    snapshot = rows;
+    owners = ownership.apply(rows);
+    var affected = new HashSet<UUID>(owners.isSame(former) ? Set.of() : desired.answers().keySet());
+    changes.forEach(change -> affected.add(change.key()));
+    if (affected.isEmpty()) {
+      return;
     }
+    long now = scheduler.nanos();
+    wake(now);
     var others = new HashSet<UUID>();
-    affected.forEach(uuid -> requestOrRelease(uuid, owners).ifPresent(others::add));
+    affected.forEach(uuid -> requestOrRelease(uuid).ifPresent(others::add));
     affected.addAll(others);
-    affected.forEach(uuid -> apply(uuid, owners, now));
+    affected.forEach(uuid -> apply(uuid, now));
     reportExcess(sessionLimit.waiting());
   }
 
   /** Requests or releases a session for a row; returns the row that gains or loses one by that. */
-  private Optional<UUID> requestOrRelease(UUID uuid, Ownership owners) {
-    return desiredSessions
-            .of(uuid)
-            .filter(desiredSession -> isMine(desiredSession, owners))
+  private Optional<UUID> requestOrRelease(UUID uuid) {
+    return Optional.ofNullable(desired.answers().get(uuid))
+            .flatMap(Desired::host)
+            .filter(owners::owns)
             .isPresent()
         ? snapshot.row(Bfd.class, uuid).flatMap(sessionLimit::request)
         : sessionLimit.release(uuid);
   }
 
-  private boolean isMine(DesiredSession desiredSession, Ownership owners) {
-    return desiredSession instanceof Watch watch
-        && snapshot
-            .get(Chassis.class, watch.chassis())
-            .map(Chassis::getName)
-            .filter(name -> owners.owns(name) && !Migrations.isOfOvn(snapshot, name))
-            .isPresent();
-  }
-
-  private void apply(UUID uuid, Ownership owners, long now) {
-    var desiredSession = desiredSessions.of(uuid);
+  private void apply(UUID uuid, long now) {
+    var desiredSession = Optional.ofNullable(desired.answers().get(uuid)).map(Desired::session);
     idle.remove(uuid);
     if (sessionLimit.has(uuid)) {
       keep(uuid, (Watch) desiredSession.orElseThrow(), now);
@@ -287,7 +264,7 @@ public final class NextHopWatch implements PacketInHandler {
   private void end(UUID uuid, boolean unwanted) {
     var ended = running.remove(uuid);
     if (ended != null) {
-      sources.put(uuid, Set.of());
+      sources.remove(ended.source(), uuid);
       if (unwanted) {
         send(ended, ended.session().end());
       }
@@ -297,15 +274,14 @@ public final class NextHopWatch implements PacketInHandler {
   private void keep(UUID uuid, Watch watch, long now) {
     var before = running.get(uuid);
     if (before != null) {
+      sources.remove(before.source(), uuid);
       before.session().configure(watch.timing(), now);
       running.put(uuid, before.with(watch));
     } else {
       var session = session(uuid, watch, now);
       running.put(uuid, new RunningSession(watch, session, new FlapDamping(session.state(), now)));
     }
-    var link = watch.link();
-    sources.put(
-        uuid, Set.of(new PacketSource(link.routerDatapath(), link.routerPort(), watch.peer())));
+    sources.put(running.get(uuid).source(), uuid);
     unchecked.add(uuid);
   }
 
@@ -316,6 +292,7 @@ public final class NextHopWatch implements PacketInHandler {
     if (!status.equals(BfdState.UP.status())) {
       return BfdSession.begin(discriminator, watch.timing(), random, now);
     }
+    RareBranch.BFD_SESSION_RESUMED.reach();
     long timeout = BfdLimits.TAKEOVER.toNanos();
     var session = BfdSession.resume(discriminator, watch.timing(), random, now, timeout);
     if (switches.reaches(watch.chassis())) {

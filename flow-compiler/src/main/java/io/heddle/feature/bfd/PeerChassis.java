@@ -1,21 +1,21 @@
 package io.heddle.feature.bfd;
 
-import io.heddle.feature.bfd.HostPorts.Claim;
+import io.heddle.engine.Domain;
+import io.heddle.engine.Reads;
+import io.heddle.engine.Relation;
+import io.heddle.feature.neighbour.Links;
 import io.heddle.framework.flow.IpAddress;
+import io.heddle.framework.topology.Addressing;
 import io.heddle.framework.topology.LinkedSwitches;
+import io.heddle.model.gateway.GatewayChoice;
+import io.heddle.model.gateway.PhysicalNetworks;
 import io.heddle.model.host.PortClaims;
-import io.heddle.model.host.ProviderPort;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.model.schema.Row;
-import io.heddle.model.state.Change;
-import io.heddle.model.state.Snapshot;
+import io.heddle.v1.Bfd;
+import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitchPort;
-import io.heddle.v1.PortBinding;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
 
@@ -23,138 +23,85 @@ import java.util.stream.Stream;
  * Finds the chassis of hosts that routers watch. A host is where the port with its address is
  * bound, in the router's switch or in a linked one; the oldest port wins. If no port has the
  * address, the uplink to a physical network wins, and then the oldest bound port that accepts
- * frames for unknown addresses wins. For one thread at a time.
+ * frames for unknown addresses.
  */
 final class PeerChassis {
   /**
-   * The chassis of a host, if it is known.
-   *
-   * @param dependencies the facts that this depends on
+   * @param ip empty for unknown addresses
    */
-  record Place(Optional<UUID> chassis, Set<SessionDependency> dependencies) {}
+  private record Host(String logicalSwitch, Optional<IpAddress> ip) {}
 
-  /** Rosters of the switches in which hosts were looked for, and of switches linked with them. */
-  private final Map<UUID, HostPorts> hostPorts = new HashMap<>();
+  /** The switches in which the peer of each session can be. */
+  private static final Relation<String, UUID> WATCHED =
+      Relation.toSubjects(
+          "WATCHED_SWITCHES",
+          Domain.rows(Bfd.class),
+          (uuid, rows) ->
+              rows
+                  .get(Bfd.class, uuid)
+                  .flatMap(row -> Links.named(rows, row.getLogicalPort()))
+                  .stream()
+                  .flatMap(link -> segment(link, rows)));
 
-  private final Map<UUID, Set<UUID>> segments = new HashMap<>();
+  private static final Relation<Host, UUID> PORTS =
+      Relation.toSubjects("PORTS_OF_WATCHED_HOSTS", Domain.portsOf(WATCHED), PeerChassis::hosts);
 
-  /** Updates the rosters; returns the facts that the change may have affected. */
-  Set<SessionDependency> follow(Snapshot after, Change change) {
-    var type = change.kind().type();
-    if (hostPorts.isEmpty()) {
-      return Set.of();
-    }
-    var touched = new HashSet<SessionDependency>();
-    if (type == LogicalSwitchPort.class && !onlyUp(change)) {
-      change
-          .before()
-          .ifPresent(row -> hostPorts(row).ifPresent(hostPorts -> hostPorts.remove(row)));
-      change.after().ifPresent(row -> hostPorts(row).ifPresent(hostPorts -> hostPorts.add(row)));
-      change.sides().forEach(row -> touch(after, row.as(LogicalSwitchPort.class), touched));
-    } else {
-      PortClaims.moved(after, change).stream()
-          .flatMap(name -> named(after, name))
-          .forEach(port -> touch(after, port, touched));
-    }
-    return touched;
-  }
+  /** Queries that use this class must list it. */
+  static final Relation<?, ?> RELATION = PORTS;
 
-  /** Whether at most {@code up} changed, as in most changes of ports. */
-  private static boolean onlyUp(Change change) {
-    return change
-        .before()
-        .map(PeerChassis::withoutUp)
-        .equals(change.after().map(PeerChassis::withoutUp));
-  }
+  private PeerChassis() {}
 
-  private static LogicalSwitchPort withoutUp(Row row) {
-    return row.as(LogicalSwitchPort.class).toBuilder().clearUp().build();
-  }
-
-  private Optional<HostPorts> hostPorts(Row port) {
-    return Optional.ofNullable(hostPorts.get(owner(port.as(LogicalSwitchPort.class))));
-  }
-
-  private static UUID owner(LogicalSwitchPort port) {
-    return UUID.fromString(port.getLogicalSwitch());
-  }
-
-  private void touch(Snapshot after, LogicalSwitchPort port, Set<SessionDependency> touched) {
-    var owner = owner(port);
-    if (port.getType().equals("switch")) {
-      segments.clear();
-      touched.add(new SessionDependency.Segment(owner));
-      named(after, port.getPeer())
-          .forEach(peer -> touched.add(new SessionDependency.Segment(owner(peer))));
-    } else if (port.getType().equals(ProviderPort.LOCALNET)
-        || port.getType().equals(ProviderPort.L2GATEWAY)) {
-      touched.add(new SessionDependency.Segment(owner));
-    } else if (HostPorts.isHost(port) && hostPorts.containsKey(owner)) {
-      HostPorts.ips(port).forEach(ip -> touched.add(new SessionDependency.Address(owner, ip)));
-      if (PortAddresses.takesUnknown(port)) {
-        touched.add(new SessionDependency.Unknown(owner));
-      }
-    }
-  }
-
-  private static Stream<LogicalSwitchPort> named(Snapshot snapshot, String port) {
-    return snapshot.values(LogicalSwitchPort.class, "name", port);
-  }
-
-  /**
-   * Finds the host with an address in a switch.
-   *
-   * @param uplink the chassis by which the router reaches the switch's physical network
-   */
-  Place place(Snapshot snapshot, UUID logicalSwitch, IpAddress ip, Optional<UUID> uplink) {
-    var segment = segments.computeIfAbsent(logicalSwitch, s -> LinkedSwitches.with(snapshot, s));
-    var dependencies = new HashSet<SessionDependency>();
-    for (var member : segment) {
-      hostPorts.computeIfAbsent(member, m -> hostPorts(snapshot, m));
-      dependencies.add(new SessionDependency.Segment(member));
-      dependencies.add(new SessionDependency.Address(member, ip));
-    }
-    var owner =
-        segment.stream().flatMap(m -> hostPorts.get(m).first(ip).stream()).sorted().findFirst();
+  static Optional<UUID> of(Links.Link link, IpAddress ip, Reads rows) {
+    var owner = ports(link, Optional.of(ip), rows).findFirst();
     if (owner.isPresent()) {
-      return new Place(chassis(snapshot, owner.get()), dependencies);
+      return PortClaims.of(owner.get(), rows).chassis();
     }
-    if (uplink.isPresent()) {
-      return new Place(uplink, dependencies);
+    return uplink(link, rows)
+        .or(
+            () ->
+                ports(link, Optional.empty(), rows)
+                    .flatMap(port -> PortClaims.of(port, rows).chassis().stream())
+                    .findFirst());
+  }
+
+  private static Stream<String> segment(Links.Link link, Reads rows) {
+    return LinkedSwitches.with(rows, link.logicalSwitch()).stream().map(UUID::toString);
+  }
+
+  private static Stream<Host> hosts(UUID uuid, Reads rows) {
+    var port = rows.get(LogicalSwitchPort.class, uuid).orElseThrow();
+    if (!port.getType().isEmpty()) {
+      return Stream.of();
     }
-    segment.forEach(member -> dependencies.add(new SessionDependency.Unknown(member)));
-    var first =
-        segment.stream()
-            .flatMap(member -> firstBound(snapshot, hostPorts.get(member)).stream())
-            .sorted()
-            .findFirst();
-    return new Place(first.flatMap(claim -> chassis(snapshot, claim)), dependencies);
+    var own =
+        PortAddresses.known(port)
+            .flatMap(known -> known.ips().stream())
+            .map(Addressing::ip)
+            .map(Optional::of);
+    var unknown =
+        Stream.of(Optional.<IpAddress>empty()).filter(any -> PortAddresses.takesUnknown(port));
+    return Stream.concat(own, unknown).map(ip -> new Host(port.getLogicalSwitch(), ip));
   }
 
-  private static HostPorts hostPorts(Snapshot snapshot, UUID logicalSwitch) {
-    var hostPorts = new HostPorts();
-    snapshot
-        .streamRows(LogicalSwitchPort.class, "logical_switch", logicalSwitch.toString())
-        .forEach(hostPorts::add);
-    return hostPorts;
+  private static Stream<LogicalSwitchPort> ports(
+      Links.Link link, Optional<IpAddress> ip, Reads rows) {
+    return segment(link, rows)
+        .flatMap(in -> rows.related(PORTS, new Host(in, ip)).stream())
+        .flatMap(uuid -> rows.row(LogicalSwitchPort.class, uuid).stream())
+        .sorted(Row.OLDEST_FIRST)
+        .map(row -> row.as(LogicalSwitchPort.class));
   }
 
-  private static Optional<Claim> firstBound(Snapshot snapshot, HostPorts hostPorts) {
-    return hostPorts.unknown().stream()
-        .filter(claim -> chassis(snapshot, claim).isPresent())
-        .findFirst();
-  }
-
-  private static Optional<UUID> chassis(Snapshot snapshot, Claim claim) {
-    return named(snapshot, claim.name())
-        .findFirst()
-        .flatMap(port -> PortClaims.of(port, snapshot).holder())
-        .map(binding -> UUID.fromString(binding.as(PortBinding.class).getChassis()));
-  }
-
-  /** Drops all rosters. They are built again when needed. */
-  void forget() {
-    hostPorts.clear();
-    segments.clear();
+  /** The chassis by which a router's port reaches the physical network of its switch, if any. */
+  private static Optional<UUID> uplink(Links.Link link, Reads rows) {
+    var designated = PhysicalNetworks.designated(link.logicalSwitch().toString(), rows);
+    return rows.rowByName(LogicalRouterPort.class, link.name())
+        .filter(port -> designated.isPresent())
+        .map(port -> GatewayChoice.of(port.uuid(), port.as(LogicalRouterPort.class), rows))
+        .flatMap(
+            choice ->
+                choice.origin() == GatewayChoice.Origin.NONE
+                    ? designated
+                    : choice.sharedActive(rows));
   }
 }

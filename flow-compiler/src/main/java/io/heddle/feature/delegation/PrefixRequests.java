@@ -1,6 +1,9 @@
 package io.heddle.feature.delegation;
 
 import inet.ipaddr.mac.MACAddress;
+import io.heddle.engine.Domain;
+import io.heddle.engine.LiveQuery;
+import io.heddle.engine.Reads;
 import io.heddle.feature.dhcp.Message6;
 import io.heddle.feature.neighbour.Links;
 import io.heddle.feature.neighbour.Links.Link;
@@ -19,8 +22,6 @@ import io.heddle.model.net.Prefix;
 import io.heddle.model.problem.Impact;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
-import io.heddle.model.schema.Row;
-import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.BatchWriter;
 import io.heddle.model.store.BatchWriter.Batches;
@@ -29,16 +30,15 @@ import io.heddle.model.store.Store;
 import io.heddle.runtime.Alarm;
 import io.heddle.runtime.Loop;
 import io.heddle.runtime.Scheduler;
+import io.heddle.runtime.Timings;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.Operation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 
@@ -63,7 +63,7 @@ final class PrefixRequests implements PacketInHandler {
   private record Client(UUID port, String name, long mac, String uplink) {}
 
   /** The place where a client's messages enter a switch. */
-  private record Exit(Link link, UUID chassis) {}
+  private record Exit(Client client, Link link, UUID chassis) {}
 
   private final BatchWriter<Client> writer;
   private final Problems problems;
@@ -74,12 +74,10 @@ final class PrefixRequests implements PacketInHandler {
   private final Alarm alarm;
 
   // Guarded by this.
-  private final Links links = new Links();
-  private final Set<UUID> receivers = new HashSet<>();
+
   private final Map<Client, Exit> exits = new HashMap<>();
   private final Map<Client, Lease> leases = new HashMap<>();
   private Snapshot snapshot;
-  private boolean changed = true;
 
   PrefixRequests(PacketInServices services) {
     this.scheduler = services.scheduler();
@@ -88,34 +86,25 @@ final class PrefixRequests implements PacketInHandler {
     this.writer = new BatchWriter<>(SOURCE, services.store().valid(), scheduler, loop, BATCHES);
     this.problems = services.problems();
     this.switches = services.switches();
-    synchronized (this) {
-      this.subscription = services.store().valid().subscribe(this::committed);
-      this.snapshot = subscription.from();
-      snapshot.rows(LogicalRouterPort.class).values().forEach(this::add);
-    }
+    this.subscription =
+        new LiveQuery<>(
+                Domain.rows(LogicalRouterPort.class, DelegationPorts::receives),
+                PrefixRequests::exit)
+            .subscribe(services.store(), loop.delayed(Timings.GATHERING), this::follow);
   }
 
   private long now() {
     return TimeUnit.NANOSECONDS.toMillis(scheduler.nanos());
   }
 
-  private void add(Row port) {
-    if (DelegationPorts.receives(port.as(LogicalRouterPort.class))) {
-      receivers.add(port.uuid());
+  private synchronized void follow(Snapshot rows, List<LiveQuery.Changed<UUID, Exit>> changes) {
+    snapshot = rows;
+    for (var change : changes) {
+      change.before().map(Exit::client).ifPresent(exits::remove);
+      change.after().ifPresent(exit -> exits.put(exit.client(), exit));
       alarm.soon();
     }
-  }
-
-  private synchronized void committed(Snapshot after, List<Change> changes) {
-    snapshot = after;
-    changed = true;
-    for (var change : changes) {
-      links.follow(change);
-      if (change.kind().type() == LogicalRouterPort.class) {
-        receivers.remove(change.uuid());
-        change.after().ifPresent(this::add);
-      }
-    }
+    leases.keySet().retainAll(exits.keySet());
   }
 
   @Override
@@ -138,18 +127,10 @@ final class PrefixRequests implements PacketInHandler {
   /** Sends the messages that are due, and writes new prefixes. */
   private synchronized void tick() {
     long now = now();
-    if (!receivers.isEmpty()) {
+    if (!exits.isEmpty()) {
       alarm.soon();
     }
-    if (changed) {
-      changed = false;
-      exits.clear();
-      receivers.forEach(this::findExit);
-    }
-    leases
-        .keySet()
-        .removeIf(
-            client -> !exits.containsKey(client) || !switches.reaches(exits.get(client).chassis()));
+    leases.keySet().removeIf(client -> !switches.reaches(exits.get(client).chassis()));
     var overdue = new ArrayList<Problem>();
     exits.forEach(
         (client, exit) -> {
@@ -167,21 +148,18 @@ final class PrefixRequests implements PacketInHandler {
     problems.replace(SOURCE, overdue);
   }
 
-  private void findExit(UUID port) {
-    var row = snapshot.get(LogicalRouterPort.class, port).orElseThrow();
-    DelegationPorts.uplink(row.getLogicalRouter(), snapshot)
-        .ifPresent(
-            uplink -> {
-              var client =
-                  new Client(
-                      port, row.getName(), PortAddresses.macBits(row.getMac()), uplink.name());
-              DelegationPorts.gateways(uplink, snapshot)
-                  .active(snapshot)
-                  .flatMap(
-                      chassis ->
-                          links.named(snapshot, uplink.name()).map(link -> new Exit(link, chassis)))
-                  .ifPresent(exit -> exits.put(client, exit));
-            });
+  private static Optional<Exit> exit(UUID port, Reads rows) {
+    var row = rows.get(LogicalRouterPort.class, port).orElseThrow();
+    var uplink = DelegationPorts.uplink(row.getLogicalRouter(), rows);
+    var link = uplink.flatMap(found -> Links.named(rows, found.name()));
+    if (link.isEmpty()) {
+      return Optional.empty();
+    }
+    var client =
+        new Client(port, row.getName(), PortAddresses.macBits(row.getMac()), link.get().name());
+    return DelegationPorts.gateways(uplink.get(), rows)
+        .sharedActive(rows)
+        .map(chassis -> new Exit(client, link.get(), chassis));
   }
 
   /** Ports of a router may share a MAC address, so the name identifies the association. */

@@ -8,8 +8,8 @@ import io.heddle.framework.packet.Datagram;
 import io.heddle.framework.punt.Injection;
 import io.heddle.framework.punt.PuntedPacket;
 import io.heddle.framework.punt.Replies;
-import io.heddle.framework.punt.SwitchPorts;
 import io.heddle.framework.topology.PortVlans;
+import io.heddle.model.schema.SwitchPorts;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Store;
 import io.heddle.v1.DhcpOptions;
@@ -28,16 +28,9 @@ final class DhcpReplies implements Replies {
   private static final String HOST_NAME = "hostname";
 
   private final Store store;
-  private final SwitchPorts ports;
 
   DhcpReplies(Store store) {
     this.store = store;
-    this.ports = new SwitchPorts(store, port -> port.hasDhcpv4Options() || port.hasDhcpv6Options());
-  }
-
-  @Override
-  public void close() {
-    ports.close();
   }
 
   @Override
@@ -47,9 +40,10 @@ final class DhcpReplies implements Replies {
     var machine = packet.register(Field.OUTPORT);
     var snapshot = store.snapshot();
     var port =
-        ports
-            .port(datapath.low(), (machine.isZero() ? inport : machine).low())
-            .flatMap(uuid -> snapshot.get(LogicalSwitchPort.class, uuid));
+        SwitchPorts.withKeys(
+                datapath.low(), (machine.isZero() ? inport : machine).low(), snapshot.valid())
+            .map(row -> row.as(LogicalSwitchPort.class))
+            .filter(row -> row.hasDhcpv4Options() || row.hasDhcpv6Options());
     var question = Datagram.of(packet.packet());
     var tag = packet.packet().get(Field.VLAN_TCI).orElse(Bits.ZERO);
     if (question.isEmpty() || !PortVlans.isOwn(tag, port)) {

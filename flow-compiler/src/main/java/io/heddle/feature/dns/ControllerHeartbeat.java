@@ -13,6 +13,7 @@ import io.heddle.model.store.Chore;
 import io.heddle.model.store.Store;
 import io.heddle.runtime.Loop;
 import io.heddle.runtime.Scheduler;
+import io.heddle.runtime.Timings;
 import io.heddle.v1.Dns;
 import java.time.Duration;
 import java.util.List;
@@ -25,7 +26,6 @@ import java.util.concurrent.atomic.AtomicInteger;
  * a switch learns a flow that expires by itself, so it notices when the controller is gone.
  */
 final class ControllerHeartbeat implements PacketInHandler {
-  private static final int SECONDS = 1;
 
   /**
    * The value in {@link Field#PUNT} of heartbeats after which switches look up all queries again.
@@ -66,13 +66,7 @@ final class ControllerHeartbeat implements PacketInHandler {
     this.store = services.store();
     this.switches = services.switches();
     this.beats =
-        new Chore(
-            store,
-            scheduler,
-            loop,
-            Duration.ofSeconds(SECONDS),
-            Chore.whileAny(Dns.class),
-            this::send);
+        new Chore(store, scheduler, loop, Timings.HEARTBEAT, Chore.whileAny(Dns.class), this::send);
   }
 
   /** Makes a switch send the queries of a port directly to the resolver for some time. */

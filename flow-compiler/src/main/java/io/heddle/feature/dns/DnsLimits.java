@@ -1,5 +1,6 @@
 package io.heddle.feature.dns;
 
+import io.heddle.runtime.Timings;
 import java.time.Duration;
 
 /** Limits on the queries that the controller reads. */
@@ -18,10 +19,10 @@ public final class DnsLimits {
   public static final Duration DIRECTLY = Duration.ofMinutes(5);
 
   /** Time without a heartbeat after which queries go to the resolver. */
-  static final Duration SILENCE = Duration.ofSeconds(2);
+  static final Duration SILENCE = Timings.HEARTBEAT.multipliedBy(2);
 
   /** Until then the controllers get copies, so that a deputy or a slow owner can answer. */
-  static final Duration COPIES = Duration.ofSeconds(15);
+  static final Duration COPIES = Timings.HEARTBEAT.multipliedBy(15);
 
   private DnsLimits() {}
 }

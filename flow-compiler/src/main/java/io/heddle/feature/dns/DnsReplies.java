@@ -9,7 +9,7 @@ import io.heddle.framework.packet.Datagram;
 import io.heddle.framework.punt.Injection;
 import io.heddle.framework.punt.PuntedPacket;
 import io.heddle.framework.punt.Replies;
-import io.heddle.framework.punt.SwitchPorts;
+import io.heddle.model.schema.SwitchPorts;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Store;
 import io.heddle.runtime.Scheduler;

@@ -12,17 +12,18 @@ import io.heddle.framework.punt.Injector;
 import io.heddle.framework.punt.PacketInHandler;
 import io.heddle.framework.punt.PacketInServices;
 import io.heddle.framework.punt.PuntedPacket;
-import io.heddle.framework.punt.SwitchPorts;
+import io.heddle.model.schema.DerivedIndexes;
 import io.heddle.model.schema.Row;
+import io.heddle.model.schema.SwitchPorts;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Chore;
 import io.heddle.runtime.Loop;
+import io.heddle.runtime.Timings;
 import io.heddle.v1.DomainSet;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.PortBinding;
 import io.heddle.v1.ResolvedAddress;
 import io.heddle.v1.ResolvedAlias;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +37,6 @@ import java.util.stream.Stream;
  * client when the client's switch has them; other answers go there at once.
  */
 final class AnswerReader implements PacketInHandler {
-  private static final Duration TICK = Duration.ofSeconds(1);
 
   /** Answers of all switches that wait for the loop. */
   private static final int BACKLOG = 10_000;
@@ -44,7 +44,7 @@ final class AnswerReader implements PacketInHandler {
   private final PacketInServices services;
   private final Loop loop;
   private final Chore ticks;
-  private final SwitchPorts ports;
+
   private final ExpiringRows addresses;
   private final ExpiringRows aliases;
   private final HeldAnswers held;
@@ -56,7 +56,6 @@ final class AnswerReader implements PacketInHandler {
   AnswerReader(PacketInServices services) {
     this.services = services;
     this.loop = services.loop("domains");
-    this.ports = new SwitchPorts(services.store(), port -> port.getPortGroupsCount() > 0);
     this.addresses =
         new ExpiringRows(ResolvedAddress.getDefaultInstance(), "addresses", services, loop);
     this.aliases = new ExpiringRows(ResolvedAlias.getDefaultInstance(), "aliases", services, loop);
@@ -66,7 +65,7 @@ final class AnswerReader implements PacketInHandler {
             services.store(),
             services.scheduler(),
             loop,
-            TICK,
+            Timings.HEARTBEAT,
             Chore.whileAny(DomainSet.class),
             this::tick);
   }
@@ -144,19 +143,18 @@ final class AnswerReader implements PacketInHandler {
     loop.close();
     addresses.close();
     aliases.close();
-    ports.close();
   }
 
   /** The port that an answer is for, if the chassis has it. */
   private Optional<Row> client(UUID chassis, PuntedPacket answer, Snapshot snapshot) {
-    return ports
-        .port(answer.register(Field.DATAPATH).low(), answer.register(Field.INPORT).low())
-        .flatMap(uuid -> snapshot.row(LogicalSwitchPort.class, uuid))
+    return SwitchPorts.withKeys(
+            answer.register(Field.DATAPATH).low(), answer.register(Field.INPORT).low(), snapshot)
+        .filter(port -> port.as(LogicalSwitchPort.class).getPortGroupsCount() > 0)
         .filter(
             port ->
-                snapshot
-                    .values(PortBinding.class, "logical_port", port.name())
-                    .anyMatch(binding -> binding.getChassis().equals(chassis.toString())));
+                !snapshot
+                    .index(PortBinding.class, DerivedIndexes.CLAIM, chassis + "," + port.name())
+                    .isEmpty());
   }
 
   /** The sets of a client that trust the sender of a packet. */

@@ -1,5 +1,6 @@
 package io.heddle.feature.domain;
 
+import io.heddle.runtime.Timings;
 import java.time.Duration;
 
 /** Limits on the DNS answers that the controller reads, and on the addresses that it keeps. */
@@ -29,7 +30,7 @@ final class DomainLimits {
   static final Duration IDLE = Duration.ofMinutes(2);
 
   /** Time without a heartbeat after which a switch delivers answers by itself. */
-  static final Duration SILENCE = Duration.ofSeconds(4);
+  static final Duration SILENCE = Timings.HEARTBEAT.multipliedBy(4);
 
   private DomainLimits() {}
 }

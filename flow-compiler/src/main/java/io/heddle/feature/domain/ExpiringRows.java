@@ -2,6 +2,7 @@ package io.heddle.feature.domain;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import io.heddle.engine.LiveQuery;
 import io.heddle.framework.punt.PacketInServices;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.schema.Row;
@@ -12,6 +13,7 @@ import io.heddle.model.store.FairChanges;
 import io.heddle.model.store.Store;
 import io.heddle.runtime.BackgroundTasks;
 import io.heddle.runtime.Loop;
+import io.heddle.runtime.Timings;
 import io.heddle.v1.DomainSet;
 import io.heddle.v1.Operation;
 import io.heddle.v1.Transaction;
@@ -85,18 +87,11 @@ final class ExpiringRows implements AutoCloseable {
     this.services = services;
     this.loop = loop;
     this.subscription =
-        services
-            .store()
+        LiveQuery.rows(type)
             .subscribe(
-                (after, changes) -> {
-                  for (var change : changes) {
-                    if (change.kind().type() == type) {
-                      loop.execute(() -> follow(change.uuid()));
-                    }
-                  }
-                });
-    var known = subscription.from().rows(type).keySet();
-    loop.execute(() -> known.forEach(this::follow));
+                services.store(),
+                loop.delayed(Timings.GATHERING),
+                (rows, changes) -> changes.forEach(one -> follow(one.key())));
   }
 
   /**

@@ -5,6 +5,7 @@ import com.google.common.collect.Multiset;
 import io.heddle.framework.punt.PacketInServices;
 import io.heddle.model.state.Snapshot;
 import io.heddle.runtime.Loop;
+import io.heddle.runtime.RareBranch;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.DomainSet;
 import io.heddle.v1.ResolvedAddress;
@@ -110,6 +111,7 @@ final class HeldAnswers {
     if (ownership.others().isEmpty()) {
       return true;
     }
+    RareBranch.DEPUTY_HOLDS_ANSWER.reach();
     long reported =
         snapshot
             .row(Chassis.class, answer.chassis())

@@ -29,6 +29,7 @@ import io.heddle.framework.plan.Feature;
 import io.heddle.framework.plan.Layer;
 import io.heddle.framework.topology.Topology.ChassisName;
 import io.heddle.model.problem.Impact;
+import io.heddle.runtime.Threshold;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -108,7 +109,7 @@ public final class PortAnnouncements implements Feature {
           (gateway, network) -> {
             int ports =
                 network.counts(SIZES, gateway).values().stream().mapToInt(size -> size).sum();
-            return List.of(new Pair<>(gateway, ports > AT_ONCE));
+            return List.of(new Pair<>(gateway, ports > Threshold.ANNOUNCED_AT_ONCE.of(AT_ONCE)));
           });
 
   /** Whether a gateway announces its ports only once a second. */

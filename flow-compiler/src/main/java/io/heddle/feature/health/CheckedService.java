@@ -5,8 +5,8 @@ import io.heddle.feature.health.HealthChecks.Check;
 import io.heddle.feature.health.ServiceProbes.Sender;
 import io.heddle.model.host.PortClaims;
 import io.heddle.model.net.PortAddresses;
+import io.heddle.model.schema.AllRows;
 import io.heddle.model.schema.Row;
-import io.heddle.model.state.Snapshot;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.ChassisTemplateVar;
 import io.heddle.v1.LoadBalancerHealthCheck;
@@ -40,7 +40,7 @@ record CheckedService(Check check, Optional<Place> place, String type, List<UUID
    * All checked services, by the UUID of their row. The oldest load balancer decides how, or else
    * the oldest check of the port.
    */
-  static Map<UUID, CheckedService> in(Snapshot snapshot) {
+  static Map<UUID, CheckedService> in(AllRows snapshot) {
     Supplier<Set<UUID>> variables = () -> snapshot.rows(ChassisTemplateVar.class).keySet();
     var services = new LinkedHashMap<UUID, CheckedService>();
     snapshot.rows(LoadBalancerHealthCheck.class).values().stream()
@@ -65,7 +65,7 @@ record CheckedService(Check check, Optional<Place> place, String type, List<UUID
     return services;
   }
 
-  private static Optional<CheckedService> forwarding(Row function, Snapshot snapshot) {
+  private static Optional<CheckedService> forwarding(Row function, AllRows snapshot) {
     Function<String, Optional<String>> options =
         name ->
             snapshot
@@ -87,7 +87,7 @@ record CheckedService(Check check, Optional<Place> place, String type, List<UUID
 
   /** A row of several ports has the status of the first one. */
   private static void add(
-      UUID row, List<Check> checks, Snapshot snapshot, Map<UUID, CheckedService> services) {
+      UUID row, List<Check> checks, AllRows snapshot, Map<UUID, CheckedService> services) {
     for (int i = 0; i < checks.size(); i++) {
       var check = checks.get(i);
       var service =
@@ -107,7 +107,7 @@ record CheckedService(Check check, Optional<Place> place, String type, List<UUID
     return new CheckedService(check, place, type, all);
   }
 
-  private static Optional<Place> place(Check check, Snapshot snapshot) {
+  private static Optional<Place> place(Check check, AllRows snapshot) {
     return snapshot
         .byName(LogicalSwitchPort.class, check.target().port())
         .filter(port -> !port.hasEnabled() || port.getEnabled())
@@ -119,7 +119,7 @@ record CheckedService(Check check, Optional<Place> place, String type, List<UUID
   }
 
   private static Optional<Place> place(
-      Check check, LogicalSwitchPort port, Row claim, Snapshot snapshot) {
+      Check check, LogicalSwitchPort port, Row claim, AllRows snapshot) {
     var binding = claim.as(PortBinding.class);
     var chassis = UUID.fromString(binding.getChassis());
     var logicalSwitch = UUID.fromString(port.getLogicalSwitch());

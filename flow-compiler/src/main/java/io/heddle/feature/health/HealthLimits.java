@@ -7,9 +7,6 @@ public final class HealthLimits {
   /** Interval between looks for due probes. */
   static final Duration TICK = Duration.ofMillis(50);
 
-  /** Time between a commit and the update of checks. */
-  static final Duration SETTLING = Duration.ofMillis(50);
-
   /** Part of the time that updates of all checks may take, as one of this many. */
   static final int UPDATES_SHARE = 10;
 

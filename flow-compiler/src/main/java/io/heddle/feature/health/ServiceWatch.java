@@ -1,6 +1,7 @@
 package io.heddle.feature.health;
 
-import io.heddle.feature.function.FunctionGroups;
+import io.heddle.engine.Domain;
+import io.heddle.engine.LiveQuery;
 import io.heddle.feature.health.ServiceCheck.Result;
 import io.heddle.feature.health.ServiceProbes.Answer;
 import io.heddle.feature.health.ServiceProbes.Reply;
@@ -11,29 +12,16 @@ import io.heddle.framework.punt.PacketInHandler;
 import io.heddle.framework.punt.PacketInServices;
 import io.heddle.framework.punt.PuntedPacket;
 import io.heddle.model.cluster.Ownership;
-import io.heddle.model.host.PortClaims;
-import io.heddle.model.migration.Migrations;
-import io.heddle.model.schema.FormatVersion;
-import io.heddle.model.schema.Row;
-import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Store;
 import io.heddle.runtime.Alarm;
 import io.heddle.runtime.Loop;
+import io.heddle.runtime.RareBranch;
 import io.heddle.runtime.Scheduler;
-import io.heddle.v1.ChassisTemplateVar;
-import io.heddle.v1.ClusterVersion;
-import io.heddle.v1.LoadBalancer;
-import io.heddle.v1.LoadBalancerHealthCheck;
-import io.heddle.v1.LogicalSwitchPort;
-import io.heddle.v1.LogicalSwitchPortHealthCheck;
-import io.heddle.v1.Migration;
-import io.heddle.v1.NbGlobal;
-import io.heddle.v1.NetworkFunction;
-import io.heddle.v1.NetworkFunctionHealthCheck;
+import io.heddle.runtime.Timings;
 import io.heddle.v1.ServiceMonitor;
+import java.time.Duration;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -77,70 +65,47 @@ final class ServiceWatch implements PacketInHandler {
   private final Map<Sender, UUID> senders = new HashMap<>();
   private final PriorityQueue<Due> queue =
       new PriorityQueue<>((a, b) -> Long.signum(a.at() - b.at()));
-  private final Set<String> ports = new HashSet<>();
+
   private Snapshot snapshot;
-  private boolean outdated = true;
-  private long nextUpdate;
+
+  private DesiredChecks desired = new DesiredChecks(Map.of(), Set.of());
+  private Ownership owners = Ownership.NONE;
+
+  /** The delay of the next update. */
+  private volatile Duration pause = Timings.GATHERING;
 
   ServiceWatch(PacketInServices services) {
     this.scheduler = services.scheduler();
     this.loop = services.loop("health");
     this.alarm = new Alarm(loop, scheduler::nanos, HealthLimits.TICK, this::run);
     this.random = scheduler.random();
-    this.nextUpdate = scheduler.nanos();
+
     this.ownership = services.ownership();
     this.switches = services.switches();
     var valid = services.store().valid();
     this.rows = new MonitorRows(valid, this::wanted, scheduler, loop);
     this.functions = new ActiveFunctions(valid, ownership, scheduler, loop);
-    synchronized (this) {
-      this.subscription = valid.subscribe(this::committed);
-      this.snapshot = subscription.from();
-      functions.follow(snapshot);
-    }
-    alarm.soon();
+    this.subscription =
+        DesiredChecks.query()
+            .subscribe(valid, task -> loop.after(pause, () -> measure(task)), this::follow);
   }
 
-  private synchronized void committed(Snapshot after, List<Change> changes) {
+  private void measure(Runnable update) {
+    long begun = scheduler.nanos();
+    update.run();
+    pause = Timings.GATHERING.plusNanos(HealthLimits.UPDATES_SHARE * (scheduler.nanos() - begun));
+  }
+
+  private synchronized void follow(
+      Snapshot after, List<LiveQuery.Changed<Domain.Once, DesiredChecks>> changes) {
+    var former = owners;
     snapshot = after;
-    if (!outdated && changes.stream().anyMatch(change -> concerns(after, change))) {
-      outdated = true;
-      long settled = scheduler.nanos() + HealthLimits.SETTLING.toNanos();
-      nextUpdate = settled - nextUpdate > 0 ? settled : nextUpdate;
+    owners = ownership.apply(after);
+    changes.forEach(change -> desired = change.after().orElse(desired));
+    if (!changes.isEmpty() || !owners.isSame(former)) {
+      update(scheduler.nanos());
     }
     functions.follow(after);
-    if (outdated) {
-      alarm.soon();
-    }
-  }
-
-  private boolean concerns(Snapshot after, Change change) {
-    var type = change.kind().type();
-    if (type == LoadBalancer.class
-        || type == LoadBalancerHealthCheck.class
-        || type == LogicalSwitchPortHealthCheck.class
-        || type == NetworkFunction.class
-        || type == NetworkFunctionHealthCheck.class
-        || type == ChassisTemplateVar.class
-        || type == ClusterVersion.class) {
-      return true;
-    } else if (ports.isEmpty()) {
-      return false;
-    } else if (type == NbGlobal.class) {
-      return !change
-          .before()
-          .map(ServiceWatch::options)
-          .equals(change.after().map(ServiceWatch::options));
-    } else if (type == LogicalSwitchPort.class) {
-      return change.sides().anyMatch(row -> ports.contains(row.name()));
-    }
-    return Ownership.dependsOn(change.kind())
-        || type == Migration.class
-        || PortClaims.moved(after, change).stream().anyMatch(ports::contains);
-  }
-
-  private static Map<String, String> options(Row global) {
-    return global.as(NbGlobal.class).getOptionsMap();
   }
 
   @Override
@@ -192,18 +157,10 @@ final class ServiceWatch implements PacketInHandler {
   private void run() {
     synchronized (this) {
       long now = scheduler.nanos();
-      if (outdated && now - nextUpdate >= 0) {
-        update(now);
-        long took = scheduler.nanos() - now;
-        nextUpdate = now + HealthLimits.UPDATES_SHARE * took;
-      }
       while (!queue.isEmpty() && queue.peek().at() - now <= 0) {
         attend(queue.poll(), now);
       }
       Optional.ofNullable(queue.peek()).map(Due::at).ifPresent(alarm::at);
-      if (outdated) {
-        alarm.at(nextUpdate);
-      }
     }
     rows.flush();
   }
@@ -230,27 +187,14 @@ final class ServiceWatch implements PacketInHandler {
 
   /** Starts and ends checks after changes of rows or of the owners of chassis. */
   private void update(long now) {
-    outdated = false;
-    // Members of an older version do not know the rows.
-    var services =
-        FormatVersion.of(snapshot) >= FormatVersion.HEALTH_CHECKS
-            ? CheckedService.in(snapshot)
-            : Map.<UUID, CheckedService>of();
-    var owners = ownership.apply(snapshot);
-    ports.clear();
-    services.values().forEach(service -> ports.add(service.check().target().port()));
-    snapshot.rows(NetworkFunction.class).values().stream()
-        .flatMap(
-            row ->
-                FunctionGroups.port(row.as(NetworkFunction.class).getInport(), snapshot).stream())
-        .forEach(port -> ports.add(port.getName()));
+    var services = desired.services();
     var before = Map.copyOf(running);
     var begun = new LinkedHashMap<UUID, CheckedService>();
     running.clear();
     senders.clear();
     services.forEach(
         (row, service) -> {
-          if (!isMine(service, owners)) {
+          if (!isMine(service)) {
             return;
           }
           senders.put(service.place().orElseThrow().sender(), row);
@@ -264,17 +208,18 @@ final class ServiceWatch implements PacketInHandler {
     rows.follow(services, owners, snapshot);
   }
 
-  private boolean isMine(CheckedService service, Ownership owners) {
+  private boolean isMine(CheckedService service) {
     return service
         .place()
         .filter(place -> place.mac() != 0 && owners.owns(place.chassisName()))
-        .filter(place -> !Migrations.isOfOvn(snapshot, place.chassisName()))
+        .filter(place -> !desired.ofOvn().contains(place.chassisName()))
         .isPresent();
   }
 
   /** Continues a check with the current rows. */
   private Running continued(UUID row, Running old, CheckedService service, long now) {
     if (!old.service().place().equals(service.place())) {
+      RareBranch.CHECKED_PORT_MOVED.reach();
       // The last probe went elsewhere.
       old.check().postpone(now + HealthLimits.RETRY.toNanos());
       enqueue(row, old.check());

@@ -8,6 +8,7 @@ import io.heddle.framework.topology.BoundPorts;
 import io.heddle.framework.topology.Nodes.Node;
 import io.heddle.framework.topology.Segments;
 import io.heddle.framework.topology.Segments.Linked;
+import io.heddle.runtime.Threshold;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -205,8 +206,14 @@ public final class Floods {
     int switches = size.switches();
     int batch = filtered ? FILTER_BATCH : PORTS;
     return new Share(
-        new Quota(part(CHASSIS, size.chassis(), switches), TUNNEL_BATCH / switches, TUNNEL_BATCH),
-        new Quota(part(PORTS, size.ports(), switches), filtered ? batch / switches : PORTS, batch),
+        new Quota(
+            part(CHASSIS, size.chassis(), switches),
+            Threshold.DIRECT_COPIES.of(TUNNEL_BATCH / switches),
+            TUNNEL_BATCH),
+        new Quota(
+            part(PORTS, size.ports(), switches),
+            filtered ? Threshold.DIRECT_COPIES.of(batch / switches) : PORTS,
+            batch),
         part(GROUP_CHASSIS, size.chassis(), switches),
         part(batch, size.ports(), switches));
   }

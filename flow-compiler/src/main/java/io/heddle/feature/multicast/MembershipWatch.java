@@ -1,5 +1,6 @@
 package io.heddle.feature.multicast;
 
+import io.heddle.engine.LiveQuery;
 import io.heddle.feature.multicast.GroupMessage.Query;
 import io.heddle.feature.multicast.GroupMessage.Report;
 import io.heddle.feature.multicast.SnoopedSwitches.Snooped;
@@ -21,11 +22,13 @@ import io.heddle.model.problem.Impact;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.schema.FormatVersion;
+import io.heddle.model.schema.Row;
 import io.heddle.model.schema.Strictness;
 import io.heddle.model.state.Snapshot;
-import io.heddle.model.store.Store;
 import io.heddle.runtime.Alarm;
+import io.heddle.runtime.Assembly;
 import io.heddle.runtime.Loop;
+import io.heddle.runtime.RareBranch;
 import io.heddle.runtime.Scheduler;
 import io.heddle.v1.IgmpGroup;
 import io.heddle.v1.LogicalSwitchPort;
@@ -55,13 +58,13 @@ final class MembershipWatch implements PacketInHandler {
   private final ConnectedSwitches connected;
   private final MembershipWriter writer;
   private final Querier querier;
-  private final Store.Subscription subscription;
+  private final Assembly subscriptions = new Assembly();
   private final Scheduler scheduler;
   private final Loop loop;
   private final Alarm alarm;
 
   // Guarded by this.
-  private final SnoopedSwitches switches = new SnoopedSwitches();
+  private final LiveQuery<UUID, Snooped> switches = SnoopedSwitches.query();
   private final Memberships memberships = new Memberships();
 
   /** When this member began to receive the packet-ins of a chassis. */
@@ -87,32 +90,27 @@ final class MembershipWatch implements PacketInHandler {
     var store = services.store().valid();
     this.writer = new MembershipWriter(store, scheduler, loop);
     this.querier = new Querier(connected, scheduler.random());
-    synchronized (this) {
-      this.subscription = store.subscribe(this::committed);
-      this.snapshot = subscription.from();
-      switches.begin(snapshot);
-      snapshot.rows(IgmpGroup.class).values().forEach(row -> written(row.as(IgmpGroup.class)));
-    }
-    alarm.soon();
+    subscriptions.add(switches.subscribe(store, Runnable::run, (rows, changes) -> {}));
+    subscriptions.add(
+        LiveQuery.rows(IgmpGroup.class).subscribe(store, Runnable::run, this::follow));
   }
 
-  private synchronized void committed(Snapshot after, List<io.heddle.model.state.Change> changes) {
-    snapshot = after;
-    switches.follow(after, changes);
+  private synchronized void follow(Snapshot rows, List<LiveQuery.Changed<UUID, Row>> changes) {
+    snapshot = rows;
     for (var change : changes) {
-      if (change.kind().type() == IgmpGroup.class) {
-        change
-            .after()
-            .ifPresentOrElse(
-                row -> written(row.as(IgmpGroup.class)),
-                () ->
-                    change
-                        .before()
-                        .map(row -> Membership.of(row.as(IgmpGroup.class)))
-                        .ifPresent(memberships::remove));
-      }
+      change
+          .after()
+          .ifPresentOrElse(
+              row -> written(row.as(IgmpGroup.class)),
+              () ->
+                  memberships.remove(
+                      Membership.of(change.before().orElseThrow().as(IgmpGroup.class))));
     }
     wake();
+  }
+
+  private Optional<Snooped> snooped(UUID logicalSwitch) {
+    return Optional.ofNullable(switches.answers().get(logicalSwitch));
   }
 
   private void written(IgmpGroup row) {
@@ -128,7 +126,7 @@ final class MembershipWatch implements PacketInHandler {
   @Override
   public synchronized void connected(UUID chassis, Injector back) {
     since.put(chassis, scheduler.nanos());
-    if (!switches.all().isEmpty()) {
+    if (!switches.answers().isEmpty()) {
       querier.connected(chassis);
     }
   }
@@ -152,9 +150,7 @@ final class MembershipWatch implements PacketInHandler {
    */
   private synchronized Optional<UUID> sender(UUID chassis, PuntedPacket packet) {
     int port = (int) packet.register(Field.INPORT).low();
-    return switches
-        .withKey(packet.register(Field.DATAPATH).low())
-        .flatMap(in -> Optional.ofNullable(in.ports().get(port)))
+    return SnoopedSwitches.port(packet.register(Field.DATAPATH).low(), port, snapshot)
         .filter(
             uuid ->
                 snapshot
@@ -223,7 +219,7 @@ final class MembershipWatch implements PacketInHandler {
     var in =
         snapshot
             .get(LogicalSwitchPort.class, membership.port())
-            .flatMap(port -> switches.get(UUID.fromString(port.getLogicalSwitch())));
+            .flatMap(port -> snooped(UUID.fromString(port.getLogicalSwitch())));
     if (in.isEmpty() || FormatVersion.of(snapshot) < FormatVersion.MULTICAST_GROUPS) {
       return;
     }
@@ -254,13 +250,13 @@ final class MembershipWatch implements PacketInHandler {
     }
     if (now - nextQueries >= 0) {
       nextQueries = now + MulticastLimits.QUERY_TICK.toNanos();
-      querier.tick(switches.all(), snapshot, now);
+      querier.tick(List.copyOf(switches.answers().values()), snapshot, now);
     }
     wake();
   }
 
   private void wake() {
-    if (!switches.all().isEmpty() || !memberships.isEmpty() || reported) {
+    if (!switches.answers().isEmpty() || !memberships.isEmpty() || reported) {
       alarm.at(nextSweep);
       alarm.at(nextQueries);
     }
@@ -276,8 +272,7 @@ final class MembershipWatch implements PacketInHandler {
 
   /** Zero if the switch does not snoop any more. */
   private Duration idle(UUID logicalSwitch) {
-    return switches
-        .get(logicalSwitch)
+    return snooped(logicalSwitch)
         .map(snooped -> snooped.settings().idleTimeout())
         .orElse(Duration.ZERO);
   }
@@ -296,6 +291,7 @@ final class MembershipWatch implements PacketInHandler {
             ? owners.owns(membership.port().toString())
             : listening.filter(from -> now - from >= idle(in).toNanos()).isPresent();
     if (silent) {
+      RareBranch.MEMBERSHIP_EXPIRED.reach();
       memberships.remove(membership);
       writer.write(membership, Optional.empty());
     } else {
@@ -336,7 +332,7 @@ final class MembershipWatch implements PacketInHandler {
     problems.replace(
         SOURCE,
         full.stream()
-            .flatMap(uuid -> switches.get(uuid).stream())
+            .flatMap(uuid -> snooped(uuid).stream())
             .sorted(Comparator.comparing(Snooped::name))
             .map(
                 in ->
@@ -356,7 +352,7 @@ final class MembershipWatch implements PacketInHandler {
   @Override
   public void close() {
     loop.close();
-    subscription.close();
+    subscriptions.close();
     problems.replace(SOURCE, List.of());
   }
 }

@@ -1,9 +1,9 @@
 package io.heddle.feature.multicast;
 
 import io.heddle.model.gateway.AnnouncedAddresses;
-import io.heddle.model.gateway.AnnouncingPorts;
 import io.heddle.model.gateway.GatewayChoice;
 import io.heddle.model.gateway.PhysicalNetworks;
+import io.heddle.model.schema.SwitchPorts;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
@@ -25,8 +25,7 @@ record RelayGateway(UUID chassis, int uplink) {
   static Optional<RelayGateway> of(UUID logicalSwitch, Snapshot snapshot) {
     var in = logicalSwitch.toString();
     var gateways =
-        AnnouncingPorts.toRouters(in, snapshot)
-            .flatMap(uuid -> snapshot.get(LogicalSwitchPort.class, uuid).stream())
+        SwitchPorts.values(in, "router", snapshot)
             .sorted(Comparator.comparingInt(LogicalSwitchPort::getTunnelKey))
             .flatMap(port -> AnnouncedAddresses.end(port).stream())
             .flatMap(name -> snapshot.index(LogicalRouterPort.class, "name", name).stream())

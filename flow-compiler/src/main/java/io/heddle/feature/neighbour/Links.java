@@ -6,30 +6,26 @@ import inet.ipaddr.mac.MACAddress;
 import io.heddle.feature.neighbour.NeighbourMacs.Neighbour;
 import io.heddle.framework.flow.IpAddress;
 import io.heddle.model.host.RemoteChassis;
+import io.heddle.model.net.Address;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.model.net.Prefix;
 import io.heddle.model.schema.DerivedIndexes;
 import io.heddle.model.schema.Row;
-import io.heddle.model.state.Change;
-import io.heddle.model.state.Snapshot;
+import io.heddle.model.schema.RowSource;
+import io.heddle.model.schema.SwitchPorts;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
  * Links between routers and switches, by name and by the datapath, port and MAC address that
- * packets carry. The latter indexes are rebuilt on the first use after links have changed; changes
- * of other ports cost nothing. Not thread-safe.
+ * packets carry.
  */
 public final class Links {
   /**
@@ -75,63 +71,97 @@ public final class Links {
     return new IPAddressGenerator().from(ip.bits().bytes(ip.family().width() / Byte.SIZE));
   }
 
-  private record End(int datapath, long at) {}
+  private Links() {}
 
-  private static final Comparator<Row> OLDEST =
-      Comparator.comparingLong(Row::created).thenComparing(Row::uuid);
-
-  private final Map<End, Link> byRouterPort = new HashMap<>();
-  private final Map<End, Link> byMac = new HashMap<>();
-  private final Map<Integer, List<Link>> bySwitch = new HashMap<>();
-  private boolean changed = true;
-
-  private static boolean isRouterLink(Row port) {
-    return port.as(LogicalSwitchPort.class).getType().equals("router");
-  }
-
-  private static String leadsTo(Row port) {
-    return port.as(LogicalSwitchPort.class).getOptionsOrDefault("router-port", "");
-  }
-
-  /** Name of the router port that the row describes or leads to. */
-  public static Optional<String> routerPort(Row row) {
-    var type = row.kind().type();
-    if (type == LogicalRouterPort.class) {
-      return Optional.of(row.name());
-    }
-    return type == LogicalSwitchPort.class && isRouterLink(row)
-        ? Optional.of(leadsTo(row))
-        : Optional.empty();
-  }
-
-  public void follow(Change change) {
-    var type = change.kind().type();
-    if (type == LogicalRouter.class || type == LogicalRouterPort.class) {
-      changed = true;
-    } else if (type == LogicalSwitchPort.class) {
-      changed |=
-          change.before().filter(Links::isRouterLink).isPresent()
-              || change.after().filter(Links::isRouterLink).isPresent();
-    }
-  }
-
-  public Optional<Link> named(Snapshot snapshot, String routerPort) {
-    return rows(snapshot, snapshot.addresses.switchPorts(routerPort).stream())
+  /** The link of the oldest switch port that leads to a router port. */
+  public static Optional<Link> named(RowSource snapshot, String routerPort) {
+    return SwitchPorts.leadingTo(routerPort, snapshot)
         .flatMap(row -> link(snapshot, row.as(LogicalSwitchPort.class)).stream())
         .findFirst();
   }
 
   /** Like {@link #named}, but also finds the remote ports of transit routers. */
-  Optional<Link> withNeighbours(Snapshot snapshot, String routerPort) {
+  static Optional<Link> withNeighbours(RowSource snapshot, String routerPort) {
     return named(snapshot, routerPort)
         .or(() -> routerPort(snapshot, routerPort).flatMap(port -> transit(snapshot, port)));
   }
 
-  private static Optional<Link> transit(Snapshot snapshot, LogicalRouterPort port) {
+  private static Optional<Link> transit(RowSource snapshot, LogicalRouterPort port) {
     var router = UUID.fromString(port.getLogicalRouter());
     return snapshot
         .get(LogicalRouter.class, router)
         .filter(row -> port.containsOptions(RemoteChassis.TRANSIT_KEY) && port.getPeer().isEmpty())
+        .flatMap(row -> link(snapshot, port, router, row.getTunnelKey(), port.getTunnelKey()));
+  }
+
+  static Optional<Link> ofRouterPort(RowSource snapshot, long datapath, long port) {
+    return routers(snapshot, datapath)
+        .flatMap(router -> indexed(snapshot, DerivedIndexes.PORT_KEY, router + "," + port))
+        .findFirst();
+  }
+
+  /** The link through which frames with this source MAC address enter the switch. */
+  static Optional<Link> ofMac(RowSource snapshot, long switchDatapath, long mac) {
+    return indexed(snapshot, DerivedIndexes.MAC, Address.mac(mac).toString())
+        .filter(link -> link.switchDatapath() == (int) switchDatapath)
+        .findFirst();
+  }
+
+  /** The links of the switch with this key, among the router ports with a wanted name. */
+  static Stream<Link> inSwitch(RowSource snapshot, long datapath, Predicate<String> wanted) {
+    var switched =
+        SwitchPorts.logicalSwitch(datapath, snapshot).stream()
+            .flatMap(in -> SwitchPorts.values(in.toString(), "router", snapshot))
+            .map(Links::leadsTo);
+    var remote =
+        routers(snapshot, datapath)
+            .flatMap(
+                router ->
+                    snapshot.streamRows(
+                        LogicalRouterPort.class, "logical_router", router.toString()))
+            .map(Row::name);
+    return Stream.concat(switched, remote)
+        .filter(wanted)
+        .distinct()
+        .flatMap(name -> withNeighbours(snapshot, name).stream())
+        .filter(link -> link.switchDatapath() == (int) datapath);
+  }
+
+  private static Stream<UUID> routers(RowSource snapshot, long datapath) {
+    return snapshot.index(LogicalRouter.class, "tunnel_key", "" + (int) datapath).stream();
+  }
+
+  private static Stream<Link> indexed(RowSource snapshot, String index, String value) {
+    return snapshot
+        .streamRows(LogicalRouterPort.class, index, value)
+        .sorted(Row.OLDEST_FIRST)
+        .flatMap(port -> withNeighbours(snapshot, port.name()).stream());
+  }
+
+  private static String leadsTo(LogicalSwitchPort port) {
+    return port.getOptionsOrDefault("router-port", "");
+  }
+
+  private static Optional<Link> link(RowSource snapshot, LogicalSwitchPort port) {
+    var in = UUID.fromString(port.getLogicalSwitch());
+    var end = routerPort(snapshot, leadsTo(port));
+    return snapshot
+        .get(LogicalSwitch.class, in)
+        .flatMap(
+            row ->
+                end.flatMap(
+                    own -> link(snapshot, own, in, row.getTunnelKey(), port.getTunnelKey())));
+  }
+
+  private static Optional<Link> link(
+      RowSource snapshot,
+      LogicalRouterPort port,
+      UUID logicalSwitch,
+      int switchDatapath,
+      int switchPort) {
+    var router = UUID.fromString(port.getLogicalRouter());
+    return snapshot
+        .get(LogicalRouter.class, router)
         .map(
             row ->
                 new Link(
@@ -141,98 +171,18 @@ public final class Links {
                     port.getTunnelKey(),
                     PortAddresses.macBits(port.getMac()),
                     port.getNetworksList().stream().map(Prefix::of).toList(),
-                    router,
-                    row.getTunnelKey(),
-                    port.getTunnelKey()));
-  }
-
-  public Optional<Link> ofRouterPort(Snapshot snapshot, long datapath, long port) {
-    refresh(snapshot);
-    return Optional.ofNullable(byRouterPort.get(new End((int) datapath, port)));
-  }
-
-  /** The link through which frames with this source MAC address enter the switch. */
-  public Optional<Link> ofMac(Snapshot snapshot, long switchDatapath, long mac) {
-    refresh(snapshot);
-    return Optional.ofNullable(byMac.get(new End((int) switchDatapath, mac)));
-  }
-
-  /** Links of the switch with this datapath key. */
-  public List<Link> inSwitch(Snapshot snapshot, long datapath) {
-    refresh(snapshot);
-    return bySwitch.getOrDefault((int) datapath, List.of());
-  }
-
-  private void refresh(Snapshot snapshot) {
-    if (!changed) {
-      return;
-    }
-    byRouterPort.clear();
-    byMac.clear();
-    bySwitch.clear();
-    var names = new HashSet<String>();
-    var switched =
-        rows(snapshot, snapshot.addresses.linkedPorts())
-            .flatMap(row -> link(snapshot, row.as(LogicalSwitchPort.class)).stream());
-    var remote =
-        snapshot.index(LogicalRouterPort.class, DerivedIndexes.TRANSIT, "").stream()
-            .sorted()
-            .flatMap(uuid -> snapshot.get(LogicalRouterPort.class, uuid).stream())
-            .flatMap(port -> transit(snapshot, port).stream());
-    Stream.concat(switched, remote)
-        .filter(link -> names.add(link.name()))
-        .forEach(
-            link -> {
-              byRouterPort.put(new End(link.routerDatapath(), link.routerPort()), link);
-              byMac.putIfAbsent(new End(link.switchDatapath(), link.mac()), link);
-              bySwitch.computeIfAbsent(link.switchDatapath(), k -> new ArrayList<>()).add(link);
-            });
-    changed = false;
-  }
-
-  private static Stream<Row> rows(Snapshot snapshot, Stream<UUID> ports) {
-    return ports
-        .flatMap(uuid -> snapshot.row(LogicalSwitchPort.class, uuid).stream())
-        .sorted(OLDEST);
-  }
-
-  private static Optional<Link> link(Snapshot snapshot, LogicalSwitchPort port) {
-    var name = port.getOptionsOrDefault("router-port", "");
-    return routerPort(snapshot, name)
-        .flatMap(
-            routerPort -> {
-              var router = UUID.fromString(routerPort.getLogicalRouter());
-              var logicalSwitch = UUID.fromString(port.getLogicalSwitch());
-              return snapshot
-                  .get(LogicalRouter.class, router)
-                  .flatMap(
-                      routerRow ->
-                          snapshot
-                              .get(LogicalSwitch.class, logicalSwitch)
-                              .map(
-                                  switchRow ->
-                                      new Link(
-                                          router,
-                                          routerRow.getTunnelKey(),
-                                          name,
-                                          routerPort.getTunnelKey(),
-                                          PortAddresses.macBits(routerPort.getMac()),
-                                          routerPort.getNetworksList().stream()
-                                              .map(Prefix::of)
-                                              .toList(),
-                                          logicalSwitch,
-                                          switchRow.getTunnelKey(),
-                                          port.getTunnelKey())));
-            });
+                    logicalSwitch,
+                    switchDatapath,
+                    switchPort));
   }
 
   /** The router port with this name. */
-  static Optional<LogicalRouterPort> routerPort(Snapshot snapshot, String name) {
+  static Optional<LogicalRouterPort> routerPort(RowSource snapshot, String name) {
     return snapshot.byName(LogicalRouterPort.class, name);
   }
 
   /** The router of a neighbour, if it still exists. */
-  public static Optional<UUID> router(Snapshot snapshot, Neighbour neighbour) {
+  public static Optional<UUID> router(RowSource snapshot, Neighbour neighbour) {
     return routerPort(snapshot, neighbour.routerPort())
         .map(port -> UUID.fromString(port.getLogicalRouter()));
   }

@@ -1,15 +1,18 @@
 package io.heddle.feature.neighbour;
 
+import io.heddle.engine.Domain;
+import io.heddle.engine.LiveQuery;
 import io.heddle.feature.neighbour.Links.Link;
 import io.heddle.feature.neighbour.NeighbourMacs.Neighbour;
 import io.heddle.model.net.AddressText;
-import io.heddle.model.state.Snapshot;
+import io.heddle.model.schema.AllRows;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.NbGlobal;
 import io.heddle.v1.StaticRoute;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
-import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -22,27 +25,33 @@ public final class MonitoredNextHops {
 
   private MonitoredNextHops() {}
 
-  /** Passes on each next hop with its router. */
-  static void forEach(Snapshot snapshot, Links links, BiConsumer<UUID, Neighbour> each) {
-    if (snapshot.rows(NbGlobal.class).values().stream()
-        .noneMatch(row -> isTrue(row.as(NbGlobal.class).getOptionsOrDefault(OPTION, "")))) {
-      return;
-    }
-    for (var row : snapshot.rows(StaticRoute.class).values()) {
-      var route = row.as(StaticRoute.class);
-      if (isTrue(route.getOptionsOrDefault("ecmp_symmetric_reply", ""))) {
-        exits(route, snapshot, links)
-            .forEach(
-                link -> each.accept(link.router(), Neighbour.of(link.name(), route.getNexthop())));
-      }
-    }
+  /** The next hops of each such route, with their routers. */
+  static LiveQuery<UUID, Map<Neighbour, UUID>> query() {
+    return new LiveQuery<>(
+        Domain.rows(
+            StaticRoute.class,
+            route -> isTrue(route.getOptionsOrDefault("ecmp_symmetric_reply", ""))),
+        (uuid, rows) ->
+            rows.get(StaticRoute.class, uuid)
+                .filter(route -> rows.shared(MonitoredNextHops::isEnabled))
+                .map(route -> of(route, rows)));
   }
 
-  private static List<Link> exits(StaticRoute route, Snapshot snapshot, Links links) {
+  private static boolean isEnabled(AllRows rows) {
+    return rows.values(NbGlobal.class).anyMatch(row -> isTrue(row.getOptionsOrDefault(OPTION, "")));
+  }
+
+  private static Map<Neighbour, UUID> of(StaticRoute route, AllRows rows) {
+    return exits(route, rows).stream()
+        .collect(
+            Collectors.toMap(link -> Neighbour.of(link.name(), route.getNexthop()), Link::router));
+  }
+
+  private static List<Link> exits(StaticRoute route, AllRows snapshot) {
     return AddressText.ip(route.getNexthop()).stream()
         .flatMap(
             ip ->
-                links(route, snapshot, links)
+                links(route, snapshot)
                     .filter(
                         link ->
                             route.getOutputPort().isEmpty()
@@ -51,10 +60,10 @@ public final class MonitoredNextHops {
         .toList();
   }
 
-  private static Stream<Link> links(StaticRoute route, Snapshot snapshot, Links links) {
+  private static Stream<Link> links(StaticRoute route, AllRows snapshot) {
     return snapshot
         .values(LogicalRouterPort.class, "logical_router", route.getLogicalRouter())
-        .flatMap(port -> links.named(snapshot, port.getName()).stream());
+        .flatMap(port -> Links.named(snapshot, port.getName()).stream());
   }
 
   private static boolean isTrue(String value) {

@@ -1,5 +1,6 @@
 package io.heddle.feature.neighbour;
 
+import io.heddle.engine.LiveQuery;
 import io.heddle.feature.neighbour.Links.Link;
 import io.heddle.feature.neighbour.NeighbourAction.Held;
 import io.heddle.feature.neighbour.NeighbourMacs.Neighbour;
@@ -19,20 +20,18 @@ import io.heddle.framework.punt.PacketInHandler;
 import io.heddle.framework.punt.PacketInServices;
 import io.heddle.framework.punt.PuntedPacket;
 import io.heddle.framework.topology.LinkedSwitches;
-import io.heddle.framework.topology.Presence;
 import io.heddle.model.cluster.MemberMessenger;
 import io.heddle.model.cluster.Ownership;
 import io.heddle.model.gateway.GatewayChoice;
 import io.heddle.model.gateway.PhysicalNetworks;
 import io.heddle.model.host.RemoteChassis;
-import io.heddle.model.net.PortAddresses;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.schema.Row;
-import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Store;
 import io.heddle.runtime.Alarm;
+import io.heddle.runtime.Assembly;
 import io.heddle.runtime.Loop;
 import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Chassis;
@@ -67,20 +66,15 @@ public final class NeighbourDiscovery implements PacketInHandler {
   private final MacBindingWriter macBindingWriter;
 
   // Guarded by this.
-  private final Links links = new Links();
   private final NeighbourTable table = new NeighbourTable(this::age);
   private final ReconnectedChassis reconnected = new ReconnectedChassis();
 
   /** The time of the last search for monitored next hops. */
   private long searched;
 
-  /** Whether routers may have got addresses since that search. */
-  private boolean routersChanged = true;
-
-  /** The snapshot after the last change. */
-  private Snapshot snapshot;
-
-  private final Store.Subscription subscription;
+  private final LiveQuery<UUID, Map<Neighbour, UUID>> monitored = MonitoredNextHops.query();
+  private final Assembly subscriptions = new Assembly();
+  private final Store store;
   private final Scheduler scheduler;
   private final Loop loop;
   private final Alarm alarm;
@@ -95,11 +89,12 @@ public final class NeighbourDiscovery implements PacketInHandler {
     this.switches = services.switches();
     this.ownership = services.ownership();
     this.macBindingWriter = new MacBindingWriter(services.store(), scheduler, loop);
-    synchronized (this) {
-      this.subscription = services.store().valid().subscribe(this::committed);
-      this.snapshot = subscription.from();
-      snapshot.rows(MacBinding.class).values().forEach(this::written);
-    }
+    this.store = services.store().valid();
+    subscriptions.add(
+        StoredBinding.query().subscribe(store, Runnable::run, (rows, changes) -> follow(changes)));
+    subscriptions.add(
+        monitored.subscribe(
+            store, loop.delayed(NeighbourLimits.TICK), (rows, changes) -> alarm.soon()));
     this.listening =
         memberMessenger.listen(
             SOURCE, (member, message) -> NeighbourReport.read(message).ifPresent(this::learn));
@@ -126,7 +121,8 @@ public final class NeighbourDiscovery implements PacketInHandler {
     packet
         .packet()
         .get(Field.ETH_SRC)
-        .flatMap(mac -> links.ofMac(snapshot, packet.register(Field.DATAPATH).low(), mac.low()))
+        .flatMap(
+            mac -> Links.ofMac(store.snapshot(), packet.register(Field.DATAPATH).low(), mac.low()))
         .ifPresent(
             link -> {
               var neighbour = NeighbourFrames.nexthop(link.name(), packet);
@@ -138,8 +134,7 @@ public final class NeighbourDiscovery implements PacketInHandler {
   private synchronized void heard(PuntedPacket packet) {
     long datapath = packet.register(Field.DATAPATH).low();
     long port = packet.register(Field.INPORT).low();
-    links
-        .ofRouterPort(snapshot, datapath, port)
+    Links.ofRouterPort(store.snapshot(), datapath, port)
         .ifPresent(
             link ->
                 NeighbourFrames.binding(packet)
@@ -152,7 +147,7 @@ public final class NeighbourDiscovery implements PacketInHandler {
   private void heard(Link link, IpAddress ip, long mac) {
     var neighbour = new Neighbour(link.name(), ip);
     if (!table.knows(neighbour)
-        && snapshot.rows(Chassis.class).values().stream().anyMatch(RemoteChassis::is)) {
+        && store.snapshot().rows(Chassis.class).values().stream().anyMatch(RemoteChassis::is)) {
       var unused = table.seek(link.router(), neighbour, scheduler.nanos());
     }
     learnAndReport(neighbour, mac);
@@ -164,9 +159,11 @@ public final class NeighbourDiscovery implements PacketInHandler {
     NeighbourFrames.binding(packet)
         .ifPresent(
             binding ->
-                links.inSwitch(snapshot, datapath).stream()
+                Links.inSwitch(
+                        store.snapshot(),
+                        datapath,
+                        name -> table.knows(new Neighbour(name, binding.ip())))
                     .map(link -> new Neighbour(link.name(), binding.ip()))
-                    .filter(table::knows)
                     .forEach(neighbour -> learnAndReport(neighbour, binding.mac())));
   }
 
@@ -177,7 +174,7 @@ public final class NeighbourDiscovery implements PacketInHandler {
   }
 
   private synchronized void learn(NeighbourReport report) {
-    if (!RouterMacs.contradict(report.neighbour(), report.mac(), links, snapshot)) {
+    if (!RouterMacs.contradict(report.neighbour(), report.mac(), store.snapshot())) {
       perform(table.heard(report.neighbour(), report.mac(), scheduler.nanos()));
       alarm.soon();
     }
@@ -185,31 +182,19 @@ public final class NeighbourDiscovery implements PacketInHandler {
 
   private synchronized void tick() {
     long now = scheduler.nanos();
-    reconnected.take(snapshot, links).forEach(neighbour -> table.verify(neighbour, now));
+    reconnected.take(store.snapshot()).forEach(neighbour -> table.verify(neighbour, now));
     if (now - searched >= NeighbourLimits.MONITORING.toNanos()) {
       searched = now;
-      forgetContradicted();
-      MonitoredNextHops.forEach(
-          snapshot, links, (router, hop) -> perform(table.seek(router, hop, now)));
+      monitored
+          .answers()
+          .values()
+          .forEach(hops -> hops.forEach((hop, router) -> perform(table.seek(router, hop, now))));
     }
     perform(table.tick(now));
     reportProblems();
     table.next().ifPresent(alarm::at);
-    alarm.at(searched + NeighbourLimits.MONITORING.toNanos());
-  }
-
-  /** A machine may have claimed an address before a router got it. */
-  private void forgetContradicted() {
-    if (!routersChanged
-        || snapshot.rows(LogicalRouterPort.class).size() <= Presence.KNOWN_ROUTERS) {
-      return;
-    }
-    routersChanged = false;
-    for (var row : snapshot.rows(MacBinding.class).values()) {
-      long mac = PortAddresses.macBits(row.as(MacBinding.class).getMac());
-      if (RouterMacs.contradict(neighbour(row), mac, links, snapshot)) {
-        macBindingWriter.write(neighbour(row), Optional.empty());
-      }
+    if (!monitored.answers().isEmpty()) {
+      alarm.at(searched + NeighbourLimits.MONITORING.toNanos());
     }
   }
 
@@ -217,7 +202,7 @@ public final class NeighbourDiscovery implements PacketInHandler {
     problems.replace(
         SOURCE,
         table.full().stream()
-            .flatMap(router -> snapshot.row(LogicalRouter.class, router).stream())
+            .flatMap(router -> store.snapshot().row(LogicalRouter.class, router).stream())
             .sorted(Comparator.comparing(Row::name))
             .map(
                 row ->
@@ -231,55 +216,30 @@ public final class NeighbourDiscovery implements PacketInHandler {
             .toList());
   }
 
-  private synchronized void committed(Snapshot after, List<Change> changes) {
-    snapshot = after;
-    alarm.soon();
+  private synchronized void follow(List<LiveQuery.Changed<UUID, StoredBinding>> changes) {
+    // A new row may have the neighbour of a deleted one.
+    changes.stream()
+        .filter(change -> change.after().isEmpty())
+        .forEach(change -> table.deleted(change.before().orElseThrow().neighbour()));
     for (var change : changes) {
-      links.follow(change);
-      routersChanged = routersChanged || RouterMacs.dependOn(change);
-      var type = change.kind().type();
-      if (type == MacBinding.class) {
-        change
-            .after()
-            .ifPresentOrElse(this::written, () -> change.before().ifPresent(this::deleted));
-      } else if (type == LogicalRouter.class) {
-        table.agesChanged(change.uuid());
-      } else if (type == LogicalRouterPort.class && change.after().isEmpty()) {
-        change.before().ifPresent(row -> forgetAll(row));
-      }
+      change.after().ifPresent(this::written);
+      change
+          .after()
+          .filter(now -> !change.before().orElse(now).age().equals(now.age()))
+          .ifPresent(now -> table.ageChanged(now.neighbour()));
+      alarm.soon();
     }
   }
 
-  private void written(Row row) {
-    var neighbour = neighbour(row);
-    long mac = PortAddresses.macBits(row.as(MacBinding.class).getMac());
-    Links.router(snapshot, neighbour)
+  private void written(StoredBinding row) {
+    row.router()
         .ifPresentOrElse(
-            router -> perform(table.written(router, neighbour, mac, scheduler.nanos())),
-            () -> macBindingWriter.write(neighbour, Optional.empty()));
-  }
-
-  private void deleted(Row row) {
-    table.deleted(neighbour(row));
-  }
-
-  /** Deletes the learned addresses of a router port that is gone. */
-  private void forgetAll(Row routerPort) {
-    var name = routerPort.as(LogicalRouterPort.class).getName();
-    snapshot
-        .streamRows(MacBinding.class, "logical_port", name)
-        .forEach(row -> macBindingWriter.write(neighbour(row), Optional.empty()));
-  }
-
-  private static Neighbour neighbour(Row row) {
-    var binding = row.as(MacBinding.class);
-    return Neighbour.of(binding.getLogicalPort(), binding.getIp());
+            router -> perform(table.written(router, row.neighbour(), row.mac(), scheduler.nanos())),
+            () -> macBindingWriter.write(row.neighbour(), Optional.empty()));
   }
 
   private Optional<Duration> age(Neighbour neighbour) {
-    return Links.router(snapshot, neighbour)
-        .flatMap(router -> snapshot.get(LogicalRouter.class, router))
-        .flatMap(router -> MaximumAges.of(router, Links.address(neighbour.ip())));
+    return StoredBinding.maximumAge(neighbour, store.snapshot());
   }
 
   private void perform(List<NeighbourAction> effects) {
@@ -302,7 +262,7 @@ public final class NeighbourDiscovery implements PacketInHandler {
   }
 
   private Optional<Link> link(Neighbour neighbour) {
-    return links.withNeighbours(snapshot, neighbour.routerPort());
+    return Links.withNeighbours(store.snapshot(), neighbour.routerPort());
   }
 
   /**
@@ -331,6 +291,7 @@ public final class NeighbourDiscovery implements PacketInHandler {
    * to another member checks its neighbours itself.
    */
   private Optional<UUID> sender(Link link) {
+    var snapshot = store.snapshot();
     var gateway =
         snapshot
             .streamRows(LogicalRouterPort.class, "name", link.name())
@@ -348,17 +309,18 @@ public final class NeighbourDiscovery implements PacketInHandler {
   }
 
   private boolean mayReplace(UUID gateway, Link link) {
-    return !PhysicalNetworks.has(link.logicalSwitch().toString(), snapshot)
-        || snapshot
+    return !PhysicalNetworks.has(link.logicalSwitch().toString(), store.snapshot())
+        || store
+            .snapshot()
             .get(Chassis.class, gateway)
-            .filter(row -> ownership.apply(snapshot).owns(row.getName()))
+            .filter(row -> ownership.apply(store.snapshot()).owns(row.getName()))
             .isPresent();
   }
 
   /** A connected chassis that has ports of a switch, or of one that is linked with it. */
   private Optional<UUID> anyChassis(UUID logicalSwitch) {
-    return LinkedSwitches.with(snapshot, logicalSwitch).stream()
-        .flatMap(member -> LinkedSwitches.chassisOf(snapshot, member))
+    return LinkedSwitches.with(store.snapshot(), logicalSwitch).stream()
+        .flatMap(member -> LinkedSwitches.chassisOf(store.snapshot(), member))
         .filter(switches::reaches)
         .findFirst();
   }
@@ -411,7 +373,7 @@ public final class NeighbourDiscovery implements PacketInHandler {
   public void close() {
     loop.close();
     listening.close();
-    subscription.close();
+    subscriptions.close();
     problems.replace(SOURCE, List.of());
   }
 }

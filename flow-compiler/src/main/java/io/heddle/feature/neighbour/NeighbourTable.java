@@ -227,17 +227,11 @@ final class NeighbourTable {
     }
   }
 
-  /** Applies the changed options of a router to the ages of its neighbours. */
-  void agesChanged(UUID router) {
-    Optional.ofNullable(shares.get(router))
-        .ifPresent(
-            share ->
-                share.bound.forEach(
-                    neighbour -> {
-                      if (states.get(neighbour) instanceof Bound bound && bound.asked() == 0) {
-                        know(neighbour, bound);
-                      }
-                    }));
+  /** Applies the present options of its router to the age of a neighbour. */
+  void ageChanged(Neighbour neighbour) {
+    if (states.get(neighbour) instanceof Bound bound && bound.asked() == 0) {
+      know(neighbour, bound);
+    }
   }
 
   /** When {@link #tick} has something to do. */

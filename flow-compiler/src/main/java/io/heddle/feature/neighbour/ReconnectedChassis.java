@@ -27,7 +27,7 @@ final class ReconnectedChassis {
   }
 
   /** Returns the addresses that may have moved, and removes all chassis. */
-  List<Neighbour> take(Snapshot snapshot, Links links) {
+  List<Neighbour> take(Snapshot snapshot) {
     if (snapshot.rows(MacBinding.class).isEmpty()) {
       chassis.clear();
     }
@@ -44,7 +44,12 @@ final class ReconnectedChassis {
     }
     return segments.stream()
         .flatMap(one -> snapshot.get(LogicalSwitch.class, one).stream())
-        .flatMap(one -> links.inSwitch(snapshot, one.getTunnelKey()).stream())
+        .flatMap(
+            one ->
+                Links.inSwitch(
+                    snapshot,
+                    one.getTunnelKey(),
+                    name -> !snapshot.index(MacBinding.class, "logical_port", name).isEmpty()))
         .flatMap(link -> snapshot.values(MacBinding.class, "logical_port", link.name()))
         .map(row -> Neighbour.of(row.getLogicalPort(), row.getIp()))
         .toList();

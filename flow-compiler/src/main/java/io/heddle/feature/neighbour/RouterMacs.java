@@ -9,9 +9,10 @@ import io.heddle.framework.topology.Presence;
 import io.heddle.model.gateway.GatewayChoice;
 import io.heddle.model.net.AddressText;
 import io.heddle.model.net.PortAddresses;
+import io.heddle.model.schema.AllRows;
 import io.heddle.model.schema.DerivedIndexes;
-import io.heddle.model.state.Change;
-import io.heddle.model.state.Snapshot;
+import io.heddle.model.schema.SwitchPorts;
+import io.heddle.runtime.Threshold;
 import io.heddle.v1.ChassisTemplateVar;
 import io.heddle.v1.LoadBalancer;
 import io.heddle.v1.LoadBalancerGroup;
@@ -29,47 +30,33 @@ import java.util.stream.Stream;
  * divert the packets between two tenants.
  */
 final class RouterMacs {
-  /** The kinds of row whose changes can give a router an address in a switch, besides links. */
-  private static final Set<Class<?>> SOURCES =
-      Set.of(
-          LogicalRouter.class,
-          Nat.class,
-          LoadBalancer.class,
-          LoadBalancerGroup.class,
-          ChassisTemplateVar.class);
 
   private static final String LOAD_BALANCER = "load_balancer";
 
   private final IPAddress address;
   private final UUID logicalSwitch;
-  private final Links links;
-  private final Snapshot snapshot;
+  private final AllRows snapshot;
 
-  private RouterMacs(IPAddress address, UUID logicalSwitch, Links links, Snapshot snapshot) {
+  private RouterMacs(IPAddress address, UUID logicalSwitch, AllRows snapshot) {
     this.address = address;
     this.logicalSwitch = logicalSwitch;
-    this.links = links;
     this.snapshot = snapshot;
   }
 
   /** Whether a router in such a switch has the address, and not at this MAC address. */
-  static boolean contradict(Neighbour neighbour, long mac, Links links, Snapshot snapshot) {
-    return links
-        .named(snapshot, neighbour.routerPort())
-        .filter(
-            link -> links.inSwitch(snapshot, link.switchDatapath()).size() > Presence.KNOWN_ROUTERS)
+  static boolean contradict(Neighbour neighbour, long mac, AllRows snapshot) {
+    return Links.named(snapshot, neighbour.routerPort())
+        .filter(link -> snapshot.shared(RouterMacs::hasManyRouters, link.logicalSwitch()))
         .map(
             link ->
-                new RouterMacs(Links.address(neighbour.ip()), link.logicalSwitch(), links, snapshot)
-                    .all())
+                new RouterMacs(Links.address(neighbour.ip()), link.logicalSwitch(), snapshot).all())
         .filter(macs -> !macs.isEmpty() && !macs.contains(mac))
         .isPresent();
   }
 
-  /** Whether a change may contradict bindings that were learned before it. */
-  static boolean dependOn(Change change) {
-    return SOURCES.contains(change.kind().type())
-        || change.after().flatMap(Links::routerPort).isPresent();
+  private static boolean hasManyRouters(UUID logicalSwitch, AllRows rows) {
+    return SwitchPorts.ofType(logicalSwitch.toString(), "router", rows).size()
+        > Threshold.KNOWN_ROUTERS.of(Presence.KNOWN_ROUTERS);
   }
 
   private Set<Long> all() {
@@ -151,7 +138,7 @@ final class RouterMacs {
   private Stream<Link> inSwitch(Stream<UUID> routerPorts) {
     return routerPorts
         .flatMap(uuid -> snapshot.row(LogicalRouterPort.class, uuid).stream())
-        .flatMap(row -> links.named(snapshot, row.name()).stream())
+        .flatMap(row -> Links.named(snapshot, row.name()).stream())
         .filter(link -> link.logicalSwitch().equals(logicalSwitch));
   }
 }

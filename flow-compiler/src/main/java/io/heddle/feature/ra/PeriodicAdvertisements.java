@@ -1,5 +1,6 @@
 package io.heddle.feature.ra;
 
+import io.heddle.engine.LiveQuery;
 import io.heddle.feature.ra.Advertisers.Advertiser;
 import io.heddle.feature.ra.RouterAdvertisement.Interval;
 import io.heddle.framework.flow.Bits;
@@ -27,7 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.function.Supplier;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.random.RandomGenerator;
 
 /**
@@ -49,14 +50,17 @@ public final class PeriodicAdvertisements implements PacketInHandler {
 
   private static final byte[] ALL_NODES_MAC = {0x33, 0x33, 0, 0, 0, 1};
 
-  private final Supplier<Snapshot> network;
-  private final Advertisers advertisers;
+  private final Store store;
+  private final LiveQuery<UUID, Advertiser> advertisers = Advertisers.query();
   private final PacketSender packetSender;
   private final RandomGenerator random;
   private final Deadlines<String> deadlines = new Deadlines<>();
 
   /** The advertisers at the last tick, by name. */
   private final Map<String, Known> known = new HashMap<>();
+
+  /** The changes since then, by name. */
+  private final Map<String, Optional<Advertiser>> changed = new ConcurrentHashMap<>();
 
   /** The rows at the last tick. */
   private Snapshot rows = Snapshot.empty();
@@ -68,28 +72,28 @@ public final class PeriodicAdvertisements implements PacketInHandler {
    */
   private record Known(Advertiser advertiser, int sent) {}
 
-  /**
-   * Does nothing before {@link #start}.
-   *
-   * @param network supplies the newest snapshot
-   * @param advertisers closed together with this object
-   */
-  public PeriodicAdvertisements(
-      Supplier<Snapshot> network,
-      Advertisers advertisers,
-      PacketSender packetSender,
-      RandomGenerator random) {
-    this.network = network;
-    this.advertisers = advertisers;
+  /** Sends nothing before {@link #start}. */
+  public PeriodicAdvertisements(Store store, PacketSender packetSender, RandomGenerator random) {
+    this.store = store.valid();
     this.packetSender = packetSender;
     this.random = random;
+    running.add(advertisers.subscribe(store, Runnable::run, (after, changes) -> note(changes)));
+  }
+
+  private void note(List<LiveQuery.Changed<UUID, Advertiser>> changes) {
+    var byName = new HashMap<String, Optional<Advertiser>>();
+    for (var change : changes) {
+      change.before().ifPresent(was -> byName.putIfAbsent(was.name(), Optional.empty()));
+      change.after().ifPresent(now -> byName.put(now.name(), change.after()));
+    }
+    changed.putAll(byName);
   }
 
   /**
    * Checks every second what is due. The advertisers have subscribed earlier, so they see each
    * commit first.
    */
-  public PeriodicAdvertisements start(Store store, Scheduler scheduler) {
+  public PeriodicAdvertisements start(Scheduler scheduler) {
     var loop = running.add(scheduler.loop("heddle-advertisements"));
     running.add(
         new Chore(
@@ -97,7 +101,7 @@ public final class PeriodicAdvertisements implements PacketInHandler {
             scheduler,
             loop,
             Duration.ofSeconds(1),
-            any -> !advertisers.areIdle(),
+            any -> !advertisers.answers().isEmpty() || !changed.isEmpty(),
             () -> tick(scheduler.nanos())));
     return this;
   }
@@ -105,7 +109,6 @@ public final class PeriodicAdvertisements implements PacketInHandler {
   @Override
   public void close() {
     running.close();
-    advertisers.close();
   }
 
   /**
@@ -114,10 +117,8 @@ public final class PeriodicAdvertisements implements PacketInHandler {
    * @param now the time, as {@link Scheduler#nanos}
    */
   synchronized void tick(long now) {
-    var snapshot = network.get();
-    advertisers
-        .takeChanges()
-        .forEach((name, advertiser) -> follow(name, advertiser, snapshot, now));
+    var snapshot = store.snapshot();
+    changed.keySet().forEach(name -> follow(name, changed.remove(name), snapshot, now));
     rows = known.isEmpty() ? Snapshot.empty() : snapshot;
     deadlines.due(now).stream()
         .limit(MOST_AT_ONCE)

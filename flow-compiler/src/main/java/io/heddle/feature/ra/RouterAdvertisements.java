@@ -76,17 +76,12 @@ public final class RouterAdvertisements implements Feature {
   @Override
   public List<PacketIns> packetIns() {
     return List.of(
-        PacketIns.replied(
-            Set.of(Punt.ROUTER_SOLICITATION),
-            store -> new RouterSolicitations(new Advertisers(store))),
+        PacketIns.replied(Set.of(Punt.ROUTER_SOLICITATION), RouterSolicitations::new),
         PacketIns.sent(
                 services ->
                     new PeriodicAdvertisements(
-                            services.store().valid()::snapshot,
-                            new Advertisers(services.store()),
-                            services.switches(),
-                            services.scheduler().random())
-                        .start(services.store(), services.scheduler()))
+                            services.store(), services.switches(), services.scheduler().random())
+                        .start(services.scheduler()))
             .alsoAsDeputy());
   }
 

@@ -9,6 +9,7 @@ import io.heddle.framework.packet.ReceivedPacket;
 import io.heddle.framework.punt.Injection;
 import io.heddle.framework.punt.PuntedPacket;
 import io.heddle.framework.punt.Replies;
+import io.heddle.model.store.Store;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;
@@ -24,18 +25,10 @@ public final class RouterSolicitations implements Replies {
 
   private static final int ADDRESS = 16;
 
-  private final Advertisers advertisers;
+  private final Store store;
 
-  /**
-   * @param advertisers closed together with this object
-   */
-  public RouterSolicitations(Advertisers advertisers) {
-    this.advertisers = advertisers;
-  }
-
-  @Override
-  public void close() {
-    advertisers.close();
+  public RouterSolicitations(Store store) {
+    this.store = store.valid();
   }
 
   /** One advertisement of each router; none if the solicitation is not valid. */
@@ -58,12 +51,10 @@ public final class RouterSolicitations implements Replies {
       // All gateways of a router got the question, but only the active one may reply.
       registers.put(Field.FLAGS, Flag.ASKED_ALL.bit());
     }
-    return (gateway == 0 ? advertisers.in(datapath) : advertisers.in(datapath, gateway))
-        .stream()
-            .map(
-                a ->
-                    new Injection(
-                        a.advertisement().to(mac, address), registers, Stage.AFTER_LOOKUP))
-            .toList();
+    var rows = store.snapshot();
+    return Advertisers.in(datapath, rows)
+        .filter(one -> gateway == 0 || Advertisers.isAt(gateway, one, rows))
+        .map(a -> new Injection(a.advertisement().to(mac, address), registers, Stage.AFTER_LOOKUP))
+        .toList();
   }
 }

@@ -5,10 +5,10 @@ import io.heddle.framework.punt.Injector;
 import io.heddle.framework.punt.PacketInHandler;
 import io.heddle.framework.punt.PacketInServices;
 import io.heddle.framework.punt.PuntedPacket;
-import io.heddle.framework.punt.SwitchPorts;
 import io.heddle.model.host.PortClaims;
 import io.heddle.model.host.VirtualPort;
 import io.heddle.model.schema.Row;
+import io.heddle.model.schema.SwitchPorts;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Edit;
@@ -35,7 +35,7 @@ final class Takeovers implements PacketInHandler {
   private static final Logger LOG = LoggerFactory.getLogger(Takeovers.class);
 
   private final Store store;
-  private final SwitchPorts ports;
+
   private final Loop loop;
 
   // Both are used only on the loop.
@@ -53,13 +53,14 @@ final class Takeovers implements PacketInHandler {
   Takeovers(Store store, Scheduler scheduler) {
     this.loop = scheduler.loop("heddle-shared-addresses");
     this.store = store.valid();
-    this.ports = new SwitchPorts(store, VirtualPort::is);
   }
 
   @Override
   public void punted(UUID chassis, PuntedPacket packet, Injector back) {
-    ports
-        .port(packet.register(Field.DATAPATH).low(), packet.why().subject())
+    SwitchPorts.withKeys(
+            packet.register(Field.DATAPATH).low(), packet.why().subject(), store.snapshot())
+        .filter(port -> VirtualPort.is(port.as(LogicalSwitchPort.class)))
+        .map(Row::uuid)
         .ifPresent(
             port ->
                 parent(store.snapshot(), port, chassis, packet.register(Field.INPORT).low())
@@ -132,6 +133,5 @@ final class Takeovers implements PacketInHandler {
   @Override
   public void close() {
     loop.close();
-    ports.close();
   }
 }

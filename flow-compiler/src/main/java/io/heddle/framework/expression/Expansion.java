@@ -4,6 +4,7 @@ import com.google.common.collect.Sets;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.Prerequisites;
+import io.heddle.runtime.Threshold;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -65,7 +66,10 @@ final class Expansion {
         sum = ValueSets.plus(sum, size(set));
       }
       long all = size(sets);
-      boolean conjunction = open(sets) || all > LONG || (sets.sets().size() > 1 && sum < all);
+      boolean conjunction =
+          open(sets)
+              || all > Threshold.SHORT_VALUE_SET.of(LONG)
+              || (sets.sets().size() > 1 && sum < all);
       var common = without(clause, sets);
       long commons = size(common);
       products = ValueSets.plus(products, ValueSets.times(commons, conjunction ? 1 : all));
@@ -92,7 +96,10 @@ final class Expansion {
   private Product product(Match common, Clause sets) {
     var smallest =
         sets.sets().entrySet().stream()
-            .filter(set -> !ValueSets.open(set.getValue()) && size(set) <= LONG)
+            .filter(
+                set ->
+                    !ValueSets.open(set.getValue())
+                        && size(set) <= Threshold.SHORT_VALUE_SET.of(LONG))
             .min(Comparator.comparingLong(this::size));
     var clauses = new ArrayList<Product.Clause>();
     if (smallest.isEmpty()) {

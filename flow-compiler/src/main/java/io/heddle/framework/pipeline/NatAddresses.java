@@ -8,6 +8,7 @@ import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.model.schema.DerivedIndexes;
+import io.heddle.model.schema.SwitchPorts;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.KeptZone;
 import io.heddle.v1.LearnedRoute;
@@ -74,10 +75,7 @@ public record NatAddresses(Snapshot rows) {
   private Stream<Address> neighbours(LogicalRouterPort port) {
     var listed =
         rows.rows(LogicalSwitch.class).keySet().stream()
-            .flatMap(
-                uuid ->
-                    rows.values(
-                        LogicalSwitchPort.class, DerivedIndexes.ROUTER_LINKS, uuid.toString()))
+            .flatMap(uuid -> SwitchPorts.values(uuid.toString(), "router", rows))
             .filter(link -> link.getOptionsOrDefault("router-port", "").equals(port.getName()))
             .flatMap(
                 link ->

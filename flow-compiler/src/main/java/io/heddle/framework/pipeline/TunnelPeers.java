@@ -20,6 +20,7 @@ import io.heddle.framework.topology.Underlay;
 import io.heddle.framework.topology.Underlay.Encapsulations;
 import io.heddle.framework.topology.UserspaceDatapath;
 import io.heddle.model.schema.FormatVersion;
+import io.heddle.runtime.Threshold;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.SharedTunnel;
 import java.util.ArrayList;
@@ -140,7 +141,7 @@ public final class TunnelPeers {
           "LARGE_DOMAINS",
           Domain.keys(IN_DOMAIN),
           (domain, network) ->
-              network.related(IN_DOMAIN, domain).size() > SMALL_DOMAIN
+              network.related(IN_DOMAIN, domain).size() > Threshold.SMALL_DOMAIN.of(SMALL_DOMAIN)
                   ? List.of(new Pair<>(domain, domain))
                   : List.of());
 
@@ -155,7 +156,7 @@ public final class TunnelPeers {
           Domain.keys(IN_DOMAIN),
           (domain, network) -> {
             var ends = network.related(IN_DOMAIN, domain);
-            return ends.size() > SMALL_DOMAIN
+            return ends.size() > Threshold.SMALL_DOMAIN.of(SMALL_DOMAIN)
                 ? List.of(new Pair<>(domain, Optional.empty()))
                 : ends.stream()
                     .map(end -> new Pair<>(domain, asPeer(end.chassis, network)))

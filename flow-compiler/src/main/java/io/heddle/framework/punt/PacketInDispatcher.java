@@ -9,6 +9,7 @@ import io.heddle.model.problem.Problems;
 import io.heddle.model.progress.Progress;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Store;
+import io.heddle.runtime.RareBranch;
 import io.heddle.runtime.Scheduler;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -157,6 +158,7 @@ public final class PacketInDispatcher implements PacketInReceiver, AutoCloseable
   public void deputized(UUID chassis, Injector back) {
     served.add(chassis, back);
     deputized.add(back);
+    RareBranch.DEPUTY_SERVES.reach();
     each(
         deputies,
         "failed to serve a switch as a deputy",

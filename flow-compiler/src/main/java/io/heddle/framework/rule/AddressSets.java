@@ -19,6 +19,7 @@ import io.heddle.framework.rule.GroupAddresses.Family;
 import io.heddle.framework.topology.Addressing;
 import io.heddle.framework.topology.DuplicateAddresses;
 import io.heddle.model.schema.Schema;
+import io.heddle.runtime.Threshold;
 import io.heddle.v1.AddressSet;
 import io.heddle.v1.PortGroup;
 import java.util.ArrayList;
@@ -153,7 +154,7 @@ public final class AddressSets {
   private record Large(AddressSource set) implements Query<Boolean> {
     @Override
     public Boolean answer(Reads network) {
-      return set.buckets(network).size() > SMALL;
+      return set.buckets(network).size() > Threshold.SMALL_ADDRESS_SET.of(SMALL);
     }
   }
 

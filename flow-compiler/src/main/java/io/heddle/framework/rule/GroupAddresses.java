@@ -11,6 +11,7 @@ import io.heddle.engine.Relation.Pair;
 import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.topology.Addressing;
 import io.heddle.framework.topology.Addressing.Addresses;
+import io.heddle.runtime.Threshold;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Optional;
@@ -38,7 +39,10 @@ final class GroupAddresses {
     @Override
     public Optional<Family> answer(Reads network) {
       return Optional.of(ports)
-          .filter(any -> network.related(BUCKETS_OF, ports).size() > AddressSets.SMALL);
+          .filter(
+              any ->
+                  network.related(BUCKETS_OF, ports).size()
+                      > Threshold.SMALL_ADDRESS_SET.of(AddressSets.SMALL));
     }
   }
 

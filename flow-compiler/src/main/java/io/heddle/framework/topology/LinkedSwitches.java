@@ -1,9 +1,9 @@
 package io.heddle.framework.topology;
 
-import com.google.common.collect.Sets;
 import io.heddle.model.host.PortClaims;
 import io.heddle.model.net.SwitchPeer;
-import io.heddle.model.state.Snapshot;
+import io.heddle.model.schema.RowSource;
+import io.heddle.model.schema.SwitchPorts;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.PortBinding;
 import java.util.ArrayDeque;
@@ -14,16 +14,16 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
 
-/** Reads segments directly from a snapshot, for code outside of queries. See {@link Segments}. */
+/** Reads segments directly from rows, for code outside of the compiler. See {@link Segments}. */
 public final class LinkedSwitches {
   private LinkedSwitches() {}
 
   /** All switches of a switch's segment, that switch first. */
-  public static Set<UUID> with(Snapshot snapshot, UUID logicalSwitch) {
+  public static Set<UUID> with(RowSource snapshot, UUID logicalSwitch) {
     var found = new LinkedHashSet<>(Set.of(logicalSwitch));
     var pending = new ArrayDeque<>(List.of(logicalSwitch));
     while (!pending.isEmpty()) {
-      links(snapshot, pending.remove())
+      SwitchPorts.values(pending.remove().toString(), "switch", snapshot)
           .flatMap(port -> peer(snapshot, port).stream())
           .map(peer -> UUID.fromString(peer.getLogicalSwitch()))
           .filter(found::add)
@@ -33,33 +33,24 @@ public final class LinkedSwitches {
   }
 
   /** Chassis with ports of a switch; may contain duplicates. */
-  public static Stream<UUID> chassisOf(Snapshot snapshot, UUID logicalSwitch) {
+  public static Stream<UUID> chassisOf(RowSource snapshot, UUID logicalSwitch) {
     return ports(snapshot, logicalSwitch)
         .flatMap(port -> PortClaims.of(port, snapshot).holder().stream())
         .map(claim -> UUID.fromString(claim.as(PortBinding.class).getChassis()));
   }
 
   /** Chassis with ports of a switch's segment. */
-  public static Stream<UUID> chassisOfSegment(Snapshot snapshot, UUID logicalSwitch) {
+  public static Stream<UUID> chassisOfSegment(RowSource snapshot, UUID logicalSwitch) {
     return with(snapshot, logicalSwitch).stream()
         .flatMap(one -> chassisOf(snapshot, one))
         .distinct();
   }
 
-  /** The ports of type "switch" of a switch, without reading the thousands that it may have. */
-  private static Stream<LogicalSwitchPort> links(Snapshot snapshot, UUID logicalSwitch) {
-    var own = snapshot.index(LogicalSwitchPort.class, "logical_switch", logicalSwitch.toString());
-    var links = snapshot.index(LogicalSwitchPort.class, "type", "switch");
-    var both =
-        own.size() < links.size() ? Sets.intersection(own, links) : Sets.intersection(links, own);
-    return both.stream().flatMap(port -> snapshot.get(LogicalSwitchPort.class, port).stream());
-  }
-
-  private static Stream<LogicalSwitchPort> ports(Snapshot snapshot, UUID logicalSwitch) {
+  private static Stream<LogicalSwitchPort> ports(RowSource snapshot, UUID logicalSwitch) {
     return snapshot.values(LogicalSwitchPort.class, "logical_switch", logicalSwitch.toString());
   }
 
-  private static Optional<LogicalSwitchPort> peer(Snapshot snapshot, LogicalSwitchPort port) {
+  private static Optional<LogicalSwitchPort> peer(RowSource snapshot, LogicalSwitchPort port) {
     return Optional.of(port)
         .filter(LinkedSwitches::works)
         .flatMap(own -> snapshot.byName(LogicalSwitchPort.class, SwitchPeer.of(own)))

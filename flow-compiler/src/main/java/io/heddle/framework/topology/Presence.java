@@ -13,6 +13,7 @@ import io.heddle.framework.topology.ConnectedDatapaths.DomainOf;
 import io.heddle.framework.topology.Topology.Port;
 import io.heddle.framework.topology.Topology.PortOf;
 import io.heddle.model.net.Address;
+import io.heddle.runtime.Threshold;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -107,7 +108,8 @@ public final class Presence {
           "DIVIDED_LAYERS",
           Domain.keys(Uplinks.NETWORK_PORTS),
           (uuid, network) ->
-              network.related(Nodes.ROUTER_PORTS_OF, uuid).size() <= KNOWN_ROUTERS
+              network.related(Nodes.ROUTER_PORTS_OF, uuid).size()
+                      <= Threshold.KNOWN_ROUTERS.of(KNOWN_ROUTERS)
                   ? List.of()
                   : Stream.of(new Layer.Datapath(uuid), network.ask(new DomainOf(uuid)))
                       .map(whole -> new Pair<>(whole, new Layer.Routers(whole, uuid)))

@@ -3,8 +3,12 @@ package io.heddle.feature.bfd;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.collect.Lists;
+import com.google.common.collect.Maps;
 import com.google.protobuf.Message;
+import io.heddle.engine.LiveQuery;
 import io.heddle.framework.punt.RoutedHost;
+import io.heddle.model.Work;
 import io.heddle.model.gateway.Drain;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Change;
@@ -23,27 +27,29 @@ import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Operation;
 import io.heddle.v1.PortBinding;
 import io.heddle.v1.StaticRoute;
-import java.util.HashMap;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.IntToLongFunction;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class DesiredSessionsTest {
   private final RoutedHost host = new RoutedHost();
   private final Store store = host.store().valid();
-  private final DesiredSessions desiredSessions = new DesiredSessions();
+  private final LiveQuery<UUID, DesiredSessions.Desired> desiredSessions = DesiredSessions.query();
+  private final List<Change> pending = new ArrayList<>();
   private final Random random = new Random(7);
   private Snapshot snapshot;
   private final Store.Subscription subscription = store.subscribe(this::follow);
 
   DesiredSessionsTest() {
     snapshot = subscription.from();
-    desiredSessions.begin(snapshot);
   }
 
   @AfterEach
@@ -52,9 +58,9 @@ class DesiredSessionsTest {
   }
 
   private void follow(Snapshot after, List<Change> changes) {
-    var before = snapshot;
+
     snapshot = after;
-    changes.forEach(change -> desiredSessions.follow(before, after, change));
+    pending.addAll(changes);
   }
 
   private boolean commit(Operation operation) {
@@ -62,10 +68,14 @@ class DesiredSessionsTest {
     return outcome instanceof Outcome.Committed;
   }
 
-  private static Map<UUID, DesiredSession> all(DesiredSessions desiredSessions) {
-    var all = new HashMap<UUID, DesiredSession>();
-    desiredSessions.rows().forEach(row -> all.put(row, desiredSessions.of(row).orElseThrow()));
-    return all;
+  private Set<UUID> update() {
+    var changed = desiredSessions.update(snapshot, pending);
+    pending.clear();
+    return Set.copyOf(Lists.transform(changed, LiveQuery.Changed::key));
+  }
+
+  private static Map<UUID, DesiredSession> all(LiveQuery<UUID, DesiredSessions.Desired> query) {
+    return Maps.transformValues(query.answers(), DesiredSessions.Desired::session);
   }
 
   private <T extends Message> List<UUID> uuids(Class<T> type) {
@@ -211,10 +221,9 @@ class DesiredSessionsTest {
       if (random.nextInt(3) > 0) {
         continue;
       }
-      desiredSessions.update(snapshot);
-      var anew = new DesiredSessions();
-      anew.begin(snapshot);
-      anew.update(snapshot);
+      update();
+      var anew = DesiredSessions.query();
+      anew.update(snapshot, List.of());
       assertEquals(all(anew), all(desiredSessions), "after step " + step);
       for (var wish : all(desiredSessions).values()) {
         kinds.add(wish.getClass());
@@ -282,8 +291,8 @@ class DesiredSessionsTest {
     var session = new UUID(7, 7);
     commit(
         Edit.put(session, Bfd.newBuilder().setLogicalPort("r1-s1").setDstIp("10.0.0.254").build()));
-    desiredSessions.update(snapshot);
-    assertEquals(new DesiredSession.Unused(), desiredSessions.of(session).orElseThrow());
+    update();
+    assertEquals(new DesiredSession.Unused(), all(desiredSessions).get(session));
     commit(
         Edit.put(
             LogicalRouter.newBuilder()
@@ -309,28 +318,45 @@ class DesiredSessionsTest {
   }
 
   private UUID chassisOf(UUID session) {
-    desiredSessions.update(snapshot);
-    return ((DesiredSession.Watch) desiredSessions.of(session).orElseThrow()).chassis();
+    update();
+    return ((DesiredSession.Watch) all(desiredSessions).get(session)).chassis();
   }
 
   @Test
   void unrelatedChangesUpdateNoSession() {
     var known = watched("10.0.0.2");
     var unknown = watched("10.0.0.99");
-    assertEquals(Set.of(known, unknown), desiredSessions.update(snapshot));
+    assertEquals(Set.of(known, unknown), update());
 
     host.commit(Edit.put(port("other", "0a:00:00:00:00:03 10.0.0.3")));
     bind("other", 2);
     host.commit(Edit.put(LogicalRouter.newBuilder().setName("r2").build()));
-    assertEquals(Set.of(), desiredSessions.update(snapshot));
+    assertEquals(Set.of(), update());
 
     host.commit(Edit.put(port("stranger", "unknown")));
-    assertEquals(Set.of(unknown), desiredSessions.update(snapshot));
+    assertEquals(Set.of(), update(), "the port is not bound yet");
     bind("stranger", 3);
-    assertEquals(Set.of(unknown), desiredSessions.update(snapshot));
+    assertEquals(Set.of(unknown), update());
 
     var binding = snapshot.index(PortBinding.class, "logical_port", "vm").iterator().next();
     host.commit(Edit.delete(PortBinding.class, binding));
-    assertEquals(Set.of(known), desiredSessions.update(snapshot));
+    assertEquals(Set.of(known), update());
+  }
+
+  @Test
+  void anotherPortCostsNothingPerSession() {
+    Work.assertLocal("another port", withSessions(2), new DesiredSessionsTest().withSessions(60));
+  }
+
+  private IntToLongFunction withSessions(int count) {
+    IntStream.range(100, 100 + count).forEach(n -> watched("10.0.0." + n));
+    update();
+    return n -> {
+      host.commit(Edit.put(port("other" + n, "0a:00:00:00:01:%02x 10.0.1.%d".formatted(n, n))));
+      bind("other" + n, 10 + n);
+      var work = new Work();
+      work.run(this::update);
+      return work.take();
+    };
   }
 }

@@ -207,7 +207,7 @@ class NeighbourTableTest {
     learn();
     assertEquals(List.of(), after(Duration.ofDays(365)));
     age = Optional.of(AGE);
-    table.agesChanged(ROUTER);
+    table.ageChanged(NEIGHBOUR);
     assertEquals(List.of(new Ask(NEIGHBOUR, Optional.of(MAC), Optional.empty())), table.tick(now));
   }
 

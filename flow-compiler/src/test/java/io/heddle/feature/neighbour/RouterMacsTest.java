@@ -37,7 +37,6 @@ class RouterMacsTest {
       """;
 
   private final TestScene scene = new TestScene(new MemoryStore(), TestScene.Witness.NOBODY);
-  private final Links links = new Links();
 
   @BeforeAll
   void build() {
@@ -58,8 +57,7 @@ class RouterMacsTest {
   })
   void noMachineCanHaveAnAddressThatARouterAnswersFor(String ip, boolean answers) {
     var neighbour = Neighbour.of("r2-pub", ip);
-    assertEquals(
-        answers, RouterMacs.contradict(neighbour, 0x0c00_0000_0066L, links, scene.snapshot()));
-    assertFalse(RouterMacs.contradict(neighbour, 0x0e00_0000_0001L, links, scene.snapshot()));
+    assertEquals(answers, RouterMacs.contradict(neighbour, 0x0c00_0000_0066L, scene.snapshot()));
+    assertFalse(RouterMacs.contradict(neighbour, 0x0e00_0000_0001L, scene.snapshot()));
   }
 }

@@ -252,9 +252,7 @@ class RouterAdvertisementTest {
             "send_periodic", "true",
             "max_interval", "200",
             "min_interval", "100"));
-    try (var advertisers = new Advertisers(store);
-        var periodic =
-            new PeriodicAdvertisements(store::snapshot, advertisers, this::inject, new Random(7))) {
+    try (var periodic = new PeriodicAdvertisements(store, this::inject, new Random(7))) {
       var times = anHour(periodic);
       assertTrue(times.get(2) <= 3 * 17, times::toString);
       var later = times.subList(2, times.size());
@@ -292,9 +290,7 @@ class RouterAdvertisementTest {
   @Test
   void sendsALastAdvertisementWhenARouterChangesOrEnds() {
     network(Map.of("address_mode", "slaac"));
-    try (var advertisers = new Advertisers(store);
-        var periodic =
-            new PeriodicAdvertisements(store::snapshot, advertisers, this::inject, new Random(7))) {
+    try (var periodic = new PeriodicAdvertisements(store, this::inject, new Random(7))) {
       assertEquals(List.of(), anHour(periodic));
       var port = store.snapshot().rows(LogicalRouterPort.class).keySet().iterator().next();
       var mac = LogicalRouterPort.newBuilder().setMac("0e:00:00:00:00:77").build();
@@ -340,9 +336,7 @@ class RouterAdvertisementTest {
                   .setOfport(2 + i)
                   .build()));
     }
-    try (var advertisers = new Advertisers(store);
-        var periodic =
-            new PeriodicAdvertisements(store::snapshot, advertisers, this::inject, new Random(7))) {
+    try (var periodic = new PeriodicAdvertisements(store, this::inject, new Random(7))) {
       var times = anHour(periodic);
       assertEquals(List.of("hv1", "hv2", "hv3"), sent.stream().distinct().sorted().toList());
       assertEquals(3 * times.size(), sent.size());
@@ -367,9 +361,7 @@ class RouterAdvertisementTest {
                   .setOfport(9)
                   .build()));
     }
-    try (var advertisers = new Advertisers(store);
-        var periodic =
-            new PeriodicAdvertisements(store::snapshot, advertisers, this::inject, new Random(7))) {
+    try (var periodic = new PeriodicAdvertisements(store, this::inject, new Random(7))) {
       anHour(periodic);
       assertEquals(List.of(), toNetwork());
       var router = LogicalRouter.newBuilder().setName("r");
@@ -414,8 +406,7 @@ class RouterAdvertisementTest {
     for (int seed = 0; seed < 10; seed++) {
       sent.clear();
       try (var periodic =
-          new PeriodicAdvertisements(
-              store::snapshot, new Advertisers(store), this::inject, new SplittableRandom(seed))) {
+          new PeriodicAdvertisements(store, this::inject, new SplittableRandom(seed))) {
         periodic.tick(0);
         periodic.tick(Duration.ofSeconds(4).toNanos());
         assertFalse(sent.isEmpty());
@@ -449,9 +440,8 @@ class RouterAdvertisementTest {
             .filter(row -> row.name().startsWith("rs"))
             .map(row -> Edit.update(row.uuid(), port, "networks", "ipv6_ra_configs"));
     own.commit(Edit.transaction(edits.toList())).join();
-    var advertisers = new Advertisers(own);
-    assertEquals(count, advertisers.all().size());
-    return new PeriodicAdvertisements(own::snapshot, advertisers, this::inject, new Random(7));
+    assertEquals(count, Advertisers.query().update(own.snapshot(), List.of()).size());
+    return new PeriodicAdvertisements(own, this::inject, new Random(7));
   }
 
   private static long workOfTick(PeriodicAdvertisements periodic) {
@@ -463,28 +453,26 @@ class RouterAdvertisementTest {
   @Test
   void sendsNoPeriodicAdvertisementsByDefault() {
     network(Map.of("address_mode", "slaac"));
-    try (var advertisers = new Advertisers(store);
-        var periodic =
-            new PeriodicAdvertisements(store::snapshot, advertisers, this::inject, new Random(7))) {
+    try (var periodic = new PeriodicAdvertisements(store, this::inject, new Random(7))) {
       assertEquals(List.of(), anHour(periodic));
     }
   }
 
-  /** An instance that starts later has the same data as one that saw all changes. */
   @Test
   void theIndexDoesNotDependOnTheStartTime() {
-    try (var early = new Advertisers(store)) {
-      network(Map.of("address_mode", "slaac"));
-      try (var late = new Advertisers(store)) {
-        assertEquals(1, early.in(datapath()).size());
-        assertEquals(List.copyOf(early.all()), List.copyOf(late.all()));
-        var link = store.snapshot().index(LogicalSwitchPort.class, "name", "s-r").iterator().next();
-        commit(
-            Edit.update(link, LogicalSwitchPort.newBuilder().setEnabled(false).build(), "enabled"));
-        assertEquals(List.of(), early.in(datapath()));
-        assertEquals(List.of(), late.in(datapath()));
-      }
-    }
+    var early = Advertisers.query();
+    var late = Advertisers.query();
+    early.subscribe(store, Runnable::run, (rows, changes) -> {});
+    network(Map.of("address_mode", "slaac"));
+    late.subscribe(store, Runnable::run, (rows, changes) -> {});
+    assertEquals(1, Advertisers.in(datapath(), store.snapshot()).count());
+    assertEquals(1, early.answers().size());
+    assertEquals(early.answers(), late.answers());
+    var link = store.snapshot().index(LogicalSwitchPort.class, "name", "s-r").iterator().next();
+    commit(Edit.update(link, LogicalSwitchPort.newBuilder().setEnabled(false).build(), "enabled"));
+    assertEquals(0, Advertisers.in(datapath(), store.snapshot()).count());
+    assertEquals(Map.of(), early.answers());
+    assertEquals(Map.of(), late.answers());
   }
 
   @Test
@@ -496,8 +484,7 @@ class RouterAdvertisementTest {
                 + " icmp type 133 data 00000000");
     var registers = Map.of(Field.DATAPATH, Bits.of(datapath()), Field.INPORT, Bits.of(5));
     var punted = new PuntedPacket(new Action.Punt(Punt.ROUTER_SOLICITATION), question, registers);
-    try (var advertisers = new Advertisers(store)) {
-      var solicitations = new RouterSolicitations(advertisers);
+    try (var solicitations = new RouterSolicitations(store)) {
       var answer = solicitations.replies(punted).get(0);
       assertEquals(Table.LOCATE, answer.table());
       assertEquals(

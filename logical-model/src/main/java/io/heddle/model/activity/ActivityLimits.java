@@ -1,5 +1,6 @@
 package io.heddle.model.activity;
 
+import io.heddle.runtime.Timings;
 import java.time.Duration;
 
 /** Limits on reports of what members and hosts do. */
@@ -11,7 +12,7 @@ public final class ActivityLimits {
   public static final int PORTS = 100;
 
   /** Time for another member to answer. */
-  public static final Duration MEMBER_TIME = Duration.ofSeconds(2);
+  public static final Duration MEMBER_TIME = Timings.ANSWER;
 
   private ActivityLimits() {}
 }

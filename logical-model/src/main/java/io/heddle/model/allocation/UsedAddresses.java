@@ -242,11 +242,6 @@ public record UsedAddresses(
     return switchPorts.getOrDefault(routerPort, Set.of());
   }
 
-  /** Returns the switch ports that connect to any router port. */
-  public Stream<UUID> linkedPorts() {
-    return switchPorts.values().stream().flatMap(Set::stream);
-  }
-
   /** Adds a switch port to those that connect to its router port, if it has one. */
   UsedAddresses linked(Row port) {
     return end(port.as(LogicalSwitchPort.class))
@@ -256,15 +251,6 @@ public record UsedAddresses(
                     name, UuidSets.built(UuidSets.with(switchPorts(name), port.uuid()))))
         .map(now -> new UsedAddresses(pages, macUsers, macs, now, terms))
         .orElse(this);
-  }
-
-  /**
-   * Returns the same book with another version of a switch port's link to a router port, for
-   * reading an earlier revision.
-   */
-  public UsedAddresses relinked(Optional<Row> from, Optional<Row> to) {
-    var unlinked = from.map(this::unlinked).orElse(this);
-    return to.map(unlinked::linked).orElse(unlinked);
   }
 
   private UsedAddresses unlinked(Row port) {

@@ -33,6 +33,9 @@ import java.util.function.Function;
  *     to Increase Hit Rates</a>
  */
 public final class Ownership {
+  /** The assignment before the first snapshot. */
+  public static final Ownership NONE = divided("", -1, Map.of());
+
   private static final double UNIT = 0x1p-53;
 
   /** UUID of the only {@link Division} row, whichever member writes it first. */
@@ -141,6 +144,11 @@ public final class Ownership {
   Precondition unchanged(Snapshot snapshot) {
     var row = snapshot.rows(Division.class).keySet().stream().findFirst().orElse(ROW);
     return Edit.unchanged(Division.class, row, division);
+  }
+
+  /** Returns whether both give all work to the same members. */
+  public boolean isSame(Ownership other) {
+    return epoch == other.epoch && shares.equals(other.shares);
   }
 
   public String self() {

@@ -1,14 +1,15 @@
 package io.heddle.model.counter;
 
+import io.heddle.runtime.Timings;
 import java.time.Duration;
 
 /** Limits on reading counters, so that a silent host delays the answer only briefly. */
 public final class CounterLimits {
   /** Time for a switch to send the counts. */
-  public static final Duration SWITCH_TIME = Duration.ofSeconds(2);
+  public static final Duration SWITCH_TIME = Timings.ANSWER;
 
   /** Time for another member to send the counts of its switches. */
-  public static final Duration MEMBER_TIME = Duration.ofSeconds(3);
+  public static final Duration MEMBER_TIME = SWITCH_TIME.plusSeconds(1);
 
   /** Number of flows up to which a switch is asked for each of them, and not for whole tables. */
   public static final int SINGLE_FLOWS = 32;

@@ -5,8 +5,8 @@ import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.model.net.Prefix;
+import io.heddle.model.schema.AllRows;
 import io.heddle.model.schema.Row;
-import io.heddle.model.state.Snapshot;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Nat;
@@ -54,7 +54,7 @@ public record AnnouncedAddresses(Address mac, List<Address> ips, Optional<Reside
   private static final String RESIDES_ON_GATEWAY = "reside-on-redirect-chassis";
 
   /** Returns what is announced because of a switch's port that leads to a router. */
-  public static List<AnnouncedAddresses> of(LogicalSwitchPort port, Snapshot snapshot) {
+  public static List<AnnouncedAddresses> of(LogicalSwitchPort port, AllRows snapshot) {
     return end(port)
         .flatMap(name -> snapshot.rowByName(LogicalRouterPort.class, name))
         .filter(row -> row.as(LogicalRouterPort.class).getPeer().isEmpty())
@@ -93,7 +93,7 @@ public record AnnouncedAddresses(Address mac, List<Address> ips, Optional<Reside
   }
 
   /** A link between a switch and a router. */
-  private record Link(LogicalSwitchPort port, Row routerPort, Snapshot snapshot) {
+  private record Link(LogicalSwitchPort port, Row routerPort, AllRows snapshot) {
     private LogicalRouterPort end() {
       return routerPort.as(LogicalRouterPort.class);
     }

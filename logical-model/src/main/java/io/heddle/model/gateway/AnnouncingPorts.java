@@ -1,24 +1,20 @@
 package io.heddle.model.gateway;
 
 import io.heddle.model.host.ProviderPort;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
-import io.heddle.model.schema.Strictness;
+import io.heddle.model.schema.SwitchPorts;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalRouterPort;
-import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Nat;
-import io.heddle.v1.NbGlobal;
 import java.util.Collection;
 import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
- * Finds the switch ports whose {@link AnnouncedAddresses}, or the gateways of these, may have
- * changed with another row.
+ * Finds the switch ports for which a change of another row may alter the column {@code
+ * nat_addresses} or the gateway in OVN's southbound database.
  */
 public record AnnouncingPorts(Snapshot before, Snapshot after) {
   /** Returns the ports, which need not exist any more; some may occur twice. */
@@ -35,24 +31,8 @@ public record AnnouncingPorts(Snapshot before, Snapshot after) {
           .distinct()
           .flatMap(this::depending);
     }
-    if (type == LogicalSwitch.class) {
-      return ofSwitch(change);
-    }
-    if (type == ClusterVersion.class
-        || (type == NbGlobal.class && Strictness.of(before) != Strictness.of(after))) {
-      return after
-          .values(LogicalSwitchPort.class, "type", ProviderPort.LOCALNET)
-          .flatMap(port -> ofRoutersIn(port.getLogicalSwitch()));
-    }
-    if (Drain.isToggledBy(change)) {
-      return Stream.concat(
-          ofGateways(GatewayChoice.all(after)),
-          after
-              .streamRows(LogicalSwitchPort.class, "type", ProviderPort.LOCALNET)
-              .flatMap(this::inNetwork));
-    }
     return Stream.concat(
-        ofGateways(GatewayChoice.affected(before, after, change)),
+        ofGateways(GatewayChoice.affected(after, change)),
         ServiceAddresses.routers(after, change).flatMap(this::depending));
   }
 
@@ -69,31 +49,7 @@ public record AnnouncingPorts(Snapshot before, Snapshot after) {
     if (!port.getType().equals(ProviderPort.LOCALNET)) {
       return Stream.of();
     }
-    return toRouters(port.getLogicalSwitch(), after);
-  }
-
-  /**
-   * Before {@link FormatVersion#STRICT_FILTERS}, the chassis of VMs in a VLAN translate their
-   * addresses only without load balancers.
-   */
-  private Stream<UUID> ofSwitch(Change change) {
-    boolean same =
-        PhysicalNetworks.isTracked(change.uuid(), before)
-            == PhysicalNetworks.isTracked(change.uuid(), after);
-    return same ? Stream.of() : ofRoutersIn(change.uuid().toString());
-  }
-
-  private Stream<UUID> ofRoutersIn(String logicalSwitch) {
-    return toRouters(logicalSwitch, after)
-        .flatMap(port -> after.get(LogicalSwitchPort.class, port).stream())
-        .flatMap(port -> AnnouncedAddresses.end(port).stream())
-        .flatMap(name -> after.rowByName(LogicalRouterPort.class, name).stream())
-        .flatMap(row -> depending(router(row)));
-  }
-
-  /** Returns a switch's ports of type router. */
-  public static Stream<UUID> toRouters(String logicalSwitch, Snapshot snapshot) {
-    return PhysicalNetworks.ports(logicalSwitch, "router", snapshot);
+    return SwitchPorts.ofType(port.getLogicalSwitch(), "router", after).stream();
   }
 
   /** What a router announces at other ports depends on its gateway ports. */
@@ -118,7 +74,7 @@ public record AnnouncingPorts(Snapshot before, Snapshot after) {
   }
 
   private Stream<UUID> linked(Row routerPort) {
-    return after.addresses.switchPorts(routerPort.name()).stream();
+    return SwitchPorts.leadingTo(routerPort.name(), after).map(Row::uuid);
   }
 
   /** Ports whose announced addresses depend on translations or gateway ports of the router. */

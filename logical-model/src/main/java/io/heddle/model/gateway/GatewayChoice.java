@@ -1,10 +1,12 @@
 package io.heddle.model.gateway;
 
 import io.heddle.model.host.RemoteChassis;
+import io.heddle.model.schema.AllRows;
 import io.heddle.model.schema.DerivedIndexes;
 import io.heddle.model.schema.RowSource;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
+import io.heddle.runtime.RareBranch;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.GatewayChassis;
 import io.heddle.v1.HaChassis;
@@ -19,7 +21,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -53,10 +54,6 @@ public record GatewayChoice(Origin origin, List<String> candidates) {
   private static final String GROUP = "ha_chassis_group";
 
   private record Candidate(int priority, String chassis) {}
-
-  private record Takeover(UUID candidate, UUID preferred) {}
-
-  private static final Function<Snapshot, Set<Takeover>> TAKEOVERS = GatewayChoice::takeovers;
 
   /** OVN's order: of two candidates with the same priority, the last name is preferred. */
   private static final Comparator<Candidate> PREFERRED_FIRST =
@@ -176,6 +173,14 @@ public record GatewayChoice(Origin origin, List<String> candidates) {
             .noneMatch(row -> own(row.uuid(), row.as(LogicalRouterPort.class), rows).isOfPort());
   }
 
+  /**
+   * Like {@link #active}. All hosts report a failed gateway, and queries share the work for each
+   * report.
+   */
+  public Optional<UUID> sharedActive(AllRows rows) {
+    return rows.shared(GatewayChoice::active, this);
+  }
+
   /** Whether the port has a gateway of its own, a distributed gateway port in OVN. */
   public boolean isOfPort() {
     return origin == Origin.PORT;
@@ -190,6 +195,7 @@ public record GatewayChoice(Origin origin, List<String> candidates) {
     for (var name : candidates) {
       for (var chassis : rows.index(Chassis.class, "name", name)) {
         if (active.isEmpty() || replaces(chassis, active.get(), rows)) {
+          active.ifPresent(failed -> RareBranch.GATEWAY_REPLACED.reach());
           active = Optional.of(chassis);
         }
       }
@@ -264,30 +270,6 @@ public record GatewayChoice(Origin origin, List<String> candidates) {
       return all(after);
     }
     return ports.collect(Collectors.toSet());
-  }
-
-  /**
-   * The same for callers that also have the snapshot before the change. All hosts report a failed
-   * gateway, but few of these reports decide anything.
-   */
-  public static Set<UUID> affected(Snapshot before, Snapshot after, Change change) {
-    return change.kind().type() == LostGateway.class
-            && before.derived(TAKEOVERS).equals(after.derived(TAKEOVERS))
-        ? Set.of()
-        : affected(after, change);
-  }
-
-  /** All that {@link #active} and {@link #hasFailed} conclude from reports. */
-  private static Set<Takeover> takeovers(Snapshot snapshot) {
-    var lost =
-        snapshot.rows(Chassis.class).keySet().stream()
-            .filter(chassis -> reports(chassis, snapshot) > 0)
-            .toList();
-    return snapshot.rows(Chassis.class).values().stream()
-        .filter(row -> !lost.isEmpty() && isCandidate(row.name(), snapshot))
-        .flatMap(row -> lost.stream().map(other -> new Takeover(row.uuid(), other)))
-        .filter(pair -> replaces(pair.candidate(), pair.preferred(), snapshot))
-        .collect(Collectors.toUnmodifiableSet());
   }
 
   private static Stream<UUID> ofRouterChange(Snapshot after, Change change) {

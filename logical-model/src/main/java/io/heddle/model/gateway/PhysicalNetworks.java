@@ -2,10 +2,12 @@ package io.heddle.model.gateway;
 
 import io.heddle.model.gateway.GatewayChoice.Origin;
 import io.heddle.model.host.ProviderPort;
+import io.heddle.model.schema.AllRows;
+import io.heddle.model.schema.DerivedIndexes;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.RowSource;
 import io.heddle.model.schema.Strictness;
-import io.heddle.model.state.Snapshot;
+import io.heddle.model.schema.SwitchPorts;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitch;
@@ -25,12 +27,12 @@ public final class PhysicalNetworks {
   private PhysicalNetworks() {}
 
   /** Returns whether a switch has a port of type localnet. */
-  public static boolean has(String logicalSwitch, Snapshot snapshot) {
-    return ports(logicalSwitch, ProviderPort.LOCALNET, snapshot).findAny().isPresent();
+  public static boolean has(String logicalSwitch, AllRows snapshot) {
+    return !SwitchPorts.ofType(logicalSwitch, ProviderPort.LOCALNET, snapshot).isEmpty();
   }
 
   /** Returns the chassis that are connected to the physical network of a switch. */
-  public static Set<UUID> chassis(String logicalSwitch, Snapshot snapshot) {
+  public static Set<UUID> chassis(String logicalSwitch, AllRows snapshot) {
     return links(logicalSwitch, snapshot)
         .flatMap(port -> snapshot.values(PortBinding.class, "logical_port", port.getName()))
         .map(claim -> UUID.fromString(claim.getChassis()))
@@ -38,18 +40,22 @@ public final class PhysicalNetworks {
   }
 
   /** Returns whether a chassis is one of {@link #chassis}, without reading the others. */
-  public static boolean connects(UUID chassis, String logicalSwitch, Snapshot snapshot) {
+  public static boolean connects(UUID chassis, String logicalSwitch, AllRows snapshot) {
     return links(logicalSwitch, snapshot).anyMatch(port -> has(chassis, port, snapshot));
   }
 
-  private static Stream<LogicalSwitchPort> links(String logicalSwitch, Snapshot snapshot) {
+  /** Returns the ports that connect a switch with a physical network. */
+  public static Stream<LogicalSwitchPort> links(String logicalSwitch, AllRows snapshot) {
     return Stream.of(ProviderPort.LOCALNET, ProviderPort.L2GATEWAY)
-        .flatMap(type -> ports(logicalSwitch, type, snapshot))
-        .flatMap(port -> snapshot.get(LogicalSwitchPort.class, port).stream());
+        .flatMap(type -> SwitchPorts.values(logicalSwitch, type, snapshot));
   }
 
   /** Returns the chassis that has router ports without a gateway of their own. */
-  public static Optional<UUID> designated(String logicalSwitch, Snapshot snapshot) {
+  public static Optional<UUID> designated(String logicalSwitch, AllRows snapshot) {
+    return snapshot.shared(PhysicalNetworks::designate, logicalSwitch);
+  }
+
+  private static Optional<UUID> designate(String logicalSwitch, AllRows snapshot) {
     return chassis(logicalSwitch, snapshot).stream()
         .min(
             Comparator.comparing((UUID chassis) -> Drain.is(chassis, snapshot))
@@ -63,7 +69,7 @@ public final class PhysicalNetworks {
    *
    * @param routerPort its name
    */
-  public static List<UUID> gateways(String routerPort, String logicalSwitch, Snapshot rows) {
+  public static List<UUID> gateways(String routerPort, String logicalSwitch, AllRows rows) {
     return rows.rowByName(LogicalRouterPort.class, routerPort)
         .map(row -> GatewayChoice.of(row.uuid(), row.as(LogicalRouterPort.class), rows))
         .map(
@@ -77,7 +83,7 @@ public final class PhysicalNetworks {
   }
 
   /** Returns whether the router's port with this name, or its router, has a gateway of its own. */
-  public static boolean hasGateway(String routerPort, Snapshot rows) {
+  public static boolean hasGateway(String routerPort, AllRows rows) {
     return rows.rowByName(LogicalRouterPort.class, routerPort)
         .map(row -> GatewayChoice.of(row.uuid(), row.as(LogicalRouterPort.class), rows).origin())
         .filter(origin -> origin == Origin.ROUTER || origin == Origin.PORT)
@@ -85,26 +91,22 @@ public final class PhysicalNetworks {
   }
 
   /** Returns the key of the port by which a chassis reaches the physical network of a switch. */
-  public static OptionalInt uplink(UUID chassis, String logicalSwitch, Snapshot rows) {
-    return ports(logicalSwitch, ProviderPort.LOCALNET, rows)
-        .flatMap(port -> rows.get(LogicalSwitchPort.class, port).stream())
+  public static OptionalInt uplink(UUID chassis, String logicalSwitch, AllRows rows) {
+    return SwitchPorts.values(logicalSwitch, ProviderPort.LOCALNET, rows)
         .filter(port -> !port.hasEnabled() || port.getEnabled())
         .filter(port -> has(chassis, port, rows))
         .mapToInt(LogicalSwitchPort::getTunnelKey)
         .min();
   }
 
-  private static boolean has(UUID chassis, LogicalSwitchPort port, Snapshot rows) {
-    return common(
-            rows.index(PortBinding.class, "logical_port", port.getName()),
-            rows.index(PortBinding.class, "chassis", chassis.toString()))
-        .findAny()
-        .isPresent();
+  private static boolean has(UUID chassis, LogicalSwitchPort port, AllRows rows) {
+    return !rows.index(PortBinding.class, DerivedIndexes.CLAIM, chassis + "," + port.getName())
+        .isEmpty();
   }
 
   /** Returns whether a switch has machines in its physical network. */
-  public static boolean hasMachines(String logicalSwitch, Snapshot rows) {
-    return ports(logicalSwitch, ServedMachines.TYPE, rows).findAny().isPresent();
+  public static boolean hasMachines(String logicalSwitch, AllRows rows) {
+    return !SwitchPorts.ofType(logicalSwitch, ServedMachines.TYPE, rows).isEmpty();
   }
 
   /**
@@ -114,11 +116,10 @@ public final class PhysicalNetworks {
    * @param toRouter a port of any switch that leads to the router
    */
   public static boolean routes(
-      UUID chassis, String logicalSwitch, LogicalSwitchPort toRouter, Snapshot rows) {
+      UUID chassis, String logicalSwitch, LogicalSwitchPort toRouter, AllRows rows) {
     var router = end(toRouter, rows).map(PhysicalNetworks::router);
     return !has(logicalSwitch, rows)
-        || ports(logicalSwitch, "router", rows)
-            .flatMap(port -> rows.get(LogicalSwitchPort.class, port).stream())
+        || SwitchPorts.values(logicalSwitch, "router", rows)
             .flatMap(port -> end(port, rows).stream())
             .filter(row -> router.equals(Optional.of(router(row))))
             .allMatch(row -> routes(chassis, logicalSwitch, row, rows));
@@ -135,7 +136,7 @@ public final class PhysicalNetworks {
         .isPresent();
   }
 
-  private static Optional<Row> end(LogicalSwitchPort port, Snapshot rows) {
+  private static Optional<Row> end(LogicalSwitchPort port, AllRows rows) {
     return AnnouncedAddresses.end(port)
         .flatMap(name -> rows.rowByName(LogicalRouterPort.class, name));
   }
@@ -144,7 +145,7 @@ public final class PhysicalNetworks {
     return routerPort.as(LogicalRouterPort.class).getLogicalRouter();
   }
 
-  private static boolean routes(UUID chassis, String logicalSwitch, Row routerPort, Snapshot rows) {
+  private static boolean routes(UUID chassis, String logicalSwitch, Row routerPort, AllRows rows) {
     var row = rows.get(Chassis.class, chassis).orElseThrow();
     var choice = GatewayChoice.of(routerPort.uuid(), routerPort.as(LogicalRouterPort.class), rows);
     return choice.origin() == Origin.NONE
@@ -154,24 +155,10 @@ public final class PhysicalNetworks {
         : choice.candidates().equals(List.of(row.getName()));
   }
 
-  private static boolean isOnEachHost(String logicalSwitch, Row routerPort, Snapshot rows) {
+  private static boolean isOnEachHost(String logicalSwitch, Row routerPort, AllRows rows) {
     boolean tracking = GatewayChoice.isTracking(UUID.fromString(router(routerPort)), rows);
-    return Strictness.of(rows)
+    return rows.shared(Strictness::of)
         ? !tracking || TranslatingPorts.exclude(routerPort.uuid(), rows)
         : !tracking && !isTracked(UUID.fromString(logicalSwitch), rows);
-  }
-
-  /** Returns a switch's ports of a type. */
-  static Stream<UUID> ports(String logicalSwitch, String type, Snapshot snapshot) {
-    var inSwitch = snapshot.index(LogicalSwitchPort.class, "logical_switch", logicalSwitch);
-    var ofType = snapshot.index(LogicalSwitchPort.class, "type", type);
-    return common(ofType, inSwitch);
-  }
-
-  /** Walks the smaller set. */
-  private static Stream<UUID> common(Set<UUID> some, Set<UUID> others) {
-    return some.size() < others.size()
-        ? some.stream().filter(others::contains)
-        : others.stream().filter(some::contains);
   }
 }

@@ -2,6 +2,7 @@ package io.heddle.model.gateway;
 
 import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
+import io.heddle.model.schema.AllRows;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
@@ -19,7 +20,7 @@ final class ServiceAddresses {
 
   private ServiceAddresses() {}
 
-  static List<Address> of(String router, Snapshot snapshot) {
+  static List<Address> of(String router, AllRows snapshot) {
     var row = snapshot.get(LogicalRouter.class, UUID.fromString(router)).orElseThrow();
     var ofGroups =
         row.getLoadBalancerGroupList().stream()

@@ -5,9 +5,9 @@ import io.heddle.model.net.Address;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.model.net.PortAddresses.Known;
 import io.heddle.model.net.Prefix;
-import io.heddle.model.schema.DerivedIndexes;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.Schema;
+import io.heddle.model.schema.SwitchPorts;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.LogicalRouterPort;
@@ -103,8 +103,7 @@ public record HostInterface(LogicalSwitchPort port, String name) {
 
   /** Returns the router ports that are connected to the port's switch. */
   private List<LogicalRouterPort> routerPorts(Snapshot snapshot) {
-    return snapshot
-        .values(LogicalSwitchPort.class, DerivedIndexes.ROUTER_LINKS, port.getLogicalSwitch())
+    return SwitchPorts.values(port.getLogicalSwitch(), "router", snapshot)
         .map(other -> other.getOptionsOrDefault("router-port", ""))
         .sorted()
         .flatMap(

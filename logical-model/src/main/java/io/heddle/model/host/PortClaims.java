@@ -223,6 +223,11 @@ public record PortClaims(List<Row> accepted, List<Row> refused) {
         .anyMatch(claim -> claim.as(PortBinding.class).getChassis().equals(chassis.toString()));
   }
 
+  /** Returns the chassis of the {@link #holder}. */
+  public Optional<UUID> chassis() {
+    return holder().map(claim -> UUID.fromString(claim.as(PortBinding.class).getChassis()));
+  }
+
   /** Returns whether there are claims besides the one in effect. */
   public boolean contested() {
     return accepted.size() > 1 || !refused.isEmpty();

@@ -1,10 +1,10 @@
 package io.heddle.model.host;
 
 import io.heddle.model.net.TunnelType;
+import io.heddle.model.schema.AllRows;
 import io.heddle.model.schema.DerivedIndexes;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.RowSource;
-import io.heddle.model.state.Snapshot;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.Encap;
 import io.heddle.v1.PortBinding;
@@ -78,13 +78,13 @@ public final class RemoteChassis {
   }
 
   /** Returns whether any chassis {@linkplain #speaksOvn(Chassis) speaks OVN's dialect}. */
-  static boolean anySpeaksOvn(Snapshot snapshot) {
+  static boolean anySpeaksOvn(AllRows snapshot) {
     return !snapshot.index(Chassis.class, KEY, "true").isEmpty()
         || !snapshot.index(Chassis.class, DIALECT, OVN).isEmpty();
   }
 
   /** Returns the chassis that Heddle manages, which are all but the remote ones. */
-  public static List<Row> others(Snapshot snapshot) {
+  public static List<Row> others(AllRows snapshot) {
     return snapshot.rows(Chassis.class).values().stream().filter(row -> !is(row)).toList();
   }
 

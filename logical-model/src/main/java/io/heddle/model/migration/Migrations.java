@@ -1,6 +1,7 @@
 package io.heddle.model.migration;
 
 import io.heddle.model.host.RemoteChassis;
+import io.heddle.model.schema.AllRows;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Edit;
@@ -30,11 +31,11 @@ public final class Migrations {
   }
 
   /** Returns the row while a migration is under way. */
-  public static Optional<Row> row(Snapshot snapshot) {
+  public static Optional<Row> row(AllRows snapshot) {
     return snapshot.rows(Migration.class).values().stream().findFirst();
   }
 
-  public static Optional<Migration> of(Snapshot snapshot) {
+  public static Optional<Migration> of(AllRows snapshot) {
     return row(snapshot).map(row -> row.as(Migration.class));
   }
 
@@ -46,12 +47,12 @@ public final class Migrations {
   }
 
   /** Returns the controller of a host; empty if the host takes part in no migration. */
-  public static Optional<HostController> controller(Snapshot snapshot, String host) {
+  public static Optional<HostController> controller(AllRows snapshot, String host) {
     return of(snapshot).flatMap(row -> HostController.named(row.getHostsOrDefault(host, "")));
   }
 
   /** Returns whether OVN serves a host, and so sends the probes of health checks and BFD there. */
-  public static boolean isOfOvn(Snapshot snapshot, String host) {
+  public static boolean isOfOvn(AllRows snapshot, String host) {
     return controller(snapshot, host).filter(controller -> !controller.isHeddle()).isPresent();
   }
 

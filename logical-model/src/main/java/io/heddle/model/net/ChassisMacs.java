@@ -1,5 +1,6 @@
 package io.heddle.model.net;
 
+import io.heddle.runtime.Threshold;
 import io.heddle.v1.Chassis;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -54,7 +55,7 @@ public record ChassisMacs(Map<String, Long> given, List<Block> blocks, List<Stri
 
   /** The form of the block with the address for a router. */
   public static Form form(int router) {
-    return router < FEW ? SMALL : LARGE;
+    return router < Threshold.FEW_ROUTERS_IN_VLAN.of(FEW) ? SMALL : LARGE;
   }
 
   public static ChassisMacs of(Chassis chassis) {
@@ -105,6 +106,6 @@ public record ChassisMacs(Map<String, Long> given, List<Block> blocks, List<Stri
 
   /** Returns the address for the packets of a router in networks for which none is given. */
   public long derived(int router) {
-    return blocks.get(router < FEW ? 0 : 1).first() + router;
+    return blocks.get(form(router).equals(SMALL) ? 0 : 1).first() + router;
   }
 }

@@ -1,5 +1,6 @@
 package io.heddle.model.observation;
 
+import io.heddle.runtime.Timings;
 import java.time.Duration;
 
 /** Limits on the observation of connections. */
@@ -33,7 +34,7 @@ public final class ObservationLimits {
   public static final int MOST_REPORT = 1_000;
 
   /** Time for other members to send their sums. */
-  public static final Duration MEMBER_TIME = Duration.ofSeconds(2);
+  public static final Duration MEMBER_TIME = Timings.ANSWER;
 
   private ObservationLimits() {}
 }

@@ -1,7 +1,6 @@
 package io.heddle.model.observation;
 
 import com.google.protobuf.Message;
-import io.heddle.model.host.ProviderPort;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
 import io.heddle.model.net.PortAddresses;
@@ -33,15 +32,6 @@ final class RowIndex {
   /** The number of a row in a {@link Mark}. */
   record Decider(int number) {}
 
-  /** A port of the switch or router with this UUID. */
-  record PortKey(String owner, int key) {}
-
-  /** The switch's port that leads to the router port of this name. */
-  record Link(String routerPort) {}
-
-  /** The ports by which the switch with this UUID is in a physical network. */
-  record Physical(String owner) {}
-
   private final Map<Object, Map<UUID, Row>> rows = new HashMap<>();
 
   RowIndex(Snapshot snapshot) {
@@ -58,7 +48,7 @@ final class RowIndex {
   }
 
   /**
-   * @param key one of the records above, or an IP {@link Address}
+   * @param key a {@link Decider} or an IP {@link Address}
    */
   Collection<Row> find(Object key) {
     return rows.getOrDefault(key, Map.of()).values();
@@ -85,17 +75,7 @@ final class RowIndex {
       keys.add(new Decider(Mark.number(row.uuid())));
     }
     if (row.value() instanceof LogicalSwitchPort port) {
-      keys.add(new PortKey(port.getLogicalSwitch(), port.getTunnelKey()));
-      if (port.getType().equals("router")) {
-        keys.add(new Link(port.getOptionsOrDefault("router-port", "")));
-      } else if (ProviderPort.is(port)) {
-        keys.add(new Physical(port.getLogicalSwitch()));
-      }
-      for (var addresses : PortAddresses.of(port)) {
-        if (addresses instanceof PortAddresses.Known known) {
-          keys.addAll(known.ips());
-        }
-      }
+      PortAddresses.known(port).forEach(known -> keys.addAll(known.ips()));
     } else if (row.value() instanceof LogicalRouterPort port) {
       port.getNetworksList().stream()
           .flatMap(text -> Prefix.parse(text).stream())

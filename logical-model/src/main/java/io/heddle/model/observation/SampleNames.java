@@ -3,6 +3,7 @@ package io.heddle.model.observation;
 import com.google.protobuf.Message;
 import io.heddle.model.net.Address;
 import io.heddle.model.schema.Row;
+import io.heddle.model.schema.SwitchPorts;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.Chassis;
@@ -27,13 +28,12 @@ public final class SampleNames {
   private static final int CANDIDATES = 1_000;
 
   private final RowIndex index;
-  private final Tenants tenants;
+  private final Tenants tenants = new Tenants();
   private Snapshot snapshot;
 
   public SampleNames(Snapshot snapshot) {
     this.snapshot = snapshot;
     this.index = new RowIndex(snapshot);
-    this.tenants = new Tenants(index);
   }
 
   /** Takes the next commit. */
@@ -113,7 +113,7 @@ public final class SampleNames {
   }
 
   private Optional<Row> port(Row network, int key, Set<String> types) {
-    return only(index.find(new RowIndex.PortKey(network.uuid().toString(), key)).stream())
+    return SwitchPorts.withKey(network.uuid(), key, snapshot)
         .filter(row -> types.contains(row.as(LogicalSwitchPort.class).getType()));
   }
 

@@ -1,6 +1,7 @@
 package io.heddle.model.observation;
 
-import io.heddle.model.schema.DerivedIndexes;
+import io.heddle.model.gateway.PhysicalNetworks;
+import io.heddle.model.schema.SwitchPorts;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.LogicalRouterPort;
@@ -17,14 +18,9 @@ import java.util.stream.Stream;
  * computed when they are needed. Not thread-safe.
  */
 final class Tenants {
-  private final RowIndex index;
 
   /** The first node of each node's group, by UUID. */
   private final Map<String, String> groups = new HashMap<>();
-
-  Tenants(RowIndex index) {
-    this.index = index;
-  }
 
   void follow(List<Change> changes) {
     boolean relinked =
@@ -44,24 +40,25 @@ final class Tenants {
   boolean connected(String network, String other, Snapshot snapshot) {
     if (!groups.containsKey(network)) {
       groups.put(network, network);
-      var open = new ArrayDeque<>(isPhysical(network) ? List.<String>of() : List.of(network));
+      var open =
+          new ArrayDeque<>(isPhysical(network, snapshot) ? List.<String>of() : List.of(network));
       while (!open.isEmpty()) {
         neighbours(open.remove(), snapshot)
-            .filter(node -> !isPhysical(node) && groups.putIfAbsent(node, network) == null)
+            .filter(
+                node -> !isPhysical(node, snapshot) && groups.putIfAbsent(node, network) == null)
             .forEach(open::add);
       }
     }
     return groups.get(network).equals(groups.get(other));
   }
 
-  private boolean isPhysical(String node) {
-    return !index.find(new RowIndex.Physical(node)).isEmpty();
+  private static boolean isPhysical(String node, Snapshot snapshot) {
+    return PhysicalNetworks.links(node, snapshot).findAny().isPresent();
   }
 
   private Stream<String> neighbours(String node, Snapshot snapshot) {
     var ofSwitch =
-        snapshot
-            .values(LogicalSwitchPort.class, DerivedIndexes.ROUTER_LINKS, node)
+        SwitchPorts.values(node, "router", snapshot)
             .flatMap(link -> router(link.getOptionsOrDefault("router-port", ""), snapshot));
     var ofRouter =
         snapshot
@@ -70,7 +67,7 @@ final class Tenants {
                 port ->
                     Stream.concat(
                         router(port.getPeer(), snapshot),
-                        index.find(new RowIndex.Link(port.getName())).stream()
+                        SwitchPorts.leadingTo(port.getName(), snapshot)
                             .map(link -> link.as(LogicalSwitchPort.class).getLogicalSwitch())));
     return Stream.concat(ofSwitch, ofRouter);
   }

@@ -1,7 +1,9 @@
 package io.heddle.model.schema;
 
 import com.google.protobuf.Message;
+import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
+import io.heddle.v1.Acl;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.Encap;
 import io.heddle.v1.LoadBalancer;
@@ -10,6 +12,8 @@ import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Nat;
+import io.heddle.v1.PortBinding;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
@@ -18,8 +22,23 @@ import java.util.stream.Stream;
 
 /** Indexes whose values are computed from a row, so that no search reads all rows for a setting. */
 public final class DerivedIndexes {
-  /** The index of switch ports of type "router", by the UUID of their switch. */
-  public static final String ROUTER_LINKS = "router links";
+  /** The index of switch ports that have a type, by "SWITCH,TYPE". */
+  static final String TYPE_IN_SWITCH = "type in switch";
+
+  /** The index of switch ports of type "router", by this option. */
+  static final String ROUTER_PORT = "router-port";
+
+  /** The index of the ports of switches and routers, by "OWNER,TUNNEL_KEY". */
+  public static final String PORT_KEY = "port key";
+
+  /** The index of router ports by their MAC addresses, in canonical form. */
+  public static final String MAC = "MAC address";
+
+  /** The index of port bindings by "CHASSIS,PORT". */
+  public static final String CLAIM = "claim";
+
+  /** The index of ACLs that log their packets, by {@code acl_key}. */
+  public static final String LOG_KEY = "log key";
 
   /** The index of switch ports that have a {@code router_zone}, all with the value "". */
   public static final String ROUTER_ZONES = "router zones";
@@ -62,60 +81,49 @@ public final class DerivedIndexes {
   private DerivedIndexes() {}
 
   static List<Index> of(Kind kind) {
+    var all = new ArrayList<Index>();
     if (kind.type() == LogicalSwitchPort.class) {
-      return List.of(
-          RequestedChassis.index(kind),
-          new Index(kind, ROUTER_LINKS, row -> linkedSwitch((LogicalSwitchPort) row)),
-          having(kind, ROUTER_ZONES, row -> ((LogicalSwitchPort) row).getRouterZone() != 0));
+      all.add(RequestedChassis.index(kind));
     }
-    if (kind.type() == LogicalSwitch.class) {
-      return List.of(
-          having(
-              kind,
-              OBSERVED,
-              row ->
-                  ((LogicalSwitch) row)
-                      .getOtherConfigOrDefault(OBSERVED, "")
-                      .equalsIgnoreCase("true")));
-    }
-    if (kind.type() == LogicalRouterPort.class) {
-      return List.of(
-          new Index(kind, ADDRESS, row -> addresses(((LogicalRouterPort) row).getNetworksList())),
-          having(
-              kind,
-              TRANSIT,
-              row -> ((LogicalRouterPort) row).containsOptions("requested-chassis")));
-    }
-    if (kind.type() == Nat.class) {
-      return List.of(
-          new Index(kind, ADDRESS, row -> addresses(List.of(((Nat) row).getExternalIp()))));
-    }
-    if (kind.type() == LoadBalancer.class) {
-      return List.of(new Index(kind, ADDRESS, row -> vips((LoadBalancer) row)));
-    }
-    if (kind.type() == Chassis.class) {
-      return List.of(
-          by(
-              kind,
-              REMOTE,
-              row -> ((Chassis) row).getOtherConfigOrDefault(REMOTE, "").toLowerCase(Locale.ROOT)),
-          by(kind, DIALECT, row -> ((Chassis) row).getExternalIdsOrDefault(DIALECT, "")));
-    }
-    if (kind.type() == Encap.class) {
-      return List.of(
-          by(kind, TUNNEL_PORTS, row -> ((Encap) row).getOptionsOrDefault(TUNNEL_PORTS, "")),
-          by(kind, CHECKSUMS, row -> ((Encap) row).getOptionsOrDefault(CHECKSUMS, "true")));
-    }
-    return kind.type() == LogicalRouter.class
-        ? List.of(
-            having(
-                kind, ZONE_LIMITS, row -> ((LogicalRouter) row).containsOptions("ct-zone-limit")),
-            by(
-                kind,
-                ROUTER_CHASSIS,
-                row -> ((LogicalRouter) row).getOptionsOrDefault(ROUTER_CHASSIS, "")),
-            new Index(kind, ADDRESS, row -> forcedSources((LogicalRouter) row)))
-        : List.of();
+    new Declared<>(LogicalSwitchPort.class, kind, all)
+        .by(
+            TYPE_IN_SWITCH,
+            row -> row.getType().isEmpty() ? "" : row.getLogicalSwitch() + "," + row.getType())
+        .by(
+            ROUTER_PORT,
+            row -> row.getType().equals("router") ? row.getOptionsOrDefault(ROUTER_PORT, "") : "")
+        .by(PORT_KEY, row -> portKey(row.getLogicalSwitch(), row.getTunnelKey()))
+        .having(ROUTER_ZONES, row -> row.getRouterZone() != 0);
+    new Declared<>(LogicalSwitch.class, kind, all)
+        .having(
+            OBSERVED, row -> row.getOtherConfigOrDefault(OBSERVED, "").equalsIgnoreCase("true"));
+    new Declared<>(LogicalRouterPort.class, kind, all)
+        .byEach(ADDRESS, row -> addresses(row.getNetworksList()))
+        .by(PORT_KEY, row -> portKey(row.getLogicalRouter(), row.getTunnelKey()))
+        .by(MAC, row -> AddressText.mac(row.getMac()).map(Address::toString).orElse(""))
+        .having(TRANSIT, row -> row.containsOptions("requested-chassis"));
+    new Declared<>(LogicalRouter.class, kind, all)
+        .having(ZONE_LIMITS, row -> row.containsOptions("ct-zone-limit"))
+        .by(ROUTER_CHASSIS, row -> row.getOptionsOrDefault(ROUTER_CHASSIS, ""))
+        .byEach(ADDRESS, DerivedIndexes::forcedSources);
+    new Declared<>(Nat.class, kind, all)
+        .byEach(ADDRESS, row -> addresses(List.of(row.getExternalIp())));
+    new Declared<>(LoadBalancer.class, kind, all).byEach(ADDRESS, DerivedIndexes::vips);
+    new Declared<>(Acl.class, kind, all)
+        .by(LOG_KEY, row -> row.getLog() ? "" + row.getAclKey() : "");
+    new Declared<>(PortBinding.class, kind, all)
+        .by(CLAIM, row -> row.getChassis() + "," + row.getLogicalPort());
+    new Declared<>(Chassis.class, kind, all)
+        .by(REMOTE, row -> row.getOtherConfigOrDefault(REMOTE, "").toLowerCase(Locale.ROOT))
+        .by(DIALECT, row -> row.getExternalIdsOrDefault(DIALECT, ""));
+    new Declared<>(Encap.class, kind, all)
+        .by(TUNNEL_PORTS, row -> row.getOptionsOrDefault(TUNNEL_PORTS, ""))
+        .by(CHECKSUMS, row -> row.getOptionsOrDefault(CHECKSUMS, "true"));
+    return all;
+  }
+
+  private static String portKey(String owner, int key) {
+    return key == 0 ? "" : owner + "," + key;
   }
 
   private static List<String> vips(LoadBalancer row) {
@@ -144,17 +152,22 @@ public final class DerivedIndexes {
         .toList();
   }
 
-  private static List<String> linkedSwitch(LogicalSwitchPort port) {
-    return port.getType().equals("router") ? List.of(port.getLogicalSwitch()) : List.of();
-  }
+  /** Adds indexes to a list if the kind has this type. */
+  private record Declared<T extends Message>(Class<T> type, Kind kind, List<Index> all) {
+    Declared<T> byEach(String name, Function<T, List<String>> values) {
+      if (kind.type() == type) {
+        all.add(new Index(kind, name, row -> values.apply(type.cast(row))));
+      }
+      return this;
+    }
 
-  /** Leaves out the rows with an empty value. */
-  private static Index by(Kind kind, String name, Function<Message, String> value) {
-    return new Index(
-        kind, name, row -> Stream.of(value.apply(row)).filter(text -> !text.isEmpty()).toList());
-  }
+    /** Leaves out the rows with an empty value. */
+    Declared<T> by(String name, Function<T, String> value) {
+      return byEach(name, value.andThen(text -> text.isEmpty() ? List.of() : List.of(text)));
+    }
 
-  private static Index having(Kind kind, String name, Predicate<Message> setting) {
-    return new Index(kind, name, row -> setting.test(row) ? List.of("") : List.of());
+    Declared<T> having(String name, Predicate<T> setting) {
+      return byEach(name, row -> setting.test(row) ? List.of("") : List.of());
+    }
   }
 }

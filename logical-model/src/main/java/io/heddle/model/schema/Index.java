@@ -59,8 +59,8 @@ public record Index(
   }
 
   private Set<IndexKey> keys(List<String> values) {
-    if (values.isEmpty()) {
-      return Set.of();
+    if (values.size() < 2) {
+      return values.isEmpty() ? Set.of() : Set.of(key(values.get(0)));
     }
     var keys = new LinkedHashSet<IndexKey>();
     values.forEach(value -> keys.add(key(value)));

@@ -1,6 +1,7 @@
 package io.heddle.model.schema;
 
 import com.google.protobuf.Message;
+import java.util.Comparator;
 import java.util.UUID;
 
 /**
@@ -10,6 +11,10 @@ import java.util.UUID;
  * @param version the revision that last changed it
  */
 public record Row(UUID uuid, Message value, long created, long version) {
+  /** The order in which rows win a conflict. */
+  public static final Comparator<Row> OLDEST_FIRST =
+      Comparator.comparingLong(Row::created).thenComparing(Row::uuid);
+
   public Kind kind() {
     return Schema.rows().kind(value);
   }

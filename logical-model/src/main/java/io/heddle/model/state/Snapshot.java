@@ -171,7 +171,7 @@ public final class Snapshot implements AllRows {
 
   /**
    * Returns the rows of an earlier revision, for reading only: the numbers and addresses in use are
-   * still those of this revision, except the links to router ports.
+   * still those of this revision.
    *
    * @param changes the changes since the earlier revision, at most one per row
    */
@@ -184,11 +184,6 @@ public final class Snapshot implements AllRows {
   public Map<UUID, Row> rows(Kind kind) {
     var all = allRows(kind);
     return onlyValid ? invalid.rows(kind, all) : all;
-  }
-
-  @Override
-  public Map<UUID, Row> rows(Class<? extends Message> type) {
-    return rows(Schema.rows().kind(type));
   }
 
   @Override
@@ -231,12 +226,6 @@ public final class Snapshot implements AllRows {
   @Override
   public Set<UUID> index(Class<? extends Message> type, String index, String value) {
     return index(new IndexKey(Schema.rows().kind(type), index, value));
-  }
-
-  /** Returns the rows with that name: at most one if names of the kind are unique. */
-  @Override
-  public Set<UUID> named(Kind kind, String name) {
-    return kind.nameColumn().map(c -> index(new IndexKey(kind, c.name(), name))).orElse(Set.of());
   }
 
   /** Returns the row that a client refers to by UUID or, if it is unique, by name. */

@@ -1,7 +1,6 @@
 package io.heddle.model.state;
 
 import io.heddle.model.allocation.NumberAllocation;
-import io.heddle.model.allocation.UsedAddresses;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.RowIdentity;
@@ -18,20 +17,17 @@ public final class StoredSnapshots {
   /** See {@link Snapshot#undo}. */
   static Snapshot undo(Snapshot after, long revision, List<Change> changes) {
     var rows = new PendingRows(after);
-    var addresses = after.addresses;
+
     for (var change : changes) {
       var current = rows.row(new RowIdentity(change.kind(), change.uuid()));
       change.before().ifPresentOrElse(rows::put, () -> current.ifPresent(rows::remove));
-      if (change.kind().equals(UsedAddresses.PORTS)) {
-        addresses = addresses.relinked(current, change.before());
-      }
     }
     return new Snapshot(
         revision,
         rows.allRows(),
         rows.allIndexes(),
         after.pools,
-        addresses,
+        after.addresses,
         after.receipts,
         after.invalid);
   }

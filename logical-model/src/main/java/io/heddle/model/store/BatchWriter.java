@@ -5,7 +5,9 @@ import io.heddle.model.state.Snapshot;
 import io.heddle.runtime.Alarm;
 import io.heddle.runtime.BackgroundTasks;
 import io.heddle.runtime.Loop;
+import io.heddle.runtime.RareBranch;
 import io.heddle.runtime.Scheduler;
+import io.heddle.runtime.Threshold;
 import io.heddle.v1.Operation;
 import java.time.Duration;
 import java.util.Collections;
@@ -34,7 +36,7 @@ public final class BatchWriter<K> {
 
   private static final Logger LOG = LoggerFactory.getLogger(BatchWriter.class);
   private static final Duration FIRST_BACKOFF = Duration.ofMillis(50);
-  private static final Duration LAST_BACKOFF = Duration.ofMillis(400);
+  private static final Duration LAST_BACKOFF = FIRST_BACKOFF.multipliedBy(8);
 
   /** Keys that are compared in one task of the loop. */
   private static final int COMPARISONS = 10_000;
@@ -80,7 +82,7 @@ public final class BatchWriter<K> {
     this.store = store;
     this.loop = loop;
     this.alarm = new Alarm(loop, scheduler::nanos, batches.tick(), this::flush);
-    this.size = batches.size();
+    this.size = Threshold.ROWS_IN_BATCH.of(batches.size());
     this.waiting = new FairChanges<>(batches.owner());
   }
 
@@ -162,9 +164,13 @@ public final class BatchWriter<K> {
 
   private CompletableFuture<Void> isolateRefusal(List<Write<K>> batch, Outcome outcome) {
     var done = CompletableFuture.<Void>completedFuture(null);
-    if (outcome instanceof Outcome.Refused && batch.size() == 1) {
+    if (!(outcome instanceof Outcome.Refused)) {
+      return done;
+    }
+    RareBranch.BATCH_REFUSED.reach();
+    if (batch.size() == 1) {
       LOG.warn("Cannot write {} for {}: {}", subject, batch.get(0).key(), outcome);
-    } else if (outcome instanceof Outcome.Refused) {
+    } else {
       int middle = batch.size() / 2;
       for (var half : List.of(batch.subList(0, middle), batch.subList(middle, batch.size()))) {
         done = done.thenComposeAsync(nothing -> repeat(half), loop);
@@ -188,6 +194,7 @@ public final class BatchWriter<K> {
     if (backoff.equals(FIRST_BACKOFF)) {
       LOG.warn("Cannot write {} yet: {}", subject, failure.getMessage());
     }
+    RareBranch.BATCH_WITHOUT_OUTCOME.reach();
     batch.forEach(write -> waiting.restore(write.key(), write.edits()));
     loop.after(backoff, this::resume);
     backoff = Collections.min(List.of(backoff.multipliedBy(2), LAST_BACKOFF));

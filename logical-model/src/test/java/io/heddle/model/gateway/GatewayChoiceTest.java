@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.heddle.engine.Domain;
+import io.heddle.engine.LiveQuery;
 import io.heddle.model.TestRows;
 import io.heddle.model.gateway.GatewayChoice.Origin;
 import io.heddle.model.schema.FormatVersion;
@@ -20,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -179,12 +182,24 @@ class GatewayChoiceTest {
             () -> lost("vm1", "b"),
             () -> found("vm2", "a"),
             () -> found("vm1", "a"));
+    var runs = new AtomicInteger();
+    var ports =
+        new LiveQuery<>(
+            Domain.rows(LogicalRouterPort.class),
+            (uuid, reads) -> {
+              runs.incrementAndGet();
+              return GatewayChoice.of(
+                      uuid, reads.get(LogicalRouterPort.class, uuid).orElseThrow(), reads)
+                  .sharedActive(reads);
+            });
+    ports.update(rows.snapshot, List.of());
     for (var report : reports) {
-      var before = rows.snapshot;
+      runs.set(0);
       var active = active();
       report.run();
       moved.add(!active.equals(active()));
-      affected.add(!GatewayChoice.affected(before, rows.snapshot, rows.changes.get(0)).isEmpty());
+      ports.update(rows.snapshot, rows.changes);
+      affected.add(runs.get() > 0);
     }
     assertEquals(List.of(false, true, false, false, false, true), moved);
     assertEquals(moved, affected);

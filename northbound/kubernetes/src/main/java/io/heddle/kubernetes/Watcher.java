@@ -1,6 +1,6 @@
 package io.heddle.kubernetes;
 
-import io.heddle.kubernetes.api.ApiServer;
+import io.heddle.kubernetes.api.ClusterObjects;
 import io.heddle.kubernetes.object.ClusterObject;
 import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.object.ObjectKind;
@@ -51,7 +51,7 @@ public final class Watcher implements AutoCloseable {
   private final Store store;
   private final Membership membership;
   private final Problems problems;
-  private final ApiServer.Location location;
+  private final ClusterObjects.Source location;
   private final Translation.Settings settings;
   private final Scheduler scheduler;
   private final Loop thread;
@@ -69,7 +69,7 @@ public final class Watcher implements AutoCloseable {
       Store store,
       Membership membership,
       Problems problems,
-      ApiServer.Location location,
+      ClusterObjects.Source location,
       Translation.Settings settings,
       Scheduler scheduler) {
     this.store = store;
@@ -133,7 +133,8 @@ public final class Watcher implements AutoCloseable {
     }
     thread.after(PAUSE, this::resume);
     var cause = failure instanceof CompletionException ? failure.getCause() : failure;
-    if (cause instanceof RowWriter.UnwrittenException) {
+    if (cause instanceof RowWriter.UnwrittenException
+        || cause instanceof Store.UnavailableException) {
       var why = "rows cannot be written: " + cause.getMessage();
       problems.replace(SOURCE, List.of(outage(why + "; check heddlectl cluster")));
       return;
@@ -183,7 +184,7 @@ public final class Watcher implements AutoCloseable {
         .collect(Collectors.toSet());
   }
 
-  private void report(ApiServer server, List<Fault> faults, List<Fault> ofProblems) {
+  private void report(ClusterObjects server, List<Fault> faults, List<Fault> ofProblems) {
     server.report(Stream.concat(faults.stream(), ofProblems.stream()).toList());
     var ofObjects =
         faults.stream()
@@ -199,7 +200,7 @@ public final class Watcher implements AutoCloseable {
   /** One connection to the API server, in one term of this member as the leader. */
   private final class Term {
     private final Membership.View elected;
-    private final ApiServer server = new ApiServer(location, expected(), Watcher.this::wake);
+    private final ClusterObjects server = location.open(expected(), Watcher.this::wake);
     private Optional<Reconciler> reconciler = Optional.empty();
     private long retried;
 

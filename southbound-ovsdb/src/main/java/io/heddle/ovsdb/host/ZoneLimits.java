@@ -4,6 +4,7 @@ import io.heddle.model.gateway.GatewayChoice;
 import io.heddle.model.migration.KeptZones;
 import io.heddle.model.schema.DerivedIndexes;
 import io.heddle.model.schema.Row;
+import io.heddle.model.schema.SwitchPorts;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
 import io.heddle.ovsdb.host.HostRows.Bridge;
@@ -84,9 +85,7 @@ final class ZoneLimits {
   static boolean concernsAllHosts(Change change, Snapshot after) {
     if (change.kind().type() == LogicalSwitch.class) {
       return changesSwitch(change)
-          && after
-              .index(LogicalSwitchPort.class, DerivedIndexes.ROUTER_LINKS, change.uuid().toString())
-              .stream()
+          && SwitchPorts.ofType(change.uuid().toString(), "router", after).stream()
               .anyMatch(
                   after.index(LogicalSwitchPort.class, DerivedIndexes.ROUTER_ZONES, "")::contains);
     }

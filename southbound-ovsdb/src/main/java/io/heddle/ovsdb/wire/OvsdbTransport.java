@@ -2,6 +2,7 @@ package io.heddle.ovsdb.wire;
 
 import com.google.common.collect.ConcurrentHashMultiset;
 import com.google.common.collect.Multiset;
+import io.heddle.runtime.Timings;
 import io.heddle.tls.Tls;
 import io.heddle.tls.TlsPeer;
 import io.netty.bootstrap.Bootstrap;
@@ -35,8 +36,6 @@ public final class OvsdbTransport implements HostSockets {
 
   /** Threads that read and write; messages are handled on other threads. */
   private static final int THREADS = 2;
-
-  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
   private final int maxMessageBytes;
   private final Supplier<Executor> executors;
@@ -182,9 +181,9 @@ public final class OvsdbTransport implements HostSockets {
   /** Closes all sockets and ends the threads. */
   @Override
   public void close() {
-    channels.close().awaitUninterruptibly(CLOSE_TIMEOUT.toMillis());
+    channels.close().awaitUninterruptibly(Timings.CLOSING.toMillis());
     loops
-        .shutdownGracefully(0, CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-        .awaitUninterruptibly(CLOSE_TIMEOUT.toMillis());
+        .shutdownGracefully(0, Timings.CLOSING.toMillis(), TimeUnit.MILLISECONDS)
+        .awaitUninterruptibly(Timings.CLOSING.toMillis());
   }
 }

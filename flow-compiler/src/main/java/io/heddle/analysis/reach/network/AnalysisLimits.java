@@ -1,11 +1,12 @@
 package io.heddle.analysis.reach.network;
 
+import io.heddle.runtime.Timings;
 import java.time.Duration;
 
 /** Limits of the analysis of all packets. */
 public final class AnalysisLimits {
   /** Time for one question. */
-  public static final Duration TIME = Duration.ofSeconds(20);
+  public static final Duration TIME = Timings.CALL.minusSeconds(10);
 
   /** Time for the first question of a kind, which builds the model that later ones only update. */
   public static final Duration FIRST_TIME = Duration.ofMinutes(2);

@@ -13,7 +13,6 @@ import io.heddle.v1.GatewayChassis;
 import io.heddle.v1.HaChassis;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
-import io.heddle.v1.LostGateway;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -117,12 +116,7 @@ final class GatewayPortTable implements RowDerivation {
   @Override
   public List<Class<? extends Message>> sources() {
     return List.of(
-        LogicalRouter.class,
-        GatewayChassis.class,
-        HaChassis.class,
-        LostGateway.class,
-        Chassis.class,
-        Encap.class);
+        LogicalRouter.class, GatewayChassis.class, HaChassis.class, Chassis.class, Encap.class);
   }
 
   @Override
@@ -137,7 +131,7 @@ final class GatewayPortTable implements RowDerivation {
             ? ChassisTable.appeared(change, before, after)
                 .findFirst()
                 .map(c -> GatewayChoice.all(after))
-            : Optional.of(GatewayChoice.affected(before, after, change));
+            : Optional.of(GatewayChoice.affected(after, change));
     return ports.orElse(Set.of()).stream();
   }
 }

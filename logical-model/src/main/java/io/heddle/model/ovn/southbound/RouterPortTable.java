@@ -5,6 +5,7 @@ import io.heddle.model.gateway.AnnouncedAddresses;
 import io.heddle.model.gateway.GatewayChoice;
 import io.heddle.model.relation.Datum;
 import io.heddle.model.schema.Row;
+import io.heddle.model.schema.SwitchPorts;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.Chassis;
@@ -14,7 +15,6 @@ import io.heddle.v1.HaChassis;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitchPort;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,9 +30,6 @@ final class RouterPortTable implements RowDerivation {
 
   /** The option with the chassis of such a port. */
   static final String GATEWAY_CHASSIS = "l3gateway-chassis";
-
-  private static final Comparator<Row> FIRST =
-      Comparator.comparingLong(Row::created).thenComparing(Row::uuid);
 
   @Override
   public String table() {
@@ -86,10 +83,7 @@ final class RouterPortTable implements RowDerivation {
   private static Optional<String> peer(LogicalRouterPort port, Snapshot snapshot) {
     return port.hasPeer()
         ? Optional.of(port.getPeer())
-        : snapshot.addresses.switchPorts(port.getName()).stream()
-            .flatMap(uuid -> snapshot.row(LogicalSwitchPort.class, uuid).stream())
-            .min(FIRST)
-            .map(Row::name);
+        : SwitchPorts.leadingTo(port.getName(), snapshot).findFirst().map(Row::name);
   }
 
   @Override

@@ -20,6 +20,8 @@ import io.heddle.v1.Chassis;
 import io.heddle.v1.Encap;
 import io.heddle.v1.GatewayChassis;
 import io.heddle.v1.HaChassis;
+import io.heddle.v1.LoadBalancer;
+import io.heddle.v1.LoadBalancerGroup;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitchPort;
@@ -197,6 +199,8 @@ final class SwitchPortTable implements RowDerivation {
         GatewayChassis.class,
         HaChassis.class,
         LostGateway.class,
+        LoadBalancer.class,
+        LoadBalancerGroup.class,
         Nat.class);
   }
 

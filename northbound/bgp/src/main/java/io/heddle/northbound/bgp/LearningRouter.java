@@ -1,5 +1,7 @@
 package io.heddle.northbound.bgp;
 
+import io.heddle.engine.Domain;
+import io.heddle.engine.LiveQuery;
 import io.heddle.model.bgp.BgpLimits;
 import io.heddle.model.bgp.RoutingOptions;
 import io.heddle.model.gateway.ExitState;
@@ -10,15 +12,12 @@ import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
 import io.heddle.model.net.Prefix;
 import io.heddle.model.net.Subnet;
+import io.heddle.model.schema.AllRows;
 import io.heddle.model.schema.Row;
-import io.heddle.model.state.Change;
-import io.heddle.model.state.Snapshot;
 import io.heddle.northbound.bgp.wire.Path;
-import io.heddle.v1.Bfd;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
-import io.heddle.v1.StaticRoute;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -71,14 +70,15 @@ record LearningRouter(
    * As in OVN, a router learns at its ports with a gateway. If it has none, it learns at all ports.
    * Empty if the router does not exist or learns nothing.
    */
-  static Optional<LearningRouter> of(UUID uuid, Snapshot snapshot) {
+  static Optional<LearningRouter> of(UUID uuid, AllRows snapshot) {
     var options = snapshot.get(LogicalRouter.class, uuid).flatMap(RoutingOptions::of);
     if (options.isEmpty()) {
       return Optional.empty();
     }
     var ports =
         snapshot.streamRows(LogicalRouterPort.class, "logical_router", uuid.toString()).toList();
-    var bound = ports.stream().filter(port -> hasGateway(port, snapshot)).toList();
+    var bound =
+        ports.stream().filter(port -> GatewayChoice.hasGateway(port.uuid(), snapshot)).toList();
     var links =
         (bound.isEmpty() ? ports : bound)
             .stream()
@@ -175,45 +175,31 @@ record LearningRouter(
         .reduce(ofOffer.towards(hop), BinaryOperator.minBy(Comparator.naturalOrder()));
   }
 
-  private static ExitState state(Row port, Snapshot snapshot) {
+  private static ExitState state(Row port, AllRows snapshot) {
+    var gateway =
+        GatewayChoice.of(port.uuid(), port.as(LogicalRouterPort.class), snapshot)
+            .sharedActive(snapshot);
+    return ExitState.of(
+        port.name(),
+        gateway,
+        chassis -> snapshot.shared(LearningRouter::hasFailed, chassis),
+        snapshot);
+  }
+
+  private static boolean hasFailed(UUID gateway, AllRows snapshot) {
     Predicate<UUID> watched =
         chassis ->
             snapshot
                 .row(Chassis.class, chassis)
                 .filter(row -> GatewayChoice.isCandidate(row.name(), snapshot))
                 .isPresent();
-    return ExitState.of(
-        port.name(),
-        GatewayChoice.of(port.uuid(), port.as(LogicalRouterPort.class), snapshot).active(snapshot),
-        chassis -> GatewayChoice.hasFailed(chassis, watched, snapshot),
-        snapshot);
+    return GatewayChoice.hasFailed(gateway, watched, snapshot);
   }
 
-  /** The routers that take part in BGP and may learn in another way after a change. */
-  static Stream<UUID> affected(Snapshot before, Snapshot after, Change change) {
-    var sides = change.sides();
-    var ofGateways =
-        GatewayChoice.affected(before, after, change).stream()
-            .flatMap(port -> after.row(LogicalRouterPort.class, port).stream());
-    return Stream.concat(sides, ofGateways).flatMap(row -> routersOf(row, after));
-  }
-
-  /** Includes a router that took part before a change of its own row. */
-  private static Stream<UUID> routersOf(Row row, Snapshot snapshot) {
-    if (row.value() instanceof LogicalRouter router) {
-      return RoutingOptions.of(router).map(options -> row.uuid()).stream();
-    }
-    Stream<Row> owners = Stream.of();
-    if (row.value() instanceof LogicalRouterPort port) {
-      owners = snapshot.row(LogicalRouter.class, UUID.fromString(port.getLogicalRouter())).stream();
-    } else if (row.value() instanceof StaticRoute route
-        && (route.getIpPrefix().endsWith("/0") || !route.getBfd().isEmpty())) {
-      owners =
-          snapshot.row(LogicalRouter.class, UUID.fromString(route.getLogicalRouter())).stream();
-    } else if (row.value() instanceof Bfd session) {
-      owners = snapshot.streamRows(LogicalRouterPort.class, "name", session.getLogicalPort());
-    }
-    return owners.flatMap(owner -> routersOf(owner, snapshot));
+  static LiveQuery<UUID, LearningRouter> query() {
+    return new LiveQuery<>(
+        Domain.rows(LogicalRouter.class, row -> RoutingOptions.of(row).isPresent()),
+        LearningRouter::of);
   }
 
   /** The port by which the router reaches a next hop. */
@@ -225,11 +211,6 @@ record LearningRouter(
 
   private static boolean learns(LogicalRouterPort port, RoutingOptions options) {
     return (!port.hasEnabled() || port.getEnabled()) && options.at(port).learns();
-  }
-
-  private static boolean hasGateway(Row port, Snapshot snapshot) {
-    var choice = GatewayChoice.of(port.uuid(), port.as(LogicalRouterPort.class), snapshot);
-    return choice.isOfPort() || choice.origin() == GatewayChoice.Origin.ROUTER;
   }
 
   private static Stream<Prefix> networks(LogicalRouterPort port) {

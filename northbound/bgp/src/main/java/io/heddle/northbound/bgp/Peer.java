@@ -44,7 +44,7 @@ final class Peer implements Connection.Events {
       Runnable changed) {}
 
   private static final Logger LOG = LoggerFactory.getLogger(Peer.class);
-  private static final Duration SILENCE = Duration.ofSeconds(5);
+
   private static final int ADMINISTRATIVE_SHUTDOWN = 2;
   private static final int DECONFIGURED = 3;
 
@@ -398,7 +398,7 @@ final class Peer implements Connection.Events {
             awaitSilence(open);
           }
         };
-    after(SILENCE, check);
+    after(BgpLimits.SILENCE, check);
   }
 
   private void expireAfter(Duration time) {

@@ -32,7 +32,7 @@ final class RouteExchange implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RouteExchange.class);
   private static final String CHANGES = "bgp-routes";
   private static final String REQUESTS = "bgp-routes-after";
-  private static final Duration AGAIN = Duration.ofSeconds(1);
+  private static final Duration AGAIN = BgpLimits.SILENCE.dividedBy(5);
 
   /** The copy of one journal. Times are those of the clock. */
   private static final class Copy {

@@ -1,5 +1,6 @@
 package io.heddle.northbound.bgp;
 
+import io.heddle.engine.LiveQuery;
 import io.heddle.model.activity.ActivityReader;
 import io.heddle.model.bgp.Announcements;
 import io.heddle.model.bgp.BgpLimits;
@@ -18,7 +19,9 @@ import io.heddle.model.store.Store;
 import io.heddle.northbound.bgp.RouteQueue.Route;
 import io.heddle.runtime.BackgroundTasks;
 import io.heddle.runtime.Loop;
+import io.heddle.runtime.RareBranch;
 import io.heddle.runtime.Scheduler;
+import io.heddle.runtime.Timings;
 import io.heddle.v1.LearnedRoute;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
@@ -31,6 +34,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.UUID;
@@ -54,8 +58,6 @@ public final class RouteLearner implements AutoCloseable {
   /** The time from a change until all routes are searched for unusable ones. */
   private static final Duration REVIEW = Duration.ofSeconds(1);
 
-  private static final Duration RETRY = Duration.ofMillis(500);
-
   /** The time from a deletion until routes that had no room are compared again. */
   private static final Duration REFILL = Duration.ofSeconds(5);
 
@@ -75,8 +77,8 @@ public final class RouteLearner implements AutoCloseable {
   private final Loop thread;
   private final Store.Subscription commits;
 
-  /** The snapshot before the next commit. The first turn reads all routers anyway. */
-  private volatile Snapshot previous;
+  private final LiveQuery<UUID, LearningRouter> learning = LearningRouter.query();
+  private final Store.Subscription answers;
 
   private final Membership.Subscription views;
 
@@ -162,7 +164,11 @@ public final class RouteLearner implements AutoCloseable {
         });
     this.cluster = new ClusterRoutes(this.store, membership, speaker, problems, links);
     this.macs = new AnnouncedMacs(this.store, membership, speaker, thread);
-    this.previous = this.store.snapshot();
+    this.answers =
+        learning.subscribe(
+            store,
+            thread.delayed(Timings.GATHERING),
+            (rows, changes) -> changes.forEach(change -> routerChanged(change.key())));
     this.commits = this.store.subscribe(this::committed);
     this.views = membership.subscribe(view -> startOver());
     wake();
@@ -173,6 +179,7 @@ public final class RouteLearner implements AutoCloseable {
     cluster.close();
     macs.close();
     commits.close();
+    answers.close();
     views.close();
     thread.close();
     Stream.of(EVPN_SOURCE, UNUSABLE_SOURCE, SOURCE)
@@ -180,8 +187,7 @@ public final class RouteLearner implements AutoCloseable {
   }
 
   private void committed(Snapshot after, List<Change> changes) {
-    var before = previous;
-    previous = after;
+
     if (!membership.view().leads()) {
       return;
     }
@@ -191,13 +197,16 @@ public final class RouteLearner implements AutoCloseable {
       if (type == LearnedRoute.class) {
         // A restored backup or a former leader may have written it.
         changedRows.add(Route.of(change.after().or(change::before).orElseThrow()));
-      } else {
-        LearningRouter.affected(before, after, change).forEach(changedRouters::add);
       }
     }
-    if (!changedRows.isEmpty() || !changedRouters.isEmpty() || evpn.hasNews()) {
+    if (!changedRows.isEmpty() || evpn.hasNews()) {
       wake();
     }
+  }
+
+  private void routerChanged(UUID router) {
+    changedRouters.add(router);
+    wake();
   }
 
   private void startOver() {
@@ -225,9 +234,10 @@ public final class RouteLearner implements AutoCloseable {
   }
 
   private void failed(Throwable fault) {
+    RareBranch.LEARNED_ROUTES_UNWRITTEN.reach();
     LOG.warn("Cannot write learned routes yet: {}", fault.toString());
     everything.set(true);
-    thread.after(RETRY, this::run);
+    thread.after(Timings.RETRY, this::run);
   }
 
   /** Waits for the next change. */
@@ -291,7 +301,7 @@ public final class RouteLearner implements AutoCloseable {
       // A router may have been deleted at the same time.
       LOG.debug("could not write learned routes yet: {}", refused);
       everything.set(true);
-      thread.after(RETRY, this::run);
+      thread.after(Timings.RETRY, this::run);
     } else {
       collect = true;
       var took = Duration.ofNanos(scheduler.nanos() - begun);
@@ -390,7 +400,12 @@ public final class RouteLearner implements AutoCloseable {
 
   /** Notes the routes of a router if it learns in another way now. */
   private void follow(UUID uuid, Snapshot snapshot) {
-    var now = LearningRouter.of(uuid, snapshot);
+    // The query may be behind. That must not delete the routes of a router that it does not know
+    // yet.
+    var now =
+        Optional.ofNullable(learning.answers().get(uuid))
+            .filter(any -> snapshot.row(LogicalRouter.class, uuid).isPresent())
+            .or(() -> LearningRouter.of(uuid, snapshot));
     if (now.isPresent() && now.get().equals(routers.get(uuid))) {
       return;
     }

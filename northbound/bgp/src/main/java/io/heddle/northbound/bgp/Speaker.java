@@ -15,6 +15,7 @@ import io.heddle.model.store.Store;
 import io.heddle.northbound.bgp.message.PeerSession;
 import io.heddle.runtime.BackgroundTasks;
 import io.heddle.runtime.Scheduler;
+import io.heddle.runtime.Timings;
 import io.heddle.v1.BgpPaths;
 import io.heddle.v1.BgpPeer;
 import io.heddle.v1.BgpSession;
@@ -42,7 +43,6 @@ import org.slf4j.LoggerFactory;
 public final class Speaker implements BgpState, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Speaker.class);
   private static final String SOURCE = "bgp";
-  private static final Duration RETRY = Duration.ofMillis(500);
 
   /** The longest wait of other threads for the speaker's. */
   private static final Duration PATIENCE = Duration.ofSeconds(1);
@@ -187,7 +187,7 @@ public final class Speaker implements BgpState, AutoCloseable {
             start();
           } else if (!isClosed()) {
             LOG.debug("the speaker waits for the cluster", failure);
-            scheduler.after(RETRY, this::catchUp);
+            scheduler.after(Timings.RETRY, this::catchUp);
           }
         });
   }

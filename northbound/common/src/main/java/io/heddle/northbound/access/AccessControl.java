@@ -3,6 +3,7 @@ package io.heddle.northbound.access;
 import io.heddle.northbound.rowfile.FileText;
 import io.heddle.northbound.rowfile.RowFile.MalformedException;
 import io.heddle.runtime.BackgroundTasks;
+import io.heddle.tls.Tls;
 import io.heddle.tls.TlsPeer;
 import io.heddle.v1.Origin;
 import java.io.IOException;
@@ -22,7 +23,7 @@ import java.util.function.Function;
  */
 public final class AccessControl implements AutoCloseable {
   /** Interval at which the file is checked for changes. */
-  public static final Duration WATCH = Duration.ofSeconds(2);
+  public static final Duration WATCH = Tls.WATCH;
 
   /** The setting that names the file. */
   public static final String SETTING = "access.file";

@@ -44,7 +44,7 @@ public record ClusterFolder(Path path) {
   public static final String MEMBERS = "HEDDLE_CLUSTER_MEMBERS";
 
   /** A member renews its certificate at this age. */
-  private static final Duration RENEWAL = Duration.ofDays(30);
+  private static final Duration RENEWAL = EnrolmentLimits.CERTIFICATE.dividedBy(3);
 
   public static ClusterFolder in(Path data) {
     return new ClusterFolder(data.resolve(NAME));

@@ -40,7 +40,7 @@ public final class EnrolmentUpkeep implements AutoCloseable {
   private static final Duration EVERY = Duration.ofSeconds(1);
 
   /** Certificates that expire within this time have missed their renewals for weeks. */
-  private static final Duration OVERDUE = Duration.ofDays(45);
+  private static final Duration OVERDUE = EnrolmentLimits.CERTIFICATE.dividedBy(2);
 
   private final ClusterFolder folder;
   private final Replication log;

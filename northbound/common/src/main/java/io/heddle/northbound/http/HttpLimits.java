@@ -1,5 +1,6 @@
 package io.heddle.northbound.http;
 
+import io.heddle.tls.Tls;
 import java.time.Duration;
 
 /** Limits of each HTTP endpoint. */
@@ -8,7 +9,7 @@ public final class HttpLimits {
   public static final int CONNECTIONS = 256;
 
   /** Time for a new client to complete TLS and to send its request. */
-  public static final Duration REQUEST_TIME = Duration.ofSeconds(10);
+  public static final Duration REQUEST_TIME = Tls.HANDSHAKE;
 
   /** Time that a request waits for a thread. After it, Prometheus has given up. */
   public static final Duration QUEUE_TIME = Duration.ofSeconds(10);

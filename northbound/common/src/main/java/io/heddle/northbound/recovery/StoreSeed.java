@@ -10,6 +10,7 @@ import io.heddle.model.store.Edit;
 import io.heddle.model.store.Store;
 import io.heddle.northbound.rowfile.PrivateFile;
 import io.heddle.runtime.Scheduler;
+import io.heddle.runtime.Timings;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Identity;
 import io.heddle.v1.Transaction;
@@ -18,7 +19,6 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 
 /**
  * The rows that {@code heddle recover} leaves in a new store's folder. The next start commits them
@@ -27,9 +27,6 @@ import java.time.Duration;
 public record StoreSeed(Path folder) {
   public static final String FILE = "seed";
   private static final int BATCH = 1000;
-
-  /** Enough for the largest backup. */
-  private static final Duration PATIENCE = Duration.ofMinutes(10);
 
   public boolean exists() {
     return Files.exists(folder.resolve(FILE));
@@ -93,7 +90,7 @@ public record StoreSeed(Path folder) {
   private static void commit(Transaction transaction, Store store, Scheduler scheduler)
       throws IOException {
     var outcome = store.commit(transaction);
-    if (!scheduler.await(outcome, PATIENCE)) {
+    if (!scheduler.await(outcome, Timings.RESTORE)) {
       throw new IOException("the store does not answer");
     }
     if (outcome.getNow(null) instanceof Outcome.Refused refused) {

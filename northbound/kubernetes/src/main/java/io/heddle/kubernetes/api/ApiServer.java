@@ -6,6 +6,7 @@ import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.fabric8.kubernetes.client.jdkhttp.JdkHttpClientFactory;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
+import io.heddle.feature.balancer.Services.Source;
 import io.heddle.kubernetes.object.ClusterObject;
 import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.object.ObjectKind;
@@ -24,7 +25,7 @@ import java.util.stream.Stream;
 import tools.jackson.databind.json.JsonMapper;
 
 /** A connection to Kubernetes' API server: watches all kinds, and collects their changes. */
-public final class ApiServer implements AutoCloseable {
+public final class ApiServer implements ClusterObjects {
   /** The first pause before a lost watch is repeated. The client doubles it five times. */
   private static final int RECONNECT_MILLIS = 100;
 
@@ -37,7 +38,12 @@ public final class ApiServer implements AutoCloseable {
    * @param kubeconfig without it, the credentials are those of the pod's service account
    * @param url replaces the address in the file or in the pod's environment
    */
-  public record Location(Optional<Path> kubeconfig, Optional<String> url) {}
+  public record Location(Optional<Path> kubeconfig, Optional<String> url) implements Source {
+    @Override
+    public ApiServer open(Set<ObjectKind> expected, Runnable changed) {
+      return new ApiServer(this, expected, changed);
+    }
+  }
 
   private final KubernetesClient client;
   private final List<KindWatch> watches;
@@ -48,10 +54,6 @@ public final class ApiServer implements AutoCloseable {
   private volatile boolean dead;
   private Map<ObjectId, Optional<ClusterObject>> changes = new LinkedHashMap<>();
 
-  /**
-   * @param expected kinds that had objects earlier
-   * @param changed is called when there is something to {@link #take}
-   */
   public ApiServer(Location location, Set<ObjectKind> expected, Runnable changed) {
     this.changed = changed;
     var requests = new WatchRequests();
@@ -76,9 +78,7 @@ public final class ApiServer implements AutoCloseable {
     }
   }
 
-  /**
-   * Returns whether the server has fallen silent without ending its watches. They never recover.
-   */
+  @Override
   public boolean isDead() {
     return dead;
   }
@@ -112,19 +112,19 @@ public final class ApiServer implements AutoCloseable {
     changed.run();
   }
 
-  /** Returns whether all kinds are completely listed, and their watches work. */
+  @Override
   public boolean isCurrent() {
     return watches.stream().allMatch(KindWatch::isCurrent);
   }
 
-  /** Returns the objects that have changed since the last call; empty for deleted ones. */
+  @Override
   public synchronized Map<ObjectId, Optional<ClusterObject>> take() {
     var taken = changes;
     changes = new LinkedHashMap<>();
     return taken;
   }
 
-  /** Describes why the objects are not current, if the API server has failed or refused. */
+  @Override
   public Optional<String> fault() {
     return watches.stream()
         .flatMap(watch -> watch.fault().stream())
@@ -135,12 +135,12 @@ public final class ApiServer implements AutoCloseable {
                     .formatted(this, why));
   }
 
-  /** Writes addresses into the status of services, and returns the failures of earlier attempts. */
+  @Override
   public List<Fault> write(Set<Grant> grants) {
     return status.write(grants);
   }
 
-  /** Creates events about the faults that last. */
+  @Override
   public void report(List<Fault> faults) {
     events.report(faults);
   }

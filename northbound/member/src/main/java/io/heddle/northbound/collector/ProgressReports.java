@@ -4,6 +4,7 @@ import io.heddle.model.cluster.MemberMessenger;
 import io.heddle.model.progress.Progress;
 import io.heddle.runtime.Loop;
 import io.heddle.runtime.Scheduler;
+import io.heddle.runtime.Timings;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashMap;
@@ -30,8 +31,6 @@ public final class ProgressReports implements AutoCloseable {
   /** Pause between two checks, so that many confirmations cause only one message. */
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
-  private static final Duration AGAIN = Duration.ofMillis(500);
-
   private final Progress progress;
   private final MemberMessenger memberMessenger;
   private final List<MemberMessenger.Listening> listening;
@@ -54,7 +53,7 @@ public final class ProgressReports implements AutoCloseable {
         List.of(
             listen(SUBJECT, progress::reported), listen(CONFIGURED, progress::reportedConfigured));
     progress.onReport(observer);
-    thread.repeat(Duration.ZERO, AGAIN, () -> update(true));
+    thread.repeat(Duration.ZERO, Timings.REPORT, () -> update(true));
   }
 
   /** Schedules a check, at once or after the pause. Calls before that check have no effect. */

@@ -6,6 +6,7 @@ import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
 import io.heddle.runtime.Loop;
 import io.heddle.runtime.Scheduler;
+import io.heddle.runtime.Timings;
 import io.heddle.tls.TlsFailure;
 import java.time.Duration;
 import java.util.List;
@@ -21,7 +22,6 @@ import org.slf4j.LoggerFactory;
 public final class SilentMembers implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SilentMembers.class);
   private static final String SOURCE = "cluster/silent";
-  private static final Duration TICK = Duration.ofMillis(500);
 
   /** A shorter silence is not reported: a busy member may miss a heartbeat or two. */
   private static final Duration GRACE = Duration.ofSeconds(3);
@@ -41,7 +41,7 @@ public final class SilentMembers implements AutoCloseable {
     this.thread = scheduler.loop("heddle-silent-members");
     this.cluster = cluster;
     this.problems = problems;
-    thread.repeat(Duration.ZERO, TICK, () -> check(scheduler.nanos()));
+    thread.repeat(Duration.ZERO, Timings.REPORT, () -> check(scheduler.nanos()));
   }
 
   private void check(long now) {

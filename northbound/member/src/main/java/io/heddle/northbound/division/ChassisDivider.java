@@ -12,7 +12,9 @@ import io.heddle.model.store.Edit;
 import io.heddle.model.store.Store;
 import io.heddle.runtime.BackgroundTasks;
 import io.heddle.runtime.Loop;
+import io.heddle.runtime.RareBranch;
 import io.heddle.runtime.Scheduler;
+import io.heddle.runtime.Timings;
 import io.heddle.v1.Controller;
 import io.heddle.v1.Division;
 import io.heddle.v1.Operation;
@@ -52,10 +54,7 @@ public final class ChassisDivider implements AutoCloseable {
   public record Pace(Duration settling, Duration longest, Duration pause, Duration arrival) {
     public static final Pace DEFAULT =
         new Pace(
-            Duration.ofSeconds(5),
-            Duration.ofMinutes(5),
-            Duration.ofSeconds(2),
-            Duration.ofSeconds(10));
+            Timings.STEADY, Duration.ofMinutes(5), Duration.ofSeconds(2), Duration.ofSeconds(10));
   }
 
   private final Store store;
@@ -132,6 +131,7 @@ public final class ChassisDivider implements AutoCloseable {
     var able = before.isEmpty() ? view : serving.serving(view, snapshot);
     var members = probation.next(before, able, member -> serving.isReady(member, snapshot), now);
     if (members.isEmpty()) {
+      RareBranch.ALL_OWNERS_LOST.reach();
       // All owners are lost, so any member that listens is better than none.
       members = probation.next(before, able, member -> !serving.mayHaveRestarted(member), now);
     }

@@ -6,6 +6,8 @@ import io.heddle.model.host.RemoteChassis;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
+import io.heddle.runtime.RareBranch;
+import io.heddle.runtime.Threshold;
 import io.heddle.v1.Division;
 import java.util.Map;
 import java.util.NavigableSet;
@@ -50,7 +52,8 @@ record DivisionBasis(Set<String> members, Map<String, ServingMembers.Report> rep
                 })
             .toList();
     // Further moves would prolong a failover.
-    var owners = OwnerChoice.of(hosts, members, lost ? 0 : OwnerChoice.MOVES);
+    var owners =
+        OwnerChoice.of(hosts, members, lost ? 0 : Threshold.MOVED_HOSTS.of(OwnerChoice.MOVES));
     return shares.equals(present.getSharesMap())
             && hosts.stream()
                 .allMatch(host -> host.owner().equals(Optional.of(owners.get(host.name()))))
@@ -67,6 +70,8 @@ record DivisionBasis(Set<String> members, Map<String, ServingMembers.Report> rep
     var able = members(report -> report.canTake(chassis));
     if (!cutOff || able.isEmpty()) {
       able.add(owner.get());
+    } else {
+      RareBranch.OWNER_CUT_OFF.reach();
     }
     return able;
   }

@@ -2,6 +2,7 @@ package io.heddle.northbound.division;
 
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
+import io.heddle.runtime.RareBranch;
 import io.heddle.v1.GatewayChassis;
 import io.heddle.v1.HaChassis;
 import io.heddle.v1.PortBinding;
@@ -101,6 +102,9 @@ final class OwnerChoice {
       var chosen = !best.equals(present) && moves++ < budget ? best : present;
       loads.add(chosen, host, 1);
       owners.put(host.name(), chosen);
+    }
+    if (moves > budget) {
+      RareBranch.MOVE_POSTPONED.reach();
     }
     return owners;
   }

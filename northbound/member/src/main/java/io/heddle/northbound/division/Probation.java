@@ -2,6 +2,7 @@ package io.heddle.northbound.division;
 
 import io.heddle.model.cluster.Membership;
 import io.heddle.northbound.division.ChassisDivider.Pace;
+import io.heddle.runtime.RareBranch;
 import io.heddle.runtime.Scheduler;
 import java.time.Duration;
 import java.util.HashMap;
@@ -85,6 +86,7 @@ final class Probation {
 
   private boolean stays(String member, Membership.View view, long now) {
     if (!view.members().contains(member)) {
+      RareBranch.MEMBER_REMOVED.reach();
       return false;
     }
     boolean mayStillStart = !seen.contains(member) && now - began < pace.arrival().toNanos();

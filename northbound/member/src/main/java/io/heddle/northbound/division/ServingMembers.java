@@ -10,6 +10,7 @@ import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
 import io.heddle.runtime.Scheduler;
+import io.heddle.runtime.Timings;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashMap;
@@ -30,7 +31,7 @@ final class ServingMembers implements AutoCloseable {
   private static final String SUBJECT = "serving";
 
   /** The time between two reports. */
-  static final Duration AGAIN = Duration.ofMillis(500);
+  static final Duration AGAIN = Timings.REPORT;
 
   /** An older report may be from before a restart of the member. */
   private static final Duration FRESH = AGAIN.multipliedBy(4);
@@ -43,7 +44,7 @@ final class ServingMembers implements AutoCloseable {
   /**
    * How long a connection must have existed, or been missing, before a host moves because of it.
    */
-  static final Duration STEADY = Duration.ofSeconds(5);
+  static final Duration STEADY = Timings.STEADY;
 
   /**
    * @param compiled the newest revision that the member has compiled

@@ -1,5 +1,6 @@
 package io.heddle.northbound.guard;
 
+import io.heddle.runtime.Timings;
 import java.time.Duration;
 
 /** Limits of commits while there are guards. */
@@ -14,7 +15,7 @@ public final class GuardLimits {
    * Time that the oldest of them has waited, from which on no further one is admitted. Its client
    * would probably give up before the check.
    */
-  public static final Duration BACKLOG = Duration.ofSeconds(15);
+  public static final Duration BACKLOG = Timings.CALL.dividedBy(2);
 
   /** Checks of one transaction, if other members commit each time before it does. */
   public static final int ATTEMPTS = 50;

@@ -1,5 +1,6 @@
 package io.heddle.northbound.writer;
 
+import io.heddle.model.host.RemoteChassis;
 import io.heddle.model.progress.Progress;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Snapshot;
@@ -7,6 +8,7 @@ import io.heddle.model.store.BatchWriter;
 import io.heddle.model.store.BatchWriter.Batches;
 import io.heddle.model.store.Edit;
 import io.heddle.model.store.Store;
+import io.heddle.runtime.Alarm;
 import io.heddle.runtime.Loop;
 import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Chassis;
@@ -49,6 +51,8 @@ public final class ChassisNumbers implements AutoCloseable {
   private final Progress progress;
   private final Clock clock;
   private final Loop loop;
+  private final Alarm alarm;
+  private final Store.Subscription commits;
   private final BatchWriter<UUID> writer;
 
   // Used only on the loop. The newest value comes first.
@@ -60,16 +64,31 @@ public final class ChassisNumbers implements AutoCloseable {
     this.loop = scheduler.loop("heddle-chassis-numbers");
     var batches = new Batches<UUID>(OPERATIONS_PER_TRANSACTION, BatchWriter.NO_DELAY);
     this.writer = new BatchWriter<>("the nb_cfg of the chassis", store, scheduler, loop, batches);
-    loop.repeat(Duration.ZERO, TURN, () -> check(store.snapshot()));
+    this.alarm = new Alarm(loop, scheduler::nanos, TURN, () -> check(store.snapshot()));
+    this.commits = store.subscribe((after, changes) -> alarm.soon());
+    loop.execute(() -> check(store.snapshot()));
   }
 
   private void check(Snapshot snapshot) {
     if (FormatVersion.of(snapshot) >= FormatVersion.SOUTHBOUND) {
       remember(snapshot);
+      if (isAnyBehind(snapshot)) {
+        alarm.soon();
+      }
       snapshot.rows(Chassis.class).keySet().stream()
           .filter(chassis -> edit(snapshot, chassis).isPresent())
           .forEach(chassis -> writer.put(chassis, current -> edit(current, chassis)));
     }
+  }
+
+  private boolean isAnyBehind(Snapshot snapshot) {
+    return !raised.isEmpty()
+        && RemoteChassis.others(snapshot).stream()
+            .anyMatch(
+                chassis ->
+                    snapshot
+                        .values(ChassisPrivate.class, "chassis", chassis.uuid().toString())
+                        .noneMatch(row -> row.getNbCfg() == raised.getFirst().number()));
   }
 
   private void remember(Snapshot snapshot) {
@@ -111,6 +130,7 @@ public final class ChassisNumbers implements AutoCloseable {
 
   @Override
   public void close() {
+    commits.close();
     loop.close();
   }
 }

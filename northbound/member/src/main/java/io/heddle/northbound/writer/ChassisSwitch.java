@@ -2,8 +2,8 @@ package io.heddle.northbound.writer;
 
 import com.google.protobuf.Message;
 import io.heddle.model.allocation.SubnetPool;
+import io.heddle.model.schema.AllRows;
 import io.heddle.model.schema.Row;
-import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Edit;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitch;
@@ -51,13 +51,13 @@ record ChassisSwitch(Row router, String chassis) {
   }
 
   /** Returns the name of another port that one of the link's ports would have. */
-  Optional<String> taken(Snapshot snapshot) {
+  Optional<String> taken(AllRows snapshot) {
     return other(LogicalRouterPort.class, name(), end(uuid()), snapshot)
         .or(() -> other(LogicalSwitchPort.class, linkName(), link(uuid()), snapshot));
   }
 
   private static Optional<String> other(
-      Class<? extends Message> type, String name, UUID own, Snapshot snapshot) {
+      Class<? extends Message> type, String name, UUID own, AllRows snapshot) {
     return snapshot.index(type, "name", name).stream()
         .filter(uuid -> !uuid.equals(own))
         .map(uuid -> name)
@@ -65,7 +65,7 @@ record ChassisSwitch(Row router, String chassis) {
   }
 
   /** Adds the rows that are missing, and sets the pool. */
-  void add(Map<String, String> pool, Snapshot snapshot, List<Operation> edits) {
+  void add(Map<String, String> pool, AllRows snapshot, List<Operation> edits) {
     var uuid = uuid();
     var present = snapshot.get(LogicalSwitch.class, uuid);
     if (present.isEmpty()) {

@@ -1,19 +1,19 @@
 package io.heddle.northbound.writer;
 
+import io.heddle.engine.Domain;
+import io.heddle.engine.LiveQuery;
+import io.heddle.engine.Relation;
 import io.heddle.model.allocation.SubnetPool;
 import io.heddle.model.cluster.Membership;
 import io.heddle.model.host.RemoteChassis;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
+import io.heddle.model.schema.AllRows;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
-import io.heddle.model.state.Change;
-import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Edit;
 import io.heddle.model.store.Store;
 import io.heddle.runtime.Scheduler;
-import io.heddle.v1.Chassis;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitch;
@@ -40,61 +40,49 @@ public final class ChassisSwitches extends LeaderWriter {
   /** Limit on edits per transaction. */
   private static final int AT_ONCE = 1_000;
 
+  private static final Relation<Domain.Once, UUID> ROUTERS =
+      Relation.listing(
+          "ROUTERS_WITH_POOLS", Domain.rows(LogicalRouter.class, row -> !pool(row).isEmpty()));
+  private static final Relation<Domain.Once, UUID> SWITCHES =
+      Relation.listing(
+          "SWITCHES_OF_CHASSIS", Domain.rows(LogicalSwitch.class, ChassisSwitches::isMarked));
+
+  private record Work(List<Operation> edits, List<Problem> faults) {}
+
   private final Store store;
   private final Problems problems;
 
-  // Guarded by this.
-  private boolean unchecked;
-
-  /** Whether a switch without a chassis still has ports. */
-  private boolean retired;
+  /**
+   * May be behind. If it has edits, the leader reads the newest rows, which have its own commits.
+   */
+  private final LiveQuery<Domain.Once, Work> due =
+      new LiveQuery<>(
+          new Domain.Once(),
+          (once, rows) ->
+              Optional.of(work(rows.related(ROUTERS, once), rows.related(SWITCHES, once), rows)),
+          ROUTERS,
+          SWITCHES);
 
   public ChassisSwitches(
       Store store, Membership membership, Problems problems, Scheduler scheduler) {
     super(store.valid(), membership, "the switches of chassis", scheduler);
     this.store = store.valid();
     this.problems = problems;
-    start(this.store.subscribe((after, changes) -> committed(changes)));
+
+    start(due.subscribe(store, Runnable::run, (rows, changes) -> write()));
   }
 
-  private void committed(List<Change> changes) {
-    synchronized (this) {
-      unchecked |= changes.stream().anyMatch(this::matters);
-    }
-    write();
+  private static boolean isMarked(LogicalSwitch row) {
+    return row.containsExternalIds(ChassisSwitch.MARK);
   }
 
-  private boolean matters(Change change) {
-    var type = change.kind().type();
-    boolean deleted = change.after().isEmpty();
-    if (type == ClusterVersion.class) {
-      return true;
-    }
-    if (type == Chassis.class) {
-      return !change.before().map(RemoteChassis::is).equals(change.after().map(RemoteChassis::is));
-    }
-    if (type == LogicalRouter.class) {
-      return !pool(change.before()).equals(pool(change.after()));
-    }
-    return deleted
-        && (type == LogicalSwitch.class
-            ? isMarked(change.before().orElseThrow())
-            : retired && type == LogicalSwitchPort.class);
-  }
-
-  private static boolean isMarked(Row logicalSwitch) {
-    return logicalSwitch.as(LogicalSwitch.class).containsExternalIds(ChassisSwitch.MARK);
-  }
-
-  private static Map<String, String> pool(Optional<Row> router) {
-    return router
-        .map(row -> SubnetPool.described(row.as(LogicalRouter.class).getOptionsMap()))
-        .orElse(Map.of());
+  private static Map<String, String> pool(LogicalRouter router) {
+    return SubnetPool.described(router.getOptionsMap());
   }
 
   @Override
   protected void leadershipChanged(boolean leads) {
-    unchecked = true;
+
     if (!leads) {
       problems.replace(SOURCE, List.of());
     }
@@ -102,24 +90,30 @@ public final class ChassisSwitches extends LeaderWriter {
 
   @Override
   protected Optional<Transaction> next() {
-    var snapshot = store.snapshot();
-    if (!unchecked || FormatVersion.of(snapshot) < FormatVersion.SUBNET_POOLS) {
+    var known = due.answers().getOrDefault(new Domain.Once(), new Work(List.of(), List.of()));
+    problems.replace(SOURCE, known.faults());
+    if (known.edits().isEmpty()) {
       return Optional.empty();
     }
-    var edits = edits(snapshot);
-    // Edits may be left over or fail, so everything is checked again after a write.
-    unchecked = !edits.isEmpty();
-    return unchecked
-        ? Optional.of(Edit.transaction(edits.subList(0, Math.min(edits.size(), AT_ONCE))))
-        : Optional.empty();
+    var rows = store.snapshot();
+    var edits =
+        work(rows.rows(LogicalRouter.class).keySet(), rows.rows(LogicalSwitch.class).keySet(), rows)
+            .edits();
+    return Optional.of(edits.stream().limit(AT_ONCE).toList())
+        .filter(some -> !some.isEmpty())
+        .map(Edit::transaction);
   }
 
-  private List<Operation> edits(Snapshot snapshot) {
+  private static Work work(Set<UUID> routers, Set<UUID> switches, AllRows snapshot) {
     var edits = new ArrayList<Operation>();
     var faults = new ArrayList<Problem>();
     var wanted = new HashSet<UUID>();
-    for (var router : snapshot.rows(LogicalRouter.class).values()) {
-      var pool = pool(Optional.of(router));
+    if (FormatVersion.of(snapshot) < FormatVersion.SUBNET_POOLS) {
+      return new Work(edits, faults);
+    }
+    for (var uuid : routers) {
+      var router = snapshot.row(LogicalRouter.class, uuid).orElseThrow();
+      var pool = pool(router.as(LogicalRouter.class));
       // An invalid pool changes nothing.
       boolean valid = isValid(pool, router, faults);
       for (var chassis : pool.isEmpty() ? Set.<String>of() : names(snapshot)) {
@@ -132,14 +126,13 @@ public final class ChassisSwitches extends LeaderWriter {
         }
       }
     }
-    retired = false;
-    for (var row : snapshot.rows(LogicalSwitch.class).values()) {
-      if (isMarked(row) && !wanted.contains(row.uuid())) {
-        remove(row.uuid(), snapshot, edits);
+    for (var uuid : switches) {
+      if (!wanted.contains(uuid)
+          && isMarked(snapshot.get(LogicalSwitch.class, uuid).orElseThrow())) {
+        remove(uuid, snapshot, edits);
       }
     }
-    problems.replace(SOURCE, faults);
-    return edits;
+    return new Work(edits, faults);
   }
 
   private static boolean isValid(Map<String, String> pool, Row router, List<Problem> faults) {
@@ -165,17 +158,17 @@ public final class ChassisSwitches extends LeaderWriter {
   }
 
   /** The names of all but remote chassis in order, so that the first ones get the first subnets. */
-  private static Set<String> names(Snapshot snapshot) {
+  private static Set<String> names(AllRows snapshot) {
     var names = new TreeMap<String, Row>();
     RemoteChassis.others(snapshot).forEach(row -> names.put(row.name(), row));
     return names.keySet();
   }
 
   /** A switch that has only the link with its router is deleted, and the link's other end too. */
-  private void remove(UUID uuid, Snapshot snapshot, List<Operation> edits) {
+  private static void remove(UUID uuid, AllRows snapshot, List<Operation> edits) {
     var ports = snapshot.index(LogicalSwitchPort.class, "logical_switch", uuid.toString());
     if (ports.stream().anyMatch(port -> !port.equals(ChassisSwitch.link(uuid)))) {
-      retired = true;
+
       return;
     }
     edits.add(Edit.delete(LogicalSwitch.class, uuid));
@@ -187,6 +180,7 @@ public final class ChassisSwitches extends LeaderWriter {
   @Override
   public void close() {
     super.close();
+
     problems.replace(SOURCE, List.of());
   }
 }

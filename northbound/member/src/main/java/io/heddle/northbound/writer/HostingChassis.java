@@ -1,117 +1,67 @@
 package io.heddle.northbound.writer;
 
+import io.heddle.engine.Domain;
+import io.heddle.engine.LiveQuery;
 import io.heddle.model.cluster.Membership;
 import io.heddle.model.gateway.GatewayChoice;
+import io.heddle.model.schema.AllRows;
 import io.heddle.model.schema.FormatVersion;
-import io.heddle.model.state.Change;
-import io.heddle.model.state.Snapshot;
+import io.heddle.model.store.BatchWriter;
+import io.heddle.model.store.BatchWriter.Batches;
 import io.heddle.model.store.Edit;
 import io.heddle.model.store.Store;
+import io.heddle.runtime.Assembly;
 import io.heddle.runtime.Scheduler;
+import io.heddle.runtime.Timings;
 import io.heddle.v1.Chassis;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.Operation;
-import io.heddle.v1.Transaction;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
+import java.util.function.Consumer;
 
 /**
  * Writes the chassis that is the gateway of a router's port to {@code status:hosting-chassis}, as
  * ovn-northd does for ports with a gateway of their own.
  */
-public final class HostingChassis extends LeaderWriter {
-
-  /**
-   * Limit on ports that are checked at once. A new leader checks all, and commits wait meanwhile.
-   */
+public final class HostingChassis implements AutoCloseable {
   private static final int PORTS_AT_ONCE = 1_000;
 
-  private final Store store;
-  private final Scheduler scheduler;
-
-  // Guarded by this.
-  private final Set<UUID> unchecked = new LinkedHashSet<>();
-  private Snapshot before;
+  private final Assembly parts = new Assembly();
 
   public HostingChassis(Store store, Membership membership, Scheduler scheduler) {
-    super(store.valid(), membership, "the gateways of router ports", scheduler);
-    this.store = store.valid();
-    this.scheduler = scheduler;
-    Store.Subscription commits;
-    synchronized (this) {
-      commits = this.store.subscribe(this::committed);
-      before = commits.from();
-    }
-    start(commits);
-  }
-
-  private void committed(Snapshot after, List<Change> changes) {
-    synchronized (this) {
-      if (leading()) {
-        for (var change : changes) {
-          unchecked.addAll(
-              change.kind().type() == ClusterVersion.class
-                  ? all(after)
-                  : GatewayChoice.affected(before, after, change));
-        }
-      }
-      before = after;
-    }
-    write();
-  }
-
-  private static Set<UUID> all(Snapshot snapshot) {
-    return snapshot.rows(LogicalRouterPort.class).keySet();
+    var loop = parts.add(scheduler.loop("heddle-hosting-chassis"));
+    var batches = new Batches<UUID>(PORTS_AT_ONCE, BatchWriter.NO_DELAY);
+    var writer =
+        new BatchWriter<>("the gateways of router ports", store.valid(), scheduler, loop, batches);
+    Consumer<UUID> write =
+        port ->
+            writer.put(
+                port, rows -> membership.view().leads() ? edit(port, rows) : Optional.empty());
+    var stale = new LiveQuery<>(Domain.rows(LogicalRouterPort.class), HostingChassis::edit);
+    // A port can be stale again with the same answer, so the changed answers are not enough.
+    Runnable writeAll = () -> stale.answers().keySet().forEach(write);
+    parts.add(
+        stale.subscribe(store, loop.delayed(Timings.GATHERING), (rows, changes) -> writeAll.run()));
+    parts.add(membership.subscribe(view -> loop.execute(writeAll)));
   }
 
   @Override
-  protected void leadershipChanged(boolean leads) {
-    unchecked.clear();
-    if (leads) {
-      unchecked.addAll(all(store.snapshot()));
-    }
+  public void close() {
+    parts.close();
   }
 
-  /** A port may have been deleted at the same time, which refuses the whole transaction. */
-  @Override
-  protected void failed() {
-    unchecked.addAll(all(store.snapshot()));
-  }
-
-  @Override
-  protected Optional<Transaction> next() {
-    var snapshot = store.snapshot();
-    if (FormatVersion.of(snapshot) < FormatVersion.HOSTING_CHASSIS) {
-      return Optional.empty();
-    }
-    var edits = new ArrayList<Operation>();
-    for (var port : unchecked.stream().limit(PORTS_AT_ONCE).toList()) {
-      edit(port, snapshot).ifPresent(edits::add);
-      unchecked.remove(port);
-    }
-    if (edits.isEmpty() && !unchecked.isEmpty()) {
-      scheduler.after(Duration.ofMillis(1), this::write);
-    }
-    return edits.isEmpty() ? Optional.empty() : Optional.of(Edit.observation(edits));
-  }
-
-  private static Optional<Operation> edit(UUID uuid, Snapshot snapshot) {
+  private static Optional<Operation> edit(UUID uuid, AllRows snapshot) {
     var port = snapshot.get(LogicalRouterPort.class, uuid);
-    if (port.isEmpty()) {
+    if (port.isEmpty() || FormatVersion.of(snapshot) < FormatVersion.HOSTING_CHASSIS) {
       return Optional.empty();
     }
     var status = new HashMap<>(port.get().getStatusMap());
     var gateway =
         Optional.of(GatewayChoice.of(uuid, port.get(), snapshot))
             .filter(GatewayChoice::isOfPort)
-            .flatMap(choice -> choice.active(snapshot))
+            .flatMap(choice -> choice.sharedActive(snapshot))
             .flatMap(chassis -> snapshot.get(Chassis.class, chassis));
     status.remove(GatewayChoice.HOSTING_CHASSIS);
     gateway.ifPresent(chassis -> status.put(GatewayChoice.HOSTING_CHASSIS, chassis.getName()));

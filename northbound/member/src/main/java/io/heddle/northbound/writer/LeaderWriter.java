@@ -5,8 +5,8 @@ import io.heddle.model.state.Outcome;
 import io.heddle.model.store.Store;
 import io.heddle.runtime.BackgroundTasks;
 import io.heddle.runtime.Scheduler;
+import io.heddle.runtime.Timings;
 import io.heddle.v1.Transaction;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -18,8 +18,6 @@ import org.slf4j.LoggerFactory;
  * later changes are in the next one. The object's monitor guards the state of subclasses too.
  */
 public abstract class LeaderWriter implements AutoCloseable {
-  /** Delay before a failed write is repeated. */
-  private static final Duration RETRY = Duration.ofMillis(500);
 
   private final Logger log = LoggerFactory.getLogger(getClass());
   private final Store store;
@@ -59,13 +57,6 @@ public abstract class LeaderWriter implements AutoCloseable {
   /** Called with the monitor when this member becomes the leader or ceases to be it. */
   protected void leadershipChanged(boolean leads) {}
 
-  /** Called with the monitor when a transaction has failed or was refused. */
-  protected void failed() {}
-
-  protected final synchronized boolean leading() {
-    return leading;
-  }
-
   /** Writes what is due. Takes no lock for the commit, because the store calls back. */
   protected final void write() {
     due().ifPresent(next -> BackgroundTasks.whenComplete(store.commit(next), this::written));
@@ -94,14 +85,11 @@ public abstract class LeaderWriter implements AutoCloseable {
         log.debug("could not write {} yet: {}", subject, outcome, failure);
       }
       failing = failure != null;
-      if (!done) {
-        failed();
-      }
     }
     if (done) {
       again();
     } else {
-      scheduler.after(RETRY, this::again);
+      scheduler.after(Timings.RETRY, this::again);
     }
   }
 

@@ -51,6 +51,7 @@ public final class RollingUpgrade implements AutoCloseable {
             fault ->
                 LOG.info(
                     "Cannot raise the format version of the cluster yet: {}", fault.toString()));
+    writer.onlyWhile(() -> FormatVersion.of(store.snapshot()) < FormatVersion.VERSION);
   }
 
   private CompletableFuture<?> check() {

@@ -8,6 +8,7 @@ import io.heddle.model.SettableMembership;
 import io.heddle.model.cluster.Membership.View;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.store.Edit;
+import io.heddle.runtime.Timings;
 import io.heddle.runtime.VirtualTime;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.ClusterVersion;
@@ -15,6 +16,7 @@ import io.heddle.v1.GatewayChassis;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LostGateway;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -64,6 +66,7 @@ class HostingChassisTest {
   }
 
   private Map<String, String> status() {
+    time.runFor(Duration.ofMillis(50));
     var port = store.snapshot().index(LogicalRouterPort.class, "name", "p").iterator().next();
     return store.snapshot().get(LogicalRouterPort.class, port).orElseThrow().getStatusMap();
   }
@@ -118,7 +121,7 @@ class HostingChassisTest {
     store.commit(Edit.observation(others.map(Edit::put).toList())).join();
     assertEquals(5_001, store.snapshot().rows(LogicalRouterPort.class).size());
     hosting = new HostingChassis(store, members, time.process());
-    time.becomes(at("a"), this::status);
+    assertEquals(at("a"), status());
   }
 
   @Test
@@ -132,6 +135,7 @@ class HostingChassisTest {
     hosting = new HostingChassis(store, members, time.process());
     assertEquals(at("a"), status());
     store.available(true);
-    time.becomes(at("b"), this::status);
+    time.runFor(Timings.RETRY);
+    assertEquals(at("b"), status());
   }
 }

@@ -12,6 +12,7 @@ import io.heddle.model.store.Store;
 import io.heddle.northbound.migration.follower.LastEdits;
 import io.heddle.northbound.migration.follower.Target;
 import io.heddle.runtime.BackgroundTasks;
+import io.heddle.runtime.Timings;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.Encap;
 import io.heddle.v1.Migration;
@@ -40,7 +41,7 @@ import java.util.stream.Collectors;
  */
 public final class MigrationControl {
   /** The longest wait for the import. */
-  public static final Duration IMPORT_TIME = Duration.ofMinutes(10);
+  public static final Duration IMPORT_TIME = Timings.RESTORE;
 
   /** The longest wait for OVN's last changes. */
   public static final Duration FINISH_TIME = Duration.ofMinutes(1);

@@ -16,6 +16,7 @@ import io.grpc.netty.shaded.io.netty.handler.ssl.JdkSslContext;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
+import io.heddle.runtime.Timings;
 import io.heddle.tls.Tls;
 import io.heddle.v1.BgpPaths;
 import io.heddle.v1.ChangePlan;
@@ -96,9 +97,9 @@ public final class HeddleClient implements AutoCloseable {
 
   private static final Metadata.Key<String> AUTHORIZATION =
       Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
-  private static final Duration CALL_TIME = Duration.ofSeconds(30);
+
   private static final Duration PLAN_TIME = Duration.ofMinutes(5);
-  private static final Duration RESTORE_TIME = Duration.ofMinutes(10);
+
   private static final int PIECE_BYTES = 1 << 20;
   static final Duration BETWEEN_ATTEMPTS = Duration.ofMillis(250);
   private static final int MESSAGE_BYTES = 64 << 20;
@@ -213,7 +214,7 @@ public final class HeddleClient implements AutoCloseable {
             : transaction;
     for (int attempt = 1; ; attempt++) {
       try {
-        return ask(CALL_TIME, api -> api.commit(once));
+        return ask(Timings.CALL, api -> api.commit(once));
       } catch (StatusRuntimeException e) {
         boolean silent = e instanceof UnusableServer fault && fault.isSilence();
         if (attempt == COMMIT_ATTEMPTS || silent || e.getStatus().getCode() != Code.UNAVAILABLE) {
@@ -230,20 +231,20 @@ public final class HeddleClient implements AutoCloseable {
   }
 
   public ListHistoryResponse history(ListHistoryRequest request) {
-    return ask(CALL_TIME, api -> api.listHistory(request));
+    return ask(Timings.CALL, api -> api.listHistory(request));
   }
 
   public Difference diff(DiffRequest request) {
-    return ask(CALL_TIME, api -> api.diff(request));
+    return ask(Timings.CALL, api -> api.diff(request));
   }
 
   public RowMessage get(RowRef row) {
-    return ask(CALL_TIME, api -> api.get(request(row).build()));
+    return ask(Timings.CALL, api -> api.get(request(row).build()));
   }
 
   /** The row as the contacted member knows it, which may be outdated. */
   public RowMessage getStale(RowRef row) {
-    return ask(CALL_TIME, api -> api.get(request(row).setStaleOk(true).build()));
+    return ask(Timings.CALL, api -> api.get(request(row).setStaleOk(true).build()));
   }
 
   private static GetRequest.Builder request(RowRef row) {
@@ -274,7 +275,7 @@ public final class HeddleClient implements AutoCloseable {
   private List<RowMessage> allPages(ListRequest.Builder request) {
     var rows = new ArrayList<RowMessage>();
     do {
-      var page = ask(CALL_TIME, api -> api.list(request.build()));
+      var page = ask(Timings.CALL, api -> api.list(request.build()));
       rows.addAll(page.getRowsList());
       request.setPageToken(page.getNextPageToken());
     } while (!request.getPageToken().isEmpty());
@@ -299,7 +300,7 @@ public final class HeddleClient implements AutoCloseable {
     var problems = new ArrayList<ProblemMessage>();
     var request = ListProblemsRequest.newBuilder();
     do {
-      var page = ask(CALL_TIME, api -> api.listProblems(request.build()));
+      var page = ask(Timings.CALL, api -> api.listProblems(request.build()));
       problems.addAll(page.getProblemsList());
       request.setPageToken(page.getNextPageToken());
     } while (!request.getPageToken().isEmpty());
@@ -315,14 +316,14 @@ public final class HeddleClient implements AutoCloseable {
       return List.of();
     }
     var request = ListProblemsRequest.newBuilder().addAllRows(rows).build();
-    var response = ask(CALL_TIME, api -> api.listProblems(request));
+    var response = ask(Timings.CALL, api -> api.listProblems(request));
     return response.getOfRows() ? response.getProblemsList() : List.of();
   }
 
   /** Asks whether a port reaches another one. */
   public TraceResponse trace(TraceRequest request) {
     var watched = Duration.ofSeconds(Integer.toUnsignedLong(request.getWatchSeconds()));
-    return ask(CALL_TIME.plus(watched), api -> api.trace(request));
+    return ask(Timings.CALL.plus(watched), api -> api.trace(request));
   }
 
   /**
@@ -335,7 +336,7 @@ public final class HeddleClient implements AutoCloseable {
     var silent = new TreeSet<String>();
     var next = request.toBuilder();
     do {
-      var page = ask(CALL_TIME, api -> api.listCounters(next.build()));
+      var page = ask(Timings.CALL, api -> api.listCounters(next.build()));
       all.addAllRows(page.getRowsList()).setRevision(page.getRevision());
       silent.addAll(page.getSilentChassisList());
       next.setPageToken(page.getNextPageToken());
@@ -345,25 +346,25 @@ public final class HeddleClient implements AutoCloseable {
 
   /** The results of all guards, and the ACLs that can never match. */
   public Verification verify() {
-    return ask(CALL_TIME.multipliedBy(2), api -> api.verify(VerifyRequest.getDefaultInstance()));
+    return ask(Timings.CALL.multipliedBy(2), api -> api.verify(VerifyRequest.getDefaultInstance()));
   }
 
   /** What all members and hosts do at the moment. */
   public Activity activity() {
-    return ask(CALL_TIME, api -> api.getActivity(GetActivityRequest.getDefaultInstance()));
+    return ask(Timings.CALL, api -> api.getActivity(GetActivityRequest.getDefaultInstance()));
   }
 
   public BgpPaths bgpPaths(ListBgpPathsRequest request) {
-    return ask(CALL_TIME, api -> api.listBgpPaths(request));
+    return ask(Timings.CALL, api -> api.listBgpPaths(request));
   }
 
   /** The connections that hosts have recently accepted or refused. */
   public ConnectionReport connections(ConnectionQuery query) {
-    return ask(CALL_TIME, api -> api.listConnections(query));
+    return ask(Timings.CALL, api -> api.listConnections(query));
   }
 
   public SystemStatus status() {
-    return ask(CALL_TIME, api -> api.getStatus(GetStatusRequest.getDefaultInstance()));
+    return ask(Timings.CALL, api -> api.getStatus(GetStatusRequest.getDefaultInstance()));
   }
 
   /** The address of the server that has answered last. */
@@ -380,7 +381,7 @@ public final class HeddleClient implements AutoCloseable {
     return servers.ask(
         channel ->
             AuditGrpc.newBlockingStub(channel)
-                .withDeadlineAfter(CALL_TIME.toMillis(), TimeUnit.MILLISECONDS)
+                .withDeadlineAfter(Timings.CALL.toMillis(), TimeUnit.MILLISECONDS)
                 .listCommits(request));
   }
 
@@ -402,7 +403,7 @@ public final class HeddleClient implements AutoCloseable {
         channel ->
             call.apply(
                 EnrolmentGrpc.newBlockingStub(channel)
-                    .withDeadlineAfter(CALL_TIME.toMillis(), TimeUnit.MILLISECONDS)));
+                    .withDeadlineAfter(Timings.CALL.toMillis(), TimeUnit.MILLISECONDS)));
   }
 
   /** Sets a log level of the member that answers, until its next start. */
@@ -457,7 +458,7 @@ public final class HeddleClient implements AutoCloseable {
           var restored = new CompletableFuture<T>();
           var stub =
               ClusterGrpc.newStub(channel)
-                  .withDeadlineAfter(RESTORE_TIME.toMillis(), TimeUnit.MILLISECONDS);
+                  .withDeadlineAfter(Timings.RESTORE.toMillis(), TimeUnit.MILLISECONDS);
           var pieces = call.apply(stub, new SingleResponse<>(restored));
           for (int from = 0; from < file.length && !restored.isDone(); from += PIECE_BYTES) {
             int length = Math.min(PIECE_BYTES, file.length - from);
@@ -475,7 +476,7 @@ public final class HeddleClient implements AutoCloseable {
 
   private static ClusterGrpc.ClusterBlockingStub cluster(ManagedChannel channel) {
     return ClusterGrpc.newBlockingStub(channel)
-        .withDeadlineAfter(CALL_TIME.toMillis(), TimeUnit.MILLISECONDS);
+        .withDeadlineAfter(Timings.CALL.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.heddle.northbound.client.connection;
 
 import io.heddle.model.migration.HostController;
+import io.heddle.runtime.Timings;
 import io.heddle.v1.api.CancelMigrationRequest;
 import io.heddle.v1.api.ExportDatabaseRequest;
 import io.heddle.v1.api.ExportPiece;
@@ -18,7 +19,7 @@ import java.util.function.Function;
 /** The calls of the service {@code heddle.v1.OvnMigration}; a part of {@link HeddleClient}. */
 public final class MigrationClient {
   /** Longer than the server waits for an import. */
-  private static final Duration CALL_TIME = Duration.ofMinutes(15);
+  private static final Duration CALL_TIME = Timings.RESTORE.plusMinutes(5);
 
   private final Servers servers;
 

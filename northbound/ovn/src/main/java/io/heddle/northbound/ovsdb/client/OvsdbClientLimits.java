@@ -8,7 +8,7 @@ public final class OvsdbClientLimits {
   public static final Duration PROBE = Duration.ofSeconds(5);
 
   /** A request fails if the server sends nothing for this long. A busy one takes many seconds. */
-  public static final Duration SILENCE = Duration.ofSeconds(30);
+  public static final Duration SILENCE = PROBE.multipliedBy(6);
 
   private OvsdbClientLimits() {}
 }

@@ -1,0 +1,39 @@
+package io.heddle.feature.health;
+
+import io.heddle.engine.Domain;
+import io.heddle.engine.LiveQuery;
+import io.heddle.model.migration.Migrations;
+import io.heddle.model.schema.AllRows;
+import io.heddle.model.schema.FormatVersion;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Collectors;
+
+/**
+ * The health checks that rows ask for.
+ *
+ * @param services by the UUID of their {@link ServiceMonitor} row
+ * @param ofOvn the names of their chassis that OVN serves
+ */
+record DesiredChecks(Map<UUID, CheckedService> services, Set<String> ofOvn) {
+  static LiveQuery<Domain.Once, DesiredChecks> query() {
+    return new LiveQuery<>(new Domain.Once(), (once, rows) -> Optional.of(of(rows)));
+  }
+
+  private static DesiredChecks of(AllRows rows) {
+    // Members of an older version do not know the rows.
+    var services =
+        FormatVersion.of(rows) >= FormatVersion.HEALTH_CHECKS
+            ? CheckedService.in(rows)
+            : Map.<UUID, CheckedService>of();
+    var hosts =
+        services.values().stream()
+            .flatMap(service -> service.place().stream())
+            .map(Place::chassisName)
+            .distinct();
+    return new DesiredChecks(
+        services, hosts.filter(name -> Migrations.isOfOvn(rows, name)).collect(Collectors.toSet()));
+  }
+}
