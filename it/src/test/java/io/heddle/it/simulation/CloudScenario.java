@@ -22,14 +22,16 @@ final class CloudScenario implements Scenario {
   private final RouteInvariant routes;
   private final OwnerInvariant owners;
   private final Tenant tenant;
+  private final OptionalFeatures features;
   private Optional<DhcpInvariant> dhcp = Optional.empty();
 
-  CloudScenario(SimulatedCluster cluster, FlowInvariant flows) {
+  CloudScenario(SimulatedCluster cluster, FlowInvariant flows, Set<Workload.Kind> kinds) {
     this.cluster = cluster;
     this.flows = flows;
     this.routes = new RouteInvariant(cluster);
     this.owners = new OwnerInvariant(cluster);
     this.tenant = new Tenant(cluster, flows::await);
+    this.features = new OptionalFeatures(kinds, cluster, tenant::send);
     for (var host : cluster.hosts()) {
       host.addManager(cluster.members().get(host.number() % cluster.members().size()));
     }
@@ -42,7 +44,7 @@ final class CloudScenario implements Scenario {
         .time()
         .runUntil(
             () -> log.newest().rows(Chassis.class).size() == cluster.hosts().size(), BUILDING);
-    var built = tenant.build();
+    var built = tenant.build(features.rows());
     cluster.time().runUntil(built::isDone, BUILDING);
     assertInstanceOf(Outcome.Committed.class, built.getNow(null), () -> "" + built.getNow(null));
   }
@@ -51,11 +53,18 @@ final class CloudScenario implements Scenario {
   public void work() {
     dhcp = Optional.of(new DhcpInvariant(cluster));
     tenant.work();
+    features.work();
   }
 
   @Override
   public void stop() {
     tenant.stop();
+    features.stop();
+  }
+
+  @Override
+  public void changeOnceMore() {
+    features.changeRow();
   }
 
   @Override
@@ -83,6 +92,7 @@ final class CloudScenario implements Scenario {
       }
     }
     lacking.addAll(routes.lacking());
+    lacking.addAll(features.lacking());
     if (!dhcp.map(DhcpInvariant::areServed).orElse(true)) {
       lacking.add("a VM gets no DHCP");
     }

@@ -85,7 +85,7 @@ final class DhcpInvariant {
 
     void watch() {
       var connected = host.bridge().controllers();
-      for (var member : cluster.members()) {
+      for (var member : cluster.machines()) {
         if (member.isReady()
             && member.life().orElseThrow().scheduler.isQuick()
             && connected.contains(member.address())

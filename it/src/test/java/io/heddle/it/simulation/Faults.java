@@ -8,7 +8,7 @@ import java.util.random.RandomGenerator;
 
 /** Chooses and causes faults. */
 final class Faults {
-  /** All but the last six concern one member. */
+  /** All but the last seven concern one member. */
   enum Kind {
     KILL,
     /** The others see no end of its connections. */
@@ -23,8 +23,10 @@ final class Faults {
     MUTE,
     BAD_LINK,
     LOST_ANSWERS,
+    LEAVE,
     NO_HOST,
     NO_PEER,
+    JOIN,
     /** Only its owner cannot reach a host, until the host must have another one. */
     NO_OWNER,
     HOST_RESTART,
@@ -35,6 +37,7 @@ final class Faults {
     ROLLING_RESTART
   }
 
+  private static final int MOST_MEMBERS = 5;
   private static final Duration SLOW_START = Duration.ofSeconds(12);
   private static final Duration DOWN = Duration.ofSeconds(8);
   private static final Duration BUSY = Duration.ofSeconds(18);
@@ -55,12 +58,12 @@ final class Faults {
     var kind = any(List.of(Kind.values()));
     var host = any(cluster.hosts());
     var peer = any(cluster.peers());
-    var leader =
-        cluster.members().stream()
-            .filter(one -> one.replica().filter(SimulatedReplica::leads).isPresent())
-            .findFirst();
+
     var member =
-        any(List.of(leader, cluster.owner(host), Optional.<SimulatedMember>empty()))
+        any(List.of(
+                leader(),
+                cluster.owner(host).filter(cluster.members()::contains),
+                Optional.<SimulatedMember>empty()))
             .orElseGet(() -> any(cluster.members()));
     cluster
         .story()
@@ -71,7 +74,7 @@ final class Faults {
                   case NO_PEER -> " " + member.name() + " " + peer.name();
                   case NO_OWNER, HOST_RESTART, HOST_AWAY -> " " + host.name();
                   case PEER_AWAY -> " " + peer.name();
-                  case RESTART_ALL, ROLLING_RESTART -> "";
+                  case JOIN, RESTART_ALL, ROLLING_RESTART -> "";
                   default -> " " + member.name();
                 });
     cause(kind, member, host, peer);
@@ -131,6 +134,16 @@ final class Faults {
         separate(cluster.owner(host).orElse(member).address(), List.of(host.address()));
         cluster.time().runFor(OwnerInvariant.LIMIT.plusSeconds(1));
       }
+      case JOIN -> {
+        if (members.size() < MOST_MEMBERS && leader().isPresent()) {
+          cluster.join();
+        }
+      }
+      case LEAVE -> {
+        if (members.size() > 2 && leader().isPresent()) {
+          cluster.remove(member);
+        }
+      }
       case HOST_RESTART -> host.stop();
       case HOST_AWAY -> separate(host.address(), members);
       case PEER_AWAY -> separate(peer.address(), members);
@@ -150,6 +163,12 @@ final class Faults {
     member.beBusy(BUSY);
     member.start(SimulatedCluster.QUICK_START);
     cluster.time().runFor(Duration.ofMillis(random.nextLong(BUSY.toMillis())));
+  }
+
+  private Optional<SimulatedMember> leader() {
+    return cluster.members().stream()
+        .filter(one -> one.replica().filter(SimulatedReplica::leads).isPresent())
+        .findFirst();
   }
 
   private void separate(String machine, List<String> others) {

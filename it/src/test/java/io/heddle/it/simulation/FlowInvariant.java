@@ -41,7 +41,7 @@ final class FlowInvariant {
     var now = cluster.time().elapsed();
     for (var host : cluster.hosts()) {
       var owner = cluster.owner(host);
-      for (var member : cluster.members()) {
+      for (var member : cluster.machines()) {
         var way = new Way(host, member);
         if (!host.runs() || !cluster.wires().isGood(host.address(), member.address())) {
           broken.put(way, now);

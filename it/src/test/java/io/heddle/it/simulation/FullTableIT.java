@@ -89,7 +89,7 @@ class FullTableIT {
     cluster.hosts().forEach(host -> host.addManager(cluster.members().get(0)));
     cluster.start();
     cluster.time().becomes(2, () -> cluster.log().newest().rows(Chassis.class).size(), PATIENCE);
-    var built = new Tenant(cluster, (member, revision) -> {}).build();
+    var built = new Tenant(cluster, (member, revision) -> {}).build(List.of());
     cluster.time().runFor(PATIENCE);
     assertInstanceOf(Outcome.Committed.class, built.getNow(null));
     assertEquals(1, learned());

@@ -13,20 +13,17 @@ import org.junit.jupiter.api.Test;
 class QuietMemberTest {
   private static final int SECONDS = 20;
 
-  /** The loops that watch members, hosts, tunnels and the next hops of routers. */
+  /** The loops that watch members, hosts and tunnels. */
   private static final Set<String> NEEDED =
       Set.of(
-          "heddle-chassis-numbers",
           "heddle-cluster-problems",
           "heddle-division",
-          "heddle-neighbours",
           "heddle-openflow-clock",
           "heddle-ovsdb-timer",
           "heddle-progress",
           "heddle-silent-members",
           "heddle-store-watch",
           "heddle-tunnels",
-          "heddle-upgrade",
           "messages",
           "openflow",
           "ovsdb",

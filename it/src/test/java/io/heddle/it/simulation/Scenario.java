@@ -13,6 +13,9 @@ interface Scenario {
   /** Begins no further change. */
   void stop();
 
+  /** Changes one row at rest, where no later change hides that a part has missed it. */
+  default void changeOnceMore() {}
+
   /** To be called often, and after each fault. */
   void watch();
 

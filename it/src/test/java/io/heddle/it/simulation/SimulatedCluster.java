@@ -4,12 +4,14 @@ import com.google.common.collect.Maps;
 import io.heddle.model.cluster.Ownership;
 import io.heddle.runtime.VirtualTime;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Real members on one thread in virtual time, with hosts and BGP peers. Only the log, the sockets,
@@ -24,7 +26,9 @@ final class SimulatedCluster {
   private final VirtualTime time;
   private final Story story;
   private final Wires wires;
-  private final List<SimulatedMember> members;
+  private List<SimulatedMember> members;
+  private final List<SimulatedMember> machines;
+  private Optional<SimulatedKubernetes> kubernetes = Optional.empty();
   private final SimulatedLog log;
   private final List<SimulatedHost> hosts;
   private final Map<String, SimulatedHost> hostsByAddress;
@@ -39,6 +43,7 @@ final class SimulatedCluster {
     this.wires = new Wires(time);
     this.members =
         IntStream.rangeClosed(1, size).mapToObj(n -> new SimulatedMember(n, this)).toList();
+    this.machines = new ArrayList<>(members);
     this.log = new SimulatedLog(members.stream().map(SimulatedMember::name).toList(), story);
     log.observe(entry -> owners.clear());
     this.hosts =
@@ -51,6 +56,36 @@ final class SimulatedCluster {
   void start() {
     members.forEach(member -> member.start(QUICK_START));
     hosts.forEach(SimulatedHost::start);
+  }
+
+  /** Adds a member with an empty disk. */
+  void join() {
+    var member = new SimulatedMember(machines.size() + 1, this);
+    machines.add(member);
+    members = Stream.concat(members.stream(), Stream.of(member)).toList();
+    log.members().add(member.name());
+    member.start(QUICK_START);
+  }
+
+  /** Stops a member, and removes it. */
+  void remove(SimulatedMember member) {
+    member.stop();
+    members = members.stream().filter(other -> other != member).toList();
+    log.members().remove(member.name());
+  }
+
+  /** The present and the former members. */
+  List<SimulatedMember> machines() {
+    return machines;
+  }
+
+  /** Lets members follow an API server from their next start on. */
+  void addKubernetes() {
+    kubernetes = Optional.of(new SimulatedKubernetes());
+  }
+
+  Optional<SimulatedKubernetes> kubernetes() {
+    return kubernetes;
   }
 
   VirtualTime time() {
@@ -100,6 +135,6 @@ final class SimulatedCluster {
 
   private Optional<SimulatedMember> findOwner(SimulatedHost host) {
     var name = Ownership.of(log.newest(), "", false).owner(host.name());
-    return members.stream().filter(member -> name.equals(Optional.of(member.name()))).findFirst();
+    return machines.stream().filter(member -> name.equals(Optional.of(member.name()))).findFirst();
   }
 }

@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 
 /** The Open vSwitch of one host: its database, its integration bridge, and their connections. */
@@ -41,6 +42,7 @@ final class SimulatedHost {
   private final UUID bridgeRow;
   private final Map<Wires.End, Consumer<TableChanges>> monitors = new LinkedHashMap<>();
   private final Map<String, Redial> targets = new TreeMap<>();
+  private LongPredicate lost = port -> false;
   private long lastPort;
   private boolean running;
   private long transactions;
@@ -228,7 +230,7 @@ final class SimulatedHost {
     if (!running) {
       return;
     }
-    database.rows("Interface").replaceAll((uuid, row) -> numbered(row));
+    database.rows("Interface").replaceAll((uuid, row) -> watched(numbered(row)));
     database
         .rows("Datapath")
         .replaceAll(
@@ -246,6 +248,19 @@ final class SimulatedHost {
         .forEach(target -> targets.remove(target).stop());
     wanted.forEach(
         (target, row) -> targets.computeIfAbsent(target, added -> dial(row)).configure(row));
+  }
+
+  /** Sets the OpenFlow ports on which BFD is down. */
+  void loseSessions(LongPredicate ports) {
+    lost = ports;
+    thread.execute(this::reconfigure);
+  }
+
+  private RowValues watched(RowValues row) {
+    var forwarding = "" + !lost.test(row.number("ofport").orElseThrow());
+    return row.map("bfd").isEmpty()
+        ? row
+        : row.with("bfd_status", Map.of("forwarding", forwarding, "flap_count", "1"));
   }
 
   private RowValues numbered(RowValues row) {

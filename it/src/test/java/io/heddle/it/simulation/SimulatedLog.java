@@ -1,9 +1,11 @@
 package io.heddle.it.simulation;
 
+import com.google.protobuf.Message;
 import io.heddle.model.apply.StateMachine;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.state.TransactionResult;
+import io.heddle.model.store.Store;
 import io.heddle.v1.Division;
 import io.heddle.v1.Transaction;
 import java.util.ArrayList;
@@ -15,6 +17,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
@@ -45,6 +48,7 @@ final class SimulatedLog {
   private final List<Proposal> uncommitted = new ArrayList<>();
   private final List<Consumer<Entry>> observers = new ArrayList<>();
   private long term;
+  private UnaryOperator<Store.Listener> defect = listener -> listener;
 
   SimulatedLog(Collection<String> members, Story story) {
     this.members = new TreeSet<>(members);
@@ -75,6 +79,25 @@ final class SimulatedLog {
   /** Calls the observer with each committed entry. */
   void observe(Consumer<Entry> observer) {
     observers.add(observer);
+  }
+
+  /** Hides the changes of one kind of row from the subscriptions that a class makes. */
+  void hide(Class<? extends Message> kind, String from) {
+    defect =
+        listener ->
+            StackWalker.getInstance()
+                    .walk(
+                        frames ->
+                            frames.noneMatch(frame -> frame.getClassName().endsWith("." + from)))
+                ? listener
+                : (after, changes) ->
+                    listener.committed(
+                        after,
+                        changes.stream().filter(change -> change.kind().type() != kind).toList());
+  }
+
+  Store.Listener listening(Store.Listener listener) {
+    return defect.apply(listener);
   }
 
   /** Makes a member the leader, and returns its term. */

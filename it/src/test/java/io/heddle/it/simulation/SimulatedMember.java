@@ -3,6 +3,8 @@ package io.heddle.it.simulation;
 import io.heddle.compiler.CompileLoop;
 import io.heddle.compiler.wiring.CompilerParts;
 import io.heddle.it.MemberBundles;
+import io.heddle.kubernetes.TestCluster;
+import io.heddle.kubernetes.Watcher;
 import io.heddle.model.cluster.Generation;
 import io.heddle.model.store.Store;
 import io.heddle.model.wiring.Boards;
@@ -130,7 +132,7 @@ final class SimulatedMember {
       this.pause = pause;
       var links =
           new SimulatedMessenger(
-              SimulatedMember.this, cluster.members(), cluster.wires(), scheduler);
+              SimulatedMember.this, cluster.machines(), cluster.wires(), scheduler);
       this.replica = new SimulatedReplica(name, cluster.log(), applied, links, scheduler);
       starting.execute(this::catchUp);
     }
@@ -221,6 +223,18 @@ final class SimulatedMember {
               (limit, executors) ->
                   new SimulatedHostSockets(address, cluster, scheduler, executors),
               scheduler));
+      cluster
+          .kubernetes()
+          .ifPresent(
+              api ->
+                  parts.add(
+                      new Watcher(
+                          store,
+                          replica.replication().membership(),
+                          boards.problems(),
+                          api,
+                          TestCluster.SETTINGS,
+                          scheduler)));
       ready = true;
       cluster.story().tell(name + " is ready");
     }

@@ -26,9 +26,13 @@ final class SimulatedMembership implements Membership, Cluster {
     this.view = new View(self, members, new TreeSet<>(Set.of(self)), Optional.empty(), 0);
   }
 
-  void change(SortedSet<String> live, Optional<String> leader, long term) {
-    if (term != view.term() || !leader.equals(view.leader()) || !live.equals(view.live())) {
-      view = new View(view.self(), view.members(), live, leader, term);
+  void change(
+      SortedSet<String> members, SortedSet<String> live, Optional<String> leader, long term) {
+    if (!members.equals(view.members())
+        || term != view.term()
+        || !leader.equals(view.leader())
+        || !live.equals(view.live())) {
+      view = new View(view.self(), members, live, leader, term);
       listeners.forEach(listener -> listener.accept(view));
     }
   }
@@ -83,7 +87,7 @@ final class SimulatedMembership implements Membership, Cluster {
   @Override
   public CompletableFuture<Void> remove(String name) {
     return CompletableFuture.failedFuture(
-        new IllegalArgumentException("the members of a simulation are fixed"));
+        new IllegalArgumentException("only faults remove the members of a simulation"));
   }
 
   private Cluster.Member member(String name) {

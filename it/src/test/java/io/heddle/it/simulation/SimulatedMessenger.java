@@ -18,7 +18,9 @@ import java.util.function.Consumer;
 final class SimulatedMessenger implements MemberMessenger {
   private record Link(SimulatedMember member, Executor way) {}
 
-  private final String self;
+  private final SimulatedMember self;
+  private final List<SimulatedMember> all;
+  private final Wires wires;
   private final Loop inbox;
   private final Map<String, Link> links = new TreeMap<>();
   private final Map<String, BiConsumer<String, byte[]>> listeners = new HashMap<>();
@@ -27,15 +29,23 @@ final class SimulatedMessenger implements MemberMessenger {
 
   SimulatedMessenger(
       SimulatedMember self, List<SimulatedMember> all, Wires wires, Scheduler scheduler) {
-    this.self = self.name();
+    this.self = self;
+    this.all = all;
+    this.wires = wires;
     this.inbox = scheduler.loop("messages");
-    all.stream()
-        .filter(other -> other != self)
-        .forEach(
-            other ->
-                links.put(
-                    other.name(),
-                    new Link(other, wires.datagrams(self.address(), other.address()))));
+  }
+
+  private Map<String, Link> links() {
+    if (links.size() < all.size() - 1) {
+      all.stream()
+          .filter(other -> other != self)
+          .forEach(
+              other ->
+                  links.computeIfAbsent(
+                      other.name(),
+                      name -> new Link(other, wires.datagrams(self.address(), other.address()))));
+    }
+    return links;
   }
 
   /** The number of messages to all others, apart from those of the log. */
@@ -49,14 +59,14 @@ final class SimulatedMessenger implements MemberMessenger {
   }
 
   Set<String> others() {
-    return links.keySet();
+    return links().keySet();
   }
 
   /**
    * The message gets the replica that runs at the member when it arrives, and must only queue work.
    */
   void send(String member, Consumer<SimulatedReplica> message) {
-    var link = links.get(member);
+    var link = links().get(member);
     link.way().execute(() -> link.member().replica().ifPresent(message));
   }
 
@@ -65,7 +75,8 @@ final class SimulatedMessenger implements MemberMessenger {
     messages++;
     bytes += message.length;
     others()
-        .forEach(member -> send(member, other -> other.links().arrived(self, subject, message)));
+        .forEach(
+            member -> send(member, other -> other.links().arrived(self.name(), subject, message)));
   }
 
   @Override

@@ -138,7 +138,8 @@ final class SimulatedReplica implements Store {
   }
 
   @Override
-  public Subscription subscribe(Listener listener) {
+  public Subscription subscribe(Listener original) {
+    var listener = log.listening(original);
     var from = snapshot();
     listeners.add(listener);
     return new Subscription() {
@@ -278,7 +279,10 @@ final class SimulatedReplica implements Store {
   private void publish() {
     var live = new TreeSet<>(heard.keySet());
     live.add(self);
-    membership.change(live, leader, term);
+    // Only a leader tells a member about a new configuration.
+    var members = leader.isPresent() ? log.members() : membership.view().members();
+    live.retainAll(members);
+    membership.change(members, live, leader, term);
   }
 
   private void forward() {

@@ -1,11 +1,17 @@
 package io.heddle.it.simulation;
 
+import com.google.common.collect.Sets;
+import io.heddle.model.gateway.Drain;
 import io.heddle.northbound.division.ChassisDivider;
+import io.heddle.openflow.OpenflowSettings;
+import io.heddle.runtime.Threshold;
 import io.heddle.runtime.VirtualTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
@@ -14,11 +20,6 @@ import java.util.stream.Stream;
 final class Simulation {
   /** The times and threads of all tasks, and what has happened. */
   record Trace(long tasks, long fingerprint, List<String> story) {}
-
-  private static final int HOSTS = 3;
-
-  /** One seed in so many moves hosts from OVN. */
-  private static final int MOVES = 5;
 
   /** Most lives have one episode of faults, because short lives find more in the same time. */
   private static final int MOST_EPISODES = 4;
@@ -37,6 +38,13 @@ final class Simulation {
 
   private static final Duration QUIET = Duration.ofSeconds(15);
 
+  /** The time in which switches reconnect, and all regular packets are sent. */
+  private static final Duration OBSERVING = Duration.ofSeconds(9);
+
+  /** Words of the problems that users have caused. */
+  private static final List<String> OF_USERS =
+      List.of("iface-id", Drain.INCOMPLETE, "no back end of", "translated at the gateway");
+
   private final long seed;
   private final RandomGenerator random;
   private final SimulatedCluster cluster;
@@ -44,16 +52,20 @@ final class Simulation {
   private final Scenario scenario;
   private final RowInvariants rows;
 
-  private Simulation(long seed) {
-    this.seed = seed;
+  private Simulation(Setup setup) {
+    this.seed = setup.seed();
     this.random = new SplittableRandom(~seed);
-    this.cluster = new SimulatedCluster(seed, random.nextInt(4) == 0 ? 5 : 3, HOSTS);
+    this.cluster = new SimulatedCluster(seed, setup.members(), setup.hosts());
+    cluster.story().fault(setup.toString());
+    if (setup.features().contains(Workload.Kind.KUBERNETES)) {
+      cluster.addKubernetes();
+    }
     this.time = cluster.time();
     var flows = new FlowInvariant(cluster);
     this.scenario =
-        seed % MOVES == 0
+        setup.moves()
             ? new MigrationScenario(cluster, flows)
-            : new CloudScenario(cluster, flows);
+            : new CloudScenario(cluster, flows, setup.features());
     this.rows = new RowInvariants(cluster);
     time.process().loop("watch").every(WATCHING, this::watch);
   }
@@ -62,7 +74,21 @@ final class Simulation {
    * @throws AssertionError with the seed and the story if an invariant fails
    */
   static Trace run(long seed) {
-    return new Simulation(seed).run();
+    return run(Setup.of(seed), cluster -> {});
+  }
+
+  /**
+   * @param defect changes the cluster before its start
+   */
+  static Trace run(Setup setup, Consumer<SimulatedCluster> defect) {
+    Threshold.lower(setup.lowered());
+    try {
+      var simulation = new Simulation(setup);
+      defect.accept(simulation.cluster);
+      return simulation.run();
+    } finally {
+      Threshold.lower(Set.of());
+    }
   }
 
   private Trace run() {
@@ -86,7 +112,32 @@ final class Simulation {
     scenario.stop();
     within(RECOVERY, this::lacking);
     within(SETTLING, () -> concat(lacking(), unsettled()));
+    scenario.changeOnceMore();
+    within(RECOVERY, this::lacking);
     rest();
+    compareWithNewMembers();
+  }
+
+  /** A switch that reconnects gets all its announcements again. */
+  private void compareWithNewMembers() {
+    var state = new DerivedState(cluster);
+    cluster.story().fault("all switches reconnect");
+    cluster.wires().disconnect(OpenflowSettings.PORT);
+    time.runFor(OBSERVING);
+    var kept = state.take();
+    cluster.story().fault("all members start anew");
+    cluster.members().forEach(SimulatedMember::kill);
+    cluster.start();
+    within(RECOVERY, this::lacking);
+    time.runFor(OBSERVING);
+    var fresh = state.take();
+    if (!kept.equals(fresh)) {
+      throw new AssertionError(
+          "only old members have "
+              + Sets.difference(kept, fresh)
+              + ", and only new ones "
+              + Sets.difference(fresh, kept));
+    }
   }
 
   /** Faults overlap, and the next ones often begin before the cluster has recovered. */
@@ -145,7 +196,6 @@ final class Simulation {
     return !member.life().orElseThrow().boards.progress().whenInstalled(revision).cancel(false);
   }
 
-  /** Interfaces without a port are the tenant's own doing. */
   private List<String> unsettled() {
     var lacking = new ArrayList<String>();
     for (var member : cluster.members()) {
@@ -159,7 +209,7 @@ final class Simulation {
         lacking.add(member.name() + " waits for a member or a commit");
       }
       member.life().orElseThrow().boards.problems().list().stream()
-          .filter(problem -> !problem.message().contains("iface-id"))
+          .filter(problem -> OF_USERS.stream().noneMatch(problem.message()::contains))
           .forEach(problem -> lacking.add(member.name() + " reports " + problem));
     }
     return lacking;

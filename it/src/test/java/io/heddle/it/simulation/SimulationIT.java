@@ -1,22 +1,56 @@
 package io.heddle.it.simulation;
 
-import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.collect.Maps;
+import io.heddle.v1.NbGlobal;
+import java.util.Map;
 import java.util.stream.LongStream;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
 
 /** The seeds after those of {@link SimulationTest}, which can repeat any of them. */
 class SimulationIT {
   private static final int LAST_SEED = 200;
 
-  static LongStream seeds() {
-    return LongStream.rangeClosed(SimulationTest.SEEDS + 1, LAST_SEED);
+  @TestFactory
+  Stream<DynamicTest> theClusterKeepsItsPromises() {
+    var before = Sweep.branches();
+    var seeds =
+        LongStream.rangeClosed(SimulationTest.SEEDS + 1, LAST_SEED)
+            .mapToObj(seed -> DynamicTest.dynamicTest("seed " + seed, () -> Simulation.run(seed)));
+    var reached =
+        DynamicTest.dynamicTest(
+            "all rare branches",
+            () ->
+                assertEquals(
+                    Map.of(),
+                    Maps.difference(before, Sweep.branches()).entriesInCommon(),
+                    "no seed has reached these"));
+    return Stream.concat(seeds, Stream.of(reached));
   }
 
-  @ParameterizedTest
-  @MethodSource("seeds")
-  void theClusterKeepsItsPromises(long seed) {
-    assertDoesNotThrow(() -> Simulation.run(seed));
+  /** The option strict_filters can move a floating IP. */
+  @Test
+  void aPartThatMissesAKindOfRowIsFound() {
+    var failure =
+        assertThrows(
+            AssertionError.class,
+            () ->
+                LongStream.range(1, 1_000)
+                    .mapToObj(Setup::of)
+                    .filter(setup -> setup.features().contains(Workload.Kind.GATEWAYS))
+                    .forEach(
+                        setup ->
+                            Simulation.run(
+                                setup,
+                                cluster -> cluster.log().hide(NbGlobal.class, "Announcer"))));
+    var first = failure.getMessage().lines().findFirst().orElseThrow();
+    System.out.println(first);
+    assertTrue(first.matches(".*only old members have \\[hv. sends .*"), first);
   }
 }

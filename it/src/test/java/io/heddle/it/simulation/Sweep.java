@@ -1,10 +1,14 @@
 package io.heddle.it.simulation;
 
+import com.google.common.collect.Maps;
+import io.heddle.runtime.RareBranch;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 import java.util.SortedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListSet;
@@ -15,6 +19,9 @@ import java.util.stream.Stream;
 
 /** Runs many seeds in one process for {@code it/tools/simulate}, and continues after failures. */
 final class Sweep {
+  /** So many seeds must reach each rare branch. */
+  private static final int ENOUGH = 1_000;
+
   private final LongFunction<Simulation.Trace> simulation;
   private final Path stories;
   private final Consumer<String> report;
@@ -40,7 +47,16 @@ final class Sweep {
         failed.isEmpty()
             ? "All " + count + " seeds passed."
             : failed.size() + " of " + count + " seeds failed: " + failed);
-    System.exit(failed.isEmpty() ? 0 : 1);
+    System.out.println("Rare branches: " + branches());
+    boolean missed = count >= ENOUGH && branches().containsValue(0L);
+    if (missed) {
+      System.out.println("FAILED: no seed has reached the branches with a 0.");
+    }
+    System.exit(failed.isEmpty() && !missed ? 0 : 1);
+  }
+
+  static Map<RareBranch, Long> branches() {
+    return Maps.toMap(List.of(RareBranch.values()), RareBranch::times);
   }
 
   /** Begins the seeds in ascending order, and returns those that have failed. */

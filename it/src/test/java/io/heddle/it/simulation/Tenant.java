@@ -76,7 +76,7 @@ final class Tenant {
   }
 
   /** Commits the network and starts the VMs. */
-  CompletableFuture<Outcome> build() {
+  CompletableFuture<Outcome> build(List<Operation> further) {
     var rows =
         new ArrayList<Message>(
             List.of(
@@ -142,6 +142,7 @@ final class Tenant {
     var edits = new ArrayList<>(List.of(Edit.put(DHCP, leases.build())));
     rows.forEach(row -> edits.add(Edit.put(row)));
     PROTECTION.forEach(acl -> edits.add(protection(acl)));
+    edits.addAll(further);
     return commit(edits.toArray(Operation[]::new));
   }
 
@@ -187,7 +188,7 @@ final class Tenant {
     Optional.ofNullable(plugged.remove(number)).ifPresent(host -> host.unplug("extra" + number));
   }
 
-  private void send(Operation... edits) {
+  void send(Operation... edits) {
     var unused = commit(edits);
   }
 

@@ -122,6 +122,11 @@ final class Wires {
     closeAll(end -> end.machine.equals(machine));
   }
 
+  /** Closes the connections to a port of all machines. */
+  void disconnect(int port) {
+    closeAll(end -> end.port == port);
+  }
+
   private void closeAll(Predicate<End> chosen) {
     open.stream().filter(chosen).toList().forEach(End::close);
   }
