@@ -78,6 +78,13 @@ def without_repairs(node):
     until("restored table", lambda: on(node, "nft list set inet heddle_encryption nodes"))
 
 
+def send_long_datagram(pod, to):
+    """Without DF, so that the tunnel's device does not refuse it."""
+    inside = f"nsenter --net --target $(pgrep --oldest --full 'serve {pod.name}')"
+    setting = "ip route flush cache; sysctl -qw net.ipv4.ip_no_pmtu_disc"
+    on(pod.node, f"{inside} bash -ec '{setting}=1; head -c 1360 /dev/zero >/dev/udp/{to}/9; {setting}=0'")
+
+
 class Encryption(unittest.TestCase):
     def setUp(self):
         self.protocols = ("tcp", "udp", "sctp")
@@ -121,6 +128,7 @@ class Encryption(unittest.TestCase):
         until("keys of all nodes", lambda: all(len(keys(node)) == 3 for node in (*EMULATED, "n3")), pause=5)
         a1, a2 = pods("a1 a2")
         expect(self.paths())
+        send_long_datagram(a2, a1.addresses[0])
         with self.no_clear_text():
             expect(transfers((a1, a2), (a1, N2), (N1, a2), (a2, OUT)))  # These pods have the former MTU.
             expect(Case(OUT, "tcp", address, self.of_pod.node_ports["tcp"], {"a2"}) for address in N1.addresses)
