@@ -57,8 +57,8 @@ public final class Engine {
   }
 
   /**
-   * @param ofPart whether it serves a {@link LiveQuery}, which sees status columns and reads few
-   *     rows
+   * @param ofPart whether it serves a {@link LiveQuery}, which sees status columns and may need few
+   *     cells
    */
   Engine(
       List<Relation<?, ?>> relations,

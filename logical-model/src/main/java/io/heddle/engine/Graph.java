@@ -7,6 +7,7 @@ import io.heddle.model.schema.Kind;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Snapshot;
+import io.vavr.control.Try;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -45,10 +46,11 @@ final class Graph implements Reads {
     }
   }
 
-  private record Shared<K, V>(BiFunction<K, AllRows, V> function, K key) implements Query<V> {
+  /** A fault is an answer too, so that the readers run again when its cause ends. */
+  private record Shared<K, V>(BiFunction<K, AllRows, V> function, K key) implements Query<Try<V>> {
     @Override
-    public V answer(Reads reads) {
-      return function.apply(key, reads);
+    public Try<V> answer(Reads reads) {
+      return Try.of(() -> function.apply(key, reads));
     }
   }
 
@@ -266,7 +268,7 @@ final class Graph implements Reads {
 
   @Override
   public <K, V> V shared(BiFunction<K, AllRows, V> function, K key) {
-    return ask(new Shared<>(function, key));
+    return ask(new Shared<>(function, key)).get();
   }
 
   @Override

@@ -22,8 +22,8 @@ import java.util.stream.Stream;
 
 /**
  * The rows of a snapshot as queries see them. The compiler gets them without the status that the
- * controller reports to clients. No answer can depend on these columns, so their changes need not
- * run any query.
+ * controller reports to clients. None of its answers can depend on these columns, so their changes
+ * need not run any query.
  */
 final class VisibleRows {
   /** The columns that remain, for each kind with a status. */

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.heddle.model.MemoryStore;
+import io.heddle.model.schema.AllRows;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.store.Edit;
@@ -103,8 +104,7 @@ class LiveQueryTest {
         new LiveQuery<>(
             Domain.portsOf(MARKED),
             (uuid, rows) ->
-                name(uuid, rows)
-                    .map(name -> rows.byName(LogicalSwitch.class, name).orElseThrow().getName())));
+                name(uuid, rows).map(name -> rows.shared(LiveQueryTest::existing, name))));
     assertEquals(">s", run());
     commit(network("t", "plain"));
     assertEquals(">t", run());
@@ -131,5 +131,9 @@ class LiveQueryTest {
     assertThrows(IllegalStateException.class, this::run);
     commit(port("d", "s"));
     assertEquals(">c >d a>", run());
+  }
+
+  private static String existing(String network, AllRows rows) {
+    return rows.byName(LogicalSwitch.class, network).orElseThrow().getName();
   }
 }

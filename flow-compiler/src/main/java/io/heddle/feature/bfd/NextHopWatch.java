@@ -81,9 +81,10 @@ public final class NextHopWatch implements PacketInHandler {
   private final RandomGenerator random;
   private final Scheduler scheduler;
   private final Loop loop;
+  private final LiveQuery<UUID, Desired> desired = DesiredSessions.query();
 
   // Guarded by this.
-  private final LiveQuery<UUID, Desired> desired = DesiredSessions.query();
+
   private final SessionLimit sessionLimit = new SessionLimit(BfdLimits.SESSIONS);
   private final Map<UUID, RunningSession> running = new HashMap<>();
   private final SetMultimap<PacketSource, UUID> sources = HashMultimap.create();

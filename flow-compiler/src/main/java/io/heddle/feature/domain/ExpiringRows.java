@@ -110,6 +110,7 @@ final class ExpiringRows implements AutoCloseable {
         UUID.nameUUIDFromBytes((set.uuid() + " " + found.name()).getBytes(StandardCharsets.UTF_8));
     var names = set.as(DomainSet.class);
     int grace = names.hasGraceSeconds() ? names.getGraceSeconds() : DEFAULT_GRACE_SECONDS;
+    follow(uuid);
     var expiry = expiries.get(uuid);
     if (expiry != null && expiry.exact() && left(uuid).toSeconds() >= found.ttl() + grace / 2) {
       return Optional.of(uuid);
@@ -195,6 +196,7 @@ final class ExpiringRows implements AutoCloseable {
 
   /** Another client may have an answer with a longer TTL, so a renewal never shortens the time. */
   private Operation put(UUID uuid, Message wanted, Snapshot snapshot) {
+    follow(uuid);
     long renewals =
         snapshot.get(type, uuid).map(old -> (long) old.getField(renewalsField) + 1).orElse(0L);
     int seconds = (int) Math.max(seconds(wanted), left(uuid).toSeconds());

@@ -5,6 +5,8 @@ import io.heddle.engine.LiveQuery;
 import io.heddle.model.migration.Migrations;
 import io.heddle.model.schema.AllRows;
 import io.heddle.model.schema.FormatVersion;
+import io.heddle.model.schema.Row;
+import io.heddle.v1.LogicalSwitchPortHealthCheck;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -16,8 +18,10 @@ import java.util.stream.Collectors;
  *
  * @param services by the UUID of their {@link ServiceMonitor} row
  * @param ofOvn the names of their chassis that OVN serves
+ * @param reports the checks of ports, so that an overwritten status is corrected
  */
-record DesiredChecks(Map<UUID, CheckedService> services, Set<String> ofOvn) {
+record DesiredChecks(
+    Map<UUID, CheckedService> services, Set<String> ofOvn, Map<UUID, Row> reports) {
   static LiveQuery<Domain.Once, DesiredChecks> query() {
     return new LiveQuery<>(new Domain.Once(), (once, rows) -> Optional.of(of(rows)));
   }
@@ -34,6 +38,8 @@ record DesiredChecks(Map<UUID, CheckedService> services, Set<String> ofOvn) {
             .map(Place::chassisName)
             .distinct();
     return new DesiredChecks(
-        services, hosts.filter(name -> Migrations.isOfOvn(rows, name)).collect(Collectors.toSet()));
+        services,
+        hosts.filter(name -> Migrations.isOfOvn(rows, name)).collect(Collectors.toSet()),
+        rows.rows(LogicalSwitchPortHealthCheck.class));
   }
 }

@@ -20,7 +20,6 @@ import io.heddle.runtime.RareBranch;
 import io.heddle.runtime.Scheduler;
 import io.heddle.runtime.Timings;
 import io.heddle.v1.ServiceMonitor;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -68,11 +67,11 @@ final class ServiceWatch implements PacketInHandler {
 
   private Snapshot snapshot;
 
-  private DesiredChecks desired = new DesiredChecks(Map.of(), Set.of());
+  private DesiredChecks desired = new DesiredChecks(Map.of(), Set.of(), Map.of());
   private Ownership owners = Ownership.NONE;
 
-  /** The delay of the next update. */
-  private volatile Duration pause = Timings.GATHERING;
+  /** The earliest time for the next update. */
+  private volatile long nextUpdate;
 
   ServiceWatch(PacketInServices services) {
     this.scheduler = services.scheduler();
@@ -80,20 +79,27 @@ final class ServiceWatch implements PacketInHandler {
     this.alarm = new Alarm(loop, scheduler::nanos, HealthLimits.TICK, this::run);
     this.random = scheduler.random();
 
+    this.nextUpdate = scheduler.nanos();
     this.ownership = services.ownership();
     this.switches = services.switches();
     var valid = services.store().valid();
     this.rows = new MonitorRows(valid, this::wanted, scheduler, loop);
     this.functions = new ActiveFunctions(valid, ownership, scheduler, loop);
-    this.subscription =
-        DesiredChecks.query()
-            .subscribe(valid, task -> loop.after(pause, () -> measure(task)), this::follow);
+    this.subscription = DesiredChecks.query().subscribe(valid, this::pace, this::follow);
   }
 
-  private void measure(Runnable update) {
+  private void pace(Runnable update) {
+    loop.after(Timings.GATHERING, () -> runPaced(update));
+  }
+
+  private void runPaced(Runnable update) {
     long begun = scheduler.nanos();
-    update.run();
-    pause = Timings.GATHERING.plusNanos(HealthLimits.UPDATES_SHARE * (scheduler.nanos() - begun));
+    if (begun - nextUpdate < 0) {
+      pace(update);
+    } else {
+      update.run();
+      nextUpdate = begun + HealthLimits.UPDATES_SHARE * (scheduler.nanos() - begun);
+    }
   }
 
   private synchronized void follow(

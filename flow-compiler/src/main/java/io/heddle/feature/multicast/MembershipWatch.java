@@ -61,10 +61,11 @@ final class MembershipWatch implements PacketInHandler {
   private final Assembly subscriptions = new Assembly();
   private final Scheduler scheduler;
   private final Loop loop;
+  private final LiveQuery<UUID, Snooped> switches = SnoopedSwitches.query();
   private final Alarm alarm;
 
   // Guarded by this.
-  private final LiveQuery<UUID, Snooped> switches = SnoopedSwitches.query();
+
   private final Memberships memberships = new Memberships();
 
   /** When this member began to receive the packet-ins of a chassis. */

@@ -9,6 +9,7 @@ import io.heddle.model.host.RemoteChassis;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.model.net.Prefix;
+import io.heddle.model.schema.AllRows;
 import io.heddle.model.schema.DerivedIndexes;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.RowSource;
@@ -182,8 +183,11 @@ public final class Links {
   }
 
   /** The router of a neighbour, if it still exists. */
-  public static Optional<UUID> router(RowSource snapshot, Neighbour neighbour) {
-    return routerPort(snapshot, neighbour.routerPort())
-        .map(port -> UUID.fromString(port.getLogicalRouter()));
+  public static Optional<UUID> router(AllRows snapshot, Neighbour neighbour) {
+    return snapshot.shared(Links::routerOf, neighbour.routerPort());
+  }
+
+  private static Optional<UUID> routerOf(String routerPort, RowSource snapshot) {
+    return routerPort(snapshot, routerPort).map(port -> UUID.fromString(port.getLogicalRouter()));
   }
 }

@@ -40,7 +40,6 @@ import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.MacBinding;
 import io.heddle.v1.StaticMacBinding;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -59,9 +58,6 @@ public final class MacBindings implements Feature {
 
   private static final int ICMPV6 = 58;
   private static final int NEIGHBOUR_ADVERTISEMENT = 136;
-
-  private static final Comparator<Row> FIRST =
-      Comparator.comparingLong(Row::created).thenComparing(Row::uuid);
 
   private static final Match ARP = Match.arp();
   private static final Match ADVERTISEMENTS =
@@ -133,7 +129,7 @@ public final class MacBindings implements Feature {
       Class<M> type, RouterPort port, Reads network) {
     return network
         .streamRows(type, "logical_port", port.name())
-        .sorted(FIRST)
+        .sorted(Row.OLDEST_FIRST)
         .map(row -> row.as(type))
         .toList();
   }
@@ -142,7 +138,7 @@ public final class MacBindings implements Feature {
     var rows =
         network.related(NeighbourMacs.STATIC_BINDINGS, neighbour).stream()
             .flatMap(uuid -> network.row(StaticMacBinding.class, uuid).stream())
-            .sorted(FIRST)
+            .sorted(Row.OLDEST_FIRST)
             .toList();
     var first = rows.get(0).as(StaticMacBinding.class);
     emit(neighbour, priority(first), first.getMac(), network, out);

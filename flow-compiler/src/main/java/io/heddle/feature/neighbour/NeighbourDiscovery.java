@@ -25,6 +25,7 @@ import io.heddle.model.cluster.Ownership;
 import io.heddle.model.gateway.GatewayChoice;
 import io.heddle.model.gateway.PhysicalNetworks;
 import io.heddle.model.host.RemoteChassis;
+import io.heddle.model.net.PortAddresses;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.schema.Row;
@@ -65,7 +66,7 @@ public final class NeighbourDiscovery implements PacketInHandler {
   private final Function<Snapshot, Ownership> ownership;
   private final MacBindingWriter macBindingWriter;
 
-  // Guarded by this.
+  // The next three are guarded by this.
   private final NeighbourTable table = new NeighbourTable(this::age);
   private final ReconnectedChassis reconnected = new ReconnectedChassis();
 
@@ -90,8 +91,15 @@ public final class NeighbourDiscovery implements PacketInHandler {
     this.ownership = services.ownership();
     this.macBindingWriter = new MacBindingWriter(services.store(), scheduler, loop);
     this.store = services.store().valid();
+    // A late row would overwrite what the table has heard since.
     subscriptions.add(
-        StoredBinding.query().subscribe(store, Runnable::run, (rows, changes) -> follow(changes)));
+        LiveQuery.rows(MacBinding.class).subscribe(store, Runnable::run, this::follow));
+    subscriptions.add(
+        StoredBinding.query()
+            .subscribe(
+                store,
+                loop.delayed(NeighbourLimits.TICK),
+                (rows, changes) -> changes.forEach(this::review)));
     subscriptions.add(
         monitored.subscribe(
             store, loop.delayed(NeighbourLimits.TICK), (rows, changes) -> alarm.soon()));
@@ -216,26 +224,37 @@ public final class NeighbourDiscovery implements PacketInHandler {
             .toList());
   }
 
-  private synchronized void follow(List<LiveQuery.Changed<UUID, StoredBinding>> changes) {
+  private void follow(Snapshot rows, List<LiveQuery.Changed<UUID, Row>> changes) {
     // A new row may have the neighbour of a deleted one.
     changes.stream()
         .filter(change -> change.after().isEmpty())
-        .forEach(change -> table.deleted(change.before().orElseThrow().neighbour()));
-    for (var change : changes) {
-      change.after().ifPresent(this::written);
-      change
-          .after()
-          .filter(now -> !change.before().orElse(now).age().equals(now.age()))
-          .ifPresent(now -> table.ageChanged(now.neighbour()));
-      alarm.soon();
-    }
+        .forEach(change -> deleted(change.before().orElseThrow().as(MacBinding.class)));
+    changes.forEach(
+        change -> change.after().ifPresent(row -> written(row.as(MacBinding.class), rows)));
   }
 
-  private void written(StoredBinding row) {
-    row.router()
-        .ifPresentOrElse(
-            router -> perform(table.written(router, row.neighbour(), row.mac(), scheduler.nanos())),
-            () -> macBindingWriter.write(row.neighbour(), Optional.empty()));
+  private synchronized void deleted(MacBinding row) {
+    table.deleted(Neighbour.of(row.getLogicalPort(), row.getIp()));
+  }
+
+  private synchronized void written(MacBinding row, Snapshot rows) {
+    var neighbour = Neighbour.of(row.getLogicalPort(), row.getIp());
+    long mac = PortAddresses.macBits(row.getMac());
+    Links.router(rows, neighbour)
+        .ifPresent(router -> perform(table.written(router, neighbour, mac, scheduler.nanos())));
+    alarm.soon();
+  }
+
+  private synchronized void review(LiveQuery.Changed<UUID, StoredBinding> change) {
+    change
+        .after()
+        .filter(now -> !now.valid())
+        .ifPresent(now -> macBindingWriter.write(now.neighbour(), Optional.empty()));
+    change
+        .after()
+        .filter(now -> !change.before().orElse(now).age().equals(now.age()))
+        .ifPresent(now -> table.ageChanged(now.neighbour()));
+    alarm.soon();
   }
 
   private Optional<Duration> age(Neighbour neighbour) {

@@ -20,6 +20,7 @@ import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.Nat;
 import java.util.HashSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -45,13 +46,17 @@ final class RouterMacs {
 
   /** Whether a router in such a switch has the address, and not at this MAC address. */
   static boolean contradict(Neighbour neighbour, long mac, AllRows snapshot) {
-    return Links.named(snapshot, neighbour.routerPort())
-        .filter(link -> snapshot.shared(RouterMacs::hasManyRouters, link.logicalSwitch()))
-        .map(
-            link ->
-                new RouterMacs(Links.address(neighbour.ip()), link.logicalSwitch(), snapshot).all())
+    return snapshot
+        .shared(RouterMacs::crowdedSwitch, neighbour.routerPort())
+        .map(in -> new RouterMacs(Links.address(neighbour.ip()), in, snapshot).all())
         .filter(macs -> !macs.isEmpty() && !macs.contains(mac))
         .isPresent();
+  }
+
+  private static Optional<UUID> crowdedSwitch(String routerPort, AllRows rows) {
+    return Links.named(rows, routerPort)
+        .map(Link::logicalSwitch)
+        .filter(in -> rows.shared(RouterMacs::hasManyRouters, in));
   }
 
   private static boolean hasManyRouters(UUID logicalSwitch, AllRows rows) {

@@ -5,7 +5,6 @@ import io.heddle.engine.LiveQuery;
 import io.heddle.feature.neighbour.NeighbourMacs.Neighbour;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.model.schema.AllRows;
-import io.heddle.model.schema.RowSource;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.MacBinding;
 import java.time.Duration;
@@ -13,12 +12,12 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * A {@link MacBinding} row.
+ * What other rows mean for a {@link MacBinding} row.
  *
- * @param router empty if the row must go: the router's port is gone, or a router has got the
- *     address after a machine claimed it
+ * @param valid false if the row must go: the router's port is gone, or a router has got the address
+ *     after a machine claimed it
  */
-record StoredBinding(Neighbour neighbour, long mac, Optional<UUID> router, Optional<Duration> age) {
+record StoredBinding(Neighbour neighbour, long mac, boolean valid, Optional<Duration> age) {
   static LiveQuery<UUID, StoredBinding> query() {
     return new LiveQuery<>(
         Domain.rows(MacBinding.class),
@@ -28,12 +27,12 @@ record StoredBinding(Neighbour neighbour, long mac, Optional<UUID> router, Optio
   private static StoredBinding of(MacBinding row, AllRows rows) {
     var neighbour = Neighbour.of(row.getLogicalPort(), row.getIp());
     long mac = PortAddresses.macBits(row.getMac());
-    var router =
-        Links.router(rows, neighbour).filter(any -> !RouterMacs.contradict(neighbour, mac, rows));
-    return new StoredBinding(neighbour, mac, router, maximumAge(neighbour, rows));
+    boolean valid =
+        Links.router(rows, neighbour).isPresent() && !RouterMacs.contradict(neighbour, mac, rows);
+    return new StoredBinding(neighbour, mac, valid, maximumAge(neighbour, rows));
   }
 
-  static Optional<Duration> maximumAge(Neighbour neighbour, RowSource rows) {
+  static Optional<Duration> maximumAge(Neighbour neighbour, AllRows rows) {
     return Links.router(rows, neighbour)
         .flatMap(router -> rows.get(LogicalRouter.class, router))
         .flatMap(router -> MaximumAges.of(router, Links.address(neighbour.ip())));

@@ -1,7 +1,6 @@
 package io.heddle.feature.ra;
 
 import io.heddle.engine.LiveQuery;
-import io.heddle.model.gateway.AnnouncedAddresses;
 import io.heddle.model.gateway.PhysicalNetworks;
 import io.heddle.model.schema.AllRows;
 import io.heddle.model.schema.Row;
@@ -12,10 +11,8 @@ import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
-import java.util.Comparator;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.stream.Stream;
 
 /** The router ports that advertise themselves. */
 public final class Advertisers {
@@ -40,19 +37,6 @@ public final class Advertisers {
     return new LiveQuery<>(
         AdvertisementQueries.CONFIGURED,
         (uuid, rows) -> of(rows.get(LogicalRouterPort.class, uuid).orElseThrow(), rows));
-  }
-
-  /** Those in the switch with this key. */
-  static Stream<Advertiser> in(int datapath, RowSource rows) {
-    return SwitchPorts.logicalSwitch(datapath, rows).stream()
-        .flatMap(in -> SwitchPorts.values(in.toString(), "router", rows))
-        .sorted(Comparator.comparingInt(LogicalSwitchPort::getTunnelKey))
-        .flatMap(port -> AnnouncedAddresses.end(port).stream())
-        .distinct()
-        .flatMap(
-            name ->
-                rows.byName(LogicalRouterPort.class, name).flatMap(port -> of(port, rows)).stream())
-        .filter(one -> one.datapath() == datapath);
   }
 
   /** Whether a chassis speaks for the port in the physical network of its switch. */

@@ -1,5 +1,9 @@
 package io.heddle.feature.ra;
 
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.ListMultimap;
+import io.heddle.engine.LiveQuery;
+import io.heddle.feature.ra.Advertisers.Advertiser;
 import io.heddle.framework.flow.Bits;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flag;
@@ -13,6 +17,7 @@ import io.heddle.model.store.Store;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;
+import java.util.UUID;
 
 /**
  * Answers router solicitations (RFC 4861 section 6.2.6) with the advertisements of all routers of
@@ -26,9 +31,30 @@ public final class RouterSolicitations implements Replies {
   private static final int ADDRESS = 16;
 
   private final Store store;
+  private final Store.Subscription subscription;
+
+  /** By the keys of their switches. Guarded by this. */
+  private final ListMultimap<Integer, Advertiser> advertisers = ArrayListMultimap.create();
 
   public RouterSolicitations(Store store) {
     this.store = store.valid();
+    this.subscription =
+        Advertisers.query()
+            .subscribe(store, Runnable::run, (rows, changes) -> changes.forEach(this::follow));
+  }
+
+  private synchronized void follow(LiveQuery.Changed<UUID, Advertiser> change) {
+    change.before().ifPresent(was -> advertisers.remove(was.datapath(), was));
+    change.after().ifPresent(now -> advertisers.put(now.datapath(), now));
+  }
+
+  synchronized List<Advertiser> in(int datapath) {
+    return List.copyOf(advertisers.get(datapath));
+  }
+
+  @Override
+  public void close() {
+    subscription.close();
   }
 
   /** One advertisement of each router; none if the solicitation is not valid. */
@@ -52,7 +78,7 @@ public final class RouterSolicitations implements Replies {
       registers.put(Field.FLAGS, Flag.ASKED_ALL.bit());
     }
     var rows = store.snapshot();
-    return Advertisers.in(datapath, rows)
+    return in(datapath).stream()
         .filter(one -> gateway == 0 || Advertisers.isAt(gateway, one, rows))
         .map(a -> new Injection(a.advertisement().to(mac, address), registers, Stage.AFTER_LOOKUP))
         .toList();

@@ -35,8 +35,7 @@ public final class Routing {
   private static final int LINK_LOCAL_PREFIX = 64;
 
   /** Oldest row first: the oldest wins a conflict. */
-  public static final Comparator<Row> FIRST =
-      Comparator.comparingLong(Row::created).thenComparing(Row::uuid);
+  public static final Comparator<Row> FIRST = Row.OLDEST_FIRST;
 
   private Routing() {}
 

@@ -460,19 +460,15 @@ class RouterAdvertisementTest {
 
   @Test
   void theIndexDoesNotDependOnTheStartTime() {
-    var early = Advertisers.query();
-    var late = Advertisers.query();
-    early.subscribe(store, Runnable::run, (rows, changes) -> {});
+    var early = new RouterSolicitations(store);
     network(Map.of("address_mode", "slaac"));
-    late.subscribe(store, Runnable::run, (rows, changes) -> {});
-    assertEquals(1, Advertisers.in(datapath(), store.snapshot()).count());
-    assertEquals(1, early.answers().size());
-    assertEquals(early.answers(), late.answers());
+    var late = new RouterSolicitations(store);
+    assertEquals(1, early.in(datapath()).size());
+    assertEquals(early.in(datapath()), late.in(datapath()));
     var link = store.snapshot().index(LogicalSwitchPort.class, "name", "s-r").iterator().next();
     commit(Edit.update(link, LogicalSwitchPort.newBuilder().setEnabled(false).build(), "enabled"));
-    assertEquals(0, Advertisers.in(datapath(), store.snapshot()).count());
-    assertEquals(Map.of(), early.answers());
-    assertEquals(Map.of(), late.answers());
+    assertEquals(List.of(), early.in(datapath()));
+    assertEquals(List.of(), late.in(datapath()));
   }
 
   @Test

@@ -20,8 +20,7 @@ import java.util.Optional;
  * @param plans the new plans; empty for a switch that no longer allocates addresses
  */
 public record ChangedPlans(UsedAddresses used, Map<RowIdentity, Optional<AddressPlan>> plans) {
-  public static final Comparator<Row> OLDEST_FIRST =
-      Comparator.comparingLong(Row::created).thenComparing(Row::uuid);
+  public static final Comparator<Row> OLDEST_FIRST = Row.OLDEST_FIRST;
 
   /** Determines the changed plans and reports invalid settings to the draft. */
   static ChangedPlans of(PendingTransaction draft, UsedAddresses before) {

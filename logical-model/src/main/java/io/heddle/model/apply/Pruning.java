@@ -20,7 +20,6 @@ import io.heddle.v1.RowRef;
 import io.heddle.v1.Transaction;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -158,7 +157,7 @@ final class Pruning {
             kind ->
                 before.rows(kind).values().stream()
                     .filter(row -> ownerOf(row).equals(of))
-                    .sorted(Comparator.comparingLong(Row::created).thenComparing(Row::uuid)))
+                    .sorted(Row.OLDEST_FIRST))
         .toList();
   }
 

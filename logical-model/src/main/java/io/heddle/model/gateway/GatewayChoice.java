@@ -53,6 +53,8 @@ public record GatewayChoice(Origin origin, List<String> candidates) {
   private static final GatewayChoice NONE = new GatewayChoice(Origin.NONE, List.of());
   private static final String GROUP = "ha_chassis_group";
 
+  private record Takeover(UUID candidate, UUID preferred) {}
+
   private record Candidate(int priority, String chassis) {}
 
   /** OVN's order: of two candidates with the same priority, the last name is preferred. */
@@ -173,14 +175,6 @@ public record GatewayChoice(Origin origin, List<String> candidates) {
             .noneMatch(row -> own(row.uuid(), row.as(LogicalRouterPort.class), rows).isOfPort());
   }
 
-  /**
-   * Like {@link #active}. All hosts report a failed gateway, and queries share the work for each
-   * report.
-   */
-  public Optional<UUID> sharedActive(AllRows rows) {
-    return rows.shared(GatewayChoice::active, this);
-  }
-
   /** Whether the port has a gateway of its own, a distributed gateway port in OVN. */
   public boolean isOfPort() {
     return origin == Origin.PORT;
@@ -191,10 +185,22 @@ public record GatewayChoice(Origin origin, List<String> candidates) {
    * has failed. Empty if none exists.
    */
   public Optional<UUID> active(RowSource rows) {
+    return choose(rows, pair -> replaces(pair, rows));
+  }
+
+  /**
+   * Like {@link #active}. All hosts report a failed gateway, and queries share the work for each
+   * report.
+   */
+  public Optional<UUID> sharedActive(AllRows rows) {
+    return choose(rows, pair -> rows.shared(GatewayChoice::replaces, pair));
+  }
+
+  private Optional<UUID> choose(RowSource rows, Predicate<Takeover> happened) {
     var active = Optional.<UUID>empty();
     for (var name : candidates) {
       for (var chassis : rows.index(Chassis.class, "name", name)) {
-        if (active.isEmpty() || replaces(chassis, active.get(), rows)) {
+        if (active.isEmpty() || happened.test(new Takeover(chassis, active.get()))) {
           active.ifPresent(failed -> RareBranch.GATEWAY_REPLACED.reach());
           active = Optional.of(chassis);
         }
@@ -208,7 +214,9 @@ public record GatewayChoice(Origin origin, List<String> candidates) {
    * chassis miss that one than miss the candidate. So the last reports of a failed chassis, and a
    * failure between these two alone, change nothing. A remote candidate reports nothing itself.
    */
-  private static boolean replaces(UUID candidate, UUID preferred, RowSource rows) {
+  private static boolean replaces(Takeover pair, RowSource rows) {
+    var candidate = pair.candidate();
+    var preferred = pair.preferred();
     return (!rows.index(LostGateway.class, "chassis,gateway", candidate + "," + preferred).isEmpty()
             || RemoteChassis.is(candidate, rows))
         && reports(preferred, rows) > reports(candidate, rows);

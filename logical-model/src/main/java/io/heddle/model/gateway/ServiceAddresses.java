@@ -11,6 +11,7 @@ import io.heddle.v1.LoadBalancerGroup;
 import io.heddle.v1.LogicalRouter;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
 
@@ -45,7 +46,7 @@ final class ServiceAddresses {
       return changed(change) ? Stream.of(uuid) : Stream.of();
     } else if (type == LoadBalancerGroup.class) {
       return withGroup(after, uuid);
-    } else if (type == LoadBalancer.class) {
+    } else if (type == LoadBalancer.class && !vips(change.before()).equals(vips(change.after()))) {
       var direct = after.index(LogicalRouter.class, LOAD_BALANCER, uuid).stream();
       return Stream.concat(
           direct.map(UUID::toString),
@@ -53,6 +54,10 @@ final class ServiceAddresses {
               .flatMap(group -> withGroup(after, group.toString())));
     }
     return Stream.of();
+  }
+
+  private static Optional<Set<String>> vips(Optional<Row> balancer) {
+    return balancer.map(row -> row.as(LoadBalancer.class).getVipsMap().keySet());
   }
 
   private static boolean changed(Change change) {

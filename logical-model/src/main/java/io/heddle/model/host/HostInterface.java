@@ -14,7 +14,6 @@ import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -35,9 +34,6 @@ public record HostInterface(LogicalSwitchPort port, String name) {
   /** The longest name of a network interface in Linux (IFNAMSIZ), and safe characters. */
   private static final String VALID = "(?!\\.\\.?$)[A-Za-z0-9_.-]{1,15}";
 
-  private static final Comparator<Row> OLDEST_FIRST =
-      Comparator.comparingLong(Row::created).thenComparing(Row::uuid);
-
   /** Returns the interfaces of a chassis, the oldest port first. */
   public static List<HostInterface> of(Row chassis, Snapshot snapshot) {
     var hostname = chassis.as(Chassis.class).getHostname();
@@ -47,7 +43,7 @@ public record HostInterface(LogicalSwitchPort port, String name) {
     }
     return names.stream()
         .flatMap(name -> snapshot.streamRows(LogicalSwitchPort.class, "host", name))
-        .sorted(OLDEST_FIRST)
+        .sorted(Row.OLDEST_FIRST)
         .map(row -> row.as(LogicalSwitchPort.class))
         .filter(port -> port.getType().isEmpty() && port.getParentName().isEmpty())
         .map(port -> new HostInterface(port, name(port)))

@@ -20,7 +20,6 @@ import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -154,7 +153,7 @@ final class ForeignSwitch {
         .filter(port -> port.getType().equals("router"))
         .map(port -> port.getOptionsOrDefault("router-port", ""))
         .flatMap(name -> snapshot.streamRows(LogicalRouterPort.class, "name", name))
-        .sorted(Comparator.comparingLong(Row::created).thenComparing(Row::uuid))
+        .sorted(Row.OLDEST_FIRST)
         .flatMap(row -> row.as(LogicalRouterPort.class).getNetworksList().stream())
         .flatMap(network -> Prefix.parse(network).stream())
         .map(prefix -> Address.of(prefix.address()))

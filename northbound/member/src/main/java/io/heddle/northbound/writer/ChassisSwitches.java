@@ -13,6 +13,7 @@ import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.store.Edit;
 import io.heddle.model.store.Store;
+import io.heddle.runtime.Loop;
 import io.heddle.runtime.Scheduler;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
@@ -51,6 +52,7 @@ public final class ChassisSwitches extends LeaderWriter {
 
   private final Store store;
   private final Problems problems;
+  private final Loop loop;
 
   /**
    * May be behind. If it has edits, the leader reads the newest rows, which have its own commits.
@@ -68,8 +70,9 @@ public final class ChassisSwitches extends LeaderWriter {
     super(store.valid(), membership, "the switches of chassis", scheduler);
     this.store = store.valid();
     this.problems = problems;
+    this.loop = scheduler.loop("heddle-chassis-switches");
 
-    start(due.subscribe(store, Runnable::run, (rows, changes) -> write()));
+    start(due.subscribe(store, loop, (rows, changes) -> write()));
   }
 
   private static boolean isMarked(LogicalSwitch row) {
@@ -180,6 +183,7 @@ public final class ChassisSwitches extends LeaderWriter {
   @Override
   public void close() {
     super.close();
+    loop.close();
 
     problems.replace(SOURCE, List.of());
   }

@@ -10,6 +10,7 @@ import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.store.Edit;
+import io.heddle.runtime.Timings;
 import io.heddle.runtime.VirtualTime;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.ClusterVersion;
@@ -51,6 +52,7 @@ class ChassisSwitchesTest {
   private void commit(Message... rows) {
     for (var row : rows) {
       store.commit(Edit.observation(Edit.put(row))).join();
+      time.runFor(Timings.GATHERING);
     }
   }
 
@@ -76,6 +78,7 @@ class ChassisSwitchesTest {
 
   /** The subnets of all switches by name. */
   private Map<String, String> subnets() {
+    time.runFor(Timings.GATHERING);
     var subnets = new TreeMap<String, String>();
     for (var row : store.snapshot().rows(LogicalSwitch.class).values()) {
       var config = row.as(LogicalSwitch.class).getOtherConfigMap();
@@ -166,6 +169,7 @@ class ChassisSwitchesTest {
     switches = new ChassisSwitches(store, members, problems, time.process());
     assertEquals(Map.of(), subnets());
     store.available(true);
-    time.becomes(2, () -> subnets().size());
+    time.runFor(Timings.RETRY);
+    assertEquals(2, subnets().size());
   }
 }
