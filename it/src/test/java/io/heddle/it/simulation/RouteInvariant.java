@@ -4,6 +4,7 @@ import com.google.common.collect.Sets;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.LearnedNextHops;
 import io.heddle.v1.LearnedRoute;
+import io.heddle.v1.LogicalRouter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -83,7 +84,14 @@ final class RouteInvariant {
   }
 
   private static Set<String> nextHops(Snapshot snapshot) {
+    return nextHops(snapshot, Tenant.ROUTER);
+  }
+
+  static Set<String> nextHops(Snapshot snapshot, String router) {
+    var routers = snapshot.index(LogicalRouter.class, "name", router);
     return snapshot.rows(LearnedRoute.class).values().stream()
+        .filter(
+            row -> routers.contains(UUID.fromString(row.as(LearnedRoute.class).getLogicalRouter())))
         .flatMap(
             row ->
                 snapshot

@@ -10,8 +10,10 @@ import io.heddle.v1.Division;
 import io.heddle.v1.Transaction;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -47,6 +49,7 @@ final class SimulatedLog {
   private final List<Entry> entries = new ArrayList<>();
   private final List<Proposal> uncommitted = new ArrayList<>();
   private final List<Consumer<Entry>> observers = new ArrayList<>();
+  private final Map<Class<? extends Message>, Transaction> overtaking = new HashMap<>();
   private long term;
   private UnaryOperator<Store.Listener> defect = listener -> listener;
 
@@ -109,9 +112,20 @@ final class SimulatedLog {
     return term;
   }
 
+  /** Lets a client's transaction arrive just before the next one that writes a row of this kind. */
+  void overtake(Class<? extends Message> kind, Transaction transaction) {
+    overtaking.put(kind, transaction);
+  }
+
   /** Adds an entry, unless its leader has been replaced. */
   void append(long inTerm, String leader, Proposal proposal) {
     if (inTerm == term) {
+      for (var kind : List.copyOf(overtaking.keySet())) {
+        if (proposal.transaction.getOperationsList().stream()
+            .anyMatch(one -> one.getPut().getRow().is(kind))) {
+          append(inTerm, leader, new Proposal("a client", overtaking.remove(kind)));
+        }
+      }
       proposal.holders.add(leader);
       uncommitted.add(proposal);
     }

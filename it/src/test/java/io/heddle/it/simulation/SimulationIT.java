@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.common.collect.Maps;
 import io.heddle.v1.NbGlobal;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
@@ -42,8 +43,9 @@ class SimulationIT {
             AssertionError.class,
             () ->
                 LongStream.range(1, 1_000)
-                    .mapToObj(Setup::of)
-                    .filter(setup -> setup.features().contains(Workload.Kind.GATEWAYS))
+                    .mapToObj(
+                        seed ->
+                            new Setup(seed, 3, 3, false, Set.of(), Set.of(Workload.Kind.GATEWAYS)))
                     .forEach(
                         setup ->
                             Simulation.run(

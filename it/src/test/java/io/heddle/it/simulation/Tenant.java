@@ -35,6 +35,7 @@ import java.util.random.RandomGenerator;
  */
 final class Tenant {
   static final String SWITCH = "blue";
+  static final String ROUTER = "r";
   static final List<UUID> PROTECTION = List.of(new UUID(7, 1), new UUID(7, 2));
 
   /** The floating IP 203.0.113.10, as BGP writes it. */
@@ -43,6 +44,7 @@ final class Tenant {
   private static final UUID DHCP = new UUID(7, 3);
   private static final int EXTRA_PORTS = 4;
   private static final Duration PAUSE = Duration.ofSeconds(4);
+  private static final Duration RACE = Duration.ofMillis(50);
 
   private final SimulatedCluster cluster;
   private final ObjLongConsumer<SimulatedMember> committed;
@@ -90,7 +92,7 @@ final class Tenant {
                     .putOptions("network_name", "phys")
                     .build(),
                 LogicalRouter.newBuilder()
-                    .setName("r")
+                    .setName(ROUTER)
                     .putOptions("dynamic-routing", "true")
                     .putOptions("dynamic-routing-redistribute", "nat")
                     .build()));
@@ -104,7 +106,7 @@ final class Tenant {
             .build());
     rows.add(
         Nat.newBuilder()
-            .addRouters("r")
+            .addRouters(ROUTER)
             .setType("dnat_and_snat")
             .setExternalIp("203.0.113.10")
             .setLogicalIp("10.0.0.1")
@@ -173,7 +175,10 @@ final class Tenant {
       case 1 -> send(PROTECTION.stream().map(Tenant::protection).toArray(Operation[]::new));
       case 2 -> {
         unplug(number);
-        send(Edit.delete(LogicalSwitchPort.class, "extra" + number));
+        // The deletion races with the member that marks the port as down.
+        thread.after(
+            Duration.ofNanos(random.nextLong(RACE.toNanos())),
+            () -> send(Edit.delete(LogicalSwitchPort.class, "extra" + number)));
       }
       default -> {
         send(Edit.put(port("extra" + number, number)));
@@ -225,7 +230,7 @@ final class Tenant {
     return List.of(
         LogicalRouterPort.newBuilder()
             .setName("r-" + network)
-            .setLogicalRouter("r")
+            .setLogicalRouter(ROUTER)
             .setMac(mac(number))
             .addNetworks(address)
             .build(),

@@ -16,6 +16,7 @@ interface Workload {
     MULTICAST,
     NAMES,
     HOSTS,
+    ROUTES,
     KUBERNETES;
 
     /** The file of its {@link RandomRows}. */
@@ -30,9 +31,10 @@ interface Workload {
         case GATEWAYS -> new GatewayWorkload(cluster, guests.apply(3));
         case HEALTH -> new HealthWorkload(List.of(guests.apply(1), guests.apply(2)));
         case BFD -> new BfdWorkload(guests.apply(1));
-        case MULTICAST -> new MulticastWorkload(guests.apply(2));
+        case MULTICAST -> new MulticastWorkload(cluster.log(), guests.apply(2));
         case NAMES -> new NamesWorkload(guests.apply(2));
         case HOSTS -> guests.apply(4)::move;
+        case ROUTES -> new RouteWorkload();
         case KUBERNETES -> cluster.kubernetes().orElseThrow();
       };
     }
