@@ -24,6 +24,7 @@ nav:
       - status.md
       - installation.md
       - production.md
+      - ansible.md
       - migration.md
   - Build networks:
       - switches.md

@@ -94,3 +94,39 @@ start_vm() { # NAME HOST INTERFACE: a network namespace with a cable to the host
   in_network "$2" ip link add "$3" up type veth peer name eth0 netns "${init[$1]}"
   in_network "$1" ethtool -K eth0 tx off >/dev/null
 }
+
+lease() { # VM MAC → its address
+  local address
+  in_network "$1" ip link set eth0 address "$2" up
+  address=$(in_network "$1" busybox udhcpc -i eth0 -nq -t 30 -s /bin/true 2>&1 | sed -n 's/.*lease of \([0-9.]*\) obtained.*/\1/p')
+  [[ $address == 10.0.1.* ]] || fail "$1 got no lease"
+  in_network "$1" ip address replace "$address/24" dev eth0
+  echo "$address"
+}
+
+# Three members, and two hosts with one VM each.
+start_cloud() {
+  local n
+  rm -rf "$work"
+  mkdir -p "$work"
+  begin_machines
+  trap end_machines EXIT
+  ip address add 192.0.2.1/24 dev switch
+  bold "Booting five machines with Debian $release"
+  for n in 1 2 3; do
+    boot "m$n" member "192.0.2.1$n"
+  done
+  for n in 1 2; do
+    boot "hv$n" host "192.0.2.2$n"
+    use_userspace "hv$n" "192.0.2.2$n"
+    start_vm "vm$n" "hv$n" "tap$n"
+  done
+}
+
+connected() { # HOST NUMBER: of members, with both protocols
+  local table states
+  for table in Manager Controller; do
+    states=$(on "$1" ovs-vsctl --bare --columns=is_connected list $table) || return
+    [ "$(grep -c true <<<"$states")" = "$2" ] || return
+  done
+}

@@ -3,17 +3,33 @@ package io.heddle.it;
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import com.google.protobuf.Message;
 import io.heddle.model.schema.Kind;
 import io.heddle.model.schema.Schema;
+import io.heddle.model.state.Outcome;
 import io.heddle.model.store.Edit;
+import io.heddle.northbound.client.connection.HeddleClient;
+import io.heddle.northbound.client.text.RowText;
+import io.heddle.northbound.resource.ResourceCommit;
+import io.heddle.northbound.rowfile.ResourceFile;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.Encap;
+import io.heddle.v1.LogicalSwitch;
+import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.PortBinding;
+import io.heddle.v1.PortResource;
+import io.heddle.v1.Resource;
+import io.heddle.v1.ResourceChange;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeSet;
+import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
@@ -204,6 +220,170 @@ class EverydayCommandsTest {
   }
 
   @Test
+  void additionsAndRemovalsCanBeRepeated() {
+    var steps =
+        List.of(
+            "uplink add second 203.0.113.1/24 --pool 203.0.113.8-203.0.113.9 --physical public --vlan 7 | uplink remove second",
+            "network add x 10.0.5.0/24 fd00:5::/64 --uplink public --dns 192.0.2.53 --mtu 1400 | network remove x",
+            "port add web x --libvirt | port remove x",
+            "rule add web allow tcp 80 --from my-db | rule remove web-allow-tcp-80-from-my-db",
+            "floating add vm1 | floating remove vm1",
+            "service add x 80 vm1 vm2:8080 | service remove x");
+    for (var step : steps) {
+      var both = step.split(" \\| ", -1);
+      long before = commits();
+      run(both[0] + " --may-exist", both[0] + " --may-exist", both[0] + " --update");
+      heddlectl.run(0, both[0] + " --update --plan");
+      heddlectl.run(1, both[0]);
+      run(both[1] + " --if-exists", both[1] + " --if-exists");
+      heddlectl.run(1, both[1]);
+      assertEquals(before + 2, commits(), step);
+    }
+  }
+
+  @Test
+  void anUpdateChangesOnlyWhatIsGiven() {
+    run(
+        "rule add db1 deny tcp 80 --name closed",
+        "rule add db1 deny tcp 81 --name closed --update");
+    passes("vm1 db1 tcp 80");
+    stops("vm1 db1 tcp 81", "closed");
+    var network = "network add web 10.0.1.0/24 fd00:1::/64 --mtu 1300";
+    heddlectl.prints(1, network + " --may-exist", "web exists with other settings");
+    run(network + " --update", "port add web vm1 --mac 52:54:00:00:00:09 --update");
+    heddlectl.prints(0, "list DhcpOptions --json", "1300", "192.0.2.53");
+    heddlectl.prints(0, "get LogicalSwitchPort vm1", "52:54:00:00:00:09 10.0.1.2 fd00:1::2");
+    passes("vm1 db1 tcp 80");
+    run("port add web fw --no-port-security", "port add web fw --mac 52:54:00:00:00:0a --update");
+    assertEquals(
+        List.of(),
+        controller
+            .store()
+            .snapshot()
+            .byName(LogicalSwitchPort.class, "fw")
+            .orElseThrow()
+            .getPortSecurityList());
+    run("service add names 53 vm1 --udp", "service add names 53 vm2 --update");
+    heddlectl.prints(1, "port add web vm1 10.0.1.9 --update", "cannot change");
+    heddlectl.prints(1, "network add web 10.0.7.0/24 --update", "cannot change");
+  }
+
+  @Test
+  void aFileIsOneCommitAndTheListIsSuchAFile() throws Exception {
+    var file =
+        Files.writeString(
+            folder.resolve("shop.yaml"),
+            """
+    - uplink: {name: public, vlan: 0}
+    - network: {name: front, subnets: [10.0.5.0/24]}
+    - network: {name: back, subnets: [10.0.6.0/24], router: front}
+    - network: {name: front, uplink: public}
+    - port: {name: a, network: front}
+    - port: {name: b, network: back, libvirt: true}
+    - port: {name: c, network: back}
+    - rule: {target: back, verdict: allow, protocol: tcp, ports: 80, from: front}
+    - rule: {target: back, verdict: deny}
+    - floating: {port: a}
+    - service: {name: shop, port: 80, backends: [b, "c:8080"]}
+    - service: {name: inner, port: 80, backends: [c], address: 10.0.5.80}
+    """);
+    long before = commits();
+    heddlectl.prints(7, "declare --plan " + file, "+ LoadBalancer");
+    run("declare " + file, "declare " + file);
+    assertEquals(before + 1, commits());
+    heddlectl.prints(0, "service list", "198.51.100.13:80", "10.0.6.2:80", "10.0.6.3:8080");
+    try (var client = new HeddleClient("127.0.0.1:" + ports.grpc())) {
+      var listed = client.resources().list(Resource.newBuilder());
+      Files.write(file, listed.stream().map(RowText::json).toList());
+      heddlectl.run(0, "declare --plan " + file);
+      run("declare --absent " + file, "declare --absent " + file);
+      assertEquals(Map.of(), controller.store().snapshot().rows(LogicalSwitch.class));
+      heddlectl.run(0, "declare " + file);
+      assertEquals(listed.size(), client.resources().list(Resource.newBuilder()).size());
+      heddlectl.prints(0, "service list", "198.51.100.13:80", "10.0.6.2:80", "10.0.6.3:8080");
+    }
+  }
+
+  @Test
+  void aRepeatedRequestGetsItsFirstAnswer() {
+    var change = port("p").setRequestId("once").build();
+    try (var client = new HeddleClient("127.0.0.1:" + ports.grpc())) {
+      var first = client.resources().change(change);
+      var second = client.resources().change(change);
+      assertEquals(first.getReceipt().getRevision(), second.getReceipt().getRevision());
+      assertEquals(first.getResourcesList(), second.getResourcesList());
+    }
+  }
+
+  /** The other client commits a port to the same switch between each read and its commit. */
+  @Test
+  void onlyTheSameAddressConflictsWithAnotherClient() {
+    var store = controller.store();
+    var others = new ArrayDeque<>(List.of(4, 100, 101));
+    var result =
+        ResourceCommit.run(
+            port("p").build(),
+            store::snapshot,
+            UUID::randomUUID,
+            transaction -> {
+              int number = others.remove();
+              var other =
+                  LogicalSwitchPort.newBuilder()
+                      .setName("other" + number)
+                      .setLogicalSwitch("web")
+                      .addAddresses("52:54:00:00:00:%02x 10.0.1.%d".formatted(number, number));
+              assertInstanceOf(
+                  Outcome.Committed.class,
+                  store.commit(Edit.transaction(Edit.put(other.build()))).join());
+              return store.commit(transaction).join();
+            },
+            refused -> new IllegalStateException(refused.toString()));
+    assertEquals(
+        List.of("10.0.1.5", "fd00:1::4"), result.getResources(0).getPort().getAddressesList());
+    assertEquals(List.of(101), List.copyOf(others), "the second attempt has succeeded");
+  }
+
+  /** As if two members had read the same rows. */
+  @Test
+  void changesThatExcludeEachOtherAreNotBothCommitted() throws Exception {
+    run("network add empty 10.0.8.0/24");
+    var pairs =
+        """
+    + floating: {port: vm1} | + service: {name: s, port: 80, backends: [vm2]}
+    + network: {name: a, subnets: [10.0.5.0/24], router: web} | + network: {name: b, subnets: [10.0.5.0/25], router: web}
+    + port: {name: p, network: web} | + port: {name: p, network: my-db}
+    + port: {name: q, network: empty} | - network: {name: empty}
+    + rule: {target: db1, verdict: deny, from: p} | - port: {name: p}
+    + service: {name: t, port: 80, backends: [db1]} | - port: {name: db1}
+    - port: {name: vm2} | + floating: {port: vm2}
+    """;
+    for (var pair : pairs.lines().toList()) {
+      var rows = controller.store().snapshot();
+      var committed = new ArrayList<Boolean>();
+      for (var text : pair.split(" \\| ", -1)) {
+        var change =
+            ResourceChange.newBuilder()
+                .setAction(
+                    text.startsWith("+")
+                        ? ResourceChange.Action.CREATE
+                        : ResourceChange.Action.DELETE)
+                .addAllResources(ResourceFile.parse("", text.substring(2)));
+        var commit = ResourceCommit.of(change.build(), rows, UUID::randomUUID);
+        committed.add(
+            controller.store().commit(commit.transaction()).join() instanceof Outcome.Committed);
+      }
+      assertEquals(List.of(true, false), committed, pair);
+    }
+  }
+
+  private static ResourceChange.Builder port(String name) {
+    return ResourceChange.newBuilder()
+        .addResources(
+            Resource.newBuilder()
+                .setPort(PortResource.newBuilder().setName(name).setNetwork("web")));
+  }
+
+  @Test
   void mistakesAreRefusedWithTheirCause() {
     run(
         "network add tiny 10.0.9.0/30",
@@ -239,6 +419,7 @@ class EverydayCommandsTest {
         2 | port add web x --mac 01:00:5e:00:00:01 | no unicast
         1 | port remove vm1 | rules name port vm1: db1-deny-all-from-vm1
         1 | port remove vm2 | back end of services: shop
+        2 | port delete vm1 | remove
         1 | port xml vm1 | add it with --libvirt
         2 | rule add web allow icmp 8 | have port numbers
         2 | rule add web allow 80 | PROTOCOL: expected one of

@@ -56,7 +56,7 @@ final class ConsoleChanges {
     }
   }
 
-  private static <T> T available(Supplier<T> call) {
+  static <T> T available(Supplier<T> call) {
     try {
       return call.get();
     } catch (CompletionException e) {

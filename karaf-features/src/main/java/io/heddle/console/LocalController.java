@@ -7,10 +7,12 @@ import io.heddle.model.cluster.Membership;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.NewerParts;
 import io.heddle.model.schema.Row;
+import io.heddle.model.schema.TextCheck;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.store.Store;
 import io.heddle.northbound.command.ChangeCommands;
 import io.heddle.northbound.command.Controller;
+import io.heddle.northbound.resource.ResourceCommit;
 import io.heddle.northbound.rowfile.RowFile;
 import io.heddle.northbound.view.AccessView;
 import io.heddle.northbound.view.RowJson;
@@ -20,11 +22,14 @@ import io.heddle.v1.ChangePlan;
 import io.heddle.v1.HistoryEntry;
 import io.heddle.v1.Origin;
 import io.heddle.v1.Receipt;
+import io.heddle.v1.ResourceChange;
+import io.heddle.v1.ResourceResult;
 import io.heddle.v1.Transaction;
 import io.heddle.v1.UnconfirmedCommit;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -103,15 +108,57 @@ record LocalController(HeddleCommand command, Session session) implements Contro
       commit.cancel(false);
     }
     if (outcome instanceof Outcome.Refused refused) {
-      var guards = AccessReport.newBuilder().addAllGuards(refused.guards()).build();
-      throw refusal(refused.guards().isEmpty() ? refused.violations() : AccessView.lines(guards));
+      throw refusal(refused);
     }
-    var receipt = ((Outcome.Committed) outcome).receipt();
+    return warn(((Outcome.Committed) outcome).receipt());
+  }
+
+  @Override
+  public ResourceResult changeResources(ResourceChange change) {
+    var result =
+        ResourceCommit.run(
+            change,
+            () -> ConsoleChanges.past(command).snapshot(),
+            UUID::randomUUID,
+            this::submit,
+            LocalController::refusal);
+    warn(result.getReceipt());
+    return result;
+  }
+
+  @Override
+  public ChangePlan planResources(ResourceChange change) {
+    return ConsoleChanges.plan(
+            command,
+            ResourceCommit.of(change, ConsoleChanges.past(command).snapshot(), UUID::randomUUID)
+                .planned())
+        .plan();
+  }
+
+  private Outcome submit(Transaction transaction) {
+    var faults = TextCheck.faults(transaction);
+    if (!faults.isEmpty()) {
+      throw refusal(faults);
+    }
+    return ConsoleChanges.available(
+        () ->
+            command
+                .service(Store.class)
+                .commit(transaction.toBuilder().setOrigin(origin()).build())
+                .join());
+  }
+
+  private Receipt warn(Receipt receipt) {
     receipt
         .getWarningsList()
         .forEach(
             warning -> session.getConsole().println("Warning: " + HeddleCommand.lines(warning)));
     return receipt;
+  }
+
+  private static IllegalArgumentException refusal(Outcome.Refused refused) {
+    var guards = AccessReport.newBuilder().addAllGuards(refused.guards()).build();
+    return refusal(refused.guards().isEmpty() ? refused.violations() : AccessView.lines(guards));
   }
 
   static IllegalArgumentException refusal(List<?> reasons) {

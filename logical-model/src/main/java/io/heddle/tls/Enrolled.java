@@ -14,9 +14,12 @@ import javax.security.auth.x500.X500Principal;
  * of its subject marks such a certificate.
  *
  * @param key SHA-256 of the public key
- * @param issuer the name of the authority
+ * @param issuer the name of the cluster's first authority
  */
 public record Enrolled(Type type, String key, String issuer) {
+  /** A successor has the name of the first authority, this text, and a number. */
+  public static final String SUCCESSOR = " successor ";
+
   /** What the holder may connect as. */
   public enum Type {
     MEMBER,
@@ -52,7 +55,12 @@ public record Enrolled(Type type, String key, String issuer) {
                 new Enrolled(
                     type,
                     fingerprint(certificate.getPublicKey().getEncoded()),
-                    certificate.getIssuerX500Principal().getName()));
+                    firstAuthority(certificate)));
+  }
+
+  /** Returns the name that the certificate's issuer has in common with its successors. */
+  public static String firstAuthority(X509Certificate certificate) {
+    return certificate.getIssuerX500Principal().getName().replaceFirst(SUCCESSOR + "\\w+$", "");
   }
 
   /** Returns SHA-256 in hexadecimal digits. */
@@ -64,7 +72,7 @@ public record Enrolled(Type type, String key, String issuer) {
     }
   }
 
-  /** Returns whether both are members, by the word of the same authority. */
+  /** Returns whether both are members, by the word of the same cluster's authorities. */
   public boolean isMemberWith(Enrolled other) {
     return type == Type.MEMBER && other.type == Type.MEMBER && issuer.equals(other.issuer);
   }

@@ -172,6 +172,11 @@ public final class Tls implements AutoCloseable {
     return identity.certificate().getNotAfter().toInstant();
   }
 
+  /** Returns whether new connections use the present contents of these files. */
+  public synchronized boolean hasLoaded(TlsFiles these) throws TlsException {
+    return used.equals(Texts.read(these));
+  }
+
   /** Returns the names in the certificate that this end currently presents. */
   public TlsPeer own() {
     return TlsPeer.of(identity.certificate());

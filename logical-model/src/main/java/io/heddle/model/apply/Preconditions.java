@@ -4,6 +4,7 @@ import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.NewerParts;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.Schema;
+import io.heddle.model.schema.SelectedRows;
 import io.heddle.model.schema.Uuids;
 import io.heddle.model.schema.Violation;
 import io.heddle.model.state.Outcome;
@@ -12,6 +13,7 @@ import io.heddle.model.state.Snapshot;
 import io.heddle.v1.Precondition;
 import io.heddle.v1.RowVersion;
 import io.heddle.v1.Transaction;
+import io.heddle.v1.UnchangedRows;
 import java.util.ArrayList;
 import java.util.Optional;
 
@@ -37,6 +39,7 @@ record Preconditions(Snapshot before) {
               : Optional.of("the store is at revision " + before.revision());
       case ROW -> unmet(precondition.getRow());
       case CONFIGURATION_REVISION -> stale(precondition.getConfigurationRevision());
+      case ROWS -> changed(precondition.getRows());
       case CONDITION_NOT_SET -> Optional.of("the precondition is empty");
     };
   }
@@ -74,5 +77,24 @@ record Preconditions(Snapshot before) {
         : Optional.of(
             "the plan is stale: it is for the configuration of revision %s, but that of revision %d applies now; plan again"
                 .formatted(Long.toUnsignedString(planned), newest));
+  }
+
+  private Optional<String> changed(UnchangedRows read) {
+    if (FormatVersion.of(before) < FormatVersion.UNCHANGED_ROWS) {
+      return Optional.of("a precondition about several rows " + NewerParts.CAUSE);
+    }
+    var rows = SelectedRows.of(read, before);
+    if (rows.isEmpty()) {
+      return Optional.of("rows of kind " + read.getKind() + " cannot be selected in this way");
+    }
+    boolean same =
+        rows.get().size() == read.getCount()
+            && (!read.hasRevision()
+                || rows.get().stream().allMatch(row -> row.version() <= read.getRevision()));
+    return same
+        ? Optional.empty()
+        : Optional.of(
+            "the rows of kind %s with %s=%s have changed"
+                .formatted(read.getKind(), read.getField(), read.getValue()));
   }
 }

@@ -5,17 +5,22 @@ import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
 import io.heddle.v1.Acl;
 import io.heddle.v1.Chassis;
+import io.heddle.v1.DhcpOptions;
 import io.heddle.v1.Encap;
+import io.heddle.v1.HaChassisGroup;
 import io.heddle.v1.LoadBalancer;
+import io.heddle.v1.LoadBalancerGroup;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Nat;
 import io.heddle.v1.PortBinding;
+import io.heddle.v1.PortGroup;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -78,6 +83,17 @@ public final class DerivedIndexes {
   /** The value in {@link #ADDRESS} of load balancers with a variable in a VIP's address. */
   public static final String VARIABLE = "^";
 
+  /**
+   * The index of the rows of resources by "KEY=VALUE", for the {@link #MARK_KEYS} in their
+   * external_ids.
+   */
+  static final String MARKS = "marks";
+
+  static final List<String> MARK_KEYS =
+      Stream.of("uplink", "router", "network", "port", "rule", "peer", "service")
+          .map("heddle-"::concat)
+          .toList();
+
   private DerivedIndexes() {}
 
   static List<Index> of(Kind kind) {
@@ -86,6 +102,7 @@ public final class DerivedIndexes {
       all.add(RequestedChassis.index(kind));
     }
     new Declared<>(LogicalSwitchPort.class, kind, all)
+        .marked(LogicalSwitchPort::getExternalIdsMap)
         .by(
             TYPE_IN_SWITCH,
             row -> row.getType().isEmpty() ? "" : row.getLogicalSwitch() + "," + row.getType())
@@ -95,21 +112,28 @@ public final class DerivedIndexes {
         .by(PORT_KEY, row -> portKey(row.getLogicalSwitch(), row.getTunnelKey()))
         .having(ROUTER_ZONES, row -> row.getRouterZone() != 0);
     new Declared<>(LogicalSwitch.class, kind, all)
+        .marked(LogicalSwitch::getExternalIdsMap)
         .having(
             OBSERVED, row -> row.getOtherConfigOrDefault(OBSERVED, "").equalsIgnoreCase("true"));
     new Declared<>(LogicalRouterPort.class, kind, all)
+        .marked(LogicalRouterPort::getExternalIdsMap)
         .byEach(ADDRESS, row -> addresses(row.getNetworksList()))
         .by(PORT_KEY, row -> portKey(row.getLogicalRouter(), row.getTunnelKey()))
         .by(MAC, row -> AddressText.mac(row.getMac()).map(Address::toString).orElse(""))
         .having(TRANSIT, row -> row.containsOptions("requested-chassis"));
     new Declared<>(LogicalRouter.class, kind, all)
+        .marked(LogicalRouter::getExternalIdsMap)
         .having(ZONE_LIMITS, row -> row.containsOptions("ct-zone-limit"))
         .by(ROUTER_CHASSIS, row -> row.getOptionsOrDefault(ROUTER_CHASSIS, ""))
         .byEach(ADDRESS, DerivedIndexes::forcedSources);
     new Declared<>(Nat.class, kind, all)
+        .marked(Nat::getExternalIdsMap)
         .byEach(ADDRESS, row -> addresses(List.of(row.getExternalIp())));
-    new Declared<>(LoadBalancer.class, kind, all).byEach(ADDRESS, DerivedIndexes::vips);
+    new Declared<>(LoadBalancer.class, kind, all)
+        .marked(LoadBalancer::getExternalIdsMap)
+        .byEach(ADDRESS, DerivedIndexes::vips);
     new Declared<>(Acl.class, kind, all)
+        .marked(Acl::getExternalIdsMap)
         .by(LOG_KEY, row -> row.getLog() ? "" + row.getAclKey() : "");
     new Declared<>(PortBinding.class, kind, all)
         .by(CLAIM, row -> row.getChassis() + "," + row.getLogicalPort());
@@ -119,7 +143,17 @@ public final class DerivedIndexes {
     new Declared<>(Encap.class, kind, all)
         .by(TUNNEL_PORTS, row -> row.getOptionsOrDefault(TUNNEL_PORTS, ""))
         .by(CHECKSUMS, row -> row.getOptionsOrDefault(CHECKSUMS, "true"));
+    new Declared<>(LoadBalancerGroup.class, kind, all).marked(LoadBalancerGroup::getExternalIdsMap);
+    new Declared<>(PortGroup.class, kind, all).marked(PortGroup::getExternalIdsMap);
+    new Declared<>(DhcpOptions.class, kind, all).marked(DhcpOptions::getExternalIdsMap);
+    new Declared<>(HaChassisGroup.class, kind, all).marked(HaChassisGroup::getExternalIdsMap);
     return all;
+  }
+
+  private static List<String> marks(Map<String, String> ids) {
+    return ids.isEmpty()
+        ? List.of()
+        : MARK_KEYS.stream().filter(ids::containsKey).map(key -> key + "=" + ids.get(key)).toList();
   }
 
   private static String portKey(String owner, int key) {
@@ -164,6 +198,10 @@ public final class DerivedIndexes {
     /** Leaves out the rows with an empty value. */
     Declared<T> by(String name, Function<T, String> value) {
       return byEach(name, value.andThen(text -> text.isEmpty() ? List.of() : List.of(text)));
+    }
+
+    Declared<T> marked(Function<T, Map<String, String>> ids) {
+      return byEach(MARKS, ids.andThen(DerivedIndexes::marks));
     }
 
     Declared<T> having(String name, Predicate<T> setting) {

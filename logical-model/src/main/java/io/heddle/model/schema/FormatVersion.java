@@ -213,6 +213,15 @@ public record FormatVersion(int version, String schema) {
   /** From this version on, hosts drop the copies of long packets that make Linux send an error. */
   public static final int KERNEL_ERRORS = 9;
 
+  /** From this version on, a precondition can be about all rows with a value. */
+  public static final int UNCHANGED_ROWS = 9;
+
+  /** From this version on, one invitation can admit many hosts. */
+  public static final int SHARED_INVITATIONS = 9;
+
+  /** From this version on, the cluster can replace its authority. */
+  public static final int AUTHORITY_CHANGES = 9;
+
   /** The oldest cluster version that this build can join. */
   public static final int OLDEST = 1;
 

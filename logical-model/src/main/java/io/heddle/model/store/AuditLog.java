@@ -5,6 +5,7 @@ import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.TransactionResult;
 import io.heddle.v1.AuditRecord;
+import io.heddle.v1.AuthorityChange;
 import io.heddle.v1.ChassisPrivate;
 import io.heddle.v1.Identity;
 import io.heddle.v1.KindChanges;
@@ -70,14 +71,22 @@ public final class AuditLog {
     if (FormatVersion.of(applied.snapshot()) < FormatVersion.AUDITED_ACCESS) {
       return "";
     }
+    if (applied.changes().stream()
+        .anyMatch(change -> change.kind().type() == AuthorityChange.class)) {
+      return "began to replace the authority";
+    }
     return applied.changes().stream()
         .filter(change -> change.kind().type() == Identity.class)
         .flatMap(change -> change.after().stream())
         .map(row -> access(row.as(Identity.class)))
+        .sorted()
         .collect(Collectors.joining(", "));
   }
 
   private static String access(Identity row) {
+    if (row.hasTokenUses()) {
+      return "the invitation %s may admit %d hosts".formatted(row.getName(), row.getTokenUses());
+    }
     boolean invited = !row.getToken().isEmpty();
     var role = invited ? row.getTokenRole() : row.getRole();
     var verb = row.getRevoked() ? "revoked" : "admitted";

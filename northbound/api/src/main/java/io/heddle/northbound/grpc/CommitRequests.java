@@ -65,8 +65,7 @@ final class CommitRequests {
         });
   }
 
-  private CompletableFuture<Outcome> submit(
-      Transaction transaction, EndpointClient caller, Context call) {
+  CompletableFuture<Outcome> submit(Transaction transaction, EndpointClient caller, Context call) {
     var refused =
         call.isCancelled() ? Optional.<StatusRuntimeException>empty() : refusal(transaction);
     if (refused.isPresent()) {
@@ -128,7 +127,7 @@ final class CommitRequests {
     }
   }
 
-  private static StatusRuntimeException failed(Throwable failure) {
+  static StatusRuntimeException failed(Throwable failure) {
     var cause = failure instanceof CompletionException ? failure.getCause() : failure;
     if (cause instanceof StatusRuntimeException refused) {
       return refused;

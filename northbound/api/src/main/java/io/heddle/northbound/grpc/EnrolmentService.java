@@ -2,6 +2,8 @@ package io.heddle.northbound.grpc;
 
 import io.grpc.stub.StreamObserver;
 import io.heddle.northbound.authority.Enrolment;
+import io.heddle.v1.api.AuthorityRequest;
+import io.heddle.v1.api.AuthorityStatus;
 import io.heddle.v1.api.EnrolmentGrpc;
 import io.heddle.v1.api.InviteRequest;
 import io.heddle.v1.api.InviteResponse;
@@ -25,6 +27,20 @@ final class EnrolmentService extends EnrolmentGrpc.EnrolmentImplBase {
     var done = "Invited the " + request.getType() + " " + request.getName();
     UnaryCalls.answerChange(
         client, enrolment.invite(request, Caller.current().origin()), LOG, done);
+  }
+
+  @Override
+  public void replaceAuthority(AuthorityRequest request, StreamObserver<AuthorityStatus> client) {
+    UnaryCalls.answerChange(
+        client,
+        enrolment.replacement().begin(Caller.current().origin()),
+        LOG,
+        "Replacing the authority");
+  }
+
+  @Override
+  public void getAuthority(AuthorityRequest request, StreamObserver<AuthorityStatus> client) {
+    UnaryCalls.answerLater(client, () -> enrolment.replacement().status());
   }
 
   @Override

@@ -46,8 +46,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
 /**
- * The gRPC API: heddle.v1.Northbound, Audit, Cluster and OvnMigration, health and reflection on one
- * port.
+ * The gRPC API: heddle.v1.Northbound, Resources, Audit, Cluster and OvnMigration, health and
+ * reflection on one port.
  */
 public final class GrpcServer implements AutoCloseable {
   /** The interval at which the health service checks readiness. */
@@ -167,6 +167,7 @@ public final class GrpcServer implements AutoCloseable {
     var self = cluster.map(Cluster::self).orElse("");
     var builder = builder(settings, threads, new Endpoint("grpc", self, settings.access()));
     builder.addService(service).addService(new AuditService(store, limits, refusals));
+    builder.addService(new ResourceService(store, commits, changes, executor, limits, refusals));
     builder.addService(new MigrationService(store, progress, settings.program(), limits, refusals));
     cluster.ifPresent(
         c ->

@@ -9,6 +9,7 @@ import io.heddle.v1.api.ClusterGrpc;
 import io.heddle.v1.api.EnrolmentGrpc;
 import io.heddle.v1.api.NorthboundGrpc;
 import io.heddle.v1.api.OvnMigrationGrpc;
+import io.heddle.v1.api.ResourcesGrpc;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -40,6 +41,9 @@ final class MethodRoles {
               NorthboundGrpc.getGetActivityMethod(),
               NorthboundGrpc.getListBgpPathsMethod(),
               NorthboundGrpc.getListConnectionsMethod(),
+              ResourcesGrpc.getGetResourceMethod(),
+              ResourcesGrpc.getListResourcesMethod(),
+              ResourcesGrpc.getPlanResourcesMethod(),
               ClusterGrpc.getGetMembersMethod(),
               OvnMigrationGrpc.getGetMigrationMethod(),
               ServerReflectionGrpc.getServerReflectionInfoMethod(),
@@ -47,11 +51,13 @@ final class MethodRoles {
           Role.AGENT,
           Set.of(),
           Role.WRITE,
-          names(NorthboundGrpc.getCommitMethod()),
+          names(NorthboundGrpc.getCommitMethod(), ResourcesGrpc.getChangeResourcesMethod()),
           Role.ADMIN,
           names(
               EnrolmentGrpc.getInviteMethod(),
               EnrolmentGrpc.getRevokeMethod(),
+              EnrolmentGrpc.getReplaceAuthorityMethod(),
+              EnrolmentGrpc.getGetAuthorityMethod(),
               ClusterGrpc.getRemoveMemberMethod(),
               ClusterGrpc.getBackupMethod(),
               ClusterGrpc.getRestoreMethod(),

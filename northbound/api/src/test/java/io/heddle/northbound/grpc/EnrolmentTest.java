@@ -15,6 +15,7 @@ import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.store.Edit;
 import io.heddle.model.wiring.Replication;
 import io.heddle.northbound.access.AccessControl;
+import io.heddle.northbound.authority.AuthorityUpkeep;
 import io.heddle.northbound.authority.ClusterFolder;
 import io.heddle.northbound.authority.Enrolment;
 import io.heddle.northbound.authority.EnrolmentUpkeep;
@@ -28,9 +29,11 @@ import io.heddle.tls.Pem;
 import io.heddle.tls.Tls;
 import io.heddle.tls.TlsPeer;
 import io.heddle.v1.AuditRecord;
+import io.heddle.v1.AuthorityChange;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Identity;
+import io.heddle.v1.Origin;
 import io.heddle.v1.api.InviteRequest;
 import io.heddle.v1.api.InviteResponse;
 import java.net.InetSocketAddress;
@@ -81,7 +84,8 @@ class EnrolmentTest {
             Edit.observation(
                 Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build())))
         .join();
-    tls = new Tls(folder.tls());
+    tls = parts.add(new Tls(folder.tls()));
+    tls.watch(Duration.ofMillis(200), renewed -> {}, complaint -> {});
     var access =
         AccessControl.of(Files.writeString(top.resolve("access"), "admin certificate app"));
     var log =
@@ -95,6 +99,7 @@ class EnrolmentTest {
             store.membership(),
             new Enrolment.Ports(port, 1, 2),
             () -> Instant.now().plus(ahead));
+    parts.add(new AuthorityUpkeep(enrolment, log, tls, problems, Scheduler.system()));
     var settings =
         GrpcSettings.DEFAULT.withPort(0).withAccess(access).withEnrolment(Optional.of(enrolment));
     var history = parts.add(new CommitHistory(store, 10));
@@ -155,6 +160,141 @@ class EnrolmentTest {
             .map(AuditRecord::getAccess)
             .filter(words -> !words.isEmpty())
             .toList());
+  }
+
+  @Test
+  void aClientRepeatsItsJoinAndLeaves() throws Exception {
+    var command = invite("client", "app", "read").getCommand() + " --may-exist";
+    join(command, "app", "has joined. ");
+    shell("cp -r app copy", "");
+    join(command, "app", "has joined already");
+    shell("diff -r app copy && echo same", "same");
+    shell(
+        "curl -s --noproxy '*' --cacert app/ca.pem -d '' https://127.0.0.77:%d/join/leave"
+            .formatted(port),
+        "needs the certificate");
+    shell("app/heddle-join leave && rmdir app && echo empty", "has left.\nempty");
+    call("copy", "ListProblems", "has no role");
+    join(command, "copy", "unknown, replaced or used");
+
+    join(invite("client", "app", "read").getCommand(), "app", "has joined. ");
+    join(invite("client", "app", "write").getCommand() + " --may-exist", "app", "has joined. ");
+    call("app", "Commit", "=200");
+    shell("copy/heddle-join leave", "has left");
+    call("app", "ListProblems", "=200");
+  }
+
+  @Test
+  void oneInvitationAdmitsSoManyHostsButNoKnownName() throws Exception {
+    var old = host("old");
+    host("gone");
+    enrolment.revoke("gone").join();
+    invite("host", "awaited", "");
+    store
+        .commit(
+            Edit.observation(
+                Edit.put(
+                    Chassis.newBuilder()
+                        .setName("manual")
+                        .setHostname("manual.example.net")
+                        .build())))
+        .join();
+    var request = InviteRequest.newBuilder().setType("host").setName("rack").setUses(12);
+    refused("only hosts", () -> enrolment.invite(request.clone().setType("member").build()).join());
+    refused(
+        "name of a host", () -> enrolment.invite(request.clone().setName("old").build()).join());
+    var token = JoinToken.parse(enrolment.invite(request.build()).join().getToken());
+    for (var name :
+        List.of("old", "gone", "awaited", "manual", "manual.example.net", "heddle", "rack")) {
+      shell(redeeming(token, "host/" + name), "is or was in use");
+    }
+    assertEquals("", refusal(old));
+    shell(redeeming(token, "member/new"), "is for a host");
+    ahead = Duration.ofMinutes(61);
+    shell(redeeming(token, "host/new"), "expired at");
+    ahead = Duration.ZERO;
+
+    shell(
+        "for i in $(seq 14); do "
+            + redeeming(token, "host/h$i")
+            + " >h$i & done; wait;"
+            + " echo $(grep -l CERTIFICATE h* | wc -l) and $(grep -l 'all its hosts' h* | wc -l)",
+        "12 and 2");
+    var audited =
+        store.audit().newestFirst(0, Long.MAX_VALUE).findFirst().orElseThrow().getAccess();
+    assertTrue(
+        audited.matches("admitted the host h\\d+, the invitation rack may admit 0 hosts"), audited);
+
+    var second = JoinToken.parse(enrolment.invite(request.build()).join().getToken());
+    enrolment.revoke("rack").join();
+    shell(redeeming(second, "host/new"), "token is unknown");
+  }
+
+  private static String redeeming(JoinToken token, String path) {
+    return "openssl ecparam -genkey -noout -name prime256v1 | openssl pkey -pubout | curl -s --noproxy '*' --cacert cluster/ca.pem"
+        + " -H 'Authorization: Bearer %s' --data-binary @- https://%s/join/%s"
+            .formatted(token.secret(), token.server(), path);
+  }
+
+  @Test
+  void theAuthorityIsReplacedAsFastAsItsSlowestMachine() throws Exception {
+    join(invite("client", "quick", "admin").getCommand(), "quick", "has joined");
+    join(invite("client", "slow", "read").getCommand(), "slow", "has joined");
+    shell("cp -r slow stale && cp -r cluster stolen", "");
+    var before = tls.own().enrolled().orElseThrow();
+    enrolment.replacement().begin(Origin.newBuilder().setWho("operator").build()).join();
+    assertEquals(
+        "began to replace the authority",
+        store.audit().newestFirst(0, Long.MAX_VALUE).findFirst().orElseThrow().getAccess());
+    for (int step = 1; step <= 3; step++) {
+      var waiting = step + " [quick, slow]";
+      eventually(waiting, () -> replacement().equals(waiting));
+      shell("quick/heddle-join renew", "is renewed");
+      if (step < 3) {
+        // As a recovery does.
+        var kind = AuthorityChange.class;
+        store
+            .commit(
+                Edit.observation(
+                    Edit.delete(kind, store.snapshot().rows(kind).keySet().iterator().next())))
+            .join();
+      }
+      enrolment.replacement().begin(Origin.getDefaultInstance()).join();
+      assertEquals(step + " [slow]", replacement());
+      call("quick", "ListProblems", "=200");
+      call("slow", "ListProblems", "=200");
+      shell("slow/heddle-join renew", "is renewed");
+    }
+    eventually("the end", () -> replacement().equals("0 []"));
+    assertTrue(before.isMemberWith(tls.own().enrolled().orElseThrow()));
+    call("slow", "ListProblems", "=200");
+    shell("openssl verify -CAfile slow/ca.pem stolen/certificate.pem", "verification failed");
+    shell("echo $(grep -c BEGIN cluster/ca-key.pem) key", "1 key");
+    shell("cp slow/ca.pem stale/", "");
+    call("stale", "ListProblems", "=000");
+    join(invite("client", "late", "read").getCommand(), "late", "has joined");
+  }
+
+  @Test
+  void onlyTheKnownKeyOfAMemberGetsTheAuthoritysKeys() throws Exception {
+    join(invite("client", "app", "admin").getCommand(), "app", "has joined");
+    var forged = new ClusterFolder(Files.createDirectory(top.resolve("forged")));
+    forged.copyAuthority(folder.backUp().get("ca.pem"), folder.backUp().get("ca-key.pem"));
+    forged.configure("heddle", folder.members(), Instant.now());
+    eventually("the member has its row", () -> store.snapshot().rows(Identity.class).size() == 2);
+    var curl =
+        "curl -s --noproxy '*' --cacert cluster/ca.pem https://127.0.0.77:" + port + "/join/keys";
+    shell(curl, "needs the certificate of a member");
+    for (var caller : List.of("app", "forged", "cluster")) {
+      shell(
+          curl + " --cert %1$s/certificate.pem --key %1$s/key.pem".formatted(caller),
+          caller.equals("cluster") ? "PRIVATE KEY" : "needs the certificate of a member");
+    }
+  }
+
+  private String replacement() {
+    var status = enrolment.replacement().status().join();
+    return status.getStep() + " " + status.getMissingList();
   }
 
   @Test

@@ -7,12 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonParser;
+import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.store.Edit;
 import io.heddle.northbound.access.AccessControl;
 import io.heddle.northbound.access.BearerToken;
 import io.heddle.northbound.access.Role;
 import io.heddle.northbound.http.HttpLimits;
 import io.heddle.northbound.http.HttpListener;
+import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalSwitch;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -74,6 +76,32 @@ class HttpApiTest {
             .getBytes(StandardCharsets.UTF_16);
     expect(
         200, "blü", post(reader, "Northbound/Get", "").POST(BodyPublishers.ofByteArray(ofWindows)));
+  }
+
+  @Test
+  void resourcesAreCreatedReadAndDeleted() throws Exception {
+    server
+        .store
+        .commit(
+            Edit.observation(
+                Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build())))
+        .join();
+    var web = "{\"network\": {\"name\": \"web\", \"subnets\": [\"10.0.1.0/24\"]}}";
+    var vm = "{\"port\": {\"name\": \"vm1\", \"network\": \"web\"}}";
+    var both = "\"resources\": [" + web + ", " + vm + "]}";
+    expect(
+        400,
+        "is no subnet",
+        post(admin, "Resources/ChangeResources", "{" + both.replace("/24", "")));
+    expect(200, "10.0.1.2", post(admin, "Resources/ChangeResources", "{" + both));
+    expect(400, "exists already", post(admin, "Resources/ChangeResources", "{" + both));
+    expect(200, "10.0.1.2", post(reader, "Resources/GetResource", vm));
+    expect(200, "vm1", post(reader, "Resources/ListResources", "{}"));
+    expect(
+        200,
+        "revision",
+        post(admin, "Resources/ChangeResources", "{\"action\": \"DELETE\", " + both));
+    expect(404, "vm1", post(reader, "Resources/GetResource", vm));
   }
 
   @Test

@@ -17,6 +17,7 @@ import io.heddle.v1.api.ClusterGrpc;
 import io.heddle.v1.api.EnrolmentGrpc;
 import io.heddle.v1.api.NorthboundGrpc;
 import io.heddle.v1.api.OvnMigrationGrpc;
+import io.heddle.v1.api.ResourcesGrpc;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -56,6 +57,7 @@ class OpenApiPageTest {
             NorthboundGrpc.getServiceDescriptor(),
             ClusterGrpc.getServiceDescriptor(),
             AuditGrpc.getServiceDescriptor(),
+            ResourcesGrpc.getServiceDescriptor(),
             OvnMigrationGrpc.getServiceDescriptor(),
             EnrolmentGrpc.getServiceDescriptor())) {
       for (var method :

@@ -8,6 +8,7 @@ import io.heddle.model.wiring.Boards;
 import io.heddle.model.wiring.Replication;
 import io.heddle.northbound.access.AccessControl;
 import io.heddle.northbound.access.CannotListenException;
+import io.heddle.northbound.authority.AuthorityUpkeep;
 import io.heddle.northbound.authority.ClusterFolder;
 import io.heddle.northbound.authority.Enrolment;
 import io.heddle.northbound.authority.EnrolmentUpkeep;
@@ -204,7 +205,9 @@ public final class NorthboundParts implements AutoCloseable {
     try {
       parts.add(new EnrolmentUpkeep(folder, log, grpc.access(), tls, problems, scheduler));
       folder.noteApiPort(grpc.port());
-      return new Enrolment(folder, store, store.membership(), ports, scheduler.clock());
+      var enrolment = new Enrolment(folder, store, store.membership(), ports, scheduler.clock());
+      parts.add(new AuthorityUpkeep(enrolment, log, tls, problems, scheduler));
+      return enrolment;
     } catch (IOException | GeneralSecurityException e) {
       throw new IllegalStateException(
           "the authority in " + folder.path() + " cannot be used: " + e, e);

@@ -19,6 +19,7 @@ import java.security.KeyPairGenerator;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.SecureRandom;
+import java.security.Signature;
 import java.security.cert.X509Certificate;
 import java.security.spec.ECGenParameterSpec;
 import java.security.spec.X509EncodedKeySpec;
@@ -29,6 +30,7 @@ import java.util.Base64;
 import java.util.Collections;
 import java.util.Date;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import javax.security.auth.x500.X500Principal;
@@ -72,6 +74,9 @@ public final class CertificateAuthority {
   /** Not only digits and dots, because that is an incomplete IP address. */
   private static final Pattern DNS_NAME = Pattern.compile("[0-9.]*[A-Za-z_*-][A-Za-z0-9._*-]*");
 
+  private static final Pattern KEY =
+      Pattern.compile("-----BEGIN PRIVATE KEY-----[^-]*-----END PRIVATE KEY-----");
+
   private static final String NAME = "ca";
   private static final String SIGNATURE = "SHA256withECDSA";
   private static final String CURVE = "secp256r1";
@@ -108,8 +113,28 @@ public final class CertificateAuthority {
     if (Files.exists(file(folder, NAME)) || Files.exists(keyFile(folder, NAME))) {
       return read(folder);
     }
+    var made = create(folder, "O=Heddle,CN=" + name + " " + number().toString(36), life);
+    write(folder, NAME, made.certificate, made.key);
+    return made;
+  }
+
+  /** Creates the next authority of a cluster, without writing it. */
+  CertificateAuthority successor() throws IOException, GeneralSecurityException {
+    // Its later end shows which of two authorities is the newer one.
+    var longer = Duration.between(Instant.now(), certificate.getNotAfter().toInstant()).plusDays(1);
+    return create(
+        folder,
+        Enrolled.firstAuthority(certificate)
+            + Enrolled.SUCCESSOR
+            + number().toString(36).substring(0, 8),
+        Collections.max(List.of(EnrolmentLimits.AUTHORITY, longer)));
+  }
+
+  private static CertificateAuthority create(Path folder, String name, Duration life)
+      throws IOException, GeneralSecurityException {
     var pair = pair();
-    var subject = new X500Principal("O=Heddle,CN=" + name + " " + number().toString(36));
+    var subject = new X500Principal(name);
+
     var builder = builder(subject, pair, subject, life);
     builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(0));
     builder.addExtension(
@@ -118,15 +143,14 @@ public final class CertificateAuthority {
         Extension.subjectKeyIdentifier,
         false,
         new JcaX509ExtensionUtils().createSubjectKeyIdentifier(pair.getPublic()));
-    var certificate = signed(builder, pair.getPrivate());
-    write(folder, NAME, certificate, pair.getPrivate());
-    return new CertificateAuthority(folder, certificate, pair.getPrivate());
+    return new CertificateAuthority(folder, signed(builder, pair.getPrivate()), pair.getPrivate());
   }
 
   static CertificateAuthority read(Path folder) throws IOException {
     try {
       var certificate = Pem.certificates(Files.readString(file(folder, NAME))).get(0);
-      var key = Pem.key(Files.readString(keyFile(folder, NAME)), certificate.getPublicKey());
+      var keys = Files.readString(keyFile(folder, NAME));
+      var key = Pem.key(keyOf(certificate, keys).orElse(keys), certificate.getPublicKey());
       return new CertificateAuthority(folder, certificate, key);
     } catch (GeneralSecurityException | IndexOutOfBoundsException e) {
       throw new IllegalArgumentException(
@@ -179,6 +203,25 @@ public final class CertificateAuthority {
             holder);
     var use = type == Enrolled.Type.MEMBER ? Use.CONTROLLER : Use.CALLER;
     return pem("CERTIFICATE", leaf(builder, names(name, others), use).getEncoded());
+  }
+
+  /** Selects the key of a certificate. While an authority is replaced, its file has several. */
+  static Optional<String> keyOf(X509Certificate certificate, String keys)
+      throws GeneralSecurityException {
+    var signature = Signature.getInstance(SIGNATURE);
+    for (var block : KEY.matcher(keys).results().map(found -> found.group() + "\n").toList()) {
+      signature.initSign(Pem.key(block, certificate.getPublicKey()));
+      var signed = signature.sign();
+      signature.initVerify(certificate.getPublicKey());
+      if (signature.verify(signed)) {
+        return Optional.of(block);
+      }
+    }
+    return Optional.empty();
+  }
+
+  X509Certificate certificate() {
+    return certificate;
   }
 
   byte[] encoded() throws GeneralSecurityException {

@@ -64,6 +64,11 @@ public record ClusterFolder(Path path) {
     return CertificateAuthority.read(path);
   }
 
+  /** Identifies the authority in tokens. */
+  public String fingerprint() throws IOException, GeneralSecurityException {
+    return Enrolled.fingerprint(authority().encoded());
+  }
+
   /** Creates an authority unless the folder has one. */
   public void createAuthority() throws IOException, GeneralSecurityException {
     var unused = CertificateAuthority.in(path, "Cluster authority", EnrolmentLimits.AUTHORITY);
@@ -187,11 +192,16 @@ public record ClusterFolder(Path path) {
     return HostAndPort.fromString(members().getOrDefault(member(), "")).getHost();
   }
 
-  /** Renews the member's certificate if it is due. The key stays, so one file changes. */
+  /**
+   * Renews the member's certificate if it is due, or from a replaced authority. The key stays, so
+   * one file changes.
+   */
   public boolean renew(Instant now) throws IOException, GeneralSecurityException {
+
     var due = now.plus(EnrolmentLimits.CERTIFICATE).minus(RENEWAL);
     if (Pem.certificates(Files.readString(tls().certificate().file())).stream()
-        .anyMatch(certificate -> certificate.getNotAfter().toInstant().isAfter(due))) {
+            .anyMatch(certificate -> certificate.getNotAfter().toInstant().isAfter(due))
+        && isCertifiedByAuthority()) {
       return false;
     }
     certify(member(), address(), furtherNames(), now);
@@ -209,6 +219,16 @@ public record ClusterFolder(Path path) {
       certify(member(), address(), names, now);
       PrivateFile.write(path.resolve("names"), String.join("\n", names));
     }
+  }
+
+  boolean isCertifiedByAuthority() throws IOException, GeneralSecurityException {
+    var authorities = Pem.certificates(Files.readString(tls().authorities().file()));
+    return !authorities.isEmpty()
+        && Pem.certificates(Files.readString(tls().certificate().file())).stream()
+            .anyMatch(
+                own ->
+                    own.getIssuerX500Principal()
+                        .equals(authorities.get(0).getSubjectX500Principal()));
   }
 
   private List<String> furtherNames() throws IOException {

@@ -3,10 +3,12 @@ package io.heddle.northbound.authority;
 import com.google.common.net.HostAndPort;
 import com.google.protobuf.Timestamp;
 import io.heddle.model.cluster.Membership;
+import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.store.Store;
 import io.heddle.northbound.access.Role;
 import io.heddle.tls.Enrolled;
+import io.heddle.tls.TlsPeer;
 import io.heddle.v1.Identity;
 import io.heddle.v1.Origin;
 import io.heddle.v1.api.InviteRequest;
@@ -21,8 +23,9 @@ import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 
 /**
@@ -48,10 +51,11 @@ public final class Enrolment {
   private final Membership membership;
   private final Ports ports;
   private final InstantSource clock;
-  private final CertificateAuthority authority;
-  private final String fingerprint;
+  private final AuthorityReplacement replacement;
   private final String server;
   private final String pin;
+  private final AtomicReference<CompletableFuture<Void>> last =
+      new AtomicReference<>(CompletableFuture.completedFuture(null));
 
   public Enrolment(
       ClusterFolder folder, Store store, Membership membership, Ports ports, InstantSource clock)
@@ -61,8 +65,9 @@ public final class Enrolment {
     this.membership = membership;
     this.ports = ports;
     this.clock = clock;
-    this.authority = folder.authority();
-    this.fingerprint = Enrolled.fingerprint(authority.encoded());
+    this.replacement = new AuthorityReplacement(folder, store);
+    // An unusable authority must stop the start.
+    var unused = folder.authority();
     this.server = HostAndPort.fromParts(folder.address(), ports.http()).toString();
     this.pin =
         Base64.getEncoder()
@@ -94,7 +99,7 @@ public final class Enrolment {
     require(
         ports.http() != 0, "machines join through the HTTP endpoint; set http.port and http.tls");
     var role = role(type, request.getRole());
-    var token = JoinToken.generate(request.getName(), fingerprint, server);
+    var token = JoinToken.generate(request.getName(), fingerprint(), server);
     var name = token.name();
     var view = membership.view();
     require(!view.live().contains(name), name + " is a running member; choose another name");
@@ -102,33 +107,45 @@ public final class Enrolment {
     var response =
         InviteResponse.newBuilder()
             .setToken(token.text())
-            .setCommand(command(type, token))
+            .setCommand(command(type, token) + (request.hasUses() ? " --name \"$(uname -n)\"" : ""))
             .setExpires(expires)
             .build();
     return change(
-            name,
             origin,
-            ATTEMPTS,
-            known -> {
-              known
-                  .filter(row -> !row.getKey().isEmpty())
-                  .ifPresent(
-                      row ->
-                          require(
-                              row.getType().equals(type.toString()),
-                              name
-                                  + " is the name of a "
-                                  + row.getType()
-                                  + "; choose another one"));
-              return known.orElse(Identity.getDefaultInstance()).toBuilder()
-                  .setName(name)
-                  .setType(type.toString())
-                  .setToken(JoinToken.hash(token.secret()))
-                  .setTokenExpires(expires)
-                  .setTokenRole(role)
-                  .build();
+            identities -> {
+              var known = identities.named(name).orElse(Identity.getDefaultInstance());
+              require(
+                  known.getKey().isEmpty()
+                      || (known.getType().equals(type.toString()) && !request.hasUses()),
+                  name + " is the name of a " + known.getType() + "; choose another one");
+              var row =
+                  known.toBuilder()
+                      .setName(name)
+                      .setType(type.toString())
+                      .setToken(JoinToken.hash(token.secret()))
+                      .setTokenExpires(expires)
+                      .setTokenRole(role)
+                      .clearTokenUses();
+              if (request.hasUses()) {
+                row.setTokenUses(uses(request, type, identities));
+              }
+              return List.of(row.build());
             })
-        .thenApply(row -> response);
+        .thenApply(rows -> response);
+  }
+
+  private static int uses(InviteRequest request, Enrolled.Type type, Identities identities) {
+    require(type == Enrolled.Type.HOST, "only hosts can share an invitation");
+    require(
+        request.getUses() > 0 && request.getUses() <= EnrolmentLimits.USES,
+        "an invitation is for 1 to " + EnrolmentLimits.USES + " hosts");
+    require(
+        FormatVersion.of(identities.snapshot()) >= FormatVersion.SHARED_INVITATIONS,
+        "hosts can share an invitation once all members are upgraded");
+    require(
+        !identities.isChassis(request.getName()),
+        request.getName() + " is the name of a host; choose another one");
+    return request.getUses();
   }
 
   private static String role(Enrolled.Type type, String wanted) {
@@ -161,33 +178,64 @@ public final class Enrolment {
 
   public CompletableFuture<Identity> revoke(String name, Origin origin) {
     return change(
-        name,
-        origin,
-        ATTEMPTS,
-        known -> {
+            origin,
+            identities -> {
+              var known = identities.named(name);
+              require(
+                  known.isPresent(),
+                  "no member, host or client was invited with this name; see \"heddlectl list Identity\"");
+              require(
+                  !membership.view().members().contains(name),
+                  name + " is a member; remove it first with \"heddlectl cluster --remove\"");
+              return List.of(revoked(known.get()));
+            })
+        .thenApply(rows -> rows.get(0));
+  }
+
+  /**
+   * Revokes the key of a host or client at its own request. A key that has ended changes nothing.
+   */
+  CompletableFuture<?> leave(TlsPeer peer, String from) {
+    return change(
+        byHttp(Origin.Proof.CERTIFICATE, peer.toString(), from),
+        identities -> {
           require(
-              known.isPresent(),
-              "no member, host or client was invited with this name; see \"heddlectl list Identity\"");
-          require(
-              !membership.view().members().contains(name),
-              name + " is a member; remove it first with \"heddlectl cluster --remove\"");
-          return Identities.withoutKey(known.get()).setRevoked(true).build();
+              peer.enrolled().filter(one -> one.type() != Enrolled.Type.MEMBER).isPresent(),
+              "this needs the certificate of an invited host or client");
+          return identities.proved(peer).map(Enrolment::revoked).stream().toList();
         });
   }
 
-  /** Uses up a token, and gives its name this key. */
-  CompletableFuture<Identity> redeem(
-      Enrolled.Type type, String name, String secret, PublicKey key, String from) {
-    var origin =
-        here().setProof(Origin.Proof.TOKEN).setWho(name).setDoor("http").setAddress(from).build();
+  /** Notes which authorities a machine has, while they are replaced. */
+  CompletableFuture<?> report(TlsPeer peer, String stamp) {
     return change(
-        name,
-        origin,
-        ATTEMPTS,
-        known -> {
+        Origin.getDefaultInstance(),
+        identities -> {
+          var row = identities.proved(peer);
+          require(row.isPresent(), "this needs the certificate of an invited machine");
+          require(stamp.matches("[0-9a-f]{64}"), "the body must be the stamp of a renewal");
+          return AuthorityReplacement.current(identities.snapshot()).isEmpty()
+                  || row.get().getAuthorities().equals(stamp)
+              ? List.of()
+              : List.of(row.get().toBuilder().setAuthorities(stamp).build());
+        });
+  }
+
+  private static Identity revoked(Identity row) {
+    return Identities.withoutKey(row).setRevoked(true).build();
+  }
+
+  /** Uses a token, and gives the name this key. */
+  CompletableFuture<?> redeem(
+      Enrolled.Type type, String name, String secret, PublicKey key, String from) {
+    return change(
+        byHttp(Origin.Proof.TOKEN, name, from),
+        identities -> {
           var row =
-              known
+              identities
+                  .named(name)
                   .filter(found -> found.getToken().equals(JoinToken.hash(secret)))
+                  .or(() -> identities.sharedInvitation(secret))
                   .orElseThrow(
                       () ->
                           new IllegalArgumentException(
@@ -199,12 +247,33 @@ public final class Enrolment {
           require(
               clock.instant().isBefore(expires),
               "the token expired at " + expires + "; run \"heddlectl invite\" again");
-          return Identities.withoutKey(row)
-              .setRole(row.getTokenRole())
-              .setKey(Enrolled.fingerprint(key.getEncoded()))
-              .setValidUntil(type == Enrolled.Type.MEMBER ? 0 : until().getEpochSecond())
-              .build();
+          var admitted =
+              Identities.withoutKey(row)
+                  .setName(JoinToken.validName(name))
+                  .setRole(row.getTokenRole())
+                  .setKey(Enrolled.fingerprint(key.getEncoded()))
+                  .setValidUntil(type == Enrolled.Type.MEMBER ? 0 : until().getEpochSecond());
+          return row.hasTokenUses()
+              ? List.of(admitted.clearFormerKeys().build(), usedBy(name, row, identities))
+              : List.of(admitted.build());
         });
+  }
+
+  private Identity usedBy(String name, Identity invitation, Identities identities) {
+    require(
+        invitation.getTokenUses() > 0,
+        "the invitation has admitted all its hosts; run \"heddlectl invite\" again");
+    require(
+        identities.named(name).isEmpty()
+            && !identities.isChassis(name)
+            && !membership.view().members().contains(name),
+        "the name %1$s is or was in use; choose another --name, or run \"heddlectl invite host %1$s\""
+            .formatted(name));
+    return invitation.toBuilder().setTokenUses(invitation.getTokenUses() - 1).build();
+  }
+
+  private Origin byHttp(Origin.Proof proof, String name, String from) {
+    return here().setProof(proof).setWho(name).setDoor("http").setAddress(from).build();
   }
 
   /**
@@ -233,7 +302,7 @@ public final class Enrolment {
               identities.writing(
                   List.of(row.toBuilder().setValidUntil(until.getEpochSecond()).build())));
     }
-    return authority.enrol(type, name, List.of(), key, until);
+    return folder.authority().enrol(type, name, List.of(), key, until);
   }
 
   private Origin.Builder here() {
@@ -246,8 +315,16 @@ public final class Enrolment {
     return clock.instant().plus(EnrolmentLimits.CERTIFICATE);
   }
 
-  CertificateAuthority authority() {
-    return authority;
+  private String fingerprint() {
+    try {
+      return folder.fingerprint();
+    } catch (IOException | GeneralSecurityException e) {
+      throw new CompletionException(e);
+    }
+  }
+
+  public AuthorityReplacement replacement() {
+    return replacement;
   }
 
   ClusterFolder folder() {
@@ -258,23 +335,49 @@ public final class Enrolment {
     return ports;
   }
 
-  private CompletableFuture<Identity> change(
-      String name, Origin origin, int attempts, Function<Optional<Identity>, Identity> change) {
+  /** Only a valid request that changes something gets a place in the queue. */
+  private CompletableFuture<List<Identity>> change(
+      Origin origin, Function<Identities, List<Identity>> change) {
+    return store
+        .fresh()
+        .thenCompose(
+            rows ->
+                change.apply(new Identities(rows)).isEmpty()
+                    ? CompletableFuture.completedFuture(List.of())
+                    : enqueue(origin, change));
+  }
+
+  /** One commit at a time, because the hosts of one invitation all change its row. */
+  private CompletableFuture<List<Identity>> enqueue(
+      Origin origin, Function<Identities, List<Identity>> change) {
+    var ended = new CompletableFuture<Void>();
+    return last.getAndSet(ended)
+        .thenCompose(nothing -> commit(origin, ATTEMPTS, change))
+        .whenComplete((rows, failure) -> ended.complete(null));
+  }
+
+  private CompletableFuture<List<Identity>> commit(
+      Origin origin, int attempts, Function<Identities, List<Identity>> change) {
     return store
         .fresh()
         .thenCompose(
             snapshot -> {
               var identities = new Identities(snapshot);
-              var next = change.apply(identities.named(name));
+              var next = change.apply(identities);
+              var transaction = identities.writing(next).toBuilder();
+              // Only commits with an origin are audited.
+              if (origin.hasTime()) {
+                transaction.setOrigin(origin);
+              }
               return store
-                  .commit(identities.writing(List.of(next)).toBuilder().setOrigin(origin).build())
+                  .commit(transaction.build())
                   .thenCompose(
                       outcome -> {
                         if (outcome instanceof Outcome.Refused refused) {
                           require(
                               attempts > 1,
                               "the store refuses the change: " + refused.violations());
-                          return change(name, origin, attempts - 1, change);
+                          return commit(origin, attempts - 1, change);
                         }
                         return CompletableFuture.completedFuture(next);
                       });

@@ -2,7 +2,7 @@ package io.heddle.northbound.authority;
 
 import java.time.Duration;
 
-/** The lifetimes of the cluster's own certificates and of tokens. */
+/** The limits of the cluster's own certificates and of tokens. */
 public final class EnrolmentLimits {
   /** Of the authority. */
   static final Duration AUTHORITY = Duration.ofDays(7300);
@@ -14,6 +14,9 @@ public final class EnrolmentLimits {
   static final Duration TOKEN = Duration.ofHours(1);
 
   static final Duration LONGEST_TOKEN = Duration.ofDays(30);
+
+  /** Hosts that join with one token. */
+  static final int USES = 10_000;
 
   private EnrolmentLimits() {}
 }

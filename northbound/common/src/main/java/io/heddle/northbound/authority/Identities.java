@@ -6,6 +6,7 @@ import io.heddle.model.store.Edit;
 import io.heddle.northbound.access.Role;
 import io.heddle.tls.Enrolled;
 import io.heddle.tls.TlsPeer;
+import io.heddle.v1.Chassis;
 import io.heddle.v1.Identity;
 import io.heddle.v1.Transaction;
 import java.nio.charset.StandardCharsets;
@@ -21,6 +22,22 @@ record Identities(Snapshot snapshot) {
 
   Optional<Identity> named(String name) {
     return snapshot.get(Identity.class, uuid(name));
+  }
+
+  /** Returns the invitation for many hosts that has this secret. */
+  Optional<Identity> sharedInvitation(String secret) {
+    var hash = JoinToken.hash(secret);
+    return snapshot
+        .values(Identity.class)
+        .filter(row -> row.hasTokenUses() && row.getToken().equals(hash))
+        .findAny();
+  }
+
+  /** Whether a host answers to the name; ports may request a chassis by its hostname. */
+  boolean isChassis(String name) {
+    return snapshot
+        .values(Chassis.class)
+        .anyMatch(row -> row.getName().equals(name) || row.getHostname().equals(name));
   }
 
   /** Returns the role of an enrolled peer. */
@@ -72,7 +89,8 @@ record Identities(Snapshot snapshot) {
     return member && !row.getKey().isEmpty() ? next.addFormerKeys(row.getKey()) : next;
   }
 
-  private Optional<Identity> proved(TlsPeer peer) {
+  /** Returns the row that has the peer's key. */
+  Optional<Identity> proved(TlsPeer peer) {
     return peer.enrolled()
         .flatMap(
             enrolled ->

@@ -14,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.security.GeneralSecurityException;
 import java.security.PublicKey;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
@@ -28,6 +29,9 @@ import org.slf4j.LoggerFactory;
  *   <li>{@code GET /join/authority}: the authority's certificate
  *   <li>{@code POST /join/TYPE/NAME} with a public key, and with the secret as bearer token unless
  *       it renews
+ *   <li>{@code POST /join/leave}: revokes the certificate of the connection
+ *   <li>{@code POST /join/report} with a stamp: the caller has the authorities of its last renewal
+ *   <li>{@code GET /join/keys}: the keys of the authorities, only for members
  * </ul>
  */
 public final class JoinRequests implements HttpService {
@@ -56,19 +60,36 @@ public final class JoinRequests implements HttpService {
   public void answer(HttpCall call, ByteString body, HttpExchange exchange) {
     var path = call.uri().getPath();
     var machine = MACHINE.matcher(path);
-    if (call.credentials().peer().isEmpty()) {
+    var peer = call.credentials().peer();
+    if (peer.isEmpty()) {
       exchange.reply(HttpReply.text(403, "machines join only with TLS; set http.tls\n"));
     } else if (path.equals(PATH)) {
       exchange.reply(reply(JoinRequests::script));
     } else if (path.equals(PATH + "/authority")) {
       exchange.reply(
-          reply(() -> CertificateAuthority.pem("CERTIFICATE", enrolment.authority().encoded())));
+          reply(
+              () ->
+                  CertificateAuthority.pem(
+                      "CERTIFICATE", enrolment.folder().authority().encoded())));
+    } else if (path.equals(PATH + "/leave") && call.method().equals("POST")) {
+      confirm(enrolment.leave(peer.get(), call.credentials().address()), exchange);
+    } else if (path.equals(PATH + "/report") && call.method().equals("POST")) {
+      confirm(enrolment.report(peer.get(), body.toStringUtf8()), exchange);
+    } else if (path.equals(PATH + "/keys")) {
+      exchange.reply(reply(() -> enrolment.replacement().keysFor(peer.get())));
     } else if (machine.matches() && call.method().equals("POST")) {
       enrol(
           Enrolled.Type.of(machine.group(1)).orElseThrow(), machine.group(2), call, body, exchange);
     } else {
       exchange.reply(HttpReply.text(404, "there is no such request\n"));
     }
+  }
+
+  private static void confirm(CompletableFuture<?> change, HttpExchange exchange) {
+    BackgroundTasks.whenComplete(
+        change,
+        (rows, failure) ->
+            exchange.reply(failure == null ? HttpReply.text(200, "") : failed(failure)));
   }
 
   private void enrol(
@@ -80,7 +101,12 @@ public final class JoinRequests implements HttpService {
       exchange.reply(HttpReply.text(400, "the body must be an EC public key in PEM\n"));
       return;
     }
-    Text certified = () -> addresses() + enrolment.certificate(type, name, key);
+    // In this order, the stamp is never newer than the certificate.
+    Text certified =
+        () ->
+            addresses()
+                + enrolment.replacement().announcement()
+                + enrolment.certificate(type, name, key);
     var secret = call.credentials().token();
     if (secret.isEmpty()) {
       exchange.reply(reply(certified));
@@ -90,8 +116,7 @@ public final class JoinRequests implements HttpService {
         enrolment.redeem(type, name, secret.get(), key, call.credentials().address()),
         (row, failure) -> {
           if (failure != null) {
-            exchange.reply(
-                failed(failure instanceof CompletionException ? failure.getCause() : failure));
+            exchange.reply(failed(failure));
             return;
           }
           LOG.info(
@@ -107,7 +132,7 @@ public final class JoinRequests implements HttpService {
         + "\n"
         + Files.readString(folder.tls().authorities().file())
         + "\n"
-        + enrolment.authority().privateKey();
+        + folder.authority().privateKey();
   }
 
   private String addresses() throws IOException {
@@ -142,7 +167,8 @@ public final class JoinRequests implements HttpService {
     }
   }
 
-  private static HttpReply failed(Throwable cause) {
+  private static HttpReply failed(Throwable failure) {
+    var cause = failure instanceof CompletionException ? failure.getCause() : failure;
     return HttpReply.text(
         cause instanceof IllegalArgumentException ? 403 : 503, cause.getMessage() + "\n");
   }

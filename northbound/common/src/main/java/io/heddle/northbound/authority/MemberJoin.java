@@ -55,11 +55,21 @@ public final class MemberJoin {
     return ClusterFolder.members(reply.substring("members ".length(), certificates));
   }
 
+  /** Asks another member for the keys of its authorities. */
+  static String keys(String server, SSLContext own) throws IOException {
+    return reply(open(server, "keys", own));
+  }
+
   private static HttpsURLConnection open(JoinToken token, String path, TrustManager trust)
       throws IOException, GeneralSecurityException {
     var context = SSLContext.getInstance("TLS");
     context.init(null, new TrustManager[] {trust}, null);
-    var url = URI.create("https://" + token.server() + JoinRequests.PATH + "/" + path).toURL();
+    return open(token.server(), path, context);
+  }
+
+  private static HttpsURLConnection open(String server, String path, SSLContext context)
+      throws IOException {
+    var url = URI.create("https://" + server + JoinRequests.PATH + "/" + path).toURL();
     var connection = (HttpsURLConnection) url.openConnection(Proxy.NO_PROXY);
     connection.setSSLSocketFactory(context.getSocketFactory());
     connection.setInstanceFollowRedirects(false);

@@ -3,6 +3,8 @@ package io.heddle.northbound.authority;
 import io.heddle.model.apply.StateMachine;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
+import io.heddle.model.store.Edit;
+import io.heddle.v1.AuthorityChange;
 import io.heddle.v1.Identity;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
@@ -73,7 +75,14 @@ public final class RecoveredIdentities {
         all.getOrDefault(own.getName(), own).getFormerKeysList().stream()
             .filter(key -> !key.equals(own.getKey()));
     all.put(own.getName(), own.toBuilder().addAllFormerKeys(former.toList()).build());
-    var result = rows;
+    // The folder may be of another time than the rows. A replacement begins anew from the folder.
+    var result =
+        AuthorityReplacement.current(rows).isEmpty()
+            ? rows
+            : StateMachine.apply(
+                    rows,
+                    Edit.observation(Edit.delete(AuthorityChange.class, AuthorityReplacement.ROW)))
+                .snapshot();
     for (var identity : all.values()) {
       var applied = StateMachine.apply(result, new Identities(result).writing(List.of(identity)));
       if (applied.outcome() instanceof Outcome.Refused refused) {

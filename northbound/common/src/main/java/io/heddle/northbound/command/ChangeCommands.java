@@ -8,6 +8,7 @@ import io.heddle.northbound.view.RowJson;
 import io.heddle.northbound.view.Terminal;
 import io.heddle.v1.ChangePlan;
 import io.heddle.v1.Receipt;
+import io.heddle.v1.ResourceChange;
 import io.heddle.v1.RowRef;
 import io.heddle.v1.Transaction;
 import io.heddle.v1.UnconfirmedCommit;
@@ -19,6 +20,7 @@ import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * The commands of {@code heddlectl} and of the console that change rows or plan a change.
@@ -45,6 +47,27 @@ public record ChangeCommands(
     return shown(
         controller.plan(
             rows, save.map(file -> saved -> CommandFiles.write(file, RowJson.file(saved)))));
+  }
+
+  /**
+   * @param within as for {@link #apply}
+   */
+  public Receipt change(ResourceChange change, Optional<Integer> within) {
+    var result =
+        controller.changeResources(
+            change.toBuilder().setConfirmWithinSeconds(within.orElse(0)).build());
+    var notes =
+        result.getNotesList().stream()
+            .map(note -> terminal.safe(note) + "\n")
+            .collect(Collectors.joining());
+    print(
+        result.getReceipt(),
+        () -> new ReceiptView(result.getReceipt(), terminal).written() + notes);
+    return result.getReceipt();
+  }
+
+  public PlanView planChange(ResourceChange change) {
+    return shown(controller.planResources(change));
   }
 
   private PlanView shown(ChangePlan plan) {

@@ -1,12 +1,15 @@
 package io.heddle.northbound.command;
 
 import io.heddle.northbound.rowfile.PrivateFile;
+import io.heddle.northbound.rowfile.ResourceFile;
 import io.heddle.northbound.rowfile.RowFile;
 import io.heddle.northbound.rowfile.UnusableFile;
+import io.heddle.v1.Resource;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 
 /** Reads and writes the files of commands. Each fault is a {@link CommandFailure}. */
@@ -27,6 +30,17 @@ public final class CommandFiles {
       var rows =
           file.isEmpty() ? RowFile.read("standard input", System.in) : RowFile.read(file.get());
       return prune ? rows.pruning(owner, file) : rows;
+    } catch (RowFile.MalformedException e) {
+      throw CommandFailure.invalid(e.faults());
+    }
+  }
+
+  /**
+   * @param file empty for standard input
+   */
+  public static List<Resource> resources(Optional<Path> file) {
+    try {
+      return ResourceFile.read(file);
     } catch (RowFile.MalformedException e) {
       throw CommandFailure.invalid(e.faults());
     }

@@ -5,6 +5,8 @@ import io.heddle.northbound.rowfile.RowFile;
 import io.heddle.v1.ChangePlan;
 import io.heddle.v1.HistoryEntry;
 import io.heddle.v1.Receipt;
+import io.heddle.v1.ResourceChange;
+import io.heddle.v1.ResourceResult;
 import io.heddle.v1.Transaction;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -24,6 +26,11 @@ public interface Controller {
    * @param saved gets the transaction that commits exactly this plan
    */
   ChangePlan plan(RowFile rows, Optional<Consumer<Transaction>> saved);
+
+  /** Commits resources in the name of the user. */
+  ResourceResult changeResources(ResourceChange change);
+
+  ChangePlan planResources(ResourceChange change);
 
   /** Returns the newest commit of the history, if it has one. */
   Optional<HistoryEntry> newest();

@@ -15,6 +15,10 @@ public record ReceiptView(Receipt receipt, Terminal terminal) {
         : text(wrote + ", pruned " + pruned, ": " + rows(written) + ", " + pruned + " pruned");
   }
 
+  public String written() {
+    return text("Wrote " + rows(receipt.getRowsCount()), ": " + rows(receipt.getRowsCount()));
+  }
+
   public String rolledBack(long revision) {
     return text(
         "Rolled back revision " + revision,

@@ -15,6 +15,8 @@ import io.heddle.northbound.view.Terminal;
 import io.heddle.v1.ChangePlan;
 import io.heddle.v1.HistoryEntry;
 import io.heddle.v1.Receipt;
+import io.heddle.v1.ResourceChange;
+import io.heddle.v1.ResourceResult;
 import io.heddle.v1.Transaction;
 import io.heddle.v1.api.ListHistoryRequest;
 import io.heddle.v1.api.PlanRequest;
@@ -86,5 +88,15 @@ record ApiController(Connector connector, HeddleClient client) implements Contro
             ErrorMessages.exitCode(e), ErrorMessages.lines(e, rows.labels(), connector.server()));
     failure.initCause(e);
     return failure;
+  }
+
+  @Override
+  public ResourceResult changeResources(ResourceChange change) {
+    return client.resources().change(change);
+  }
+
+  @Override
+  public ChangePlan planResources(ResourceChange change) {
+    return client.resources().plan(change);
   }
 }

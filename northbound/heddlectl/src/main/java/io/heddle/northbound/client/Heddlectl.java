@@ -9,8 +9,10 @@ import io.heddle.northbound.client.argument.TlsOptions;
 import io.heddle.northbound.client.connection.HeddleClient;
 import io.heddle.northbound.client.doctor.DoctorCommand;
 import io.heddle.northbound.client.doctor.ReportCommand;
+import io.heddle.northbound.client.enrolment.AuthorityCommand;
 import io.heddle.northbound.client.enrolment.InviteCommand;
 import io.heddle.northbound.client.enrolment.RevokeCommand;
+import io.heddle.northbound.client.everyday.DeclareCommand;
 import io.heddle.northbound.client.everyday.FloatingCommand;
 import io.heddle.northbound.client.everyday.NetworkCommand;
 import io.heddle.northbound.client.everyday.PortCommand;
@@ -82,6 +84,7 @@ public final class Heddlectl implements Connector {
     COMMANDS.put("rule", RuleCommand.class);
     COMMANDS.put("floating", FloatingCommand.class);
     COMMANDS.put("service", ServiceCommand.class);
+    COMMANDS.put("declare", DeclareCommand.class);
     COMMANDS.put("uplink", UplinkCommand.class);
     COMMANDS.put("history", HistoryCommand.class);
     COMMANDS.put("diff", DiffCommand.class);
@@ -111,6 +114,7 @@ public final class Heddlectl implements Connector {
     COMMANDS.put("cluster", ClusterCommand.class);
     COMMANDS.put("invite", InviteCommand.class);
     COMMANDS.put("revoke", RevokeCommand.class);
+    COMMANDS.put("authority", AuthorityCommand.class);
     COMMANDS.put("log", LogCommand.class);
     COMMANDS.put("certificates", CertificatesCommand.class);
     COMMANDS.put("token", TokenCommand.class);

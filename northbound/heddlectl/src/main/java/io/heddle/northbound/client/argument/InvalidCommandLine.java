@@ -38,7 +38,15 @@ public record InvalidCommandLine(Set<String> commands) implements IParameterExce
     var err = command.getErr();
     err.println("heddlectl: " + RowText.safe(message(fault)));
     if (command.getParent() != null) {
-      if (!UnmatchedArgumentException.printSuggestions(fault, err)) {
+      if (fault instanceof UnmatchedArgumentException unmatched
+          && !unmatched.isUnknownOption()
+          && !command.getSubcommands().isEmpty()) {
+        err.println(
+            "The commands of \"%s\" are %s."
+                .formatted(
+                    command.getCommandName(),
+                    String.join(", ", command.getSubcommands().keySet())));
+      } else if (!UnmatchedArgumentException.printSuggestions(fault, err)) {
         var help = new Help(command.getCommandSpec(), command.getColorScheme());
         err.print(help.synopsisHeading() + help.synopsis(help.synopsisHeadingLength()));
         err.println("\"" + command.getCommandSpec().qualifiedName() + " --help\" explains it.");

@@ -83,6 +83,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
@@ -98,7 +99,7 @@ public final class HeddleClient implements AutoCloseable {
   private static final Metadata.Key<String> AUTHORIZATION =
       Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
 
-  private static final Duration PLAN_TIME = Duration.ofMinutes(5);
+  static final Duration PLAN_TIME = Duration.ofMinutes(5);
 
   private static final int PIECE_BYTES = 1 << 20;
   static final Duration BETWEEN_ATTEMPTS = Duration.ofMillis(250);
@@ -212,9 +213,14 @@ public final class HeddleClient implements AutoCloseable {
         transaction.getRequestId().isEmpty()
             ? transaction.toBuilder().setRequestId(UUID.randomUUID().toString()).build()
             : transaction;
+    return repeating(() -> ask(Timings.CALL, api -> api.commit(once)));
+  }
+
+  /** Repeats a call with a request ID while its outcome is unknown. */
+  static <T> T repeating(Supplier<T> call) {
     for (int attempt = 1; ; attempt++) {
       try {
-        return ask(Timings.CALL, api -> api.commit(once));
+        return call.get();
       } catch (StatusRuntimeException e) {
         boolean silent = e instanceof UnusableServer fault && fault.isSilence();
         if (attempt == COMMIT_ATTEMPTS || silent || e.getStatus().getCode() != Code.UNAVAILABLE) {
@@ -370,6 +376,10 @@ public final class HeddleClient implements AutoCloseable {
   /** The address of the server that has answered last. */
   public String server() {
     return servers.address();
+  }
+
+  public ResourceClient resources() {
+    return new ResourceClient(servers);
   }
 
   public MigrationClient migration() {

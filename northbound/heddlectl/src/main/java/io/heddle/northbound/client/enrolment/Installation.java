@@ -233,6 +233,11 @@ record Installation(Path data, boolean service) {
     systemctl("start");
   }
 
+  /** Makes the member return after a reboot. An RPM does not enable its service. */
+  void enable() throws IOException, InterruptedException {
+    systemctl("enable");
+  }
+
   /** Gives files to the owner of the data folder. */
   private void handOver(Path top) throws IOException {
     var owner = Files.getOwner(data);
@@ -247,9 +252,10 @@ record Installation(Path data, boolean service) {
   private void systemctl(String verb) throws IOException, InterruptedException {
 
     if (service
-        && new ProcessBuilder("systemctl", verb, "heddle").inheritIO().start().waitFor() != 0) {
+        && new ProcessBuilder("systemctl", "--quiet", verb, "heddle").inheritIO().start().waitFor()
+            != 0) {
       throw new IllegalArgumentException(
-          "the service does not " + verb + "; \"systemctl status heddle\" shows why");
+          "\"systemctl " + verb + " heddle\" has failed;  \"systemctl status heddle\" shows why");
     }
   }
 }

@@ -21,13 +21,16 @@ import picocli.CommandLine.Parameters;
 /** Prints the command by which a machine joins. */
 @Command(
     name = "invite",
-    description = "Prints the command by which a member, host or client joins, once.")
+    description = "Prints the command by which a member, host or client joins.")
 public final class InviteCommand extends Subcommand {
 
   @Parameters(index = "0", paramLabel = "TYPE", description = "member, host or client")
   private Enrolled.Type type;
 
-  @Parameters(index = "1", paramLabel = "NAME", description = "the name that it gets")
+  @Parameters(
+      index = "1",
+      paramLabel = "NAME",
+      description = "the name that it gets; with --uses, that of the invitation")
   private String name;
 
   @Option(
@@ -42,22 +45,34 @@ public final class InviteCommand extends Subcommand {
       description = "how long the command works, such as 10m or 48h (default: 1h)")
   private Optional<String> valid;
 
+  @Option(
+      names = "--uses",
+      paramLabel = "NUMBER",
+      description = "admit so many new hosts, each under its hostname (default: one machine)")
+  private Optional<Integer> uses;
+
   @Option(names = "--json", description = "print the command and its token as JSON")
   private boolean json;
 
   @Override
   public Integer call() {
     var request = InviteRequest.newBuilder().setType(type.toString()).setName(name).setRole(role);
+    uses.ifPresent(request::setUses);
     try {
       valid.map(ConfirmationTime::seconds).ifPresent(request::setValidSeconds);
     } catch (IllegalArgumentException e) {
       throw usageError("--valid: " + e.getMessage());
     }
     var invitation = ask(commandLine(), service -> service.invite(request.build()));
+    if (uses.isPresent() && !invitation.getCommand().contains(" --name ")) {
+      throw CommandFailure.refused("this member is too old for --uses; upgrade it");
+    }
     if (!json) {
       err()
           .printf(
-              "Run this on %s before %s:%n", name, Instant.ofEpochSecond(invitation.getExpires()));
+              "Run this on %s before %s:%n",
+              uses.isPresent() ? "each host" : name,
+              Instant.ofEpochSecond(invitation.getExpires()));
     }
     out().println(json ? RowText.json(invitation) : invitation.getCommand());
     return 0;

@@ -38,6 +38,7 @@ import picocli.CommandLine.ScopeType;
 @Command(name = "heddle", scope = ScopeType.INHERIT, mixinStandardHelpOptions = true)
 public final class MemberSetup {
 
+  private static final String MAY_EXIST = "succeed without a change if this machine is that member";
   private static final String DISCARD = "put the present networks aside";
 
   private final Path data;
@@ -93,11 +94,15 @@ public final class MemberSetup {
               names = "--keep-data",
               description = "keep the networks and the name of a single controller")
           boolean keep,
+      @Option(names = "--may-exist", description = MAY_EXIST) boolean mayExist,
       @Option(names = "--discard-data", description = DISCARD) boolean discard)
       throws IOException, GeneralSecurityException, InterruptedException {
     if (keep && (discard || name.isPresent())) {
       throw new IllegalArgumentException(
           "--keep-data keeps the name too, and excludes the other options");
+    }
+    if (mayExist && isMember(name, Optional.of(address), Optional.empty())) {
+      return;
     }
     var installation = unjoined(keep || discard, "--keep-data or --discard-data");
     var member = JoinToken.validName((keep ? installation.storeMember() : name).orElse("m1"));
@@ -110,6 +115,7 @@ public final class MemberSetup {
           }
           installation.folder().configure(member, members, Instant.now());
         });
+    installation.enable();
     done(installation, member + " is the first member. Add others with \"heddlectl invite\".");
   }
 
@@ -123,9 +129,13 @@ public final class MemberSetup {
               description =
                   "the IP address at which members and hosts reach this machine (default: the one towards the cluster)")
           Optional<String> address,
+      @Option(names = "--may-exist", description = MAY_EXIST) boolean mayExist,
       @Option(names = "--discard-data", description = DISCARD) boolean discard)
       throws IOException, GeneralSecurityException, InterruptedException {
     var token = JoinToken.parse(text);
+    if (mayExist && isMember(Optional.of(token.name()), address, Optional.of(token.authority()))) {
+      return;
+    }
     var installation = unjoined(discard, "--discard-data");
     var own =
         OwnAddress.endpoint(
@@ -148,6 +158,7 @@ public final class MemberSetup {
           installation.putStoreAside(out);
           installation.folder().configure(token.name(), members, Instant.now());
         });
+    installation.enable();
     done(installation, token.name() + " has joined, at " + own + ".");
   }
 
@@ -205,12 +216,35 @@ public final class MemberSetup {
     ClusterFolder.in(data).renew(Instant.now());
   }
 
+  /**
+   * Returns whether this machine is a member, and refuses one that differs from the given values.
+   */
+  private boolean isMember(
+      Optional<String> name, Optional<String> address, Optional<String> authority)
+      throws IOException, GeneralSecurityException {
+    var folder = Installation.of(data).folder();
+    if (!folder.exists()) {
+      return false;
+    }
+    var member = folder.member();
+    var own = folder.members().get(member);
+    if (authority.isPresent() && !authority.get().equals(folder.fingerprint())) {
+      throw new IllegalArgumentException("this machine is a member of another cluster");
+    } else if (!name.orElse(member).equals(member)
+        || !address.map(OwnAddress::endpoint).orElse(own).equals(own)) {
+      throw new IllegalArgumentException(
+          "this machine is another member: " + member + " at " + own);
+    }
+    out.println(member + " is a member already.");
+    return true;
+  }
+
   private Installation unjoined(boolean decided, String options) throws IOException {
     var installation = Installation.of(data);
     var folder = installation.folder();
     if (folder.exists()) {
       throw new IllegalArgumentException(
-          "this machine is the member %s already; to begin anew, stop Heddle and rename %s"
+          "this machine is the member %s already, which --may-exist accepts; to begin anew, stop Heddle and rename %s"
               .formatted(folder.member(), folder.path()));
     }
     if (!decided && installation.mayHaveNetworks()) {

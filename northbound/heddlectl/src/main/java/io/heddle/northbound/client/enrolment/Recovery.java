@@ -9,6 +9,8 @@ import io.heddle.northbound.authority.ClusterFolder;
 import io.heddle.northbound.authority.RecoveredIdentities;
 import io.heddle.northbound.client.argument.PassphraseOption;
 import io.heddle.northbound.command.BackupFile;
+import io.heddle.tls.Enrolled;
+import io.heddle.tls.Pem;
 import io.heddle.v1.Identity;
 import io.heddle.v1.UnconfirmedCommit;
 import java.io.EOFException;
@@ -157,17 +159,23 @@ final class Recovery {
       return ListedMembers.of(settings);
     }
     if (authority.isPresent()
-        && !authority
-            .get()
-            .keys()
-            .get("ca.pem")
-            .strip()
-            .equals(folder.backUp().get("ca.pem").strip())) {
+        && !firstAuthority(authority.get().keys()).equals(firstAuthority(folder.backUp()))) {
       throw new IllegalArgumentException(
           "this machine is a member of another cluster than that of the backup; stop Heddle and rename "
               + folder.path());
     }
     return ListedMembers.of(installation.settings());
+  }
+
+  /** A backup may be older than a replacement of the authority. */
+  private static Optional<String> firstAuthority(Map<String, String> files) throws IOException {
+    try {
+      return Pem.certificates(files.get("ca.pem")).stream()
+          .findFirst()
+          .map(Enrolled::firstAuthority);
+    } catch (GeneralSecurityException e) {
+      throw new IOException("ca.pem is damaged: " + e.getMessage(), e);
+    }
   }
 
   private static IllegalArgumentException stillRunning(String names) {

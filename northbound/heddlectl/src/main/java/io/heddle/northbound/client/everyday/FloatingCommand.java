@@ -1,9 +1,10 @@
 package io.heddle.northbound.client.everyday;
 
 import io.heddle.model.net.AddressText;
-import io.heddle.northbound.command.CommandFailure;
-import io.heddle.v1.Nat;
-import java.util.Comparator;
+import io.heddle.northbound.client.connection.ResourceClient;
+import io.heddle.v1.FloatingResource;
+import io.heddle.v1.Resource;
+import io.heddle.v1.ResourceChange;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -27,7 +28,7 @@ import picocli.CommandLine.Parameters;
     })
 public final class FloatingCommand {
   @Command(name = "add", description = "Gives a port an address of its network's uplink.")
-  static final class Add extends Change {
+  static final class Add extends Change.Adding {
     @Parameters(index = "0", paramLabel = "PORT", description = "the name of the port")
     private String name;
 
@@ -42,31 +43,13 @@ public final class FloatingCommand {
     private boolean ipv6;
 
     @Override
-    void draft(Rows rows, Draft draft) {
-      var port = Port.read(rows, name);
-      var router = Router.read(rows, Network.read(rows, port.network()).router());
-      var book = router.uplink(rows).book(rows);
-      var outside =
-          wanted.map(Addresses::parse).orElseGet(() -> book.free(ipv6 || port.lacksIpv4()));
-      var inside = port.address(outside.isIpv6()).toString();
-      var earlier =
-          rows.marked(Nat.class, Mark.PORT, name).stream()
-              .map(Stored::row)
-              .filter(nat -> nat.getLogicalIp().equals(inside));
-      Dependents.refuse(
-          "port " + name + " has a floating IP already",
-          earlier.map(Nat::getExternalIp),
-          "remove it first");
-      book.check(outside);
-      draft.create(
-          Nat.newBuilder()
-              .addRouters(router.uuid())
-              .setType("dnat_and_snat")
-              .setExternalIp(outside.toString())
-              .setLogicalIp(inside)
-              .putExternalIds(Mark.PORT.key(), name)
-              .putExternalIds(Mark.NETWORK.key(), port.network()));
-      draft.note("port " + name + " has the floating IP " + outside);
+    void describe(ResourceChange.Builder change, ResourceClient present) {
+      change
+          .addResourcesBuilder()
+          .getFloatingBuilder()
+          .setPort(name)
+          .setAddress(given(wanted))
+          .setIpv6(ipv6);
     }
   }
 
@@ -77,38 +60,28 @@ public final class FloatingCommand {
     }
 
     @Override
-    Stream<List<String>> lines(Rows rows) {
-      return rows.all(Nat.class).stream()
-          .map(Stored::row)
-          .filter(nat -> nat.containsExternalIds(Mark.PORT.key()))
-          .sorted(Comparator.comparing(Nat::getExternalIp))
-          .map(
-              nat ->
-                  List.of(
-                      nat.getExternalIdsOrThrow(Mark.PORT.key()),
-                      nat.getExternalIp(),
-                      nat.getLogicalIp()));
+    Stream<List<String>> lines(ResourceClient resources) {
+      return resources
+          .list(Resource.newBuilder().setFloating(FloatingResource.getDefaultInstance()))
+          .stream()
+          .map(Resource::getFloating)
+          .map(one -> List.of(one.getPort(), one.getAddress(), one.getInside()));
     }
   }
 
   @Command(name = "remove", description = "Removes floating IPs.")
-  static final class Remove extends Change {
+  static final class Remove extends Change.Removing {
     @Parameters(paramLabel = "ADDRESS", description = "a floating IP, or a port for all of its own")
     private String name;
 
     @Override
-    void draft(Rows rows, Draft draft) {
-      var found =
-          AddressText.address(name)
-              .map(address -> rows.where(Nat.class, "external_ip", address.toString()))
-              .orElseGet(() -> rows.marked(Nat.class, Mark.PORT, name));
-      var own =
-          found.stream().filter(nat -> nat.row().containsExternalIds(Mark.PORT.key())).toList();
-      if (own.isEmpty()) {
-        throw CommandFailure.refused(
-            name + " is no floating IP, and no port with one; heddlectl floating list shows them");
-      }
-      own.forEach(draft::delete);
+    void describe(ResourceChange.Builder change, ResourceClient present) {
+      boolean address = AddressText.address(name).isPresent();
+      change
+          .addResourcesBuilder()
+          .getFloatingBuilder()
+          .setAddress(address ? name : "")
+          .setPort(address ? "" : name);
     }
   }
 }

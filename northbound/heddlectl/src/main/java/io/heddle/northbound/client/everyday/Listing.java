@@ -2,8 +2,10 @@ package io.heddle.northbound.client.everyday;
 
 import com.google.gson.JsonObject;
 import io.heddle.northbound.client.argument.Subcommand;
+import io.heddle.northbound.client.connection.ResourceClient;
 import io.heddle.northbound.view.Terminal;
 import io.heddle.northbound.view.TextTable;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -24,13 +26,13 @@ abstract class Listing extends Subcommand {
   }
 
   /** Returns lines with one cell for each heading. */
-  abstract Stream<List<String>> lines(Rows rows);
+  abstract Stream<List<String>> lines(ResourceClient resources);
 
   @Override
   public final Integer call() {
     try (var client = connect()) {
       var lines =
-          lines(new Rows(client)).sorted(Comparator.comparing(cells -> cells.get(0))).toList();
+          lines(client.resources()).sorted(Comparator.comparing(cells -> cells.get(0))).toList();
       if (json) {
         lines.forEach(cells -> out().println(object(cells)));
       } else if (!lines.isEmpty()) {
@@ -40,6 +42,10 @@ abstract class Listing extends Subcommand {
       }
     }
     return 0;
+  }
+
+  static String words(Collection<String> values) {
+    return String.join(" ", values);
   }
 
   private JsonObject object(List<String> cells) {

@@ -1,16 +1,15 @@
 package io.heddle.northbound.client.everyday;
 
-import io.heddle.model.net.Subnet;
-import io.heddle.northbound.command.CommandFailure;
+import io.heddle.northbound.client.connection.ResourceClient;
+import io.heddle.northbound.resource.Mark;
+import io.heddle.northbound.resource.Rule;
 import io.heddle.v1.Acl;
-import io.heddle.v1.LogicalSwitch;
-import io.heddle.v1.LogicalSwitchPort;
-import java.util.ArrayList;
+import io.heddle.v1.Resource;
+import io.heddle.v1.ResourceChange;
+import io.heddle.v1.RuleResource;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -33,9 +32,7 @@ public final class RuleCommand {
         "Adds a rule for incoming connections or, with --to, for outgoing ones.",
         "The most specific rule decides. Replies, and connections without a rule, pass."
       })
-  static final class Add extends Change {
-    private static final String ANY = "any";
-    private static final int NAME_LENGTH = 63;
+  static final class Add extends Change.Adding {
 
     @Parameters(
         index = "0",
@@ -83,108 +80,18 @@ public final class RuleCommand {
     private Optional<String> wantedName;
 
     @Override
-    void draft(Rows rows, Draft draft) {
-      if (from.isPresent() && to.isPresent()) {
-        throw CommandFailure.invalid(
-            "give --from or --to, because " + target + " is the other end");
-      }
-      var port = port(rows, target);
-      var network = Network.read(rows, port.map(Port::network).orElse(target));
-      var peer = to.or(() -> from).orElse(ANY);
-      var name = wantedName.orElseGet(this::defaultName);
-      Mark.RULE.checkName(name);
-      if (!rows.marked(Acl.class, Mark.RULE, name).isEmpty()) {
-        throw CommandFailure.refused(
-            "the rule " + name + " exists already; give a different rule another --name");
-      }
-      var ids =
-          new TreeMap<>(
-              Map.of(Mark.RULE.key(), name, Mark.NETWORK.key(), network.name(), Rule.PEER, peer));
-      port.ifPresent(own -> ids.put(Mark.PORT.key(), own.name()));
-      var selector = port.map(own -> '"' + own.ifaceId() + '"').orElse("@" + Network.group(target));
-      var rule = new Rule(verdict, protocol, ports, to.isPresent());
-      var acls =
-          peer.equals(ANY)
-              ? List.of(rule.acl(selector, Optional.empty()))
-              : subnets(rows, network, peer).stream()
-                  .map(subnet -> rule.acl(selector, Optional.of(subnet)))
-                  .toList();
-      acls.forEach(
-          acl ->
-              draft.create(acl.setName(name).addSwitches(network.uuid()).putAllExternalIds(ids)));
-      draft.note("the rule is called " + name);
-      if (verdict == Rule.Verdict.ALLOW
-          && !isRestricted(rows, network, acls.get(0).getDirection())) {
-        draft.note(
-            "other connections pass too, until you run: heddlectl rule add "
-                + target
-                + " deny"
-                + (to.isPresent() ? " --to any" : ""));
-      }
-    }
-
-    private boolean isRestricted(Rows rows, Network network, String direction) {
-      return rows.where(Acl.class, "switches", network.uuid()).stream()
-          .map(Stored::row)
-          .filter(acl -> acl.getExternalIdsOrDefault(Mark.PORT.key(), target).equals(target))
-          .anyMatch(
-              acl -> acl.getDirection().equals(direction) && !acl.getAction().startsWith("allow"));
-    }
-
-    private String defaultName() {
-      var words = new ArrayList<>(List.of(target, verdict.toString(), protocol.toString()));
-      ports.ifPresent(words::add);
-      from.ifPresent(peer -> words.add("from-" + peer));
-      to.ifPresent(peer -> words.add("to-" + peer));
-      var name = String.join("-", words).replaceAll("[^\\w.-]", "_");
-      var hash = "-%08x".formatted(name.hashCode());
-      return name.length() <= NAME_LENGTH
-          ? name
-          : name.substring(0, NAME_LENGTH - hash.length()) + hash;
-    }
-
-    /** Returns the port with this name, or nothing if a network has it. */
-    private static Optional<Port> port(Rows rows, String name) {
-      if (!rows.where(LogicalSwitch.class, "name", name).isEmpty()) {
-        return Optional.empty();
-      }
-      if (rows.marked(LogicalSwitchPort.class, Mark.PORT, name).isEmpty()) {
-        throw CommandFailure.refused(
-            "there is no network or port "
-                + name
-                + "; heddlectl network list and port list show their names");
-      }
-      return Optional.of(Port.read(rows, name));
-    }
-
-    private static List<Subnet> subnets(Rows rows, Network own, String peer) {
-      var subnets =
-          Subnet.parse(peer).map(List::of).orElseGet(() -> named(rows, own, peer)).stream()
-              .filter(
-                  subnet ->
-                      own.gateways().stream()
-                          .anyMatch(gateway -> gateway.isIpv6() == subnet.network().isIpv6()))
-              .toList();
-      if (subnets.isEmpty()) {
-        throw CommandFailure.refused(
-            peer + " and network " + own.name() + " have no IP version in common");
-      }
-      return subnets;
-    }
-
-    private static List<Subnet> named(Rows rows, Network own, String peer) {
-      if (peer.matches(".*[:/].*")) {
-        throw CommandFailure.invalid("\"" + peer + "\" is no address or subnet");
-      }
-      var port = port(rows, peer);
-      var network = Network.read(rows, port.map(Port::network).orElse(peer));
-      if (!network.router().equals(own.router())) {
-        throw CommandFailure.refused(
-            peer + " is behind another router; give the address that it has outside");
-      }
-      return port.map(one -> one.addresses().stream().map(Subnet::of))
-          .orElseGet(() -> network.gateways().stream().map(Gateway::subnet))
-          .toList();
+    void describe(ResourceChange.Builder change, ResourceClient present) {
+      var rule =
+          change
+              .addResourcesBuilder()
+              .getRuleBuilder()
+              .setName(given(wantedName))
+              .setTarget(target)
+              .setVerdict(verdict.name())
+              .setProtocol(protocol.name());
+      ports.ifPresent(rule::setPorts);
+      from.ifPresent(rule::setFrom);
+      to.ifPresent(rule::setTo);
     }
   }
 
@@ -197,10 +104,12 @@ public final class RuleCommand {
     }
 
     @Override
-    Stream<List<String>> lines(Rows rows) {
-      return rows.all(Acl.class).stream()
-          .map(Stored::row)
-          .filter(acl -> acl.containsExternalIds(Mark.RULE.key()))
+    Stream<List<String>> lines(ResourceClient resources) {
+      return resources
+          .list(Resource.newBuilder().setRule(RuleResource.getDefaultInstance()))
+          .stream()
+          .map(Resource::getRule)
+          .flatMap(rule -> rule.getAclsList().stream())
           .sorted(
               Comparator.comparing(Acl::getDirection)
                   .thenComparing(Acl::getPriority)
@@ -218,17 +127,13 @@ public final class RuleCommand {
   }
 
   @Command(name = "remove", description = "Removes a rule.")
-  static final class Remove extends Change {
+  static final class Remove extends Change.Removing {
     @Parameters(paramLabel = "NAME", description = "the name of the rule")
     private String name;
 
     @Override
-    void draft(Rows rows, Draft draft) {
-      var acls = rows.marked(Acl.class, Mark.RULE, name);
-      if (acls.isEmpty()) {
-        throw rows.absent(Acl.class, Mark.RULE, name);
-      }
-      acls.forEach(draft::delete);
+    void describe(ResourceChange.Builder change, ResourceClient present) {
+      change.addResourcesBuilder().getRuleBuilder().setName(name);
     }
   }
 }

@@ -59,6 +59,19 @@ class RecoveryTest {
   }
 
   @Test
+  void theSetUpCanBeRepeatedForTheSameMember() throws Exception {
+    var create = "create " + folder("old").members().get("m1");
+    heddle(1, "old", create, "--may-exist");
+    heddle(0, "old", create + " --discard-data --may-exist", "is a member already");
+    heddle(1, "old", create + " --name m2 --may-exist", "another member: m1");
+    heddle(1, "old", "create 127.0.0.82 --may-exist", "another member: m1");
+    var join = "join --may-exist m1/" + "0".repeat(32) + "/";
+    heddle(0, "old", join + folder("old").fingerprint() + "@127.0.0.81:1", "is a member already");
+    heddle(1, "old", join + "0".repeat(64) + "@127.0.0.81:1", "another cluster");
+    assertEquals(List.of("web"), networks(commit("old")));
+  }
+
+  @Test
   void aMemberKeepsItsRowsAlsoIfTheCommandIsRepeated() throws Exception {
     heddle(0, "old", "recover", "rows of revision 2");
     heddle(0, "old", "recover", "only member");
@@ -178,14 +191,16 @@ class RecoveryTest {
     assertEquals(List.of("web"), networks(commit("old")));
   }
 
-  /** "@" stands for the test's folder. */
+  /** A leading "@" stands for the test's folder. */
   private void heddle(int status, String machine, String line, String expected) throws IOException {
     if (folder(machine).exists()) {
       folder(machine).noteApiPort(freePort());
     }
     var text = new StringWriter();
     var out = new PrintWriter(text, true);
-    var words = Stream.of(line.split(" ", -1)).map(word -> word.replace("@", top + "/"));
+    var words =
+        Stream.of(line.split(" ", -1))
+            .map(word -> word.startsWith("@") ? top + "/" + word.substring(1) : word);
     assertEquals(
         status,
         MemberSetup.run(top.resolve(machine), out, out, words.toArray(String[]::new)),

@@ -1,4 +1,4 @@
-package io.heddle.northbound.client.everyday;
+package io.heddle.northbound.resource;
 
 import io.heddle.model.net.AddressText;
 import io.heddle.northbound.command.CommandFailure;
@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
  * The keys of {@code external_ids} by which the commands find their rows again. The value is the
  * name of the network, port or other thing that the row belongs to.
  */
-enum Mark {
+public enum Mark {
   UPLINK,
   ROUTER,
   NETWORK,
@@ -22,7 +22,7 @@ enum Mark {
    */
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][\\w.-]{0,62}");
 
-  String key() {
+  public String key() {
     return "heddle-" + this;
   }
 

@@ -1,10 +1,9 @@
-package io.heddle.northbound.client.everyday;
+package io.heddle.northbound.resource;
 
 import io.heddle.model.net.Address;
-import io.heddle.model.net.AddressText;
+import io.heddle.model.schema.SelectedRows;
 import io.heddle.northbound.command.CommandFailure;
 import io.heddle.v1.LogicalSwitchPort;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -28,13 +27,15 @@ record Port(Stored<LogicalSwitchPort> stored) {
   }
 
   Optional<Address> mac() {
-    return values().stream()
-        .flatMap(value -> AddressText.mac(value.split(" ", 2)[0]).stream())
+    return SelectedRows.addresses(stored.row())
+        .filter(one -> !one.isIpv4() && !one.isIpv6())
         .findFirst();
   }
 
   List<Address> addresses() {
-    return Addresses.in(values());
+    return SelectedRows.addresses(stored.row())
+        .filter(one -> one.isIpv4() || one.isIpv6())
+        .toList();
   }
 
   /** Returns an address that the caller needs. */
@@ -48,12 +49,5 @@ record Port(Stored<LogicalSwitchPort> stored) {
 
   boolean lacksIpv4() {
     return Addresses.ofVersion(addresses(), false).isEmpty();
-  }
-
-  private List<String> values() {
-    var values = new ArrayList<>(stored.row().getAddressesList());
-    values.add(stored.row().getDynamicAddresses());
-    values.add(stored.row().getOptionsOrDefault("virtual-ip", ""));
-    return values;
   }
 }

@@ -1,4 +1,4 @@
-package io.heddle.northbound.client.everyday;
+package io.heddle.northbound.resource;
 
 import io.heddle.model.net.Subnet;
 import io.heddle.northbound.command.CommandFailure;

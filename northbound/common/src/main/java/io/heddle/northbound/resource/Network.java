@@ -1,4 +1,4 @@
-package io.heddle.northbound.client.everyday;
+package io.heddle.northbound.resource;
 
 import io.heddle.v1.LoadBalancer;
 import io.heddle.v1.LogicalRouterPort;
@@ -29,7 +29,7 @@ record Network(String name, String uuid, String router, List<Gateway> gateways) 
   }
 
   List<Stored<LogicalSwitchPort>> ports(Rows rows) {
-    return rows.where(LogicalSwitchPort.class, "logical_switch", uuid);
+    return rows.unrecorded().where(LogicalSwitchPort.class, "logical_switch", uuid);
   }
 
   AddressBook book(Rows rows, List<Stored<LogicalSwitchPort>> ports) {
@@ -37,7 +37,8 @@ record Network(String name, String uuid, String router, List<Gateway> gateways) 
         new AddressBook(
             "network " + name,
             gateways.stream().map(gateway -> Range.hosts(gateway.subnet())).toList(),
-            gateways);
+            gateways,
+            address -> rows.reserve(uuid, address));
     book.addPorts(ports);
     book.addServices(rows.marked(LoadBalancer.class, Mark.ROUTER, router));
     return book;

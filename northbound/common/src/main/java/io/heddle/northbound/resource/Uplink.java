@@ -1,4 +1,4 @@
-package io.heddle.northbound.client.everyday;
+package io.heddle.northbound.resource;
 
 import io.heddle.northbound.command.CommandFailure;
 import io.heddle.v1.LoadBalancer;
@@ -31,8 +31,16 @@ record Uplink(String name, String uuid, List<Gateway> gateways, List<Range> pool
 
   /** Also counts the rows of other clients. */
   AddressBook book(Rows rows) {
-    var book = new AddressBook("uplink " + name, pool, gateways);
-    book.addPorts(rows.where(LogicalSwitchPort.class, "logical_switch", uuid));
+    var book =
+        new AddressBook(
+            "uplink " + name,
+            pool,
+            gateways,
+            address -> {
+              rows.reserve(uuid, address);
+              rows.reserve(address);
+            });
+    book.addPorts(rows.unrecorded().where(LogicalSwitchPort.class, "logical_switch", uuid));
     for (var port : rows.all(LogicalRouterPort.class)) {
       book.add(port.row().getNetworksList(), "router port " + port.row().getName());
     }

@@ -1,4 +1,4 @@
-package io.heddle.northbound.client.everyday;
+package io.heddle.northbound.resource;
 
 import io.heddle.northbound.command.CommandFailure;
 import io.heddle.v1.Acl;

@@ -1,4 +1,4 @@
-package io.heddle.northbound.client.everyday;
+package io.heddle.northbound.resource;
 
 import io.heddle.model.net.Address;
 import io.heddle.northbound.command.CommandFailure;
@@ -14,12 +14,13 @@ import java.util.stream.Stream;
  * @param router its name
  */
 record Backends(String router, List<Backend> all) {
-  static final String HELP =
-      "a port, such as vm1, or vm1:8080 for another number than the service's";
 
   record Backend(Port port, Optional<Integer> number) {}
 
   static Backends read(Rows rows, List<String> words) {
+    if (words.isEmpty()) {
+      throw CommandFailure.invalid("a service needs backends");
+    }
     var all = new ArrayList<Backend>();
     for (var word : words) {
       var parts = word.split(":", 2);

@@ -1,27 +1,64 @@
-package io.heddle.northbound.client.everyday;
+package io.heddle.northbound.resource;
 
 import com.google.protobuf.Message;
+import io.heddle.model.net.Address;
 import io.heddle.model.net.SimilarNames;
+import io.heddle.model.schema.DerivedIndexes;
+import io.heddle.model.schema.Row;
 import io.heddle.model.schema.Schema;
-import io.heddle.northbound.client.connection.HeddleClient;
-import io.heddle.northbound.client.text.RowText;
+import io.heddle.model.schema.SelectedRows;
+import io.heddle.model.state.Snapshot;
 import io.heddle.northbound.command.CommandFailure;
-import io.heddle.v1.api.Filter;
-import io.heddle.v1.api.ListHistoryRequest;
+import io.heddle.v1.LoadBalancer;
+import io.heddle.v1.LogicalRouterPort;
+import io.heddle.v1.LogicalSwitchPort;
+import io.heddle.v1.Nat;
+import io.heddle.v1.UnchangedRows;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
 
-/** Reads the controller's rows by their classes. */
-record Rows(HeddleClient client) {
-  <T extends Message> List<Stored<T>> all(Class<T> type) {
-    return list(type, List.of());
+/** Reads rows by their classes, and records what a change depends on. */
+record Rows(Snapshot snapshot, Set<UnchangedRows> read) {
+  private static final Comparator<Row> BY_NAME =
+      Comparator.comparing(Row::name).thenComparing(Row::uuid);
+
+  Rows(Snapshot snapshot) {
+    this(snapshot, new LinkedHashSet<>());
   }
 
-  /** Returns the rows with this value. The field is written as for a {@link Filter}. */
+  /** The same rows, for reads that other clients may change meanwhile. */
+  Rows unrecorded() {
+    return new Rows(snapshot);
+  }
+
+  /** Not recorded. */
+  <T extends Message> List<Stored<T>> all(Class<T> type) {
+    return sorted(type, snapshot.rows(type).values());
+  }
+
+  /** Returns the rows with this value. The field is written as for {@link UnchangedRows}. */
   <T extends Message> List<Stored<T>> where(Class<T> type, String field, String value) {
-    // An empty filter would select all rows without the field.
-    return value.isEmpty()
-        ? List.of()
-        : list(type, List.of(Filter.newBuilder().setField(field).setValue(value).build()));
+    var selection = selection(type, field, value).build();
+    read.add(selection);
+    return sorted(type, SelectedRows.of(selection, snapshot).orElseThrow());
+  }
+
+  /** Records that no other port of a switch may get an address meanwhile. */
+  void reserve(String logicalSwitch, Address address) {
+    read.add(
+        selection(LogicalSwitchPort.class, "logical_switch", logicalSwitch)
+            .setAddress(address.toString())
+            .build());
+  }
+
+  /** The same for the addresses of routers and services. */
+  void reserve(Address address) {
+    Stream.of(LogicalRouterPort.class, Nat.class, LoadBalancer.class)
+        .forEach(type -> where(type, DerivedIndexes.ADDRESS, address.toString()));
   }
 
   <T extends Message> List<Stored<T>> marked(Class<T> type, Mark mark, String name) {
@@ -75,16 +112,14 @@ record Rows(HeddleClient client) {
     }
   }
 
-  /** Returns the last revision that changed the configuration. */
-  long configuration() {
-    var history = client.history(ListHistoryRequest.newBuilder().setLimit(1).build());
-    long listed = history.getCommitsCount() > 0 ? history.getCommits(0).getRevision() : 0;
-    return Math.max(listed, history.getCompleteAfter());
+  private static UnchangedRows.Builder selection(Class<?> type, String field, String value) {
+    return UnchangedRows.newBuilder().setKind(type.getSimpleName()).setField(field).setValue(value);
   }
 
-  private <T extends Message> List<Stored<T>> list(Class<T> type, List<Filter> filters) {
-    return client.list(type.getSimpleName(), filters).stream()
-        .map(row -> new Stored<>(row.getUuid(), type.cast(RowText.value(row))))
+  private static <T extends Message> List<Stored<T>> sorted(Class<T> type, Collection<Row> rows) {
+    return rows.stream()
+        .sorted(BY_NAME)
+        .map(row -> new Stored<>(row.uuid().toString(), row.as(type)))
         .toList();
   }
 }

@@ -1,4 +1,4 @@
-package io.heddle.northbound.client.everyday;
+package io.heddle.northbound.resource;
 
 import io.heddle.model.net.Address;
 import io.heddle.model.net.Subnet;
@@ -23,6 +23,9 @@ record Gateway(Address address, Subnet subnet) {
 
   /** Parses at most one subnet of each IP version, and returns IPv4 first. */
   static List<Gateway> parse(List<String> texts) {
+    if (texts.isEmpty()) {
+      throw CommandFailure.invalid("give a subnet such as 10.0.1.0/24 or fd00:1::/64");
+    }
     var all =
         texts.stream().map(Gateway::parse).sorted(Comparator.comparing(Gateway::subnet)).toList();
     if (all.stream().map(Gateway::isIpv6).distinct().count() < all.size()) {

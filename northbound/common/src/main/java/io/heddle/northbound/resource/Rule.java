@@ -1,4 +1,4 @@
-package io.heddle.northbound.client.everyday;
+package io.heddle.northbound.resource;
 
 import io.heddle.model.net.Subnet;
 import io.heddle.northbound.command.CommandFailure;
@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Translates a rule into ACLs. Users give no priorities: the more specific rule wins.
@@ -15,7 +16,7 @@ import java.util.stream.Collectors;
  * @param ports destination ports, such as "80,8000-8099"
  * @param outgoing whether it is about connections that VMs open
  */
-record Rule(Verdict verdict, Protocol protocol, Optional<String> ports, boolean outgoing) {
+public record Rule(Verdict verdict, Protocol protocol, Optional<String> ports, boolean outgoing) {
   /** The key of external_ids for the other end, as the user wrote it. */
   static final String PEER = "heddle-peer";
 
@@ -23,7 +24,7 @@ record Rule(Verdict verdict, Protocol protocol, Optional<String> ports, boolean 
   private static final int DHCP_PRIORITY = 4000;
 
   /** Of otherwise equal rules, the one with the highest rank wins. */
-  enum Verdict {
+  public enum Verdict {
     ALLOW("allow-related", 0),
     REJECT("reject", 1),
     DENY("drop", 2);
@@ -42,7 +43,7 @@ record Rule(Verdict verdict, Protocol protocol, Optional<String> ports, boolean 
     }
   }
 
-  enum Protocol {
+  public enum Protocol {
     ALL,
     TCP,
     UDP,
@@ -103,6 +104,27 @@ record Rule(Verdict verdict, Protocol protocol, Optional<String> ports, boolean 
         .setPriority(LOWEST_PRIORITY + rank)
         .setMatch(String.join(" && ", match))
         .setAction(verdict.action);
+  }
+
+  /** The inverse of {@link #acl}. Empty if another client has changed the ACL beyond that. */
+  static Optional<Rule> of(Acl acl) {
+    var last = acl.getMatch().replaceFirst(".* && ", "");
+    var numbers =
+        last.replaceAll(" <= \\w+.dst <= ", "-")
+            .replaceAll("\\w+.dst == |[()]", "")
+            .replace(" || ", ",");
+    var ports = Optional.of(numbers).filter(text -> text.matches("[\\d,-]+"));
+    var protocol =
+        Stream.of(Protocol.values())
+            .filter(one -> one == Protocol.ALL ? last.equals("ip") : last.contains(one.toString()))
+            .findFirst();
+    return Stream.of(Verdict.values())
+        .filter(one -> one.action.equals(acl.getAction()))
+        .findFirst()
+        .flatMap(
+            verdict ->
+                protocol.map(
+                    own -> new Rule(verdict, own, ports, acl.getDirection().equals("from-lport"))));
   }
 
   /** Outgoing rules see the back end, so that a service's address does not bypass them. */

@@ -1,4 +1,4 @@
-package io.heddle.northbound.client.everyday;
+package io.heddle.northbound.resource;
 
 import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Reads, chooses and prints addresses. */
-final class Addresses {
+public final class Addresses {
   private static final long LOCAL_MAC = 0x0200_0000_0000L;
 
   private Addresses() {}
@@ -22,7 +22,7 @@ final class Addresses {
         .orElseThrow(() -> CommandFailure.invalid("\"" + text + "\" is not an IP address"));
   }
 
-  static int portNumber(String text) {
+  public static int portNumber(String text) {
     if (!text.matches("[1-9][0-9]{0,4}") || Integer.parseInt(text) > 0xffff) {
       throw CommandFailure.invalid("\"" + text + "\" is no port number from 1 to 65535");
     }
@@ -56,5 +56,9 @@ final class Addresses {
 
   static String text(Collection<?> values) {
     return values.stream().map(Object::toString).collect(Collectors.joining(" "));
+  }
+
+  static List<String> texts(Collection<?> values) {
+    return values.stream().map(Object::toString).toList();
   }
 }

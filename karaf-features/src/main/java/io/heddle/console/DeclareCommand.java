@@ -1,0 +1,62 @@
+package io.heddle.console;
+
+import io.heddle.northbound.command.CommandFiles;
+import io.heddle.v1.ResourceChange;
+import io.heddle.v1.ResourceChange.Action;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.apache.karaf.shell.api.action.Argument;
+import org.apache.karaf.shell.api.action.Command;
+import org.apache.karaf.shell.api.action.Completion;
+import org.apache.karaf.shell.api.action.Option;
+import org.apache.karaf.shell.api.action.lifecycle.Service;
+import org.apache.karaf.shell.api.console.Session;
+import org.apache.karaf.shell.support.completers.FileCompleter;
+
+/** {@code heddle:declare}. */
+@Service
+@Command(
+    scope = "heddle",
+    name = "declare",
+    description = "Adds or changes the networks, ports and other resources of a file")
+public final class DeclareCommand extends HeddleCommand {
+  @Argument(
+      name = "file",
+      description = "A JSON or YAML file on the controller's machine",
+      required = true)
+  @Completion(FileCompleter.class)
+  private String file;
+
+  @Argument(
+      index = 1,
+      name = "options",
+      description = "Options may also follow the file",
+      multiValued = true)
+  private List<String> trailing = List.of();
+
+  @Option(name = "--absent", description = "Remove them instead")
+  private boolean absent;
+
+  @Option(name = "--plan", description = "Show what would change, and change nothing")
+  private boolean plan;
+
+  @Override
+  List<String> trailing() {
+    return trailing;
+  }
+
+  @Override
+  void run(Session session) {
+    var change =
+        ResourceChange.newBuilder()
+            .setAction(absent ? Action.DELETE_IF_PRESENT : Action.CREATE_OR_UPDATE)
+            .addAllResources(CommandFiles.resources(Optional.of(Path.of(file))))
+            .build();
+    if (!plan) {
+      changes().change(change, Optional.empty());
+    } else if (changes().planChange(change).isRefused()) {
+      throw new IllegalArgumentException("A guard would refuse the commit.");
+    }
+  }
+}

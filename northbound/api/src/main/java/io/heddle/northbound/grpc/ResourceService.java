@@ -1,0 +1,160 @@
+package io.heddle.northbound.grpc;
+
+import com.google.rpc.Code;
+import io.grpc.Context;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.StreamObserver;
+import io.heddle.model.state.Snapshot;
+import io.heddle.model.store.Store;
+import io.heddle.northbound.command.CommandFailure;
+import io.heddle.northbound.resource.ResourceCommit;
+import io.heddle.northbound.resource.Resources;
+import io.heddle.runtime.BackgroundTasks;
+import io.heddle.v1.ChangePlan;
+import io.heddle.v1.Resource;
+import io.heddle.v1.ResourceChange;
+import io.heddle.v1.ResourceList;
+import io.heddle.v1.ResourceResult;
+import io.heddle.v1.Transaction;
+import io.heddle.v1.api.PlanRequest;
+import io.heddle.v1.api.PlanResponse;
+import io.heddle.v1.api.ResourcesGrpc;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** The service {@code heddle.v1.Resources}. */
+final class ResourceService extends ResourcesGrpc.ResourcesImplBase {
+  private static final long IDLE_SECONDS = 10;
+
+  private final Store store;
+  private final CommitRequests commits;
+  private final ChangeRequests changes;
+  private final Executor threads;
+  private final GrpcErrors refusals;
+
+  /** One change at a time, because simultaneous ones would choose the same addresses. */
+  private final Executor changing;
+
+  ResourceService(
+      Store store,
+      CommitRequests commits,
+      ChangeRequests changes,
+      Executor threads,
+      ApiLimits limits,
+      GrpcErrors refusals) {
+    this.store = store;
+    this.commits = commits;
+    this.changes = changes;
+    this.threads = threads;
+    this.refusals = refusals;
+    this.changing =
+        new ThreadPoolExecutor(
+            0,
+            1,
+            IDLE_SECONDS,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(limits.commits()),
+            BackgroundTasks.daemon("grpc-resources"),
+            (task, pool) -> {
+              throw GrpcErrors.busy("commits", limits.commits());
+            });
+  }
+
+  @Override
+  public void changeResources(ResourceChange change, StreamObserver<ResourceResult> client) {
+    var caller = Caller.current();
+    var call = Context.current();
+    Supplier<ResourceResult> work =
+        () ->
+            ResourceCommit.run(
+                change,
+                () -> fresh(call),
+                UUID::randomUUID,
+                transaction -> commits.submit(transaction, caller, call).join(),
+                refused -> refusals.of(refused, Transaction.getDefaultInstance()));
+    answer(client, Code.FAILED_PRECONDITION, () -> CompletableFuture.supplyAsync(work, changing));
+  }
+
+  private Snapshot fresh(Context call) {
+    if (call.isCancelled()) {
+      throw new CancellationException();
+    }
+    return store.fresh().join();
+  }
+
+  @Override
+  public void planResources(ResourceChange change, StreamObserver<ChangePlan> client) {
+    var caller = Caller.current();
+    var call = Context.current();
+    answer(
+        client,
+        Code.FAILED_PRECONDITION,
+        () ->
+            read(rows -> ResourceCommit.of(change, rows, UUID::randomUUID).planned())
+                .thenCompose(
+                    planned ->
+                        changes.plan(
+                            PlanRequest.newBuilder().setTransaction(planned).build(),
+                            caller,
+                            call::isCancelled))
+                .thenApply(PlanResponse::getPlan));
+  }
+
+  @Override
+  public void getResource(Resource wanted, StreamObserver<Resource> client) {
+    answer(client, Code.NOT_FOUND, () -> read(rows -> Resources.get(wanted, rows)));
+  }
+
+  @Override
+  public void listResources(Resource selection, StreamObserver<ResourceList> client) {
+    answer(
+        client,
+        Code.FAILED_PRECONDITION,
+        () ->
+            read(
+                rows ->
+                    ResourceList.newBuilder()
+                        .addAllResources(Resources.list(selection, rows))
+                        .build()));
+  }
+
+  private <T> CompletableFuture<T> read(Function<Snapshot, T> reading) {
+    return store.fresh().thenApplyAsync(reading, threads);
+  }
+
+  /**
+   * @param refused the code if the present rows do not allow the request
+   */
+  private static <T> void answer(
+      StreamObserver<T> client, Code refused, Supplier<CompletableFuture<T>> work) {
+    UnaryCalls.answerLater(
+        client,
+        () ->
+            work.get()
+                .exceptionally(
+                    failure -> {
+                      throw error(failure, refused);
+                    }));
+  }
+
+  private static StatusRuntimeException error(Throwable failure, Code refused) {
+    if (failure.getCause() instanceof CommandFailure fault) {
+      return GrpcErrors.withInfo(
+          fault.isRefused() ? refused : Code.INVALID_ARGUMENT,
+          fault.getMessage(),
+          "RESOURCE",
+          Map.of());
+    }
+    return failure.getCause() instanceof CancellationException
+        ? GrpcErrors.plain(Code.CANCELLED, "the client has cancelled the call")
+        : CommitRequests.failed(failure);
+  }
+}

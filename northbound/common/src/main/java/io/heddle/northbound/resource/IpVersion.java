@@ -1,0 +1,7 @@
+package io.heddle.northbound.resource;
+
+/** An IP version that leaves without NAT. */
+public enum IpVersion {
+  IPV4,
+  IPV6
+}

@@ -1,0 +1,67 @@
+package io.heddle.northbound.resource;
+
+import io.heddle.model.host.Mtu;
+import io.heddle.model.net.Address;
+import io.heddle.northbound.command.CommandFailure;
+import io.heddle.v1.DhcpOptions;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What the VMs of a network learn by DHCP.
+ *
+ * @param servers the name servers
+ */
+record Leases(List<Address> servers, int mtu) {
+  /** That of Geneve over IPv4 and Ethernet, until hosts report theirs. */
+  private static final int USUAL_MTU = 1442;
+
+  private static final Duration LEASE = Duration.ofDays(1);
+
+  static List<Address> servers(List<String> dns, List<Gateway> gateways) {
+    var servers = dns.stream().filter(text -> !text.isEmpty()).map(Addresses::parse).toList();
+    for (var server : servers) {
+      if (gateways.stream().noneMatch(gateway -> gateway.isIpv6() == server.isIpv6())) {
+        throw CommandFailure.invalid(
+            "--dns " + server + " needs an " + Addresses.version(server.isIpv6()) + " subnet");
+      }
+    }
+    return servers;
+  }
+
+  static int size(Optional<Integer> mtu, Rows rows, List<Gateway> gateways) {
+    int carried = Mtu.carried(rows.snapshot()).orElse(0);
+    int size = mtu.orElse(carried == 0 ? USUAL_MTU : Math.min(carried, Mtu.USUAL_UNDERLAY));
+    int least = gateways.stream().anyMatch(Gateway::isIpv6) ? Mtu.LEAST_IPV6 : Mtu.LEAST_IPV4;
+    int most = carried == 0 ? Mtu.LARGEST : carried;
+    if (size < least || size > most) {
+      throw CommandFailure.refused(
+          "the MTU %d does not fit: the network needs at least %d bytes, and tunnels carry at most %d"
+              .formatted(size, least, most));
+    }
+    return size;
+  }
+
+  DhcpOptions.Builder create(Gateway gateway, String mac) {
+    var row = update(DhcpOptions.newBuilder().setCidr(gateway.subnet().toString()));
+    var address = gateway.address().toString();
+    return gateway.isIpv6()
+        ? row.putOptions("server_id", mac)
+        : row.putOptions("server_id", address)
+            .putOptions("server_mac", mac)
+            .putOptions("router", address)
+            .putOptions("lease_time", String.valueOf(LEASE.toSeconds()));
+  }
+
+  DhcpOptions.Builder update(DhcpOptions.Builder row) {
+    boolean ipv6 = row.getCidr().contains(":");
+    var own = Addresses.texts(servers.stream().filter(server -> server.isIpv6() == ipv6).toList());
+    if (!ipv6 && mtu != 0) {
+      row.putOptions("mtu", String.valueOf(mtu));
+    }
+    return own.isEmpty()
+        ? row.removeOptions("dns_server")
+        : row.putOptions("dns_server", "{" + String.join(",", own) + "}");
+  }
+}

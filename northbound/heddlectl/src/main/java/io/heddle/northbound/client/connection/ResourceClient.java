@@ -1,0 +1,69 @@
+package io.heddle.northbound.client.connection;
+
+import com.google.rpc.ErrorInfo;
+import io.grpc.StatusRuntimeException;
+import io.grpc.protobuf.StatusProto;
+import io.heddle.northbound.command.CommandFailure;
+import io.heddle.runtime.Timings;
+import io.heddle.v1.ChangePlan;
+import io.heddle.v1.Resource;
+import io.heddle.v1.ResourceChange;
+import io.heddle.v1.ResourceResult;
+import io.heddle.v1.api.ResourcesGrpc;
+import java.time.Duration;
+import java.util.List;
+import java.util.UUID;
+import java.util.function.Function;
+
+/** Calls the service {@code heddle.v1.Resources}. Its own refusals are {@link CommandFailure}s. */
+public final class ResourceClient {
+  private final Servers servers;
+
+  ResourceClient(Servers servers) {
+    this.servers = servers;
+  }
+
+  /** Commits exactly once, even if the request has to be sent several times. */
+  public ResourceResult change(ResourceChange change) {
+    var once =
+        change.getRequestId().isEmpty()
+            ? change.toBuilder().setRequestId(UUID.randomUUID().toString()).build()
+            : change;
+    return HeddleClient.repeating(() -> ask(Timings.CALL, api -> api.changeResources(once)));
+  }
+
+  public ChangePlan plan(ResourceChange change) {
+    return ask(HeddleClient.PLAN_TIME, api -> api.planResources(change));
+  }
+
+  public Resource get(Resource.Builder wanted) {
+    return ask(Timings.CALL, api -> api.getResource(wanted.build()));
+  }
+
+  public List<Resource> list(Resource.Builder selection) {
+    return ask(Timings.CALL, api -> api.listResources(selection.build())).getResourcesList();
+  }
+
+  private <T> T ask(Duration within, Function<ResourcesGrpc.ResourcesBlockingStub, T> call) {
+    try {
+      return servers.ask(
+          channel -> call.apply(ResourcesGrpc.newBlockingStub(channel).withDeadlineAfter(within)));
+    } catch (StatusRuntimeException failure) {
+      throw explained(failure);
+    }
+  }
+
+  private static RuntimeException explained(StatusRuntimeException failure) {
+    var status = StatusProto.fromStatusAndTrailers(failure.getStatus(), failure.getTrailers());
+    boolean own = status.getDetailsList().stream().anyMatch(detail -> detail.is(ErrorInfo.class));
+    return switch (failure.getStatus().getCode()) {
+      case UNIMPLEMENTED ->
+          CommandFailure.refused(
+              "this member is older than heddlectl; use its own heddlectl, or an upgraded member");
+      case INVALID_ARGUMENT -> own ? CommandFailure.invalid(status.getMessage()) : failure;
+      case FAILED_PRECONDITION, NOT_FOUND ->
+          own ? CommandFailure.refused(status.getMessage()) : failure;
+      default -> failure;
+    };
+  }
+}
