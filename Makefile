@@ -37,9 +37,10 @@ migration: ## move a network from OVN to three members with TLS and back under t
 	@$(if $(DISTRIBUTION),,it/tools/build)
 	@it/migration/migration $(if $(filter-out 0,$(ONCE)),--once)
 
-production: build ## follow docs/production.md with the package on bare Debian 12 and 13; DEBIAN=13 takes one
-	@it/setup test
-	@package=$$(it/packaging/package) && for release in $(or $(DEBIAN),12 13); do it/production/production $$release "$$package" || exit; done
+production: build ## follow docs/production.md and ansible.md with the package on bare Debian 12 and 13; DEBIAN=13 takes one
+	@it/setup test ansible
+	@package=$$(it/packaging/package) && for release in $(or $(DEBIAN),12 13); do \
+	  it/production/production $$release "$$package" && it/production/ansible $$release "$$package" || exit; done
 
 simulate: ## further seeds of the cluster's simulation; SEEDS=20000 sets their number, SEED the first one, THREADS the cores; STORE=1 simulates the Raft store
 	@it/setup build
@@ -67,7 +68,7 @@ build: ## the distribution, unpacked in .run/heddle
 	@it/setup build
 	@it/tools/build
 
-package: build ## the Debian package, in distribution/target
+package: build ## the Debian packages, in distribution/target
 	@it/setup package
 	@it/packaging/package
 

@@ -1,0 +1,8 @@
+namespace: heddle
+name: cluster
+version: 0.4.0-dev
+readme: README.md
+authors: [The Heddle authors]
+description: Installs and upgrades Heddle, joins hosts, and declares networks
+license: [Apache-2.0]
+tags: [networking]

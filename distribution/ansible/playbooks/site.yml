@@ -1,0 +1,22 @@
+- name: Members
+  hosts: heddle_members
+  become: true
+  gather_facts: false
+  serial: 1
+  any_errors_fatal: true
+  tags: members
+  roles: [heddle.cluster.member]
+
+- name: Hosts
+  hosts: heddle_hosts
+  become: true
+  gather_facts: false
+  tags: hosts
+  roles: [heddle.cluster.host]
+
+- name: Networks
+  hosts: "{{ heddle_member | default('heddle_members[0]') }}"
+  become: true
+  gather_facts: false
+  tags: networks
+  roles: [heddle.cluster.resources]

@@ -1,0 +1,4 @@
+heddle_host_name: "{{ inventory_hostname }}"
+heddle_member: "{{ groups.heddle_members[0] }}"
+heddle_update_cache: true
+heddle_external_ids: {}

@@ -1,0 +1,2 @@
+heddle_resources: []
+heddle_absent_resources: []

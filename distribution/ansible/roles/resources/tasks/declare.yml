@@ -1,0 +1,20 @@
+- name: Plan
+  ansible.builtin.command:
+    cmd: "{{ item.command }} --plan"
+    stdin: "{{ item.resources | to_json }}"
+  check_mode: false
+  register: heddle_plan
+  changed_when: heddle_plan.rc == 7
+  failed_when: heddle_plan.rc not in [0, 7]
+
+- name: Show the plan
+  ansible.builtin.debug:
+    var: heddle_plan.stdout_lines
+  when: heddle_plan.rc == 7
+
+- name: Commit
+  ansible.builtin.command:
+    cmd: "{{ item.command }}"
+    stdin: "{{ item.resources | to_json }}"
+  changed_when: true
+  when: heddle_plan.rc == 7
