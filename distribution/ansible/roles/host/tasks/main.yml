@@ -9,7 +9,7 @@
     set -e
     found=$(ovs-vsctl --timeout=60 --bare --columns=_uuid find Open_vSwitch {{ setting }})
     if [ -z "$found" ]; then
-      ovs-vsctl --timeout=60 {{ '--dry-run' if ansible_check_mode else '' }} set Open_vSwitch . {{ setting }}
+      {{ ansible_check_mode | lower }} || ovs-vsctl --timeout=60 set Open_vSwitch . {{ setting }}
       echo changed
     fi
   vars:
