@@ -217,7 +217,9 @@ final class Simulation {
 
   /** Also a transaction that changes nothing is too much. */
   private void rest() {
-    time.runFor(MOVING);
+    int hosts = cluster.hosts().size();
+    int furtherRounds = (hosts - 1) / Threshold.MOVED_HOSTS.of(hosts);
+    time.runFor(MOVING.plus(ChassisDivider.Pace.DEFAULT.pause().multipliedBy(furtherRounds)));
     int entries = cluster.log().size();
     time.runFor(QUIET);
     if (cluster.log().size() > entries) {
