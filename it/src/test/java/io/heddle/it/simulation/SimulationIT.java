@@ -52,7 +52,6 @@ class SimulationIT {
                                 setup,
                                 cluster -> cluster.log().hide(NbGlobal.class, "Announcer"))));
     var first = failure.getMessage().lines().findFirst().orElseThrow();
-    System.out.println(first);
     assertTrue(first.matches(".*only old members have \\[hv. sends .*"), first);
   }
 }
