@@ -64,6 +64,13 @@ public record Checkpoint(
 
   /** Writes the checkpoint and returns the file's size in bytes. */
   public long write(Path folder) throws IOException {
+    long size = prepare(folder);
+    publish(folder);
+    return size;
+  }
+
+  /** The slow part of {@link #write}. */
+  long prepare(Path folder) throws IOException {
     var next = folder.resolve(FILE + ".new");
     var crc = new CRC32C();
     try (var out =
@@ -80,9 +87,11 @@ public record Checkpoint(
       }
       out.writeLong(crc.getValue());
     }
-    long size = Files.size(next);
-    Files.move(next, folder.resolve(FILE), StandardCopyOption.ATOMIC_MOVE);
-    return size;
+    return Files.size(next);
+  }
+
+  static void publish(Path folder) throws IOException {
+    Files.move(folder.resolve(FILE + ".new"), folder.resolve(FILE), StandardCopyOption.ATOMIC_MOVE);
   }
 
   /** The checkpoint in the folder, or {@link #NOTHING}. */

@@ -34,6 +34,9 @@ public final class Checkpoints implements AutoCloseable {
   private boolean writing;
   private boolean closed;
 
+  /** The store has given up its folder, which another one may use by now. */
+  private volatile boolean abandoned;
+
   /**
    * @param start the state to which log entries are applied from now on
    */
@@ -73,7 +76,10 @@ public final class Checkpoints implements AutoCloseable {
   private void write(Checkpoint state) {
     long size = 0;
     try {
-      size = state.write(folder);
+      size = abandoned ? 0 : state.prepare(folder);
+      if (!abandoned) {
+        Checkpoint.publish(folder);
+      }
     } catch (IOException | RuntimeException e) {
       LOG.warn("Cannot write a checkpoint, so the next start applies more of the log", e);
     }
@@ -94,6 +100,7 @@ public final class Checkpoints implements AutoCloseable {
     var written = thread.supply(() -> true);
     thread.finish();
     if (!scheduler.await(written, CLOSING)) {
+      abandoned = true;
       LOG.warn("The last checkpoint takes too long, so the next start applies more of the log");
     }
   }

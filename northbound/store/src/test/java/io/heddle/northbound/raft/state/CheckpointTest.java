@@ -3,6 +3,7 @@ package io.heddle.northbound.raft.state;
 import static io.heddle.northbound.raft.RaftStoreTest.committed;
 import static io.heddle.northbound.raft.RaftStoreTest.put;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -15,6 +16,7 @@ import io.heddle.northbound.raft.cluster.StoreFolder;
 import io.heddle.northbound.raft.settings.RaftLimits;
 import io.heddle.northbound.raft.settings.StoreOpenException;
 import io.heddle.northbound.raft.settings.StoreOpenException.Reason;
+import io.heddle.runtime.VirtualTime;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.Transaction;
 import java.io.ByteArrayOutputStream;
@@ -64,6 +66,20 @@ class CheckpointTest {
       }
       return store.snapshot();
     }
+  }
+
+  @Test
+  void aCheckpointThatOutlastsItsStoreIsNotWritten() throws Exception {
+    three();
+    var time = new VirtualTime(1);
+    var process = time.process();
+    var checkpoints = new Checkpoints(copy, Checkpoint.NOTHING, 1, process);
+    process.pause();
+    checkpoints.applied(Checkpoint.read(raft(data)), 1);
+    checkpoints.close();
+    process.resume();
+    time.runFor(PATIENCE);
+    assertFalse(Files.exists(copy.resolve(Checkpoint.FILE)));
   }
 
   @Test
