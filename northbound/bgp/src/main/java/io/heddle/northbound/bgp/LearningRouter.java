@@ -18,6 +18,7 @@ import io.heddle.northbound.bgp.wire.Path;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
+import io.heddle.v1.StaticRoute;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -40,6 +41,7 @@ import java.util.stream.Stream;
  * @param ports the names of its ports that take the networks of EVPN, if they lead to any
  * @param hindered the states of the ports that routes should avoid, by their names
  * @param watching the names of the ports that watch each neighbour
+ * @param staticDefaults the prefixes of its static default routes
  */
 record LearningRouter(
     UUID uuid,
@@ -48,8 +50,9 @@ record LearningRouter(
     Set<Address> own,
     Set<String> ports,
     Map<String, ExitState> hindered,
-    Map<Address, Set<String>> watching) {
-  /** A router without watched neighbours. */
+    Map<Address, Set<String>> watching,
+    Set<Subnet> staticDefaults) {
+  /** A router without watched neighbours and static routes. */
   LearningRouter(
       UUID uuid,
       String vrf,
@@ -57,7 +60,7 @@ record LearningRouter(
       Set<Address> own,
       Set<String> ports,
       Map<String, ExitState> hindered) {
-    this(uuid, vrf, links, own, ports, hindered, Map.of());
+    this(uuid, vrf, links, own, ports, hindered, Map.of(), Set.of());
   }
 
   /** A network of a port. */
@@ -116,7 +119,8 @@ record LearningRouter(
                 own,
                 names,
                 hindered,
-                WatchedExits.portsByNeighbour(uuid, snapshot)));
+                WatchedExits.portsByNeighbour(uuid, snapshot),
+                staticDefaults(uuid, snapshot)));
   }
 
   /**
@@ -173,6 +177,14 @@ record LearningRouter(
     return watching.getOrDefault(hop, Set.of()).stream()
         .map(port -> hindered.getOrDefault(port, ExitState.WORKING).towards(hop))
         .reduce(ofOffer.towards(hop), BinaryOperator.minBy(Comparator.naturalOrder()));
+  }
+
+  private static Set<Subnet> staticDefaults(UUID router, AllRows snapshot) {
+    return snapshot
+        .values(StaticRoute.class, "logical_router", router.toString())
+        .flatMap(route -> Subnet.parse(route.getIpPrefix()).stream())
+        .filter(prefix -> prefix.length() == 0)
+        .collect(Collectors.toUnmodifiableSet());
   }
 
   private static ExitState state(Row port, AllRows snapshot) {

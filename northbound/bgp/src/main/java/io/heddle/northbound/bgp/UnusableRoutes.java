@@ -10,7 +10,6 @@ import io.heddle.model.problem.Problem;
 import io.heddle.model.state.Snapshot;
 import io.heddle.northbound.bgp.ReceivedRoutes.Received;
 import io.heddle.v1.BgpPeer;
-import io.heddle.v1.StaticRoute;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -106,9 +105,7 @@ final class UnusableRoutes {
             .toList();
     boolean isDefault = example.network().length() == 0;
     var impact =
-        isDefault
-                && concerned.stream()
-                    .anyMatch(router -> !hasRoute(router.uuid(), example.network()))
+        isDefault && concerned.stream().anyMatch(router -> !hasDefault(router, example.network()))
             ? Impact.FAILURE
             : Impact.NOTICE;
     var message =
@@ -123,10 +120,8 @@ final class UnusableRoutes {
         .map(row -> new Problem("BgpPeer", row.name(), message, impact, Optional.of(peer)));
   }
 
-  private boolean hasRoute(UUID router, Subnet network) {
-    return new LearnedRows(snapshot).row(router, network).isPresent()
-        || snapshot
-            .values(StaticRoute.class, "logical_router", router.toString())
-            .anyMatch(route -> Subnet.parse(route.getIpPrefix()).equals(Optional.of(network)));
+  private boolean hasDefault(LearningRouter router, Subnet network) {
+    return new LearnedRows(snapshot).row(router.uuid(), network).isPresent()
+        || router.staticDefaults().contains(network);
   }
 }
