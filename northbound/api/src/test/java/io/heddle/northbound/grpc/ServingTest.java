@@ -105,6 +105,7 @@ class ServingTest {
             "heddle.v1.Audit",
             "heddle.v1.Cluster",
             "heddle.v1.OvnMigration",
+            "heddle.v1.Resources",
             "grpc.health.v1.Health",
             "grpc.reflection.v1.ServerReflection",
             "grpc.reflection.v1alpha.ServerReflection"),
