@@ -11,7 +11,6 @@ import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.store.Edit;
 import io.heddle.northbound.client.connection.HeddleClient;
-import io.heddle.northbound.client.text.RowText;
 import io.heddle.northbound.resource.ResourceCommit;
 import io.heddle.northbound.rowfile.ResourceFile;
 import io.heddle.v1.Chassis;
@@ -294,7 +293,7 @@ class EverydayCommandsTest {
     heddlectl.prints(0, "service list", "198.51.100.13:80", "10.0.6.2:80", "10.0.6.3:8080");
     try (var client = new HeddleClient("127.0.0.1:" + ports.grpc())) {
       var listed = client.resources().list(Resource.newBuilder());
-      Files.write(file, listed.stream().map(RowText::json).toList());
+      Files.writeString(file, heddlectl.run(0, "resources"));
       heddlectl.run(0, "declare --plan " + file);
       run("declare --absent " + file, "declare --absent " + file);
       assertEquals(Map.of(), controller.store().snapshot().rows(LogicalSwitch.class));

@@ -135,6 +135,6 @@ class ContainerTest {
   }
 
   private static String dependencies(String control) {
-    return found("(?s)\nDepends: (.*?)\n\\w", control).first();
+    return found("(?s)\nPackage: heddle\n.*?\nDepends: (.*?)\n\\w", control).first();
   }
 }

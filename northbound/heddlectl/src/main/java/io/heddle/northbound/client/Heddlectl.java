@@ -16,6 +16,7 @@ import io.heddle.northbound.client.everyday.DeclareCommand;
 import io.heddle.northbound.client.everyday.FloatingCommand;
 import io.heddle.northbound.client.everyday.NetworkCommand;
 import io.heddle.northbound.client.everyday.PortCommand;
+import io.heddle.northbound.client.everyday.ResourcesCommand;
 import io.heddle.northbound.client.everyday.RuleCommand;
 import io.heddle.northbound.client.everyday.ServiceCommand;
 import io.heddle.northbound.client.everyday.UplinkCommand;
@@ -85,6 +86,7 @@ public final class Heddlectl implements Connector {
     COMMANDS.put("floating", FloatingCommand.class);
     COMMANDS.put("service", ServiceCommand.class);
     COMMANDS.put("declare", DeclareCommand.class);
+    COMMANDS.put("resources", ResourcesCommand.class);
     COMMANDS.put("uplink", UplinkCommand.class);
     COMMANDS.put("history", HistoryCommand.class);
     COMMANDS.put("diff", DiffCommand.class);
