@@ -137,6 +137,16 @@ final class Faults {
       case JOIN -> {
         if (members.size() < MOST_MEMBERS && leader().isPresent()) {
           cluster.join();
+          // A host that reaches no member cannot learn the address of the new one.
+          var added =
+              cluster.members().stream()
+                  .map(SimulatedMember::address)
+                  .filter(one -> !members.contains(one))
+                  .toList();
+          cluster.hosts().stream()
+              .map(SimulatedHost::address)
+              .filter(away -> members.stream().noneMatch(one -> wires.isGood(away, one)))
+              .forEach(away -> separate(away, added));
         }
       }
       case LEAVE -> {
