@@ -324,8 +324,10 @@ class ConsoleIT {
   @Order(7)
   void tabCompletesCommandsKindsAndNames() throws Exception {
     try (var terminal = Terminal.open(heddle)) {
-      // The console asks before it shows a list that is longer than the screen.
-      var commands = terminal.type("heddle:\ty").await("heddle:trace");
+      // The console asks about a list that is longer than the screen, and shows only its beginning.
+      var commands = terminal.type("heddle:\ty").await("heddle:problems");
+      terminal.line("\u0015");
+      commands += terminal.type("heddle:s\t").await("heddle:status");
       for (var command : List.of("apply", "chassis", "delete", "problems", "show", "status")) {
         assertTrue(commands.contains("heddle:" + command), commands);
       }
