@@ -51,7 +51,19 @@ public final class RollingUpgrade implements AutoCloseable {
             fault ->
                 LOG.info(
                     "Cannot raise the format version of the cluster yet: {}", fault.toString()));
-    writer.onlyWhile(() -> FormatVersion.of(store.snapshot()) < FormatVersion.VERSION);
+    writer.onlyWhile(() -> FormatVersion.of(store.snapshot()) < ownVersion());
+  }
+
+  /**
+   * The highest version that this member supports; unlimited while the cluster does not show it.
+   */
+  private int ownVersion() {
+    return cluster.members().stream()
+        .filter(member -> member.name().equals(cluster.self()))
+        .flatMap(member -> member.told().stream())
+        .mapToInt(Cluster.Reached::version)
+        .findAny()
+        .orElse(Integer.MAX_VALUE);
   }
 
   private CompletableFuture<?> check() {
