@@ -178,9 +178,10 @@ public final class ConnectionFilter {
   }
 
   private static List<Object> ends(ObservedConnection connection) {
+    var to = connection.getDestination();
     return List.of(
         connection.getSource(),
-        connection.getDestination().getAddress(),
+        to.getTranslatedAddress().isEmpty() ? to.getAddress() : to.getTranslatedAddress(),
         connection.getProtocol(),
         connection.getPort());
   }

@@ -13,6 +13,7 @@ import io.heddle.v1.LoadBalancer;
 import io.heddle.v1.LogicalRouterPolicy;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitchPort;
+import io.heddle.v1.Nat;
 import io.heddle.v1.StaticRoute;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -32,10 +33,15 @@ final class RowIndex {
   /** The number of a row in a {@link Mark}. */
   record Decider(int number) {}
 
+  /** The external address of a rule with DNAT. */
+  record Translated(Address address) {}
+
   private final Map<Object, Map<UUID, Row>> rows = new HashMap<>();
 
   RowIndex(Snapshot snapshot) {
-    Stream.concat(DECIDING.stream(), Stream.of(LogicalSwitchPort.class, LogicalRouterPort.class))
+    Stream.concat(
+            DECIDING.stream(),
+            Stream.of(LogicalSwitchPort.class, LogicalRouterPort.class, Nat.class))
         .flatMap(type -> snapshot.rows(type.asSubclass(Message.class)).values().stream())
         .forEach(this::add);
   }
@@ -48,7 +54,7 @@ final class RowIndex {
   }
 
   /**
-   * @param key a {@link Decider} or an IP {@link Address}
+   * @param key a {@link Decider}, a {@link Translated} or an IP {@link Address}
    */
   Collection<Row> find(Object key) {
     return rows.getOrDefault(key, Map.of()).values();
@@ -80,6 +86,8 @@ final class RowIndex {
       port.getNetworksList().stream()
           .flatMap(text -> Prefix.parse(text).stream())
           .forEach(network -> keys.add(Address.of(network.address())));
+    } else if (row.value() instanceof Nat nat && !nat.getType().equals("snat")) {
+      AddressText.address(nat.getExternalIp()).map(Translated::new).ifPresent(keys::add);
     } else if (row.value() instanceof LoadBalancer balancer) {
       balancer.getVipsMap().keySet().stream()
           .map(vip -> vip.replaceFirst("^\\[(.*)].*|^([^:]*):\\d+$", "$1$2"))

@@ -2,6 +2,7 @@ package io.heddle.model.observation;
 
 import com.google.protobuf.Message;
 import io.heddle.model.net.Address;
+import io.heddle.model.net.AddressText;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.SwitchPorts;
 import io.heddle.model.state.Change;
@@ -14,6 +15,7 @@ import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.NamedRow;
+import io.heddle.v1.Nat;
 import io.heddle.v1.ObservedConnection;
 import java.util.List;
 import java.util.Optional;
@@ -56,6 +58,13 @@ public final class SampleNames {
       source.setInterface(sample.ingress());
     }
     var destination = end(sample.destination(), network, mark.outport());
+    if (!destination.hasRow()) {
+      sample
+          .destination()
+          .flatMap(this::behind)
+          .map(Address::toString)
+          .ifPresent(destination::setTranslatedAddress);
+    }
     boolean onward =
         mark.cause() == Cause.ALLOWED_TO_PORT
             && network
@@ -92,6 +101,11 @@ public final class SampleNames {
           default -> NamedRow.getDefaultInstance();
         };
     return Optional.of(row).filter(found -> !found.getUuid().isEmpty());
+  }
+
+  private Optional<Address> behind(Address external) {
+    return only(index.find(new RowIndex.Translated(external)).stream())
+        .flatMap(rule -> AddressText.address(rule.as(Nat.class).getLogicalIp()));
   }
 
   private Optional<Row> network(int datapath) {

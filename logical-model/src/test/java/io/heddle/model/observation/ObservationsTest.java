@@ -19,6 +19,7 @@ import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
+import io.heddle.v1.Nat;
 import io.heddle.v1.ObservedConnection.Verdict;
 import io.heddle.v1.Operation;
 import java.time.Instant;
@@ -35,6 +36,7 @@ class ObservationsTest {
 
   private final MemoryStore store = new MemoryStore();
   private final SampleNames names = new SampleNames(store.snapshot());
+  private String destination = "10.0.2.9";
   private Instant now = Instant.ofEpochSecond(1_000_000);
   private final Observations observations = new Observations(() -> now, () -> 0, 10, 4);
 
@@ -108,7 +110,7 @@ class ObservationsTest {
             new Mark(cause, row, datapath, inport, outport),
             "",
             AddressText.address("10.0.1.9"),
-            AddressText.address("10.0.2.9"),
+            AddressText.address(destination),
             6,
             port),
         1,
@@ -177,6 +179,22 @@ class ObservationsTest {
     now = now.plusSeconds(10);
     sample(Cause.ALLOWED_FROM_PORT, "a1", 0, 22);
     assertEquals(1, read(all().addVerdicts(Verdict.ACCEPTED)).size());
+  }
+
+  @Test
+  void neitherIsOneToItsFloatingIp() {
+    commit(
+        Edit.put(
+            Nat.newBuilder()
+                .addRouters("a")
+                .setType("dnat_and_snat")
+                .setExternalIp("203.0.113.9")
+                .setLogicalIp(destination)
+                .build()));
+    sample(Cause.DROPPED_TO_PORT, "a2", 0, 22);
+    destination = "203.0.113.9";
+    sample(Cause.UNFILTERED, "a1", 0, 22);
+    assertEquals(List.of("a/vm1 > a/vm2:22 dropped-to-port no-ssh x1"), read(all()));
   }
 
   @Test
