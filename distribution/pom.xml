@@ -192,11 +192,18 @@
                     <include>system/org/apache/karaf/scr/org.apache.karaf.scr.management/**</include>
                     <include>system/org/apache/karaf/shell/org.apache.karaf.shell.groovy/**</include>
                     <include>system/org/apache/servicemix/**</include>
-                    <include>system/org/ops4j/pax/logging/pax-logging-logback/**</include>
+                    <include>system/org/fusesource/jansi/jansi/**</include>
+                    <include>system/org/jline/jline/**</include>
+                    <include>system/org/ops4j/pax/logging/**</include>
+                    <include>system/org/ops4j/pax/url/**</include>
                   </includes>
                   <excludes>
                     <exclude>bin/heddle*</exclude>
                     <exclude>bin/setenv</exclude>
+                    <exclude>system/org/fusesource/jansi/jansi/${jansi.version}/**</exclude>
+                    <exclude>system/org/jline/jline/${jline.version}/**</exclude>
+                    <exclude>system/org/ops4j/pax/logging/*/${pax.logging.version}/**</exclude>
+                    <exclude>system/org/ops4j/pax/url/*/${pax.url.version}/**</exclude>
                   </excludes>
                 </fileset>
               </filesets>

@@ -32,6 +32,8 @@ import java.util.zip.ZipFile;
  */
 final class BillOfMaterials {
   private static final String MERGED = "lib/heddlectl/heddlectl.jar";
+  private static final String AWS_LC = "aws-lc";
+  private static final String CORRETTO = "com/amazon/corretto/crypto/provider/version.properties";
   private static final String SHADED_NETTY =
       "META-INF/io.grpc.netty.shaded.io.netty.versions.properties";
 
@@ -73,6 +75,8 @@ final class BillOfMaterials {
     String purl() {
       if (group.isEmpty()) {
         return "pkg:npm/" + name + "@" + version;
+      } else if (name.equals(AWS_LC)) {
+        return "pkg:github/aws/aws-lc@v" + version;
       }
       return "pkg:maven/"
           + group
@@ -220,6 +224,10 @@ final class BillOfMaterials {
         values.load(new ByteArrayInputStream(entry.getValue()));
         var name = entry.getKey().split("/", -1)[2];
         artifacts.add(new Artifact("", name, values.getProperty("version"), ""));
+      } else if (entry.getKey().equals(CORRETTO)) {
+        values.load(new ByteArrayInputStream(entry.getValue()));
+        var version = values.getProperty("awsLcVersionStr").replace("AWS-LC v", "");
+        artifacts.add(new Artifact("aws", AWS_LC, version, ""));
       } else if (entry.getKey().equals(SHADED_NETTY)) {
         values.load(new ByteArrayInputStream(entry.getValue()));
         for (var key : values.stringPropertyNames()) {

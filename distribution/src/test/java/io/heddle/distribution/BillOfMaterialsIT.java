@@ -25,7 +25,9 @@ class BillOfMaterialsIT {
     assertEquals(Libraries.found(Instance.HOME), Libraries.listed(Instance.HOME));
   }
 
-  /** Their classes are in other jars: those of heddlectl, Pax Logging, Pax URL and gRPC. */
+  /**
+   * Their classes are in other jars: those of heddlectl, Pax Logging, Pax URL, gRPC and Corretto.
+   */
   @Test
   void listsInlinedLibraries() throws Exception {
     var names =
@@ -34,7 +36,8 @@ class BillOfMaterialsIT {
             .map(Component::getName)
             .collect(toSet());
     assertTrue(
-        names.containsAll(Set.of("picocli", "log4j-core", "httpclient", "netty-common", "preact")),
+        names.containsAll(
+            Set.of("picocli", "log4j-core", "httpclient", "netty-common", "preact", "aws-lc")),
         names::toString);
   }
 
@@ -50,7 +53,16 @@ class BillOfMaterialsIT {
   /** Karaf's features and the modules' libraries would each bring an older version. */
   @Test
   void updatesReachEveryCopyOfALibrary() throws Exception {
-    for (var group : List.of("org.bouncycastle", "org.apache.sshd", "io.netty", "io.grpc")) {
+    for (var group :
+        List.of(
+            "org.bouncycastle",
+            "org.apache.sshd",
+            "io.netty",
+            "io.grpc",
+            "org.jline",
+            "org.ops4j.pax.logging",
+            "org.ops4j.pax.url",
+            "org.fusesource.jansi")) {
       assertEquals(1, versions(library -> group.equals(library.getGroup())).size(), group);
     }
     assertEquals(
