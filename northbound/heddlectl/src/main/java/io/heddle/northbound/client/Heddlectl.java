@@ -7,11 +7,13 @@ import io.heddle.northbound.client.argument.InvalidCommandLine;
 import io.heddle.northbound.client.argument.JoinedCluster;
 import io.heddle.northbound.client.argument.TlsOptions;
 import io.heddle.northbound.client.connection.HeddleClient;
+import io.heddle.northbound.client.connection.PageRelay;
 import io.heddle.northbound.client.doctor.DoctorCommand;
 import io.heddle.northbound.client.doctor.ReportCommand;
 import io.heddle.northbound.client.enrolment.AuthorityCommand;
 import io.heddle.northbound.client.enrolment.InviteCommand;
 import io.heddle.northbound.client.enrolment.RevokeCommand;
+import io.heddle.northbound.client.enrolment.WebCommand;
 import io.heddle.northbound.client.everyday.DeclareCommand;
 import io.heddle.northbound.client.everyday.FloatingCommand;
 import io.heddle.northbound.client.everyday.NetworkCommand;
@@ -117,6 +119,7 @@ public final class Heddlectl implements Connector {
     COMMANDS.put("invite", InviteCommand.class);
     COMMANDS.put("revoke", RevokeCommand.class);
     COMMANDS.put("authority", AuthorityCommand.class);
+    COMMANDS.put("web", WebCommand.class);
     COMMANDS.put("log", LogCommand.class);
     COMMANDS.put("certificates", CertificatesCommand.class);
     COMMANDS.put("token", TokenCommand.class);
@@ -179,6 +182,11 @@ public final class Heddlectl implements Connector {
       var option = servers.isBlank() ? "--server" : "--server " + servers;
       throw new ParameterException(command, option + ": " + e.getMessage(), e);
     }
+  }
+
+  @Override
+  public PageRelay.Login login(CommandLine command) {
+    return tls.login(server(), token(command), command);
   }
 
   private Optional<String> token(CommandLine command) {

@@ -1,6 +1,7 @@
 package io.heddle.northbound.client.argument;
 
 import io.heddle.northbound.client.connection.HeddleClient;
+import io.heddle.northbound.client.connection.PageRelay;
 import io.heddle.northbound.command.ChangeCommands;
 import picocli.CommandLine;
 
@@ -24,6 +25,9 @@ public interface Connector {
 
   /** Returns such a client for other servers, which are written as for {@code --server}. */
   HeddleClient connect(CommandLine command, String servers);
+
+  /** Returns the credentials for the web page. */
+  PageRelay.Login login(CommandLine command);
 
   /** Returns the commands that commit or plan through this client, and print the result. */
   ChangeCommands changes(HeddleClient client, CommandLine command, boolean json);

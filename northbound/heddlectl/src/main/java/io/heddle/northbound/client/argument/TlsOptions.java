@@ -1,6 +1,7 @@
 package io.heddle.northbound.client.argument;
 
 import io.heddle.northbound.client.connection.HeddleClient;
+import io.heddle.northbound.client.connection.PageRelay;
 import io.heddle.tls.Tls;
 import io.heddle.tls.TlsException;
 import io.heddle.tls.TlsFiles;
@@ -56,25 +57,29 @@ public final class TlsOptions {
    * @param token authenticates the client, in addition to its certificate
    */
   public HeddleClient connect(String server, Optional<String> token, CommandLine command) {
-    if (Stream.of(ca, certificate, key).allMatch(String::isEmpty)) {
-      return JoinedCluster.find()
-          .filter(joined -> joined.hasMember(server))
-          .map(joined -> connect(server, joined.tls(), token, command))
-          .orElseGet(() -> new HeddleClient(server, token));
-    }
-    var files =
-        new TlsFiles(
-            source(command, "--certificate", certificate),
-            source(command, "--key", key),
-            source(command, "--ca", ca));
-    return connect(server, files, token, command);
+    var login = login(server, token, command);
+    return login
+        .tls()
+        .map(tls -> new HeddleClient(server, tls, login.serverName(), token))
+        .orElseGet(() -> new HeddleClient(server, token));
   }
 
-  private HeddleClient connect(
-      String server, TlsFiles files, Optional<String> token, CommandLine command) {
+  public PageRelay.Login login(String server, Optional<String> token, CommandLine command) {
+    var files =
+        Stream.of(ca, certificate, key).allMatch(String::isEmpty)
+            ? JoinedCluster.find()
+                .filter(joined -> joined.hasMember(server))
+                .map(JoinedCluster::tls)
+            : Optional.of(
+                new TlsFiles(
+                    source(command, "--certificate", certificate),
+                    source(command, "--key", key),
+                    source(command, "--ca", ca)));
     try {
-      return new HeddleClient(
-          server, new Tls(files), Optional.of(serverName).filter(name -> !name.isEmpty()), token);
+      return new PageRelay.Login(
+          files.isEmpty() ? Optional.empty() : Optional.of(new Tls(files.get())),
+          Optional.of(serverName).filter(name -> !name.isEmpty()),
+          token);
     } catch (TlsException e) {
       throw new ParameterException(command, e.getMessage(), e);
     }
