@@ -10,6 +10,8 @@ import io.heddle.it.lab.Command;
 import io.heddle.it.lab.Host;
 import io.heddle.it.lab.Lab;
 import io.heddle.it.lab.Vm;
+import io.heddle.northbound.authority.ClusterFolder;
+import io.heddle.northbound.authority.JoinedHost;
 import io.heddle.v1.Encap;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -61,6 +63,8 @@ class KernelEncryptionIT {
         dynamicTest("hosts without a certificate send nothing", this::withoutCertificates),
         dynamicTest("the guard drops packets until IPsec runs", this::withoutMonitor),
         dynamicTest("only ESP", this::withMonitor),
+        dynamicTest("the certificates of joined hosts", () -> withCluster("first")),
+        dynamicTest("their successors, without a restart", () -> withCluster("second")),
         dynamicTest("ESP inside UDP", this::insideUdp),
         dynamicTest("clear text again", this::withoutIpsec),
         dynamicTest("only WireGuard", this::withWireGuard),
@@ -135,6 +139,32 @@ class KernelEncryptionIT {
     onEach(host -> host.onDisk(MONITOR));
     assertOnly("esp", 1396);
     awaitProblems(0, "");
+  }
+
+  /** Each call brings a new authority, so the hosts can negotiate only with their new files. */
+  private void withCluster(String name) throws Exception {
+    var cluster = ClusterFolder.in(folder.resolve(name));
+    cluster.createAuthority();
+    for (var host : hosts) {
+      var script =
+          new StringBuilder(
+              "rm -f /etc/ipsec.d/cacerts/cacert.pem; mkdir -p /etc/openvswitch/heddle; cd /etc/openvswitch/heddle\n");
+      JoinedHost.files(cluster, host.name())
+          .forEach(
+              (file, text) -> script.append("cat >%s <<'FILE'%n%sFILE%n".formatted(file, text)));
+      host.onDisk(script + "chmod +x heddle-join\n" + block("heddle-join ipsec"));
+    }
+    onEach(
+        host ->
+            Northbound.await(
+                "the new settings",
+                PATIENCE,
+                () -> host.onDisk("ipsec statusall").contains("OU=enrolled host")));
+    hosts.forEach(
+        host ->
+            host.onDisk(
+                "for n in $(ipsec status | grep -o '\\[[0-9]*]:' | tr -d :); do ipsec down \"$n\" || true; done"));
+    assertOnly("esp", 1396);
   }
 
   private void insideUdp() {

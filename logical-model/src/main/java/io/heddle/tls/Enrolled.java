@@ -32,7 +32,8 @@ public record Enrolled(Type type, String key, String issuer) {
 
     /** Returns the subject of a certificate; the name must need no escaping. */
     public X500Principal subject(String name) {
-      return new X500Principal(prefix() + name);
+      // ovs-monitor-ipsec finds the common name only if a comma follows it.
+      return new X500Principal(prefix() + name + (this == HOST ? ",OU=chassis" : ""));
     }
 
     private String prefix() {

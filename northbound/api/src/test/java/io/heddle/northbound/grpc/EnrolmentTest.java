@@ -47,6 +47,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -160,6 +161,15 @@ class EnrolmentTest {
             .map(AuditRecord::getAccess)
             .filter(words -> !words.isEmpty())
             .toList());
+  }
+
+  @Test
+  void onlyAClientCanHaveAMailAddressAsItsName() throws Exception {
+    join(invite("client", "alice@example.net", "read").getCommand(), "alice", "has joined");
+    shell("alice/heddle-join renew", "alice@example.net is renewed");
+    call("alice", "ListProblems", "=200");
+    call("alice", "Commit", "alice@example.net");
+    assertThrows(CompletionException.class, () -> invite("host", "hv@example.net", ""));
   }
 
   @Test

@@ -199,7 +199,7 @@ public final class CertificateAuthority {
                 Collections.max(
                     List.of(certificate.getNotBefore().toInstant(), until.minus(SPAN)))),
             Date.from(until),
-            type.subject(JoinToken.validName(name)),
+            type.subject(JoinToken.validName(type, name)),
             holder);
     var use = type == Enrolled.Type.MEMBER ? Use.CONTROLLER : Use.CALLER;
     return pem("CERTIFICATE", leaf(builder, names(name, others), use).getEncoded());
@@ -252,7 +252,8 @@ public final class CertificateAuthority {
 
   private static GeneralNames names(String name, List<String> others) {
     var names = new ArrayList<GeneralName>();
-    names.add(new GeneralName(GeneralName.dNSName, name));
+    names.add(
+        new GeneralName(name.contains("@") ? GeneralName.rfc822Name : GeneralName.dNSName, name));
     others.forEach(other -> names.add(name(other)));
     return new GeneralNames(names.toArray(GeneralName[]::new));
   }

@@ -99,7 +99,8 @@ public final class Enrolment {
     require(
         ports.http() != 0, "machines join through the HTTP endpoint; set http.port and http.tls");
     var role = role(type, request.getRole());
-    var token = JoinToken.generate(request.getName(), fingerprint(), server);
+    var token =
+        JoinToken.generate(JoinToken.validName(type, request.getName()), fingerprint(), server);
     var name = token.name();
     var view = membership.view();
     require(!view.live().contains(name), name + " is a running member; choose another name");
@@ -249,7 +250,7 @@ public final class Enrolment {
               "the token expired at " + expires + "; run \"heddlectl invite\" again");
           var admitted =
               Identities.withoutKey(row)
-                  .setName(JoinToken.validName(name))
+                  .setName(JoinToken.validName(type, name))
                   .setRole(row.getTokenRole())
                   .setKey(Enrolled.fingerprint(key.getEncoded()))
                   .setValidUntil(type == Enrolled.Type.MEMBER ? 0 : until().getEpochSecond());

@@ -39,7 +39,7 @@ public final class JoinRequests implements HttpService {
 
   private static final Logger LOG = LoggerFactory.getLogger(JoinRequests.class);
   private static final Pattern MACHINE =
-      Pattern.compile(PATH + "/(member|host|client)/([-\\w.]{1,64})");
+      Pattern.compile(PATH + "/(member|host|client)/([-\\w.@]{1,64})");
 
   private final Enrolment enrolment;
 

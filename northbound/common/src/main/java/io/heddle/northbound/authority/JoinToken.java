@@ -13,8 +13,8 @@ import java.util.regex.Pattern;
  * @param server the HTTP endpoint of a member
  */
 public record JoinToken(String name, String secret, String authority, String server) {
-  /** Names that are valid in certificates, file names and names of systemd's units. */
-  private static final String NAME = "[A-Za-z0-9][A-Za-z0-9._-]{0,63}";
+  /** Names that need no escaping in certificates, URLs and shells. */
+  private static final String NAME = "[A-Za-z0-9][A-Za-z0-9._@-]{0,63}";
 
   private static final Pattern TEXT =
       Pattern.compile(
@@ -24,7 +24,7 @@ public record JoinToken(String name, String secret, String authority, String ser
   static JoinToken generate(String name, String authority, String server) {
     var secret = new byte[SECRET_BYTES];
     new SecureRandom().nextBytes(secret);
-    return new JoinToken(validName(name), HexFormat.of().formatHex(secret), authority, server);
+    return new JoinToken(name, HexFormat.of().formatHex(secret), authority, server);
   }
 
   /** Ignores white space, which terminals and mail programs add to long lines. */
@@ -38,10 +38,10 @@ public record JoinToken(String name, String secret, String authority, String ser
   }
 
   /** Returns the name, or throws {@link IllegalArgumentException}. */
-  public static String validName(String name) {
-    if (!name.matches(NAME)) {
+  public static String validName(Enrolled.Type type, String name) {
+    if (!name.matches(NAME) || (name.contains("@") && type != Enrolled.Type.CLIENT)) {
       throw new IllegalArgumentException(
-          "a name has up to 64 letters, digits, '.', '_' and '-', and begins with a letter or digit");
+          "a name has up to 64 letters, digits, '.', '_' and '-', and begins with a letter or digit; that of a client may have '@'");
     }
     return name;
   }

@@ -5,12 +5,15 @@ import io.heddle.model.schema.Kind;
 import io.heddle.northbound.client.argument.KindParameter;
 import io.heddle.northbound.client.argument.Subcommand;
 import io.heddle.northbound.client.connection.HeddleClient;
+import io.heddle.northbound.client.text.IdentityText;
 import io.heddle.northbound.client.text.RowText;
 import io.heddle.northbound.view.RowJson;
 import io.heddle.northbound.view.Terminal;
 import io.heddle.northbound.view.TextTable;
+import io.heddle.v1.Identity;
 import io.heddle.v1.api.Filter;
 import io.heddle.v1.api.RowMessage;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -76,6 +79,10 @@ final class ListCommand extends Subcommand {
   private String table(HeddleClient client, List<RowMessage> rows) {
     if (rows.isEmpty()) {
       return "";
+    }
+    if (kind.name().equals("Identity")) {
+      return IdentityText.table(
+          rows.stream().map(row -> (Identity) RowText.value(row)).toList(), Instant.now());
     }
     var names = names(client);
     var heads = new ArrayList<String>();

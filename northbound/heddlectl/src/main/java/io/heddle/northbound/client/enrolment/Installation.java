@@ -233,9 +233,16 @@ record Installation(Path data, boolean service) {
     systemctl("start");
   }
 
-  /** Makes the member return after a reboot. An RPM does not enable its service. */
-  void enable() throws IOException, InterruptedException {
-    systemctl("enable");
+  /**
+   * Makes the member return after a reboot, because an RPM does not enable its service. A failure
+   * is only a warning: the member runs, and /etc may be read-only.
+   */
+  void enable(PrintWriter out) throws IOException, InterruptedException {
+    try {
+      systemctl("enable");
+    } catch (IllegalArgumentException e) {
+      out.println("Warning: the service cannot be enabled, so it may not start after a reboot.");
+    }
   }
 
   /** Gives files to the owner of the data folder. */

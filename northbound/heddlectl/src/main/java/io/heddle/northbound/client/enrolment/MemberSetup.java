@@ -7,6 +7,7 @@ import io.heddle.northbound.client.argument.BackupOptions;
 import io.heddle.northbound.client.text.ErrorMessages;
 import io.heddle.northbound.client.text.RowText;
 import io.heddle.northbound.command.BackupFile;
+import io.heddle.tls.Enrolled;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.SocketException;
@@ -105,7 +106,9 @@ public final class MemberSetup {
       return;
     }
     var installation = unjoined(keep || discard, "--keep-data or --discard-data");
-    var member = JoinToken.validName((keep ? installation.storeMember() : name).orElse("m1"));
+    var member =
+        JoinToken.validName(
+            Enrolled.Type.MEMBER, (keep ? installation.storeMember() : name).orElse("m1"));
     var members = new TreeMap<>(Map.of(member, OwnAddress.endpoint(address)));
     installation.change(
         () -> {
@@ -115,7 +118,7 @@ public final class MemberSetup {
           }
           installation.folder().configure(member, members, Instant.now());
         });
-    installation.enable();
+    installation.enable(out);
     done(installation, member + " is the first member. Add others with \"heddlectl invite\".");
   }
 
@@ -158,7 +161,7 @@ public final class MemberSetup {
           installation.putStoreAside(out);
           installation.folder().configure(token.name(), members, Instant.now());
         });
-    installation.enable();
+    installation.enable(out);
     done(installation, token.name() + " has joined, at " + own + ".");
   }
 
