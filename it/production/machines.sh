@@ -5,10 +5,14 @@
 declare -A init
 
 begin_machines() {
+  rm -rf "$work"
+  mkdir -p "$work"
   ip link add switch up type bridge
+  ip address add 192.0.2.1/24 dev switch
   mkdir "$work/groups"
   mount -t cgroup2 heddle "$work/groups"
   group=$(mktemp -d "$work/groups/heddle.XXXXXX")
+  trap end_machines EXIT
 }
 
 end_machines() { end_group "$group"; }
@@ -20,6 +24,8 @@ enter_root() { # ROOT NAME
   hostname "$2"
   mount -t proc proc proc
   mount --bind -o ro proc/sys proc/sys
+  mount --bind proc/sys/net proc/sys/net
+  mount -o remount,bind,rw proc/sys/net
   mount -t sysfs -o ro sysfs sys
   mount -t cgroup2 heddle sys/fs/cgroup
   # Open vSwitch's start would load its module, which the userspace datapath does not need.
@@ -54,6 +60,7 @@ boot() { # NAME ROLE ADDRESS
   disown
   await "$1 starts" pgrep --parent "$parent" --exact systemd
   init[$1]=$(pgrep --parent "$parent" --exact systemd)
+  echo "${init[$1]}" >"$work/$3"
   ip link add "$1" up master switch type veth peer name eth0 netns "${init[$1]}"
   in_network "$1" ip address add "$3/24" dev eth0
   in_network "$1" ip link set eth0 up
@@ -107,11 +114,7 @@ lease() { # VM MAC → its address
 # Three members, and two hosts with one VM each.
 start_cloud() {
   local n
-  rm -rf "$work"
-  mkdir -p "$work"
   begin_machines
-  trap end_machines EXIT
-  ip address add 192.0.2.1/24 dev switch
   bold "Booting five machines with Debian $release"
   for n in 1 2 3; do
     boot "m$n" member "192.0.2.1$n"

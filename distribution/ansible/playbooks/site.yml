@@ -14,6 +14,13 @@
   tags: hosts
   roles: [heddle.cluster.host]
 
+- name: Clients
+  hosts: heddle_clients
+  become: true
+  gather_facts: false
+  tags: clients
+  roles: [heddle.cluster.client]
+
 - name: Networks
   hosts: "{{ heddle_member | default('heddle_members[0]') }}"
   become: true

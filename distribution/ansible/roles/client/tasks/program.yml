@@ -1,0 +1,29 @@
+- name: Create the folder
+  ansible.builtin.file:
+    path: "{{ heddle_program.folder }}"
+    owner: "{{ heddle_program.user | default('root') }}"
+    state: directory
+
+- name: Look for the key
+  ansible.builtin.stat:
+    path: "{{ heddle_program.folder }}/key.pem"
+  register: heddle_key
+
+- name: Join the cluster
+  when: not heddle_key.stat.exists
+  block:
+    - name: Invite the program
+      ansible.builtin.command:
+        argv: [heddlectl, invite, client, "{{ heddle_program.name }}.{{ inventory_hostname }}", --role, "{{ heddle_program.role }}"]
+      delegate_to: "{{ heddle_member }}"
+      register: heddle_invitation
+      changed_when: true
+
+    # The token stays out of the task's arguments, which the machine logs.
+    - name: Use the invitation
+      ansible.builtin.shell:
+        cmd: eval "$HEDDLE_INVITATION" '--folder "$HEDDLE_FOLDER"'
+        creates: "{{ heddle_program.folder }}/key.pem"
+      environment:
+        HEDDLE_INVITATION: "{{ heddle_invitation.stdout | default('') }}"
+        HEDDLE_FOLDER: "{{ heddle_program.folder }}"
