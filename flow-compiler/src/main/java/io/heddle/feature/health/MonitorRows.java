@@ -23,6 +23,7 @@ import java.util.function.Function;
 final class MonitorRows {
 
   private final Function<UUID, Optional<ServiceMonitor>> checks;
+  private final Loop loop;
   private final BatchWriter<UUID> writer;
 
   /** Rows that this member writes although it does no check for them; empty to delete the row. */
@@ -41,12 +42,27 @@ final class MonitorRows {
       Loop loop) {
     var batches = new Batches<UUID>(HealthLimits.EDITS_PER_COMMIT, HealthLimits.TICK);
     this.checks = checks;
+    this.loop = loop;
     this.writer = new BatchWriter<>("results of health checks", store, scheduler, loop, batches);
   }
 
   /** Marks a row whose check may have a new result. */
   void mark(UUID row) {
-    writer.putAll(row, snapshot -> edits(row, checks.apply(row), snapshot));
+    writer.putAll(row, snapshot -> creation(row, snapshot).orElseGet(() -> edits(row, snapshot)));
+  }
+
+  /** A new row gets its status in a second commit, because Octavia notices only changes of rows. */
+  private Optional<List<Operation>> creation(UUID row, Snapshot snapshot) {
+    var wanted =
+        checks
+            .apply(row)
+            .or(() -> idle.getOrDefault(row, Optional.empty()))
+            .filter(ServiceMonitor::hasStatus);
+    if (wanted.isEmpty() || snapshot.get(ServiceMonitor.class, row).isPresent()) {
+      return Optional.empty();
+    }
+    loop.execute(() -> writer.putAll(row, later -> edits(row, later)));
+    return Optional.of(List.of(Edit.put(row, wanted.get().toBuilder().clearStatus().build())));
   }
 
   /** Marks all rows after a change of the checks. */
@@ -89,7 +105,8 @@ final class MonitorRows {
     writer.flush();
   }
 
-  private List<Operation> edits(UUID row, Optional<ServiceMonitor> checked, Snapshot snapshot) {
+  private List<Operation> edits(UUID row, Snapshot snapshot) {
+    var checked = checks.apply(row);
     if (checked.isEmpty() && !idle.containsKey(row)) {
       return List.of();
     }

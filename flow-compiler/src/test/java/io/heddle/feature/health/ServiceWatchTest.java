@@ -250,6 +250,29 @@ class ServiceWatchTest {
     time.becomes("none", this::status);
   }
 
+  /** As in OVN. Octavia takes a member for healthy until its row changes. */
+  @Test
+  void theFirstResultIsAChangeOfTheRow() {
+    vm.set(Vm.REFUSES);
+    time.becomes("offline", this::status);
+    assertEquals(List.of("", "offline"), statuses);
+  }
+
+  @Test
+  void soIsThatOfABackEndWithoutAHost() {
+    time.becomes("online", this::status);
+    statuses.clear();
+    host.commit(
+        Edit.put(
+            LoadBalancer.newBuilder()
+                .setName("tcp")
+                .putVips("203.0.113.80:80", "10.0.0.3:8080")
+                .putIpPortMappings("10.0.0.3", "absent:10.0.0.9")
+                .build()));
+    time.becomes("offline", this::status);
+    assertEquals(List.of("", "offline"), statuses);
+  }
+
   @Test
   void answersFromAnotherChassisDoNotCount() {
     time.becomes("online", this::status);
