@@ -104,8 +104,11 @@ public final class SampleNames {
   }
 
   private Optional<Address> behind(Address external) {
-    return only(index.find(new RowIndex.Translated(external)).stream())
-        .flatMap(rule -> AddressText.address(rule.as(Nat.class).getLogicalIp()));
+    return only(
+        index.find(new RowIndex.Translated(external)).stream()
+            .limit(CANDIDATES)
+            .flatMap(rule -> AddressText.address(rule.as(Nat.class).getLogicalIp()).stream())
+            .distinct());
   }
 
   private Optional<Row> network(int datapath) {
@@ -161,7 +164,7 @@ public final class SampleNames {
   }
 
   /** Empty unless there is exactly one row: no name is better than a wrong one. */
-  private static Optional<Row> only(Stream<Row> rows) {
+  private static <T> Optional<T> only(Stream<T> rows) {
     var found = rows.limit(2).toList();
     return found.size() == 1 ? Optional.of(found.get(0)) : Optional.empty();
   }

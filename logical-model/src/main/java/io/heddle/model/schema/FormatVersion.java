@@ -219,6 +219,9 @@ public record FormatVersion(int version, String schema) {
   /** From this version on, one invitation can admit many hosts. */
   public static final int SHARED_INVITATIONS = 9;
 
+  /** From this version on, all members renew the certificate of a client with '@' in its name. */
+  public static final int MAIL_NAMES = 9;
+
   /** From this version on, the cluster can replace its authority. */
   public static final int AUTHORITY_CHANGES = 9;
 

@@ -102,6 +102,9 @@ public final class Enrolment {
     var token =
         JoinToken.generate(JoinToken.validName(type, request.getName()), fingerprint(), server);
     var name = token.name();
+    require(
+        !name.contains("@") || FormatVersion.of(store.snapshot()) >= FormatVersion.MAIL_NAMES,
+        "a name can have '@' once all members are upgraded");
     var view = membership.view();
     require(!view.live().contains(name), name + " is a running member; choose another name");
     long expires = clock.instant().plus(valid).getEpochSecond();

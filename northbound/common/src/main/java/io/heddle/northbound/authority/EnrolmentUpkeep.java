@@ -1,6 +1,7 @@
 package io.heddle.northbound.authority;
 
 import com.google.common.net.HostAndPort;
+import io.heddle.model.host.RemoteChassis;
 import io.heddle.model.problem.Impact;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
@@ -154,6 +155,8 @@ public final class EnrolmentUpkeep implements AutoCloseable {
         all.stream()
             .filter(identity -> identity.getRevoked() && isHost(identity))
             .flatMap(identity -> identities.snapshot().named(chassis, identity.getName()).stream())
+            // During a move, OVN would bring its own hosts back.
+            .filter(uuid -> !RemoteChassis.is(uuid, identities.snapshot()))
             .map(uuid -> Edit.delete(Chassis.class, uuid))
             .toList();
     if (!deletions.isEmpty()) {
