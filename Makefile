@@ -2,7 +2,7 @@
 
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
-.PHONY: help demo demo-down run build package image lint format check test coverage test-hosts kernel kubernetes kubernetes-down migration simulate storm upgrade fabric oracle compare judge neutron incus bench soak fuzz setup production
+.PHONY: help demo demo-down run build package image lint format check test coverage test-hosts kernel kubernetes kubernetes-down migration simulate storm upgrade fabric oracle compare judge neutron openstack incus bench soak fuzz setup production
 
 # Records that all packet files have passed; see PlayedFiles.
 list_played = cd flow-compiler/src/test/resources/packets && sha256sum -- *.packets >'$(CURDIR)/it/src/test/resources/$(1).sha256'
@@ -151,6 +151,10 @@ judge: ## guards, traces and plans against real Linux machines in random network
 neutron: build ## OpenStack's Neutron with ML2/OVN on Heddle: networks, VMs, agents; PEER=ovn puts OVN in Heddle's place, MOVE=1 moves from OVN to three members
 	@it/setup neutron
 	@PEER='$(PEER)' it/neutron/$(if $(filter-out 0,$(MOVE)),move,neutron)
+
+openstack: build ## a whole OpenStack with real guests, judged by Tempest; takes hours. ONLY=REGEX selects tests; PEER=ovn and MOVE=1 as for neutron
+	@it/setup package emulated ansible
+	@package=$$(it/packaging/package) && it/neutron/openstack/openstack "$$package"
 
 incus: build ## Incus with real containers on Heddle; PEER=ovn and MOVE=1 as for neutron
 	@it/setup incus

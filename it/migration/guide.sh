@@ -16,7 +16,12 @@ section() { # PAGE HEADING → the text up to the next heading, with the lab's a
   sed -n "/^##* $2\$/,/^##/p" "$top/docs/$1" | sed -e '' "${edits[@]}"
 }
 
-scp() { cp -- "${@#root@*:}"; }
+# Puts a test certificate where an invited client has its files.
+give_certificate() { # MACHINE CLIENT FOLDER
+  install -D "$folder/pki/ca.pem" "$(files "$1")$3/ca.pem"
+  cp "$folder/pki/$2.pem" "$(files "$1")$3/certificate.pem"
+  cp "$folder/pki/$2-key.pem" "$(files "$1")$3/key.pem"
+}
 
 run_printed() { (run_as "$@"); } # MACHINE COMMANDS
 

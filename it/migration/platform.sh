@@ -33,12 +33,11 @@ start_site() {
   disown
 }
 
-admit_clients() { # PAGE HEADING: the certificates and roles that this section names
-  local clients
-  section "$@" | grep '^[a-z]* certificate ' >"$folder/roles"
-  mapfile -t clients < <(awk '{print "--client=" $3}' "$folder/roles")
-  "$commands/heddlectl" certificates "$pki" "${clients[@]}" >/dev/null
-  cat "$folder/roles" >>"$folder/access"
+admit_client() { # NAME ROLE FOLDER MACHINE…
+  local place
+  "$commands/heddlectl" certificates "$pki" --client "$1" >/dev/null
+  echo "$2 certificate $1" >>"$folder/access"
+  for place in "${@:4}"; do give_certificate "$place" "$1" "$3"; done
 }
 
 # --- Ports -------------------------------------------------------------------------------------------------------------
@@ -90,9 +89,10 @@ run_indented() { # HEADING of migration.md
 }
 
 follow_ovn() {
+  local host
   run_indented '1. Check'
   run_indented '2. Follow OVN'
-  follow migration.md 'Hosts without a certificate'
+  for host in "${hosts[@]}"; do vsctl "$host" set-ssl "$pki"/{"$host-key","$host",ca}.pem; done
 }
 
 move_host() { # HOST

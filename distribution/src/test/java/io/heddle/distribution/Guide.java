@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  * machines:
  *
  * <ul>
- *   <li>{@code sh} with "# on hv1 and hv2": commands;
+ *   <li>{@code sh} with "# on hv1 and hv2": commands. "each host" stands for hv1;
  *   <li>{@code ini} with "# on hv1, in PATH": the contents of a file.
  * </ul>
  *
@@ -76,7 +76,7 @@ final class Guide {
     var steps = new ArrayList<Step>();
     for (var block : BLOCK.matcher(text).results().toList()) {
       var lines = block.group(2).split("\n", 2);
-      var head = HEAD.matcher(lines[0]);
+      var head = HEAD.matcher(lines[0].replace("each host", "hv1"));
       if (!head.matches()) {
         throw new AssertionError(page + ": a block names no machine: " + block.group(2));
       }

@@ -19,8 +19,32 @@ class GuidesIT {
   @BeforeEach
   void createSite() throws Exception {
     site = new Site(folder);
+  }
+
+  private void addControllerAndHost() throws Exception {
     site.controller("192.0.2.10");
     site.host("hv1", "192.0.2.1");
+  }
+
+  /** Does what the guides leave to production.md or to the playbook. */
+  private void createClusterWithHost(String member, String address) throws Exception {
+    site.on(member).succeed("cd /tmp; heddle create " + address);
+    site.on("hv1").succeed("mkdir -p \"$OVS_SYSCONFDIR/openvswitch\"");
+    site.on("hv1").succeed(invitation(member, "host hv1"));
+  }
+
+  private String invitation(String member, String arguments) throws Exception {
+    return site.on(member).succeed("heddlectl invite " + arguments + " 2>/dev/null").strip()
+        + " --timer no";
+  }
+
+  private void joinNeutron(String machine, String role, String files) throws Exception {
+    site.on(machine)
+        .succeed(
+            "mkdir -p /etc/neutron/{plugins/ml2,agent.conf.d} /etc/octavia; id neutron || useradd -r -l neutron");
+    site.on(machine).succeed("install -d -o neutron " + files);
+    site.on(machine)
+        .succeed(invitation("m1", "client " + role + " --role " + role) + " --folder " + files);
   }
 
   @AfterEach
@@ -31,6 +55,7 @@ class GuidesIT {
   /** {@link PackageIT} covers the first step. */
   @Test
   void gettingStarted() throws Exception {
+    addControllerAndHost();
     site.host("hv2", "192.0.2.2");
     site.follow("getting-started.md", "make demo");
   }
@@ -38,9 +63,11 @@ class GuidesIT {
   @Test
   void openStack() throws Exception {
     site.machine("neutron", "192.0.2.20");
-    var packages = "mkdir -p /etc/neutron/plugins/ml2; id neutron || useradd -r -l neutron";
-    site.on("neutron").succeed(packages);
-    site.on("hv1").succeed(packages);
+    site.controller("m1", "192.0.2.11");
+    site.host("hv1", "192.0.2.21");
+    createClusterWithHost("m1", "192.0.2.11");
+    joinNeutron("neutron", "write", "/etc/neutron/heddle");
+    joinNeutron("hv1", "agent", "/etc/neutron/heddle-agent");
     site.on("hv1").succeed("ip link add eth1 type veth peer name provider");
 
     site.follow("openstack.md", "openstack ");
@@ -56,16 +83,35 @@ class GuidesIT {
         nb: reads
         sb: reads, writes heartbeats
         """,
-        site.on("hv1").succeed(NEUTRON_CLIENT + " /etc/neutron/neutron_ovn_metadata_agent.ini"));
+        site.on("hv1").succeed(NEUTRON_CLIENT + " /etc/neutron/agent.conf.d/heddle.conf"));
   }
 
   @Test
   void incus() throws Exception {
+    addControllerAndHost();
+    createClusterWithHost("controller", "192.0.2.10");
+    site.on("hv1")
+        .succeed(
+            invitation("controller", "client incus --role write") + " --folder /etc/ovn/heddle");
     site.follow("incus.md", "incus ");
   }
 
   @Test
+  void databasesForATrial() throws Exception {
+    addControllerAndHost();
+    for (var step : Guide.steps("security.md", "Open the databases for a trial")) {
+      site.on(step.machine()).succeed(step.commands());
+    }
+    site.on("hv1")
+        .succeed("cd /srv; scp root@192.0.2.10:/etc/heddle/tls/{ca,cloud,cloud-key}.pem .");
+    site.on("hv1")
+        .succeed(
+            "ovn-nbctl --db=ssl:192.0.2.10:6641 -C ca.pem -c cloud.pem -p cloud-key.pem ls-add blue");
+  }
+
+  @Test
   void ovnKubernetes() throws Exception {
+    addControllerAndHost();
     site.follow("ovn-kubernetes.md");
   }
 }
