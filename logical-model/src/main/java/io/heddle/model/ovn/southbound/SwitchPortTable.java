@@ -40,6 +40,8 @@ import java.util.stream.Stream;
 
 /** Ports of switches, with their current chassis. */
 final class SwitchPortTable implements RowDerivation {
+  private static final Set<String> ON_EACH_HOST = Set.of("localport", ProviderPort.LOCALNET);
+
   @Override
   public String table() {
     return RouterPortTable.TABLE;
@@ -134,7 +136,9 @@ final class SwitchPortTable implements RowDerivation {
   }
 
   private static Optional<UUID> chassis(LogicalSwitchPort port, Snapshot snapshot) {
-    if (ServedMachines.is(port)) {
+    if (ON_EACH_HOST.contains(port.getType())) {
+      return Optional.empty();
+    } else if (ServedMachines.is(port)) {
       return ServedMachines.chassis(port, snapshot)
           .filter(chassis -> ChassisTable.isShown(chassis.toString(), snapshot));
     }

@@ -104,6 +104,19 @@ class PortBindingsTest extends SouthboundDatabase {
     assertEquals(List.of("none[]", "none[]", "hv1[][b]", "none[]"), seen);
   }
 
+  /** See ovn-sb(5). Neutron's agent keeps a network's proxy while its host has one of the ports. */
+  @Test
+  void portsThatAreOnEachHostHaveNoChassis() {
+    host();
+    observe(
+        LogicalSwitch.newBuilder().setName("s").build(), port("vm").build(), claim("hv1").build());
+    assertEquals("hv1", gatewayOf("vm"));
+    for (var type : List.of("localport", "localnet")) {
+      observe(port("vm").setType(type).build());
+      assertEquals("none", gatewayOf("vm"), type);
+    }
+  }
+
   /** Neutron lets a live migration go on when the new host is in additional_chassis. */
   @Test
   void aMigratingPortHasAnAdditionalChassis() {
