@@ -22,6 +22,8 @@ move_to_heddle() {
   for host in "${hosts[@]}"; do move_host "$host"; done
   on neutron systemctl stop "$servers"
   on m1 heddlectl migrate finish
+  # OVN's listener is among the imported rows, and would stay a problem.
+  on neutron 'cd /etc/neutron/heddle && ovn-nbctl --no-leader-only --db=ssl:192.0.2.11:6641 -C ca.pem -c certificate.pem -p key.pem del-connection'
   write_settings
   logged neutron /lab/control configure
   for host in "${hosts[@]}"; do on "$host" systemctl restart neutron-ovn-agent; done

@@ -8,6 +8,7 @@ import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.store.Edit;
 import io.heddle.northbound.access.AccessControl;
 import io.heddle.v1.ClusterVersion;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -38,7 +39,8 @@ node client.js "$2"
     var access = AccessControl.of(Files.writeString(folder.resolve("access"), "write loopback"));
     try (var server = new TestServer(Optional.empty(), access);
         var http =
-            server.server.serveHttp(new InetSocketAddress("127.0.0.1", 0), Optional.empty())) {
+            server.server.serveHttp(
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), Optional.empty())) {
       server
           .store
           .commit(

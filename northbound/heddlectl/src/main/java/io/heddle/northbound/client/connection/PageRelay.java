@@ -6,6 +6,7 @@ import io.heddle.northbound.http.HttpListener;
 import io.heddle.northbound.http.HttpReply;
 import io.heddle.tls.Tls;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -76,7 +77,7 @@ public final class PageRelay implements AutoCloseable {
     this.listener =
         new HttpListener(
             "heddle-page",
-            new InetSocketAddress("127.0.0.1", port),
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), port),
             Optional.empty(),
             REQUESTS,
             this::answer);
