@@ -63,8 +63,10 @@ class KernelEncryptionIT {
         dynamicTest("hosts without a certificate send nothing", this::withoutCertificates),
         dynamicTest("the guard drops packets until IPsec runs", this::withoutMonitor),
         dynamicTest("only ESP", this::withMonitor),
-        dynamicTest("the certificates of joined hosts", () -> withCluster("first")),
-        dynamicTest("their successors, without a restart", () -> withCluster("second")),
+        dynamicTest(
+            "the certificates of joined hosts",
+            () -> withCluster("first", "ipsec restart >/dev/null 2>&1 </dev/null")),
+        dynamicTest("their successors, without a restart", () -> withCluster("second", "")),
         dynamicTest("ESP inside UDP", this::insideUdp),
         dynamicTest("clear text again", this::withoutIpsec),
         dynamicTest("only WireGuard", this::withWireGuard),
@@ -142,7 +144,7 @@ class KernelEncryptionIT {
   }
 
   /** Each call brings a new authority, so the hosts can negotiate only with their new files. */
-  private void withCluster(String name) throws Exception {
+  private void withCluster(String name, String restart) throws Exception {
     var cluster = ClusterFolder.in(folder.resolve(name));
     cluster.createAuthority();
     for (var host : hosts) {
@@ -152,14 +154,14 @@ class KernelEncryptionIT {
       JoinedHost.files(cluster, host.name())
           .forEach(
               (file, text) -> script.append("cat >%s <<'FILE'%n%sFILE%n".formatted(file, text)));
-      host.onDisk(script + "chmod +x heddle-join\n" + block("heddle-join ipsec"));
+      host.onDisk(script + "chmod +x heddle-join\n" + block("heddle-join ipsec") + restart);
     }
     onEach(
         host ->
             Northbound.await(
                 "the new settings",
                 PATIENCE,
-                () -> host.onDisk("ipsec statusall").contains("OU=enrolled host")));
+                () -> host.onDisk("ipsec statusall || true").contains("OU=enrolled host")));
     hosts.forEach(
         host ->
             host.onDisk(
