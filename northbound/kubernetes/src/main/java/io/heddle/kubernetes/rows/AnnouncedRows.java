@@ -2,6 +2,8 @@ package io.heddle.kubernetes.rows;
 
 import com.google.common.collect.Comparators;
 import com.google.common.hash.Hashing;
+import io.heddle.kubernetes.cluster.Names;
+import io.heddle.kubernetes.cluster.NodeRows;
 import io.heddle.kubernetes.object.Attraction;
 import io.heddle.kubernetes.object.EndpointSlice;
 import io.heddle.kubernetes.object.Node;

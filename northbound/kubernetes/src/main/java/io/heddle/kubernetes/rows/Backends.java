@@ -1,5 +1,6 @@
 package io.heddle.kubernetes.rows;
 
+import io.heddle.kubernetes.cluster.Scope;
 import io.heddle.kubernetes.object.EndpointSlice;
 import io.heddle.kubernetes.object.EndpointSlice.Endpoint;
 import io.heddle.kubernetes.object.Service;

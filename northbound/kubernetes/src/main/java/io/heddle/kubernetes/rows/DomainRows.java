@@ -1,5 +1,6 @@
 package io.heddle.kubernetes.rows;
 
+import io.heddle.kubernetes.cluster.Names;
 import io.heddle.kubernetes.object.ClusterObject;
 import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.object.ObjectKind;

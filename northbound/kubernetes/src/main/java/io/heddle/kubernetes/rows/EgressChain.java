@@ -1,5 +1,10 @@
 package io.heddle.kubernetes.rows;
 
+import io.heddle.kubernetes.cluster.Acls;
+import io.heddle.kubernetes.cluster.ClusterRows;
+import io.heddle.kubernetes.cluster.Inventory;
+import io.heddle.kubernetes.cluster.Names;
+import io.heddle.kubernetes.cluster.NodeRows;
 import io.heddle.kubernetes.object.Cidr;
 import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.object.Pod;

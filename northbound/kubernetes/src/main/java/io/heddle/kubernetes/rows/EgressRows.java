@@ -1,5 +1,9 @@
 package io.heddle.kubernetes.rows;
 
+import io.heddle.kubernetes.cluster.Names;
+import io.heddle.kubernetes.cluster.NodeAddresses;
+import io.heddle.kubernetes.cluster.NodeRows;
+import io.heddle.kubernetes.cluster.SharedEntries;
 import io.heddle.kubernetes.object.Cidr;
 import io.heddle.kubernetes.object.EgressAddress;
 import io.heddle.kubernetes.object.ObjectId;

@@ -1,6 +1,10 @@
 package io.heddle.kubernetes.rows;
 
 import com.google.common.collect.Sets;
+import io.heddle.kubernetes.cluster.Inventory;
+import io.heddle.kubernetes.cluster.Names;
+import io.heddle.kubernetes.cluster.NodeRows;
+import io.heddle.kubernetes.cluster.SharedEntries;
 import io.heddle.kubernetes.object.AddressPool;
 import io.heddle.kubernetes.object.Cidr;
 import io.heddle.kubernetes.object.ClusterObject;

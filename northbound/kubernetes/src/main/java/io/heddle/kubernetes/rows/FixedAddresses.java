@@ -2,6 +2,10 @@ package io.heddle.kubernetes.rows;
 
 import com.google.common.collect.HashMultimap;
 import com.google.common.collect.SetMultimap;
+import io.heddle.kubernetes.cluster.Acls;
+import io.heddle.kubernetes.cluster.Inventory;
+import io.heddle.kubernetes.cluster.Names;
+import io.heddle.kubernetes.cluster.NodeRows;
 import io.heddle.kubernetes.object.Namespace;
 import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.object.Pod;

@@ -1,6 +1,10 @@
 package io.heddle.kubernetes.rows;
 
 import com.google.common.base.Splitter;
+import io.heddle.kubernetes.cluster.ClusterRows;
+import io.heddle.kubernetes.cluster.NodeRows;
+import io.heddle.kubernetes.cluster.Notes;
+import io.heddle.kubernetes.cluster.SharedEntries;
 import io.heddle.kubernetes.object.Cidr;
 import io.heddle.kubernetes.object.Namespace;
 import io.heddle.kubernetes.object.ObjectId;

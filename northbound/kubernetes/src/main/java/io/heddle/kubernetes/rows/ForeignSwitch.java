@@ -2,6 +2,7 @@ package io.heddle.kubernetes.rows;
 
 import com.google.common.base.CharMatcher;
 import com.google.common.base.Splitter;
+import io.heddle.kubernetes.cluster.Notes;
 import io.heddle.kubernetes.object.Cidr;
 import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.object.Pod;

@@ -2,6 +2,7 @@ package io.heddle.kubernetes.rows;
 
 import com.google.common.collect.HashMultimap;
 import com.google.common.collect.SetMultimap;
+import io.heddle.kubernetes.cluster.Names;
 import io.heddle.kubernetes.object.AttachmentDefinition;
 import io.heddle.kubernetes.object.NetworkSelection;
 import io.heddle.kubernetes.object.ObjectId;

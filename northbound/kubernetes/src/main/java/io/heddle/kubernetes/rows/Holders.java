@@ -2,6 +2,10 @@ package io.heddle.kubernetes.rows;
 
 import com.google.common.base.Splitter;
 import com.google.common.collect.Comparators;
+import io.heddle.kubernetes.cluster.NodeAddresses;
+import io.heddle.kubernetes.cluster.NodeRows;
+import io.heddle.kubernetes.cluster.Notes;
+import io.heddle.kubernetes.cluster.SharedEntries;
 import io.heddle.kubernetes.object.Node;
 import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.object.Selector;

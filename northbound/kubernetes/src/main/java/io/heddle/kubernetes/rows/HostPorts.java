@@ -1,5 +1,8 @@
 package io.heddle.kubernetes.rows;
 
+import io.heddle.kubernetes.cluster.Notes;
+import io.heddle.kubernetes.cluster.Scope;
+import io.heddle.kubernetes.cluster.SharedEntries;
 import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.object.Pod;
 import io.heddle.kubernetes.object.Protocol;

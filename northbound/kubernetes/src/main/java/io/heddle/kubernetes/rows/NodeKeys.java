@@ -1,6 +1,9 @@
 package io.heddle.kubernetes.rows;
 
 import com.google.common.base.Splitter;
+import io.heddle.kubernetes.cluster.NodeRows;
+import io.heddle.kubernetes.cluster.Notes;
+import io.heddle.kubernetes.cluster.SharedEntries;
 import io.heddle.kubernetes.object.Node;
 import io.heddle.kubernetes.store.DesiredRows;
 import io.heddle.kubernetes.store.Part;

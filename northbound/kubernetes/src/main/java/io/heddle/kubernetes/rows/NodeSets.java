@@ -2,6 +2,9 @@ package io.heddle.kubernetes.rows;
 
 import com.google.common.collect.HashMultimap;
 import com.google.common.collect.SetMultimap;
+import io.heddle.kubernetes.cluster.Names;
+import io.heddle.kubernetes.cluster.NodeAddresses;
+import io.heddle.kubernetes.cluster.NodeRows;
 import io.heddle.kubernetes.object.Node;
 import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.object.Policy;

@@ -2,6 +2,12 @@ package io.heddle.kubernetes.rows;
 
 import com.google.common.collect.BiMap;
 import com.google.common.collect.HashBiMap;
+import io.heddle.kubernetes.cluster.Inventory;
+import io.heddle.kubernetes.cluster.Names;
+import io.heddle.kubernetes.cluster.NodeAddresses;
+import io.heddle.kubernetes.cluster.NodeRows;
+import io.heddle.kubernetes.cluster.Notes;
+import io.heddle.kubernetes.cluster.SharedEntries;
 import io.heddle.kubernetes.object.Cidr;
 import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.object.Pod;

@@ -5,6 +5,7 @@ import com.google.common.collect.HashMultimap;
 import com.google.common.collect.LinkedHashMultimap;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.SetMultimap;
+import io.heddle.kubernetes.cluster.Inventory;
 import io.heddle.kubernetes.object.AddressPool;
 import io.heddle.kubernetes.object.AddressRange;
 import io.heddle.kubernetes.object.AddressRequest;

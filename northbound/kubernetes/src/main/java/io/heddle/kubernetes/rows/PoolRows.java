@@ -1,6 +1,9 @@
 package io.heddle.kubernetes.rows;
 
 import com.google.protobuf.Message;
+import io.heddle.kubernetes.cluster.Inventory;
+import io.heddle.kubernetes.cluster.NodeRows;
+import io.heddle.kubernetes.cluster.SharedEntries;
 import io.heddle.kubernetes.object.AddressPool;
 import io.heddle.kubernetes.object.AddressRange;
 import io.heddle.kubernetes.object.AddressRequest;

@@ -1,6 +1,7 @@
 package io.heddle.kubernetes.rows;
 
 import com.google.common.collect.Maps;
+import io.heddle.kubernetes.cluster.Names;
 import io.heddle.kubernetes.store.Part;
 import io.heddle.model.bgp.RoutingOptions;
 import io.heddle.model.net.BridgeMappings;

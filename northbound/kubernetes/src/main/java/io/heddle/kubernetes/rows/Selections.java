@@ -2,6 +2,8 @@ package io.heddle.kubernetes.rows;
 
 import com.google.common.collect.HashMultimap;
 import com.google.common.collect.SetMultimap;
+import io.heddle.kubernetes.cluster.Inventory;
+import io.heddle.kubernetes.cluster.Names;
 import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.object.Policy;
 import io.heddle.kubernetes.object.Policy.Pods;

@@ -1,5 +1,7 @@
 package io.heddle.kubernetes.rows;
 
+import io.heddle.kubernetes.cluster.NodeRows;
+import io.heddle.kubernetes.cluster.SharedEntries;
 import io.heddle.kubernetes.object.EndpointSlice;
 import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.object.ObjectKind;

@@ -1,4 +1,4 @@
-package io.heddle.kubernetes.rows;
+package io.heddle.kubernetes.cluster;
 
 import com.google.common.hash.Hashing;
 import io.heddle.kubernetes.object.ObjectId;
@@ -11,14 +11,14 @@ import java.util.List;
 import java.util.UUID;
 
 /** The names and UUIDs of rows. Each follows from the object that the row is for. */
-final class Names {
-  static final String ROUTER = "k8s.router";
+public final class Names {
+  public static final String ROUTER = "k8s.router";
 
   /** The port group of all pods. */
-  static final String PODS = "k8s_pods";
+  public static final String PODS = "k8s_pods";
 
   /** The port group of all nodes. */
-  static final String NODES = KubernetesMarks.NODES;
+  public static final String NODES = KubernetesMarks.NODES;
 
   private static final int LONGEST = Column.DEFAULT_MAX_LENGTH;
   private static final int HASH_DIGITS = 64;
@@ -27,18 +27,18 @@ final class Names {
   private Names() {}
 
   /** Derives a UUID of version 8 (RFC 9562), which no random UUID equals. */
-  static UUID uuid(String key) {
+  public static UUID uuid(String key) {
     var hash = ByteBuffer.wrap(Hashing.sha256().hashString(key, StandardCharsets.UTF_8).asBytes());
     return new UUID((hash.getLong() & ~0xf000L) | 0x8000L, (hash.getLong() >>> 2) | Long.MIN_VALUE);
   }
 
   /** Returns a name that matches can use for a port group or address set. */
-  static String identifier(UUID uuid) {
+  public static String identifier(UUID uuid) {
     return "k8s_" + uuid.toString().replace("-", "");
   }
 
   /** Shortens a name that is too long for a row. {@code heddle-cni} does the same. */
-  static String fit(String name) {
+  public static String fit(String name) {
     return name.length() <= LONGEST
         ? name
         : name.substring(0, LONGEST - HASH_DIGITS - 1)
@@ -46,29 +46,29 @@ final class Names {
             + Hashing.sha256().hashString(name, StandardCharsets.UTF_8);
   }
 
-  static String podPort(ObjectId pod) {
+  public static String podPort(ObjectId pod) {
     return fit(pod.path());
   }
 
   /** No pod has such a name, because the names of namespaces have no dots. */
-  static String nodePort(String node) {
+  public static String nodePort(String node) {
     return fit("k8s.node/" + node);
   }
 
-  static String routerPort(String node) {
+  public static String routerPort(String node) {
     return fit("k8s.router/" + node);
   }
 
-  static UUID routerPortUuid(String node) {
+  public static UUID routerPortUuid(String node) {
     return uuid("router port " + node);
   }
 
-  static UUID nodeSwitch(String node) {
+  public static UUID nodeSwitch(String node) {
     return uuid("switch " + node);
   }
 
   /** An address keeps its MAC address from one pod to the next, so no cached entry is wrong. */
-  static String mac(Address ip) {
+  public static String mac(Address ip) {
     long prefix = ip.isIpv4() ? IPV4_MACS : 0x0a59L;
     long suffix = (ip.low() ^ ((long) Long.hashCode(ip.high()) << Short.SIZE)) & 0xffff_ffffL;
     return Address.mac((prefix << Integer.SIZE) | suffix).toString();
@@ -78,7 +78,7 @@ final class Names {
    * The MAC address for a fixed address. Users choose it, and with {@link #mac} an IPv6 address
    * could get that of a gateway or of any pod.
    */
-  static Address fixedMac(Address ip) {
+  public static Address fixedMac(Address ip) {
     if (ip.isIpv4()) {
       return Address.mac((IPV4_MACS << Integer.SIZE) | ip.low());
     }
@@ -87,11 +87,11 @@ final class Names {
   }
 
   /** Returns "MAC IP…", as ports have it. */
-  static String addresses(List<Address> ips) {
+  public static String addresses(List<Address> ips) {
     return addresses(mac(ips.get(0)), ips);
   }
 
-  static String addresses(String mac, List<Address> ips) {
+  public static String addresses(String mac, List<Address> ips) {
     var text = new StringBuilder(mac);
     ips.forEach(ip -> text.append(' ').append(ip));
     return text.toString();

@@ -1,22 +1,22 @@
-package io.heddle.kubernetes.rows;
+package io.heddle.kubernetes.cluster;
 
 import java.util.Locale;
 
 /** A set of nodes: all, those of one zone, or a single one. */
-record Scope(Level level, String name) {
-  static final Scope CLUSTER = new Scope(Level.CLUSTER, "");
+public record Scope(Level level, String name) {
+  public static final Scope CLUSTER = new Scope(Level.CLUSTER, "");
 
-  enum Level {
+  public enum Level {
     CLUSTER,
     ZONE,
     NODE
   }
 
-  static Scope zone(String name) {
+  public static Scope zone(String name) {
     return new Scope(Level.ZONE, name);
   }
 
-  static Scope node(String name) {
+  public static Scope node(String name) {
     return new Scope(Level.NODE, name);
   }
 

@@ -1,4 +1,4 @@
-package io.heddle.kubernetes.rows;
+package io.heddle.kubernetes.cluster;
 
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  * The rows of nodes. Each node has a switch for its pods, a link to the router, and a port of its
  * own. Packets that are for no pod go to the sender's node.
  */
-final class NodeRows {
+public final class NodeRows {
   /** The node's interface in its switch. */
   private static final String INTERFACE = "heddle0";
 
@@ -34,7 +34,7 @@ final class NodeRows {
   private List<Cidr> fixedNetworks = List.of();
 
   /** Replaces a node, and returns the former one. */
-  Optional<Node> set(String name, Optional<Node> node) {
+  public Optional<Node> set(String name, Optional<Node> node) {
     var old = Optional.ofNullable(nodes.remove(name));
     old.ifPresent(one -> zones.remove(one.zone()));
     node.ifPresent(
@@ -45,53 +45,53 @@ final class NodeRows {
     return old;
   }
 
-  Optional<Node> get(String name) {
+  public Optional<Node> get(String name) {
     return Optional.ofNullable(nodes.get(name));
   }
 
-  Set<String> names() {
+  public Set<String> names() {
     return nodes.keySet();
   }
 
-  Collection<Node> all() {
+  public Collection<Node> all() {
     return nodes.values();
   }
 
   /** Returns the zones of all nodes; the empty name is for nodes without one. */
-  Set<String> zones() {
+  public Set<String> zones() {
     return zones.elementSet();
   }
 
   /** Returns the networks of a node's pods; none if the node is unknown or has no rows. */
-  List<Cidr> networks(String name) {
+  public List<Cidr> networks(String name) {
     return get(name).map(NodeRows::networks).orElse(List.of());
   }
 
-  List<Cidr> fixedNetworks() {
+  public List<Cidr> fixedNetworks() {
     return fixedNetworks;
   }
 
-  void setFixedNetworks(List<Cidr> networks) {
+  public void setFixedNetworks(List<Cidr> networks) {
     fixedNetworks = networks;
   }
 
   /** Whether a pod of a node can have the address. */
-  boolean isOfPod(String name, Address address) {
+  public boolean isOfPod(String name, Address address) {
     return Stream.concat(networks(name).stream(), fixedNetworks.stream())
         .anyMatch(network -> network.contains(address));
   }
 
-  static List<Cidr> networks(Node node) {
+  public static List<Cidr> networks(Node node) {
     return node.networks().stream().allMatch(NodeAddresses::fits) ? node.networks() : List.of();
   }
 
   /** Returns the addresses at which the node's own programs listen. */
-  static Stream<Address> ownAddresses(Node node) {
+  public static Stream<Address> ownAddresses(Node node) {
     var inPodNetworks = networks(node).stream().map(network -> network.address(NodeAddresses.NODE));
     return Stream.concat(node.addresses().stream(), inPodNetworks);
   }
 
-  static ObjectId id(String name) {
+  public static ObjectId id(String name) {
     return new ObjectId(ObjectKind.NODE, "", name);
   }
 
@@ -99,7 +99,7 @@ final class NodeRows {
    * @param balancers the load balancers that only this node has
    * @param notes the notes that only this node gets
    */
-  Part part(String name, Set<String> balancers, Map<String, String> notes) {
+  public Part part(String name, Set<String> balancers, Map<String, String> notes) {
     var node = get(name);
     var part = Part.of(id(name), node.map(Node::uid).orElse(""));
     var networks = networks(name);

@@ -1,4 +1,4 @@
-package io.heddle.kubernetes.rows;
+package io.heddle.kubernetes.cluster;
 
 import com.google.common.base.Ascii;
 import io.heddle.model.net.Address;
@@ -9,30 +9,30 @@ import java.util.List;
 /**
  * Parts of ACLs. Tier 0 has the rules of the integration itself, and the tiers of policies follow.
  */
-final class Acls {
+public final class Acls {
   /** The priority in tier 0 of connections that return to a node. */
-  static final int RETURNS = 32_002;
+  public static final int RETURNS = 32_002;
 
   /** The priority in tier 0 of rules that protect the controller. */
-  static final int PROTECTS = 32_001;
+  public static final int PROTECTS = 32_001;
 
   /** The priority in tier 0 of traffic that no policy can deny. */
-  static final int ADMITS = 32_000;
+  public static final int ADMITS = 32_000;
 
   private static final int LONGEST_NAME = 63;
 
   private Acls() {}
 
-  static Acl.Builder ingress(String name, String match) {
+  public static Acl.Builder ingress(String name, String match) {
     return named(name, match).setDirection("to-lport");
   }
 
   /** Returns a rule that sees the back end of a service instead of its address. */
-  static Acl.Builder egress(String name, String match) {
+  public static Acl.Builder egress(String name, String match) {
     return beforeServices(name, match).putOptions("apply-after-lb", "true");
   }
 
-  static Acl.Builder beforeServices(String name, String match) {
+  public static Acl.Builder beforeServices(String name, String match) {
     return named(name, match).setDirection("from-lport");
   }
 
@@ -45,21 +45,21 @@ final class Acls {
    *
    * @param side "src" or "dst"
    */
-  static String any(String side, List<Address> addresses) {
+  public static String any(String side, List<Address> addresses) {
     return or(addresses.stream().map(ip -> field(side, ip) + " == " + ip).toList());
   }
 
-  static String field(String side, Address ip) {
+  public static String field(String side, Address ip) {
     return (ip.isIpv6() ? "ip6." : "ip4.") + side;
   }
 
   /** Matches the members of two sets, one for each IP version. */
-  static String in(String side, String ipv4, String ipv6) {
+  public static String in(String side, String ipv4, String ipv6) {
     return "ip4." + side + " == $" + ipv4 + " || ip6." + side + " == $" + ipv6;
   }
 
   /** Joins alternatives so that the result can be an operand of "&amp;&amp;". */
-  static String or(Collection<String> alternatives) {
+  public static String or(Collection<String> alternatives) {
     return "(" + String.join(" || ", alternatives) + ")";
   }
 }

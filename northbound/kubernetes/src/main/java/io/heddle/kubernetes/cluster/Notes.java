@@ -1,11 +1,11 @@
-package io.heddle.kubernetes.rows;
+package io.heddle.kubernetes.cluster;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
+import io.heddle.kubernetes.cluster.SharedEntries.Entry;
 import io.heddle.kubernetes.object.Cidr;
 import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.object.Protocol;
-import io.heddle.kubernetes.rows.SharedEntries.Entry;
 import io.heddle.model.host.HostNotes;
 import io.heddle.model.net.Address;
 import io.heddle.v1.LogicalSwitchPort;
@@ -18,7 +18,7 @@ import java.util.Optional;
  * The notes that {@code heddle-cni} reads from the interfaces of pods and nodes ({@link
  * HostNotes}). docs/kubernetes.md describes their format.
  */
-final class Notes {
+public final class Notes {
   private Notes() {}
 
   /**
@@ -30,7 +30,7 @@ final class Notes {
    * @param sources the only clients that are admitted; empty for all
    * @param affinityPorts replace {@code toPort} by a hash of the client, unless there are none
    */
-  record Entrance(
+  public record Entrance(
       Optional<Address> address,
       Protocol protocol,
       int port,
@@ -46,9 +46,9 @@ final class Notes {
    *
    * @param program its address and port
    */
-  record Program(Protocol protocol, Address to, int toPort, String program) {}
+  public record Program(Protocol protocol, Address to, int toPort, String program) {}
 
-  static void putPod(
+  public static void putPod(
       LogicalSwitchPort.Builder port, String mac, List<String> addresses, List<?> gateways) {
     var note = new JsonObject();
     note.addProperty("mac", mac);
@@ -57,7 +57,7 @@ final class Notes {
     port.putExternalIds(HostNotes.PREFIX + "pod", note.toString());
   }
 
-  static void putNode(LogicalSwitchPort.Builder port, List<Cidr> networks, boolean leaving) {
+  public static void putNode(LogicalSwitchPort.Builder port, List<Cidr> networks, boolean leaving) {
     var all = new JsonArray();
     for (var network : networks) {
       var one = new JsonObject();
@@ -75,23 +75,23 @@ final class Notes {
     }
   }
 
-  static void putServiceNetworks(PortGroup.Builder nodes, Collection<String> networks) {
+  public static void putServiceNetworks(PortGroup.Builder nodes, Collection<String> networks) {
     nodes.putExternalIds(HostNotes.PREFIX + "services", texts(networks).toString());
   }
 
-  static Entry podNetworks(String node, List<Cidr> networks) {
+  public static Entry podNetworks(String node, List<Cidr> networks) {
     return new Entry(Scope.CLUSTER, HostNotes.PREFIX + "pods:" + node, texts(networks).toString());
   }
 
-  static Entry healthCheck(ObjectId service, int port) {
+  public static Entry healthCheck(ObjectId service, int port) {
     return new Entry(Scope.CLUSTER, HostNotes.PREFIX + "health:" + service.path(), "" + port);
   }
 
-  static Entry localEndpoints(ObjectId service, String node, int count) {
+  public static Entry localEndpoints(ObjectId service, String node, int count) {
     return new Entry(Scope.node(node), HostNotes.PREFIX + "local:" + service.path(), "" + count);
   }
 
-  static Entry entrances(Scope scope, ObjectId object, List<Entrance> entrances) {
+  public static Entry entrances(Scope scope, ObjectId object, List<Entrance> entrances) {
     var all = new JsonArray();
     for (var entrance : entrances) {
       var one = new JsonObject();
@@ -114,7 +114,7 @@ final class Notes {
     return new Entry(scope, key, all.toString());
   }
 
-  static Entry programs(String node, ObjectId service, Collection<Program> programs) {
+  public static Entry programs(String node, ObjectId service, Collection<Program> programs) {
     var all = new JsonArray();
     for (var program : programs) {
       var one = new JsonObject();
@@ -128,11 +128,11 @@ final class Notes {
         Scope.node(node), HostNotes.PREFIX + "program:" + service.path(), all.toString());
   }
 
-  static Entry peer(String node, Address address) {
+  public static Entry peer(String node, Address address) {
     return new Entry(Scope.CLUSTER, HostNotes.PREFIX + "peer:" + node, "\"" + address + "\"");
   }
 
-  static Entry wireguard(
+  public static Entry wireguard(
       String node, String key, Optional<String> endpoint, List<Address> addresses) {
     var note = new JsonObject();
     note.addProperty("key", key);
@@ -141,7 +141,7 @@ final class Notes {
     return new Entry(Scope.CLUSTER, HostNotes.PREFIX + "wireguard:" + node, note.toString());
   }
 
-  static Entry floating(
+  public static Entry floating(
       String node,
       ObjectId object,
       Address address,

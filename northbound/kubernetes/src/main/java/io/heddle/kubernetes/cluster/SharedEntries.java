@@ -1,4 +1,4 @@
-package io.heddle.kubernetes.rows;
+package io.heddle.kubernetes.cluster;
 
 import com.google.common.collect.Sets;
 import io.heddle.kubernetes.object.ObjectId;
@@ -15,8 +15,8 @@ import java.util.function.Consumer;
  * Entries that many objects add to one row of a scope, such as the load balancers of a group. Each
  * key belongs to one object.
  */
-final class SharedEntries {
-  record Entry(Scope scope, String key, String value) {}
+public final class SharedEntries {
+  public record Entry(Scope scope, String key, String value) {}
 
   private final Map<ObjectId, Set<Entry>> byObject = new HashMap<>();
   private final Map<Scope, SortedMap<String, String>> byScope = new HashMap<>();
@@ -25,11 +25,11 @@ final class SharedEntries {
   /**
    * @param changed is called for each scope with changed entries
    */
-  SharedEntries(Consumer<Scope> changed) {
+  public SharedEntries(Consumer<Scope> changed) {
     this.changed = changed;
   }
 
-  void replace(ObjectId object, Collection<Entry> entries) {
+  public void replace(ObjectId object, Collection<Entry> entries) {
     var now = Set.copyOf(entries);
     var replaced = now.isEmpty() ? byObject.remove(object) : byObject.put(object, now);
     var before = replaced == null ? Set.<Entry>of() : replaced;
@@ -47,7 +47,7 @@ final class SharedEntries {
     }
   }
 
-  SortedMap<String, String> of(Scope scope) {
+  public SortedMap<String, String> of(Scope scope) {
     return byScope.getOrDefault(scope, Collections.emptySortedMap());
   }
 }

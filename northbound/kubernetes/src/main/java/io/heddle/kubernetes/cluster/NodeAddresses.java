@@ -1,4 +1,4 @@
-package io.heddle.kubernetes.rows;
+package io.heddle.kubernetes.cluster;
 
 import io.heddle.kubernetes.object.Cidr;
 import io.heddle.kubernetes.store.Part;
@@ -22,18 +22,18 @@ import java.util.function.Function;
  * so freed addresses rest. The store keeps all state: the addresses in the ports, and the resting
  * ones in an address set.
  */
-final class NodeAddresses {
-  static final int ROUTER = 1;
-  static final int NODE = 2;
+public final class NodeAddresses {
+  public static final int ROUTER = 1;
+  public static final int NODE = 2;
 
   /** The source of the node's own connections to services. */
-  static final int OWN_SOURCE = 3;
+  public static final int OWN_SOURCE = 3;
 
   /** The source of other clients' connections that the node translates. */
-  static final int CLIENT_SOURCE = 4;
+  public static final int CLIENT_SOURCE = 4;
 
   /** The number of freed addresses that rest in each network, while others are free. */
-  static final int RESTING = 100;
+  public static final int RESTING = 100;
 
   private static final int FIRST_POD = 5;
   private static final int MOST_HOST_BITS = 16;
@@ -84,7 +84,7 @@ final class NodeAddresses {
   }
 
   /** All addresses in the stored ports rest until their pods claim them. */
-  NodeAddresses(String node, List<Cidr> networks, Snapshot snapshot) {
+  public NodeAddresses(String node, List<Cidr> networks, Snapshot snapshot) {
     this.node = node;
     this.pools = networks.stream().map(Pool::new).toList();
     snapshot.get(AddressSet.class, uuid()).stream()
@@ -99,12 +99,12 @@ final class NodeAddresses {
   }
 
   /** Returns whether the network has room for pods. */
-  static boolean fits(Cidr network) {
+  public static boolean fits(Cidr network) {
     return network.hostBits() >= 3;
   }
 
   /** Takes one of these addresses in each network; empty if one is missing or in use. */
-  Optional<List<Address>> claim(List<Address> wished) {
+  public Optional<List<Address>> claim(List<Address> wished) {
     if (wished.isEmpty()) {
       return Optional.empty();
     }
@@ -112,7 +112,7 @@ final class NodeAddresses {
   }
 
   /** Takes a free address in each network; empty if a network has none. */
-  Optional<List<Address>> allocate() {
+  public Optional<List<Address>> allocate() {
     return take(Pool::free);
   }
 
@@ -131,18 +131,18 @@ final class NodeAddresses {
     return Optional.of(List.copyOf(addresses));
   }
 
-  void release(List<Address> addresses) {
+  public void release(List<Address> addresses) {
     pools.forEach(pool -> pool.offset(addresses).ifPresent(pool::rest));
   }
 
-  static String owner(String node) {
+  public static String owner(String node) {
     return "resting addresses of Node " + node;
   }
 
   /**
    * Ends the rest of the oldest addresses beyond the limit, and returns the row with the others.
    */
-  Part settle() {
+  public Part settle() {
     var row = AddressSet.newBuilder().setName(Names.identifier(uuid()));
     for (var pool : pools) {
       pool.trim();

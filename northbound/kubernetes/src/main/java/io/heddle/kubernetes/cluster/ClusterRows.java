@@ -1,4 +1,4 @@
-package io.heddle.kubernetes.rows;
+package io.heddle.kubernetes.cluster;
 
 import io.heddle.kubernetes.object.Node;
 import io.heddle.kubernetes.store.OwnedRows;
@@ -21,23 +21,23 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The rows that all nodes share: the router, groups, and rules that precede all policies. */
-final class ClusterRows {
+public final class ClusterRows {
   /** The sources of connections from a back end to itself, one for each IP version. */
-  static final List<Address> HAIRPINS =
+  public static final List<Address> HAIRPINS =
       Stream.of("169.254.97.1", "fd68:6564:646c::1")
           .map(text -> AddressText.address(text).orElseThrow())
           .toList();
 
-  static final String NODE_ADDRESSES = "k8s_node_addresses";
+  public static final String NODE_ADDRESSES = "k8s_node_addresses";
 
   private ClusterRows() {}
 
   /** Returns the UUID of the load balancer group of all nodes, or of a zone. */
-  static UUID group(Scope scope) {
+  public static UUID group(Scope scope) {
     return Names.uuid("group " + scope);
   }
 
-  static Part groupPart(Scope scope, Optional<Set<String>> balancers) {
+  public static Part groupPart(Scope scope, Optional<Set<String>> balancers) {
     var part = Part.of("load balancers of " + scope);
     balancers.ifPresent(
         all ->
@@ -50,7 +50,7 @@ final class ClusterRows {
   }
 
   /** Returns the group of the nodes' ports, with the notes that all of them get. */
-  static Part nodeGroup(Map<String, String> notes, Set<String> serviceNetworks) {
+  public static Part nodeGroup(Map<String, String> notes, Set<String> serviceNetworks) {
     var part = Part.of("nodes");
     var group = PortGroup.newBuilder().setName(Names.NODES).putAllExternalIds(notes);
     Notes.putServiceNetworks(group, serviceNetworks);
@@ -64,7 +64,7 @@ final class ClusterRows {
     return part;
   }
 
-  static Part nodeAddresses(Collection<Node> nodes) {
+  public static Part nodeAddresses(Collection<Node> nodes) {
     var addresses = new TreeSet<String>();
     nodes.stream().flatMap(NodeRows::ownAddresses).forEach(ip -> addresses.add(ip.toString()));
     var part = Part.of("addresses of nodes");
@@ -77,7 +77,7 @@ final class ClusterRows {
   /**
    * @param controllerPorts the TCP ports of the nodes that pods must not reach
    */
-  static Part rules(SortedSet<Integer> controllerPorts) {
+  public static Part rules(SortedSet<Integer> controllerPorts) {
     var part = Part.of("pods");
     var pods = Names.uuid(Names.PODS);
     var nodes = Names.uuid(Names.NODES);

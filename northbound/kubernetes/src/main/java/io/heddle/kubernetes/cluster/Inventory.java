@@ -1,4 +1,4 @@
-package io.heddle.kubernetes.rows;
+package io.heddle.kubernetes.cluster;
 
 import com.google.common.collect.HashMultimap;
 import com.google.common.collect.SetMultimap;
@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /** The namespaces and pods, with indexes. */
-final class Inventory {
+public final class Inventory {
   private final Map<String, Namespace> namespaces = new HashMap<>();
   private final SetMultimap<String, String> namespacesByLabel = HashMultimap.create();
   private final Map<ObjectId, Pod> pods = new HashMap<>();
@@ -23,7 +23,7 @@ final class Inventory {
   private final SetMultimap<String, ObjectId> byNode = HashMultimap.create();
 
   /** Replaces a namespace, and returns whether it has changed. */
-  boolean setNamespace(String name, Optional<Namespace> namespace) {
+  public boolean setNamespace(String name, Optional<Namespace> namespace) {
     var old = namespace(name);
     old.ifPresent(one -> pairs(one.labels()).forEach(pair -> namespacesByLabel.remove(pair, name)));
     namespaces.remove(name);
@@ -36,7 +36,7 @@ final class Inventory {
   }
 
   /** Replaces a pod, and returns the former one. */
-  Optional<Pod> setPod(ObjectId id, Optional<Pod> pod) {
+  public Optional<Pod> setPod(ObjectId id, Optional<Pod> pod) {
     var old = Optional.ofNullable(pods.remove(id));
     old.ifPresent(
         one -> {
@@ -52,19 +52,19 @@ final class Inventory {
     return old;
   }
 
-  Optional<Namespace> namespace(String name) {
+  public Optional<Namespace> namespace(String name) {
     return Optional.ofNullable(namespaces.get(name));
   }
 
-  Optional<Pod> pod(ObjectId id) {
+  public Optional<Pod> pod(ObjectId id) {
     return Optional.ofNullable(pods.get(id));
   }
 
-  Set<ObjectId> podsIn(String namespace) {
+  public Set<ObjectId> podsIn(String namespace) {
     return byNamespace.get(namespace);
   }
 
-  Stream<ObjectId> podsIn(Selector selector) {
+  public Stream<ObjectId> podsIn(Selector selector) {
     if (pods.isEmpty()) {
       return Stream.empty();
     }
@@ -74,12 +74,12 @@ final class Inventory {
         .flatMap(name -> byNamespace.get(name).stream());
   }
 
-  Set<ObjectId> podsOn(String node) {
+  public Set<ObjectId> podsOn(String node) {
     return byNode.get(node);
   }
 
   /** Returns each label as "KEY=VALUE", and the empty text, which stands for any label. */
-  static List<String> pairs(Map<String, String> labels) {
+  public static List<String> pairs(Map<String, String> labels) {
     var pairs = new ArrayList<String>(labels.size() + 1);
     pairs.add("");
     labels.forEach((key, value) -> pairs.add(key + "=" + value));
@@ -87,7 +87,7 @@ final class Inventory {
   }
 
   /** Returns texts of which each selected object has exactly one in its {@link #pairs}. */
-  static List<String> anchors(Selector selector) {
+  public static List<String> anchors(Selector selector) {
     return selector
         .anchor()
         .map(anchor -> anchor.values().stream().map(value -> anchor.key() + "=" + value).toList())
