@@ -47,6 +47,7 @@ nav:
   - Kubernetes:
       - kubernetes.md
       - kubernetes-installation.md
+      - kubernetes-platforms.md
       - kubernetes-load-balancers.md
       - kubernetes-egress.md
       - pod-addresses.md

@@ -62,11 +62,15 @@ spec:
       additionalPrinterColumns:
         - {name: Addresses, type: string, jsonPath: .spec.addresses}
         - {name: Announce, type: string, jsonPath: .spec.announce}
+        - {name: Free-IPv4, type: integer, jsonPath: .status.availableIPv4}
+        - {name: Free-IPv6, type: integer, jsonPath: .status.availableIPv6}
+      subresources: {status: {}}
       schema:
         openAPIV3Schema:
           type: object
           required: [spec]
           properties:
+            status: {type: object, x-kubernetes-preserve-unknown-fields: true}
             spec:
               type: object
               description: Addresses for services of the type LoadBalancer.
@@ -152,21 +156,31 @@ spec:
       additionalPrinterColumns:
         - {name: Addresses, type: string, jsonPath: .spec.addresses}
         - {name: Announce, type: string, jsonPath: .spec.announce}
+        - {name: Holders, type: string, jsonPath: .status.holders}
+      subresources: {status: {}}
       schema:
         openAPIV3Schema:
           type: object
           required: [spec]
           properties:
+            status: {type: object, x-kubernetes-preserve-unknown-fields: true}
             spec:
               type: object
               description: The source address of some pods' connections to the outside.
               required: [addresses, namespaceSelector]
               properties:
                 addresses:
-                  description: One address, or one of each IP version.
+                  description: Addresses of one IP version, or equally many of both. The pods are divided among them.
                   type: array
                   minItems: 1
-                  maxItems: 2
+                  maxItems: 32
+                  items: {type: string, maxLength: 64}
+                  x-kubernetes-validations:
+                    - rule: "2 * self.filter(a, a.contains(':')).size() in [0, self.size(), 2 * self.size()]"
+                      message: name addresses of one IP version, or equally many of both
+                destinations:
+                  description: The networks that see the addresses; by default all.
+                  type: array
                   items: {type: string}
                 podSelector:
                   description: The pods in the selected namespaces; by default all.
@@ -237,7 +251,7 @@ rules:
     resources: [networkpolicies, servicecidrs]
     verbs: [list, watch]
   - apiGroups: [policy.networking.k8s.io]
-    resources: [clusternetworkpolicies]
+    resources: [clusternetworkpolicies, adminnetworkpolicies, baselineadminnetworkpolicies]
     verbs: [list, watch]
   - apiGroups: [""]
     resources: [events]
@@ -246,7 +260,10 @@ rules:
     resources: [addresspools, egressaddresses]
     verbs: [list, watch]
   - apiGroups: [""]
-    resources: [services/status]
+    resources: [services/status, nodes/status]
+    verbs: [patch]
+  - apiGroups: [k8s.heddle.io]
+    resources: [addresspools/status, egressaddresses/status]
     verbs: [patch]
   - apiGroups: [certificates.k8s.io]
     resources: [certificatesigningrequests]
@@ -435,6 +452,8 @@ spec:
             - {name: HEDDLE_OPENFLOW_PORT, value: "6653"}
             - {name: HEDDLE_KUBERNETES_ENABLED, value: "true"}
             - {name: HEDDLE_KUBERNETES_SERVICE_NETWORKS, value: ""}
+            - {name: HEDDLE_KUBERNETES_POD_NETWORKS, value: ""}
+            - {name: HEDDLE_KUBERNETES_DNS_SERVERS, value: ""}
           # No liveness probe: Heddle exits when it cannot start or runs out of memory.
           readinessProbe:
             exec: {command: [test, -e, /tmp/ready]}

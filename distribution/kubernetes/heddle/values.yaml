@@ -19,6 +19,15 @@ apiServer: ""
 # The networks of services, if Kubernetes has no ServiceCIDR objects (before 1.33).
 serviceNetworks: []
 
+# The networks from which nodes get their podCIDRs, if Kubernetes gives them none.
+podNetworks: []
+
+# Destinations that see the pods' own addresses. They need routes to the pods.
+noMasquerade: []
+
+# The DNS servers of pods besides the service kube-dns, such as NodeLocal DNSCache.
+dnsServers: []
+
 # geneve or vxlan
 encapsulation: geneve
 
@@ -67,5 +76,7 @@ node:
 openvswitch:
   # Runs Open vSwitch in a container on the nodes that have none.
   enabled: true
+  # OnDelete keeps it running through upgrades, until you delete its pod.
+  updateStrategy: RollingUpdate
   resources:
     requests: {cpu: 200m, memory: 100Mi}

@@ -196,5 +196,5 @@ class Encryption(unittest.TestCase):
         self.assert_clear_text()
         for node in (*EMULATED, "n3"):
             left = on(node, "ip link; ip rule; ip -6 rule; ip route show table all; nft list tables")
-            self.assertNotRegex(left, "heddle-wg|proto 74|heddle_encryption")
+            self.assertNotRegex(left, "heddle-wg| 7200|heddle_encryption")
         expect(direct(start_pod("a3", "n3").await_running(), *pods("a1")))

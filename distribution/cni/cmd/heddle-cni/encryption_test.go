@@ -28,5 +28,5 @@ func TestANodeThatCannotEncryptDisconnectsItsPods(t *testing.T) {
 	has(t, h.sh("ip link show up"), "hdl-pod@", "heddle0@")
 	lacks(t, h.settings(), "heddle-wireguard")
 	lacks(t, state(), "heddle_encryption")
-	lacks(t, state(), "proto 74")
+	lacks(t, state(), " 7200")
 }

@@ -4,6 +4,7 @@ package main
 
 import (
 	"fmt"
+	"net/netip"
 	"strings"
 	"testing"
 	"time"
@@ -96,6 +97,23 @@ func TestTheRoutersMACChoosesTheEgressAddress(t *testing.T) {
 		await(t, c.of("192.0.2.62"), c.proxies)
 		equal(t, "the reply after a change between two addresses", exchange(early, nil, 5*time.Second), c.of("80 sees 192.0.2.62"))
 		sendFrom("0a:58:00:00:00:01")
+		c.expect(c.pods, both, pod, client+":80", "80 sees 192.0.2.11")
+	})
+}
+
+func TestClosedPodsReachOnlyNodesAndOtherDestinations(t *testing.T) {
+	forBothVersions(t, func(t *testing.T, c *cluster) {
+		single := func(address string) netip.Prefix {
+			ip := netip.MustParseAddr(c.of(address))
+			return netip.PrefixFrom(ip, ip.BitLen())
+		}
+		c.serve(c.outside, client+":80")
+		c.apply("closed:e", fmt.Sprintf(`{"pods":[%q],"destinations":[%q]}`, single(pod), single("192.0.2.50")))
+		c.expect(c.pods, both, pod, client+":80", "80 sees 192.0.2.11")
+		c.apply("closed:e", fmt.Sprintf(`{"pods":[%q]}`, single(pod)))
+		c.expect(c.pods, both, pod, client+":80", "silent")
+		c.expect(c.pods, both, "10.244.2.5", client+":80", "80 sees 192.0.2.11")
+		c.apply("nodes", fmt.Sprintf(`[%q]`, single(client)))
 		c.expect(c.pods, both, pod, client+":80", "80 sees 192.0.2.11")
 	})
 }

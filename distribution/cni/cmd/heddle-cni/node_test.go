@@ -152,3 +152,13 @@ func TestInvalidFlagsEndTheCommand(t *testing.T) {
 		has(t, output, message)
 	}
 }
+
+func TestChainedPluginsOutlastAStart(t *testing.T) {
+	t.Parallel()
+	h := newHost(t)
+	h.sh(`cd %s; mkdir net.d; echo '{"cniVersion": "0.4.0", "plugins": [{"type": "heddle-cni", "ovsdb": "/old"}, {"type": "mesh"}]}' >net.d/05-heddle.conflist`, h.folder)
+	h.startDaemon("--controllers", "tcp:192.0.2.11:6640")
+	h.configure()
+	h.awaitState("ready")
+	has(t, h.file("net.d/05-heddle.conflist"), h.socket, `"type": "mesh"`, "0.4.0")
+}

@@ -61,6 +61,24 @@ func (n *notes) readFloating(text string) error {
 	return nil
 }
 
+// closure lists pods that must not be masqueraded, because the router lacks the rows of their egress address.
+type closure struct {
+	Pods         []netip.Prefix
+	Destinations []netip.Prefix
+}
+
+func (n *notes) readClosure(text string) error {
+	var one closure
+	if err := json.Unmarshal([]byte(text), &one); err != nil {
+		return err
+	}
+	if len(one.Destinations) == 0 {
+		one.Destinations = []netip.Prefix{netip.MustParsePrefix("0.0.0.0/0"), netip.MustParsePrefix("::/0")}
+	}
+	n.closed = append(n.closed, one)
+	return nil
+}
+
 func (n *notes) readPeer(text string) error {
 	var peer netip.Addr
 	err := json.Unmarshal([]byte(text), &peer)

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"heddle.io/cni/internal/plugin"
 )
@@ -34,11 +35,21 @@ func writeConfiguration(o options) error {
 	if o.encrypt {
 		own["encrypted"] = true
 	}
-	// Runtimes that do not know cniVersions do not know version 1.1.0 either.
-	text, _ := json.MarshalIndent(map[string]any{
-		"cniVersion": "1.0.0", "cniVersions": plugin.Versions, "name": "heddle",
-		"plugins": []any{own},
-	}, "", "  ")
+	// Service meshes append their plugins, which may not know all versions.
+	var list map[string]any
+	present, _ := os.ReadFile(o.configuration())
+	_ = json.Unmarshal(present, &list) // A missing or damaged file is written anew.
+	plugins, _ := list["plugins"].([]any)
+	place := slices.IndexFunc(plugins, func(entry any) bool {
+		fields, _ := entry.(map[string]any)
+		return fields["type"] == pluginName
+	})
+	if place >= 0 && len(plugins) > 1 {
+		plugins[place] = own
+	} else { // Runtimes that do not know cniVersions do not know version 1.1.0 either.
+		list = map[string]any{"cniVersion": "1.0.0", "cniVersions": plugin.Versions, "name": "heddle", "plugins": []any{own}}
+	}
+	text, _ := json.MarshalIndent(list, "", "  ")
 	return replaceFile(o.configuration(), append(text, '\n'), 0o644)
 }
 

@@ -141,6 +141,7 @@ func (d *daemon) apply(db *ovsdb.Client) (warnings []string, err error) {
 	if err != nil {
 		return nil, err
 	}
+	n.routed = d.routed
 	if time.Since(d.inspected) >= inspectionInterval {
 		d.inspected, d.findings = time.Now(), d.firewall.inspect(n)
 		stale, err := podport.RemoveStale(db)

@@ -27,6 +27,9 @@ type notes struct {
 	floating []floating.Address
 	egress   []egress
 	peers    []netip.Addr // the nodes that watch each other
+	closed   []closure
+	nodes    []netip.Prefix // their addresses, while there are closures
+	routed   []netip.Prefix // from --no-masquerade
 }
 
 // network is the node's own network of pods for one IP version.
@@ -96,6 +99,10 @@ func parseNotes(ids map[string]string, tunnelPorts []uint16) (notes, error) {
 			err = n.readPrograms(ids[key], reserved)
 		case "floating":
 			err = n.readFloating(ids[key])
+		case "closed":
+			err = n.readClosure(ids[key])
+		case "nodes":
+			n.nodes, err = appendNetworks(nil, ids[key])
 		case "peer":
 			err = n.readPeer(ids[key])
 		case "leaving":

@@ -23,6 +23,7 @@ type options struct {
 	binFolder, confFolder        string
 	readyFile                    string
 	addresses                    []netip.Addr
+	routed                       []netip.Prefix
 	healthPort, wireguardPort    uint
 	encrypt, remove              bool
 }
@@ -46,6 +47,11 @@ func parseOptions(command string, arguments []string) (options, error) {
 	flags.BoolVar(&o.encrypt, "encrypt", false, "encrypt what pods send to other nodes, with WireGuard")
 	flags.UintVar(&o.wireguardPort, "wireguard-port", 6647, "the UDP `port` of WireGuard on all nodes")
 	flags.Func("addresses", "the Node's `addresses`, separated by commas; --encrypt covers the connections of pods to them", o.addAddresses)
+	flags.Func("no-masquerade", "a `network` that sees the pods' own addresses; can be repeated", func(text string) error {
+		network, err := netip.ParsePrefix(text)
+		o.routed = append(o.routed, network)
+		return err
+	})
 	flags.BoolVar(&o.remove, "remove", false, "undo the set-up, and exit")
 	if err := flags.Parse(arguments); err != nil {
 		return o, err

@@ -33,6 +33,8 @@ type table struct {
 	Sources                   [][]netip.Prefix    // one chain for each
 	Affinities                []entry             // one chain for each
 	Egress                    []egress
+	Closed                    []closure
+	Nodes, Routed             []netip.Prefix
 	Zones                     map[string]uint32 // by the MAC address of an egress address
 	Client                    string
 }
@@ -72,6 +74,11 @@ func rules(n notes, tunnelPorts []uint16) (string, error) {
 			}
 		}
 		t.Zones = egressZones(t.Egress)
+		usable := func(all []netip.Prefix) []netip.Prefix { return outermost(ofVersion(all, own.Gateway)) }
+		t.Nodes, t.Routed = usable(n.nodes), usable(n.routed)
+		for _, one := range n.closed {
+			t.Closed = append(t.Closed, closure{usable(one.Pods), usable(one.Destinations)})
+		}
 		if err := parsed.Execute(&script, t); err != nil {
 			return "", err
 		}

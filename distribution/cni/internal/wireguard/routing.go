@@ -18,7 +18,7 @@ const (
 
 	table    = 7200
 	priority = 72
-	protocol = 74 // marks the rules and routes; the number is not assigned
+	protocol = unix.RTPROT_KERNEL // systemd-networkd deletes other rules and routes when it starts
 )
 
 // Divert sends tunnels and marked packets to a routing table that discards them while it has no route to the interface.
@@ -69,10 +69,10 @@ func setRules(family int, wanted []netlink.Rule) error {
 	if err != nil {
 		return err
 	}
-	present = slices.DeleteFunc(present, func(rule netlink.Rule) bool { return rule.Protocol != protocol })
+	present = slices.DeleteFunc(present, func(rule netlink.Rule) bool { return rule.Table != table && rule.IifName != name })
 	has := func(all []netlink.Rule, a netlink.Rule) bool {
 		return slices.ContainsFunc(all, func(b netlink.Rule) bool {
-			return a.IifName == b.IifName && fmt.Sprint(a.Dport) == fmt.Sprint(b.Dport)
+			return a.Protocol == b.Protocol && a.IifName == b.IifName && fmt.Sprint(a.Dport) == fmt.Sprint(b.Dport)
 		})
 	}
 	for _, rule := range wanted {
@@ -91,9 +91,13 @@ func setRules(family int, wanted []netlink.Rule) error {
 
 // addRoutes adds a default route for each IP version, unless it exists.
 func addRoutes(p Plan, route netlink.Route) error {
-	for _, everywhere := range p.families() {
+	for family, everywhere := range p.families() {
 		route.Table, route.Protocol, route.Dst = table, protocol, linux.IPNet(everywhere)
-		if err := netlink.RouteAdd(&route); err != nil && !errors.Is(err, unix.EEXIST) {
+		present, err := netlink.RouteListFiltered(family, &route, netlink.RT_FILTER_TABLE|netlink.RT_FILTER_PROTOCOL)
+		if err == nil && !slices.ContainsFunc(present, func(one netlink.Route) bool { return one.Priority == route.Priority }) {
+			err = netlink.RouteReplace(&route)
+		}
+		if err != nil {
 			return fmt.Errorf("cannot add the route to %v in table %d: %w", everywhere, table, err)
 		}
 	}
@@ -102,8 +106,8 @@ func addRoutes(p Plan, route netlink.Route) error {
 
 // removeRouting touches no rules on a node that was never encrypted, because its kernel may have none.
 func removeRouting() error {
-	own := &netlink.Route{Table: table, Protocol: protocol, Type: unix.RTN_BLACKHOLE}
-	routes, err := netlink.RouteListFiltered(netlink.FAMILY_ALL, own, netlink.RT_FILTER_TABLE|netlink.RT_FILTER_PROTOCOL|netlink.RT_FILTER_TYPE)
+	own := &netlink.Route{Table: table, Type: unix.RTN_BLACKHOLE}
+	routes, err := netlink.RouteListFiltered(netlink.FAMILY_ALL, own, netlink.RT_FILTER_TABLE|netlink.RT_FILTER_TYPE)
 	for _, route := range routes {
 		if err := setRules(route.Family, nil); err != nil {
 			return fmt.Errorf("cannot delete the routing rules for %s: %w", name, err)

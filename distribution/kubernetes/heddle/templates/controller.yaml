@@ -57,6 +57,8 @@ spec:
             - {name: HEDDLE_OPENFLOW_PORT, value: {{ quote .Values.ports.openflow }}}
             - {name: HEDDLE_KUBERNETES_ENABLED, value: "true"}
             - {name: HEDDLE_KUBERNETES_SERVICE_NETWORKS, value: {{ join "," .Values.serviceNetworks | quote }}}
+            - {name: HEDDLE_KUBERNETES_POD_NETWORKS, value: {{ join "," .Values.podNetworks | quote }}}
+            - {name: HEDDLE_KUBERNETES_DNS_SERVERS, value: {{ join "," .Values.dnsServers | quote }}}
             {{- range $name, $value := .Values.controller.env }}
             - {name: {{ $name }}, value: {{ quote $value }}}
             {{- end }}

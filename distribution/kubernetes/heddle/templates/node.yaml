@@ -63,6 +63,9 @@ spec:
             - --wireguard-port={{ . }}
             {{- end }}
             {{- end }}
+            {{- range .Values.noMasquerade }}
+            - --no-masquerade={{ . }}
+            {{- end }}
             - --health-port={{ .Values.node.healthPort }}
             - --cni-bin=/host/cni/bin
             - --cni-conf=/host/cni/conf

@@ -10,6 +10,9 @@ spec:
       {{- include "heddle.labels" "openvswitch" | nindent 6 }}
   # The new pod starts beside the old one, and takes over its flows.
   updateStrategy:
+    {{- if eq (toString .Values.openvswitch.updateStrategy) "OnDelete" }}
+    type: OnDelete
+    {{- end }}
     rollingUpdate: {maxSurge: 10%, maxUnavailable: 0}
   template:
     metadata:

@@ -34,11 +34,19 @@ spec:
       additionalPrinterColumns:
         - {name: Addresses, type: string, jsonPath: .spec.addresses}
         - {name: Announce, type: string, jsonPath: .spec.announce}
+        {{- if eq $kind "AddressPool" }}
+        - {name: Free-IPv4, type: integer, jsonPath: .status.availableIPv4}
+        - {name: Free-IPv6, type: integer, jsonPath: .status.availableIPv6}
+        {{- else }}
+        - {name: Holders, type: string, jsonPath: .status.holders}
+        {{- end }}
+      subresources: {status: {}}
       schema:
         openAPIV3Schema:
           type: object
           required: [spec]
           properties:
+            status: {type: object, x-kubernetes-preserve-unknown-fields: true}
             spec:
               type: object
               {{- if eq $kind "AddressPool" }}
@@ -64,10 +72,17 @@ spec:
               required: [addresses, namespaceSelector]
               properties:
                 addresses:
-                  description: One address, or one of each IP version.
+                  description: Addresses of one IP version, or equally many of both. The pods are divided among them.
                   type: array
                   minItems: 1
-                  maxItems: 2
+                  maxItems: 32
+                  items: {type: string, maxLength: 64}
+                  x-kubernetes-validations:
+                    - rule: "2 * self.filter(a, a.contains(':')).size() in [0, self.size(), 2 * self.size()]"
+                      message: name addresses of one IP version, or equally many of both
+                destinations:
+                  description: The networks that see the addresses; by default all.
+                  type: array
                   items: {type: string}
                 podSelector:
                   {{- include "heddle.selector" "The pods in the selected namespaces; by default all." | nindent 18 }}

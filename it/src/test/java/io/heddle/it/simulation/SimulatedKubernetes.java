@@ -8,7 +8,7 @@ import io.heddle.kubernetes.object.ClusterObject;
 import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.object.ObjectKind;
 import io.heddle.kubernetes.store.Fault;
-import io.heddle.kubernetes.store.Grant;
+import io.heddle.kubernetes.store.Patch;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.LogicalSwitchPort;
 import java.util.ArrayList;
@@ -124,7 +124,7 @@ final class SimulatedKubernetes implements Workload, ClusterObjects.Source {
     }
 
     @Override
-    public List<Fault> write(Set<Grant> grants) {
+    public List<Fault> write(Set<Patch> pending) {
       return List.of();
     }
 

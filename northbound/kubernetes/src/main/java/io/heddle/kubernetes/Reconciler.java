@@ -6,6 +6,7 @@ import io.heddle.kubernetes.rows.Translation;
 import io.heddle.kubernetes.store.DesiredRows;
 import io.heddle.kubernetes.store.Fault;
 import io.heddle.kubernetes.store.Grant;
+import io.heddle.kubernetes.store.Patch;
 import io.heddle.kubernetes.store.RowWriter;
 import io.heddle.model.problem.Impact;
 import io.heddle.model.problem.Problem;
@@ -18,6 +19,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Keeps the rows of a store equal to what Kubernetes' objects need. Not safe for threads. */
@@ -25,6 +27,7 @@ public final class Reconciler implements AutoCloseable {
   private final Store store;
   private final Queue<List<Change>> commits = new ConcurrentLinkedQueue<>();
   private final Store.Subscription subscription;
+  private final DesiredRows rows = new DesiredRows();
   private final Translation translation;
   private final RowWriter writer;
 
@@ -45,7 +48,7 @@ public final class Reconciler implements AutoCloseable {
               commits.add(changes);
               committed.run();
             });
-    var rows = new DesiredRows();
+
     this.translation = new Translation(settings, rows);
     this.writer = new RowWriter(store, rows, author, operations);
   }
@@ -63,7 +66,13 @@ public final class Reconciler implements AutoCloseable {
       changes.forEach(writer::changed);
     }
     translation.update(objects, store.snapshot());
-    return writer.write();
+    return writer
+        .write()
+        .thenCompose(
+            nothing -> {
+              translation.refused(writer.refusals(), store.snapshot());
+              return writer.write();
+            });
   }
 
   /** Has the next update try the rows again that the store has refused. */
@@ -72,9 +81,7 @@ public final class Reconciler implements AutoCloseable {
   }
 
   public List<Fault> faults() {
-    return Stream.concat(
-            writer.faults().stream(), translation.consequences(writer.refusals()).stream())
-        .toList();
+    return writer.faults();
   }
 
   /** Returns the faults of policies whose ACLs are written but do not work. */
@@ -89,6 +96,12 @@ public final class Reconciler implements AutoCloseable {
   /** Returns the addresses that the status of services does not show yet. */
   public Set<Grant> grants() {
     return translation.grants();
+  }
+
+  /** Returns what the API server does not show yet. */
+  public Set<Patch> patches() {
+    return Stream.concat(grants().stream().map(Grant::patch), rows.patches())
+        .collect(Collectors.toSet());
   }
 
   /** Returns a measure of all work so far. */

@@ -249,7 +249,7 @@ public final class Watcher implements AutoCloseable {
         rows.retry();
       }
       var written = rows.update(objects);
-      var refused = server.write(rows.grants());
+      var refused = server.write(rows.patches());
       return written.thenRun(
           () ->
               report(

@@ -5,15 +5,17 @@ import com.google.common.base.Splitter;
 import io.heddle.kubernetes.api.ApiServer;
 import io.heddle.kubernetes.object.Cidr;
 import io.heddle.kubernetes.rows.Translation;
+import io.heddle.model.net.AddressText;
 import io.heddle.model.net.Quoted;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -57,27 +59,50 @@ public final class WatcherSettings {
   }
 
   /**
+   * @param values by their keys after "kubernetes."
    * @param endpoints the ports that pods must not reach, as numbers or lists of "NAME=HOST:PORT"
-   * @throws IllegalArgumentException if a network is invalid; the message names the setting
+   * @throws IllegalArgumentException if a value is invalid; the message names the setting
    */
-  public static Translation.Settings translation(String serviceNetworks, String... endpoints) {
-    var networks = new ArrayList<Cidr>();
-    for (var text : LIST.split(serviceNetworks)) {
-      networks.add(
-          Cidr.parse(text)
-              .orElseThrow(
-                  () ->
-                      new IllegalArgumentException(
-                          "kubernetes.service.networks: "
-                              + Quoted.of(text)
-                              + " is not a network")));
-    }
+  public static Translation.Settings translation(Map<String, String> values, String... endpoints) {
     var ports =
         Stream.of(endpoints)
             .flatMap(LIST::splitToStream)
             .flatMap(endpoint -> PORT.matcher(endpoint).results())
             .map(port -> Integer.valueOf(port.group(1)))
             .collect(Collectors.toCollection(TreeSet::new));
-    return new Translation.Settings(ports, List.copyOf(networks));
+    return new Translation.Settings(
+        ports,
+        list(values, "service.networks", Cidr::parse, "a network"),
+        ofEachVersion(values, "pod.networks"),
+        list(values, "dns.servers", AddressText::address, "an IP address"));
+  }
+
+  /** Returns the defaults, except for the networks of services. */
+  public static Translation.Settings translation(String serviceNetworks, String... endpoints) {
+    return translation(Map.of("service.networks", serviceNetworks), endpoints);
+  }
+
+  private static List<Cidr> ofEachVersion(Map<String, String> values, String key) {
+    var networks = list(values, key, Cidr::parse, "a network");
+    if (networks.stream().map(Cidr::isIpv6).distinct().count() < networks.size()) {
+      throw new IllegalArgumentException(
+          "kubernetes." + key + ": name at most one network of each IP version");
+    }
+    return networks;
+  }
+
+  private static <T> List<T> list(
+      Map<String, String> values, String key, Function<String, Optional<T>> parser, String what) {
+    return LIST.splitToStream(values.getOrDefault(key, ""))
+        .map(
+            text ->
+                parser
+                    .apply(text)
+                    .orElseThrow(
+                        () ->
+                            new IllegalArgumentException(
+                                "kubernetes.%s: %s is not %s"
+                                    .formatted(key, Quoted.of(text), what))))
+        .toList();
   }
 }

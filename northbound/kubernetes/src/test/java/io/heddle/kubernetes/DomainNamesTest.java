@@ -12,10 +12,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.common.collect.Iterables;
 import io.heddle.kubernetes.object.Policy;
 import io.heddle.model.store.Edit;
+import io.heddle.v1.Acl;
 import io.heddle.v1.DomainSet;
 import io.heddle.v1.LoadBalancer;
 import io.heddle.v1.ResolvedAddress;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -159,5 +161,28 @@ class DomainNamesTest {
   private void assertFault(String text) {
     assertTrue(cluster.faults().toString().contains(text), cluster.faults()::toString);
     traced.assertFails("shop/web shop/db tcp 8080", "ACL names");
+  }
+
+  @Test
+  void theAclOfANameOutlastsAnotherRule() {
+    cluster.apply(DNS + accepting("a.test"));
+    var acl =
+        traced.store.snapshot().rows(Acl.class).values().stream()
+            .filter(row -> row.as(Acl.class).containsOptions("persist-established"))
+            .findFirst()
+            .orElseThrow();
+    cluster.apply(
+        accepting("a.test")
+            .replace("egress: [", "egress: [{action: Accept, to: [{networks: [192.0.2.0/24]}]}, "));
+    assertEquals(
+        Optional.of(acl.as(Acl.class).getMatch()),
+        traced.store.snapshot().get(Acl.class, acl.uuid()).map(Acl::getMatch));
+  }
+
+  @Test
+  void aSettingAddsServers() {
+    cluster.apply(DNS + accepting("a.test"));
+    cluster.configure("dns.servers", "169.254.20.10, 10.96.0.10");
+    assertEquals(List.of("10.96.0.10", "fd00:96::a", "169.254.20.10"), set().getServersList());
   }
 }

@@ -13,6 +13,8 @@ import io.heddle.model.store.Edit;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.LogicalRouterPolicy;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -132,7 +134,7 @@ class EgressTest {
   @ParameterizedTest
   @CsvSource({
     "192.0.2.60, n9, no node matches",
-    "'192.0.2.60, 192.0.2.61', n1, is not one unicast address",
+    "'192.0.2.60, 192.0.2.61, 2001:db8::6', n1, equally many of both",
     "198.51.100.2, n1, has 198.51.100.2",
     "10.244.1.77, n1, is in a network of pods"
   })
@@ -184,5 +186,49 @@ class EgressTest {
     assertTrue(cluster.reconciler().work() - before < 10);
     assertEquals("n3 translates", exit("shop/c" + OUT));
     assertEquals(notes, site.floating("n3"));
+  }
+
+  @Test
+  void severalAddressesDivideThePods() {
+    cluster.apply(egress("web", "192.0.2.60, 192.0.2.61", "n1"));
+    var used = new TreeSet<String>();
+    for (int i = 0; i < 12; i++) {
+      cluster.apply(pod("shop/p" + i, "n2", "app: web"));
+      assertEquals("n1 translates", exit("shop/p" + i + OUT));
+      used.add(traced.trace("shop/p" + i + OUT).verdict().replaceAll(".* is (\\S+) at .*", "$1"));
+    }
+    assertEquals(Set.of("192.0.2.60", "192.0.2.61"), used);
+    cluster.assertPatch("EgressAddress web", "192.0.2.60 at n1, 192.0.2.61 at n1");
+    cluster.apply(egress("web", "192.0.2.60", "n1"));
+    assertEquals(1, site.floating("n1").size());
+  }
+
+  @Test
+  void objectsShareAnAddressIfTheyHaveTheSameNodes() {
+    var other = egress("zoo", "192.0.2.60, '2001:db8::60'", "n1, n3").replace("shop", "bank");
+    cluster.apply(other);
+    assertEquals("n3 translates", exit("bank/a" + OUT));
+    cluster.apply(other.replace("n1, n3", "n1"));
+    traced.assertFails("bank/a" + OUT, "EgressAddress zoo has a problem");
+  }
+
+  @Test
+  void otherDestinationsAreLeftToTheNextObject() {
+    cluster.apply(
+        egress("first", "192.0.2.61", "n1")
+            .replace("spec: {", "spec: {destinations: [203.0.113.0/25], "));
+    assertEquals("n1 translates", exit("shop/a" + OUT));
+    assertEquals("n3 translates", exit("shop/a 203.0.113.200 tcp 443"));
+    assertEquals("n3 translates", exit("shop/a" + OUT6));
+  }
+
+  @Test
+  void theStatusOfAPoolCountsItsAddresses() {
+    site.apply(
+        PoolCluster.pool(
+            "lan", "avoidBuggyIPs: true, addresses: [192.0.2.0/24, '2001:db8::50/124']"),
+        PoolCluster.balancer("shop/s", 1, ""));
+    cluster.assertPatch(
+        "AddressPool lan", "'assignedIPv4':1", "'availableIPv4':252", "'availableIPv6':16");
   }
 }

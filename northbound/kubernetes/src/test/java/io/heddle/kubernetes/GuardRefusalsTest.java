@@ -13,6 +13,7 @@ import io.heddle.analysis.reach.UntimedAnalysis;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.apply.GuardAdmission;
 import io.heddle.model.apply.StateMachine;
+import io.heddle.model.host.HostNotes;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
@@ -139,7 +140,7 @@ class GuardRefusalsTest {
   }
 
   @Test
-  void anEgressAddressReportsThatAGuardLeavesItsPodsWithTheirNodesAddress() {
+  void nodesDropThePacketsOfARefusedEgressAddress() {
     add(
         Guard.newBuilder()
             .setRule("always-reaches")
@@ -153,13 +154,20 @@ class GuardRefusalsTest {
         cluster
             .faults()
             .toString()
-            .contains(
-                "EgressAddress e: its pods may leave with their node's address, because guard g"),
+            .contains("EgressAddress e: nodes drop their packets for the outside, because guard g"),
         cluster.faults()::toString);
+    assertEquals("{'pods':['10.244.1.5/32','10.244.1.6/32'],'destinations':[]}", closed());
 
     store.commit(Edit.transaction(Edit.delete(Guard.class, "g"))).join();
     cluster.reconciler().retry();
     cluster.settle();
     assertEquals(List.of(), cluster.faults());
+    assertEquals("", closed());
+  }
+
+  private String closed() {
+    return HostNotes.of(cluster.port("k8s.node/n1").orElseThrow(), store.snapshot())
+        .getOrDefault("heddle-host:closed:e", "")
+        .replace('"', '\'');
   }
 }

@@ -1,7 +1,9 @@
 package io.heddle.kubernetes;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import com.google.gson.Gson;
 import io.heddle.kubernetes.object.ClusterObject;
 import io.heddle.kubernetes.object.Fields;
 import io.heddle.kubernetes.object.ObjectId;
@@ -16,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** Gives objects to the watcher's translation without an API server, and writes its rows. */
 public final class TestCluster implements AutoCloseable {
@@ -28,6 +31,7 @@ public final class TestCluster implements AutoCloseable {
   private final Store store;
   private final int operations;
   private final Map<ObjectId, Optional<ClusterObject>> objects = new LinkedHashMap<>();
+  private Translation.Settings settings = SETTINGS;
   private Reconciler reconciler;
 
   public TestCluster(Store store) {
@@ -37,7 +41,7 @@ public final class TestCluster implements AutoCloseable {
   TestCluster(Store store, int operations) {
     this.store = store;
     this.operations = operations;
-    this.reconciler = new Reconciler(store, SETTINGS, AUTHOR, operations, () -> {});
+    this.reconciler = new Reconciler(store, settings, AUTHOR, operations, () -> {});
   }
 
   /** Adds or replaces the objects in a YAML list. */
@@ -68,7 +72,7 @@ public final class TestCluster implements AutoCloseable {
   /** Starts anew with all objects but these, as a new leader does. */
   void restartWithout(String yaml) {
     reconciler.close();
-    reconciler = new Reconciler(store, SETTINGS, AUTHOR, operations, () -> {});
+    reconciler = new Reconciler(store, settings, AUTHOR, operations, () -> {});
     objects.keySet().removeAll(read(Manifests.parse(yaml)).keySet());
     update(new LinkedHashMap<>(objects));
   }
@@ -94,6 +98,26 @@ public final class TestCluster implements AutoCloseable {
 
   Reconciler reconciler() {
     return reconciler;
+  }
+
+  /** Returns the pending writes of an object, such as "Node n1", as JSON with single quotes. */
+  String patches(String target) {
+    return reconciler.patches().stream()
+        .filter(patch -> patch.target().toString().equals(target))
+        .map(patch -> patch.verb() + " " + new Gson().toJson(patch.body()).replace('"', '\''))
+        .collect(Collectors.joining());
+  }
+
+  void assertPatch(String target, String... parts) {
+    for (var part : parts) {
+      assertTrue(patches(target).contains(part), patches(target));
+    }
+  }
+
+  /** Starts anew with other settings. The key lacks "kubernetes.". */
+  void configure(String key, String value) {
+    settings = WatcherSettings.translation(Map.of(key, value), "6640", "6653");
+    restart();
   }
 
   /** Returns each fault as "OWNER: MESSAGE". */

@@ -166,7 +166,7 @@ class WatcherTest {
           "the refusal is reported", () -> reports("addresses cannot be written: error 403"));
       for (var part :
           List.of("/api/v1/namespaces/shop/services/web/status ", "192.0.2.50", "uid-shop/web")) {
-        assertTrue(server.patches.get(0).contains(part), server.patches::toString);
+        assertTrue(server.patches.toString().contains(part), server.patches::toString);
       }
     }
 

@@ -10,7 +10,7 @@ import io.heddle.kubernetes.object.ClusterObject;
 import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.object.ObjectKind;
 import io.heddle.kubernetes.store.Fault;
-import io.heddle.kubernetes.store.Grant;
+import io.heddle.kubernetes.store.Patch;
 import io.heddle.runtime.BackgroundTasks;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -47,7 +47,7 @@ public final class ApiServer implements ClusterObjects {
   private final KubernetesClient client;
   private final List<KindWatch> watches;
   private final Events events;
-  private final ServiceStatus status;
+  private final Patches patches;
   private final Runnable changed;
   private final ScheduledExecutorService thread = BackgroundTasks.thread("heddle-kubernetes-api");
   private volatile boolean dead;
@@ -58,11 +58,12 @@ public final class ApiServer implements ClusterObjects {
     var requests = new WatchRequests();
     this.client = client(location, requests);
     this.events = new Events(client);
-    this.status = new ServiceStatus(client);
+
     this.watches =
         Stream.of(ObjectKind.values())
             .map(kind -> new KindWatch(client, requests, kind, this::put))
             .toList();
+    this.patches = new Patches(client, kind -> watches.get(kind.ordinal()).isAbsent());
     expected.forEach(kind -> watches.get(kind.ordinal()).expect());
     BackgroundTasks.repeat(
         thread, () -> watches.forEach(KindWatch::check), 0, CHECK_MILLIS, TimeUnit.MILLISECONDS);
@@ -135,8 +136,8 @@ public final class ApiServer implements ClusterObjects {
   }
 
   @Override
-  public List<Fault> write(Set<Grant> grants) {
-    return status.write(grants);
+  public List<Fault> write(Set<Patch> pending) {
+    return patches.write(pending);
   }
 
   @Override
@@ -153,7 +154,7 @@ public final class ApiServer implements ClusterObjects {
   public void close() {
     thread.shutdownNow();
     events.close();
-    status.close();
+    patches.close();
     watches.forEach(KindWatch::close);
     client.close();
   }

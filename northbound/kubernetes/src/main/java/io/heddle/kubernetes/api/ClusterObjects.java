@@ -4,7 +4,7 @@ import io.heddle.kubernetes.object.ClusterObject;
 import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.object.ObjectKind;
 import io.heddle.kubernetes.store.Fault;
-import io.heddle.kubernetes.store.Grant;
+import io.heddle.kubernetes.store.Patch;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,8 +31,8 @@ public interface ClusterObjects extends AutoCloseable {
   /** Describes why the objects are not current, if the API server has failed or refused. */
   Optional<String> fault();
 
-  /** Writes addresses into the status of services, and returns the failures of earlier attempts. */
-  List<Fault> write(Set<Grant> grants);
+  /** Replaces the pending writes, and returns the failures of earlier attempts. */
+  List<Fault> write(Set<Patch> pending);
 
   /** Creates events about the faults that last. */
   void report(List<Fault> faults);

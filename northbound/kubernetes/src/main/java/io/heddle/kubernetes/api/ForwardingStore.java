@@ -88,6 +88,7 @@ final class ForwardingStore implements ItemStore<GenericKubernetesResource> {
     metadata.put("namespace", written.getNamespace());
     metadata.put("name", written.getName());
     metadata.put("uid", written.getUid());
+    metadata.put("creationTimestamp", written.getCreationTimestamp());
     metadata.put("labels", written.getLabels());
     metadata.put("annotations", written.getAnnotations());
     var all = new HashMap<>(object.getAdditionalProperties());

@@ -54,16 +54,22 @@ final class KindWatch {
     this.kind = kind;
     this.requests = requests;
     this.store = new ForwardingStore(kind, sink);
+    this.objects = client.genericKubernetesResources(definition(kind)).inAnyNamespace();
+  }
+
+  static ResourceDefinitionContext definition(ObjectKind kind) {
     int slash = kind.apiVersion().indexOf('/');
-    var definition =
-        new ResourceDefinitionContext.Builder()
-            .withGroup(kind.apiVersion().substring(0, Math.max(0, slash)))
-            .withVersion(kind.apiVersion().substring(slash + 1))
-            .withKind(kind.text())
-            .withPlural(kind.plural())
-            .withNamespaced(kind.hasNamespaces())
-            .build();
-    this.objects = client.genericKubernetesResources(definition).inAnyNamespace();
+    return new ResourceDefinitionContext.Builder()
+        .withGroup(kind.apiVersion().substring(0, Math.max(0, slash)))
+        .withVersion(kind.apiVersion().substring(slash + 1))
+        .withKind(kind.text())
+        .withPlural(kind.plural())
+        .withNamespaced(kind.hasNamespaces())
+        .build();
+  }
+
+  boolean isAbsent() {
+    return absent;
   }
 
   boolean isCurrent() {
@@ -111,9 +117,7 @@ final class KindWatch {
   /** An older manifest lacks the permission too, which the server checks first. */
   private boolean meansAbsence(int code) {
     return code == HttpURLConnection.HTTP_FORBIDDEN
-        ? (kind.isHeddles() || kind == ObjectKind.ATTACHMENT_DEFINITION)
-            && store.size() == 0
-            && !expected
+        ? kind.mayBeForbidden() && store.size() == 0 && !expected
         : kind.isOptional() && code == HttpURLConnection.HTTP_NOT_FOUND;
   }
 

@@ -82,7 +82,8 @@ public final class ClusterRows {
     var pods = Names.uuid(Names.PODS);
     var nodes = Names.uuid(Names.NODES);
     part.add(pods, PortGroup.newBuilder().setName(Names.PODS));
-    // A pod always reaches itself. This rule also makes each switch with pods track connections.
+    // No NetworkPolicy keeps a pod from itself. This rule also makes each switch with pods track
+    // connections.
     var hairpin = Acls.any("src", HAIRPINS);
     var admitted = Acls.ingress("hairpin", "outport == @" + Names.PODS + " && " + hairpin);
     add(part, pods, admitted.setAction("allow-related"), Acls.ADMITS);

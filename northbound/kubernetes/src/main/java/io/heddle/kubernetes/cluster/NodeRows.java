@@ -119,7 +119,7 @@ public final class NodeRows {
           .add(
               node.get().networks().isEmpty()
                   ? "the node has no podCIDR; run kube-controller-manager with"
-                      + " --allocate-node-cidrs and --cluster-cidr"
+                      + " --allocate-node-cidrs and --cluster-cidr, or set kubernetes.pod.networks"
                   : "a podCIDR of the node has fewer than 8 addresses; give nodes larger networks");
     }
     return part;

@@ -128,6 +128,17 @@ public final class Notes {
         Scope.node(node), HostNotes.PREFIX + "program:" + service.path(), all.toString());
   }
 
+  public static Entry closed(ObjectId egress, List<String> pods, List<Cidr> destinations) {
+    var note = new JsonObject();
+    note.add("pods", texts(pods));
+    note.add("destinations", texts(destinations));
+    return new Entry(Scope.CLUSTER, HostNotes.PREFIX + "closed:" + egress.name(), note.toString());
+  }
+
+  public static Entry nodeAddresses(List<String> addresses) {
+    return new Entry(Scope.CLUSTER, HostNotes.PREFIX + "nodes", texts(addresses).toString());
+  }
+
   public static Entry peer(String node, Address address) {
     return new Entry(Scope.CLUSTER, HostNotes.PREFIX + "peer:" + node, "\"" + address + "\"");
   }

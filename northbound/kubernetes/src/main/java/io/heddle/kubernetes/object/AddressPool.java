@@ -2,8 +2,10 @@ package io.heddle.kubernetes.object;
 
 import io.heddle.model.net.Address;
 import io.heddle.model.net.Quoted;
+import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Addresses for services of the type LoadBalancer.
@@ -20,12 +22,34 @@ public record AddressPool(
     Selector namespaces,
     Selector services,
     Attraction attraction,
+    Map<String, String> status,
     List<String> faults)
     implements ClusterObject {
   public boolean contains(Address address) {
     byte end = (byte) address.low();
     return !(avoidBuggy && address.isIpv4() && (end == 0 || end == -1))
         && ranges.stream().anyMatch(range -> range.contains(address));
+  }
+
+  /** Returns the number of its addresses of one IP version, up to two billion for each range. */
+  public long size(boolean ipv6) {
+    long size = 0;
+    for (var range : ranges.stream().filter(one -> one.first().isIpv6() == ipv6).toList()) {
+      size +=
+          Cidr.number(range.last())
+                  .subtract(Cidr.number(range.first()))
+                  .min(BigInteger.valueOf(Integer.MAX_VALUE))
+                  .longValue()
+              + 1;
+      if (avoidBuggy && !ipv6) {
+        size -= buggyUpTo(range.last().low()) - buggyUpTo(range.first().low() - 1);
+      }
+    }
+    return size;
+  }
+
+  private static long buggyUpTo(long address) {
+    return (address >> Byte.SIZE) + ((address + 1) >> Byte.SIZE);
   }
 
   static AddressPool read(Fields object) {
@@ -49,6 +73,7 @@ public record AddressPool(
         Selector.read(spec.at("namespaceSelector"), faults::add),
         Selector.read(spec.at("serviceSelector"), faults::add),
         Attraction.read(spec, faults::add),
+        object.at("status").map(),
         List.copyOf(faults));
   }
 }

@@ -3,6 +3,7 @@ package io.heddle.kubernetes.object;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
 import io.heddle.model.net.Prefix;
+import java.math.BigInteger;
 import java.util.List;
 import java.util.Optional;
 
@@ -48,6 +49,34 @@ public record Cidr(Address first, int length) {
     return address.bits() == first.bits()
         && agree(first.high(), address.high(), hostBits() - Long.SIZE)
         && agree(first.low(), address.low(), hostBits());
+  }
+
+  public boolean overlaps(Cidr other) {
+    return contains(other.first) || other.contains(first);
+  }
+
+  /** Returns the number of its subnets with a length, up to a billion. */
+  public int subnets(int longer) {
+    return longer < length ? 0 : 1 << Math.min(30, longer - length);
+  }
+
+  public Cidr subnet(int longer, int index) {
+    var start = number(first).add(BigInteger.valueOf(index).shiftLeft(first.bits() - longer));
+    return new Cidr(
+        new Address(first.bits(), start.shiftRight(Long.SIZE).longValue(), start.longValue()),
+        longer);
+  }
+
+  /** Returns the index of the subnet with an address; empty beyond {@link #subnets}. */
+  public Optional<Integer> subnetOf(int longer, Address ip) {
+    var index = number(ip).subtract(number(first)).shiftRight(first.bits() - longer);
+    return contains(ip) && index.compareTo(BigInteger.valueOf(subnets(longer))) < 0
+        ? Optional.of(index.intValue())
+        : Optional.empty();
+  }
+
+  static BigInteger number(Address ip) {
+    return new BigInteger(1, ip.bytes());
   }
 
   private static boolean agree(long one, long other, int ignoredBits) {

@@ -76,15 +76,27 @@ final class ClusterPolicyReader {
   private static List<Rule> rules(
       Direction direction, List<Fields> written, String servers, List<String> faults) {
     var rules = new ArrayList<Rule>();
+    int runs = 0;
     for (int index = 0; index < written.size(); index++) {
-      if (index == Policy.RULES - 1 && written.size() > Policy.RULES) {
+      var rule = rule(direction, index, written.get(index), servers, faults);
+      if (rule.isEmpty()) {
+        continue;
+      }
+      if ((rules.isEmpty() || rules.get(rules.size() - 1).action() != rule.get().action())
+          && ++runs > Policy.RULES) {
+        int first = rules.size() - 1;
+        while (rules.get(first - 1).action() == rules.get(first).action()) {
+          first--;
+        }
+        int last = rules.get(first).index();
         faults.add(
-            "%s has more than %d rules; rule %d denies all traffic instead of the rest"
-                .formatted(direction.word(), Policy.RULES, index));
-        rules.add(denyAll(direction, index));
+            "%s has more than %d rules with alternating actions; rule %d denies all traffic instead of the rest"
+                .formatted(direction.word(), Policy.RULES, last));
+        rules.subList(first, rules.size()).clear();
+        rules.add(denyAll(direction, last));
         break;
       }
-      rule(direction, index, written.get(index), servers, faults).ifPresent(rules::add);
+      rules.add(rule.get());
     }
     return rules;
   }

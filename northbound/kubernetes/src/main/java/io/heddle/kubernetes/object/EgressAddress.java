@@ -1,25 +1,36 @@
 package io.heddle.kubernetes.object;
 
+import com.google.common.collect.Multimaps;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.Quoted;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /**
  * The source addresses of some pods' connections to the outside.
  *
- * @param addresses at most one of each IP version
+ * @param shares at least one, each for a part of the pods and with at most one address of each IP
+ *     version
  * @param pods empty if a selector is invalid
+ * @param destinations none for all
+ * @param holders the field of its status
  * @param faults its invalid parts
  */
 public record EgressAddress(
     String uid,
-    List<Address> addresses,
+    List<List<Address>> shares,
     Optional<Policy.Pods> pods,
+    List<Cidr> destinations,
     Attraction attraction,
+    String holders,
     List<String> faults)
     implements ClusterObject {
+  public List<Address> addresses() {
+    return shares.stream().flatMap(List::stream).toList();
+  }
+
   static EgressAddress read(Fields object) {
     var spec = object.at("spec");
     var faults = new ArrayList<String>();
@@ -28,21 +39,35 @@ public record EgressAddress(
             Selector.read(spec.at("namespaceSelector"), faults::add),
             Selector.read(spec.at("podSelector"), faults::add));
     var pods = Optional.of(selected).filter(all -> faults.isEmpty());
-    var texts = spec.at("addresses").texts();
-    var addresses =
-        Cidr.addresses(texts).stream().filter(ip -> new AddressRange(ip, ip).isUnicast()).toList();
-    if (texts.isEmpty()
-        || addresses.stream().map(Address::bits).distinct().count() != texts.size()) {
-      faults.add(
-          Quoted.of(String.join(", ", texts))
-              + " is not one unicast address, or one of each IP version");
-      addresses = List.of();
-    }
     return new EgressAddress(
         object.at("metadata", "uid").text(),
-        addresses,
+        shares(spec.at("addresses").texts(), faults),
         pods,
+        destinations(spec.at("destinations").texts(), faults),
         Attraction.read(spec, faults::add),
+        object.at("status", "holders").text(),
         List.copyOf(faults));
+  }
+
+  private static List<List<Address>> shares(List<String> texts, List<String> faults) {
+    var addresses =
+        Cidr.addresses(texts).stream().filter(ip -> new AddressRange(ip, ip).isUnicast()).toList();
+    var versions = Multimaps.asMap(Multimaps.index(addresses, Address::bits)).values();
+    if (addresses.size() < texts.size()
+        || versions.stream().map(List::size).distinct().count() != 1) {
+      faults.add(
+          Quoted.of(String.join(", ", texts))
+              + " are not unicast addresses of one IP version, or equally many of both");
+      return List.of(List.of());
+    }
+    return IntStream.range(0, addresses.size() / versions.size())
+        .mapToObj(i -> versions.stream().map(all -> all.get(i)).toList())
+        .toList();
+  }
+
+  private static List<Cidr> destinations(List<String> texts, List<String> faults) {
+    var invalid = texts.stream().filter(text -> Cidr.parse(text).isEmpty()).toList();
+    invalid.forEach(text -> faults.add(Quoted.of(text) + " in destinations is not a network"));
+    return invalid.isEmpty() ? Cidr.valid(texts) : List.of();
   }
 }

@@ -22,6 +22,9 @@ public final class Fields {
     this.value = value;
   }
 
+  /**
+   * @param object its values may be parts of other objects
+   */
   public static Fields of(Map<?, ?> object) {
     return new Fields(Optional.of(object));
   }
@@ -40,6 +43,7 @@ public final class Fields {
     Object part = value.orElse(null);
     for (var key : path) {
       part = part instanceof Map<?, ?> map ? map.get(key) : null;
+      part = part instanceof Fields fields ? fields.value.orElse(null) : part;
     }
     return part == null ? MISSING : new Fields(Optional.of(part));
   }
@@ -50,6 +54,14 @@ public final class Fields {
 
   String text(String otherwise) {
     return value.orElse(null) instanceof String text && !text.isEmpty() ? text : otherwise;
+  }
+
+  /** Returns a condition in the status of an object. */
+  Fields condition(String type) {
+    return at("status", "conditions").list().stream()
+        .filter(one -> one.at("type").text().equals(type))
+        .findFirst()
+        .orElse(MISSING);
   }
 
   boolean isPresent() {

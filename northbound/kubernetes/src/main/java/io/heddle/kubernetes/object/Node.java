@@ -11,6 +11,7 @@ import java.util.Map;
  * @param addresses its own internal and external addresses
  * @param ready whether its condition Ready is true
  * @param leaving whether the cluster autoscaler is about to delete it
+ * @param unavailable whether its condition {@link #UNAVAILABLE} is true
  */
 public record Node(
     String uid,
@@ -18,8 +19,11 @@ public record Node(
     List<Cidr> networks,
     List<Address> addresses,
     boolean ready,
-    boolean leaving)
+    boolean leaving,
+    boolean unavailable)
     implements ClusterObject {
+  public static final String UNAVAILABLE = "NetworkUnavailable";
+
   static Node read(Fields object) {
     var spec = object.at("spec");
     var networks =
@@ -36,12 +40,13 @@ public record Node(
         object.at("metadata", "labels").map(),
         Cidr.valid(networks),
         Cidr.addresses(addresses),
-        object.at("status", "conditions").list().stream()
-            .anyMatch(
-                one ->
-                    one.at("type").text().equals("Ready")
-                        && one.at("status").text().equals("True")),
-        spec.at("taints").texts("key").contains("ToBeDeletedByClusterAutoscaler"));
+        holds(object, "Ready"),
+        spec.at("taints").texts("key").contains("ToBeDeletedByClusterAutoscaler"),
+        holds(object, UNAVAILABLE));
+  }
+
+  private static boolean holds(Fields object, String condition) {
+    return object.condition(condition).at("status").text().equals("True");
   }
 
   /** Returns the zone of topology hints; empty if the node has none. */

@@ -11,6 +11,17 @@ public record ObjectId(ObjectKind kind, String namespace, String name) {
     return new ObjectId(kind, metadata.at("namespace").text(), metadata.at("name").text());
   }
 
+  /** Names one of several objects into which Heddle divides this one. */
+  public ObjectId variant(String suffix) {
+    return new ObjectId(kind, namespace, name + "@" + suffix);
+  }
+
+  /** Undoes {@link #variant}. */
+  public ObjectId origin() {
+    int end = name.indexOf('@');
+    return end < 0 ? this : new ObjectId(kind, namespace, name.substring(0, end));
+  }
+
   /** Returns "NAMESPACE/NAME", or the name alone. */
   public String path() {
     return namespace.isEmpty() ? name : namespace + "/" + name;

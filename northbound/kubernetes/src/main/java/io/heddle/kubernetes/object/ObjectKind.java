@@ -16,7 +16,12 @@ public enum ObjectKind {
   EGRESS_ADDRESS("EgressAddress", "k8s.heddle.io/v1alpha1", "egressaddresses"),
   NETWORK_POLICY("NetworkPolicy", "networking.k8s.io/v1", "networkpolicies"),
   CLUSTER_POLICY(
-      "ClusterNetworkPolicy", "policy.networking.k8s.io/v1alpha2", "clusternetworkpolicies");
+      "ClusterNetworkPolicy", "policy.networking.k8s.io/v1alpha2", "clusternetworkpolicies"),
+  ADMIN_POLICY("AdminNetworkPolicy", "policy.networking.k8s.io/v1alpha1", "adminnetworkpolicies"),
+  BASELINE_POLICY(
+      "BaselineAdminNetworkPolicy",
+      "policy.networking.k8s.io/v1alpha1",
+      "baselineadminnetworkpolicies");
 
   private final String text;
   private final String apiVersion;
@@ -52,15 +57,27 @@ public enum ObjectKind {
 
   /** Returns whether an API server may lack the kind. */
   public boolean isOptional() {
-    return this == SERVICE_CIDR
-        || this == CLUSTER_POLICY
-        || this == ATTACHMENT_DEFINITION
-        || isHeddles();
+    return this == SERVICE_CIDR || this == CLUSTER_POLICY || mayBeForbidden();
   }
 
-  /** Returns whether Heddle's chart defines the kind. */
-  public boolean isHeddles() {
-    return apiVersion.startsWith("k8s.heddle.io/");
+  /** Returns whether the role of an older manifest lacks the kind. */
+  public boolean mayBeForbidden() {
+    return switch (this) {
+      case NAMESPACE,
+          NODE,
+          POD,
+          SERVICE,
+          ENDPOINT_SLICE,
+          SERVICE_CIDR,
+          NETWORK_POLICY,
+          CLUSTER_POLICY ->
+          false;
+      default -> true;
+    };
+  }
+
+  public boolean isPolicy() {
+    return this == NETWORK_POLICY || apiVersion.startsWith("policy.");
   }
 
   /** Reads the fields that rows depend on; empty if the object needs no rows. */
@@ -77,6 +94,9 @@ public enum ObjectKind {
       case EGRESS_ADDRESS -> Optional.of(EgressAddress.read(object));
       case NETWORK_POLICY -> Optional.of(NetworkPolicyReader.read(object));
       case CLUSTER_POLICY -> Optional.of(ClusterPolicyReader.read(object));
+      case ADMIN_POLICY, BASELINE_POLICY ->
+          Optional.of(
+              ClusterPolicyReader.read(AdminPolicies.current(object, this == BASELINE_POLICY)));
     };
   }
 }

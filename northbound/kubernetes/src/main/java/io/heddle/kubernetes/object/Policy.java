@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 /**
  * A NetworkPolicy or ClusterNetworkPolicy. Parts that cannot be realised are already replaced by
@@ -27,13 +28,28 @@ public record Policy(
   /** The highest priority of a ClusterNetworkPolicy. */
   public static final int LAST_PRIORITY = 1000;
 
-  /** The most rules that a ClusterNetworkPolicy has for one direction. */
+  /** The most ranks that the rules of one direction have. */
   public static final int RULES = 25;
 
   /** The annotation of a ClusterNetworkPolicy with the DNS servers that its domainNames trust. */
   public static final String DNS_SERVERS = "k8s.heddle.io/dns-servers";
 
   static final int LAST_PORT = 65_535;
+
+  /**
+   * Returns a rule's place in the evaluation. In a long list, neighbours with one action share it.
+   */
+  public int rank(Rule rule) {
+    var own = rules.stream().filter(one -> one.direction == rule.direction).toList();
+    if (own.get(own.size() - 1).index < RULES) {
+      return rule.index;
+    }
+    return (int)
+        IntStream.range(1, own.size())
+            .filter(
+                i -> own.get(i).index <= rule.index && own.get(i).action != own.get(i - 1).action)
+            .count();
+  }
 
   /** The tiers in the order of their evaluation. */
   public enum Tier {

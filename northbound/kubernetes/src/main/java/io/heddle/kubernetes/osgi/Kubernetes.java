@@ -6,6 +6,7 @@ import io.heddle.model.cluster.Membership;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.store.Store;
 import io.heddle.runtime.Scheduler;
+import java.util.Map;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
@@ -26,6 +27,10 @@ public final class Kubernetes {
     String kubernetes_server() default "";
 
     String kubernetes_service_networks() default "";
+
+    String kubernetes_pod_networks() default "";
+
+    String kubernetes_dns_servers() default "";
 
     String openflow_port();
 
@@ -51,7 +56,13 @@ public final class Kubernetes {
             problems,
             WatcherSettings.location(config.kubernetes_config(), config.kubernetes_server()),
             WatcherSettings.translation(
-                config.kubernetes_service_networks(),
+                Map.of(
+                    "service.networks",
+                    config.kubernetes_service_networks(),
+                    "pod.networks",
+                    config.kubernetes_pod_networks(),
+                    "dns.servers",
+                    config.kubernetes_dns_servers()),
                 config.openflow_port(),
                 config.ovsdb_port(),
                 config.cluster_port(),

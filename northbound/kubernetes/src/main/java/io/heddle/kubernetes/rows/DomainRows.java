@@ -18,17 +18,23 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /**
  * The rows for {@code domainNames}. Each name of a policy has its own set, so that it keeps its
  * addresses when other names change.
  *
  * @param servers the cluster IPs of {@link #SERVICE}
+ * @param further the servers of the settings
  * @param claims the externalIPs of services with the port of DNS, outside its namespace. Any author
  *     of a service can choose them, and so answer for a server whose address is no cluster IP
  * @param supported whether all members know these rows
  */
-record DomainRows(List<Address> servers, Map<ObjectId, List<Address>> claims, boolean supported) {
+record DomainRows(
+    List<Address> servers,
+    List<Address> further,
+    Map<ObjectId, List<Address>> claims,
+    boolean supported) {
   private static final int PORT = 53;
 
   static final ObjectId SERVICE = new ObjectId(ObjectKind.SERVICE, "kube-system", "kube-dns");
@@ -50,7 +56,8 @@ record DomainRows(List<Address> servers, Map<ObjectId, List<Address>> claims, bo
             claimed.put(id, service.externalAddresses());
           }
         });
-    return new DomainRows(now, claimed, FormatVersion.of(snapshot) >= FormatVersion.DOMAIN_SETS);
+    return new DomainRows(
+        now, further, claimed, FormatVersion.of(snapshot) >= FormatVersion.DOMAIN_SETS);
   }
 
   /**
@@ -62,7 +69,10 @@ record DomainRows(List<Address> servers, Map<ObjectId, List<Address>> claims, bo
 
   /** Adds the set of a name to a policy's rows and returns true, or else adds a fault. */
   boolean add(Policy.Domain domain, UUID clients, Part policy) {
-    var trusted = domain.servers().isEmpty() ? servers : domain.servers();
+    var trusted =
+        domain.servers().isEmpty()
+            ? Stream.concat(servers.stream(), further.stream()).distinct().toList()
+            : domain.servers();
     var fault = obstacle(trusted).map(why -> "domainNames accept nothing, because " + why);
     if (fault.isPresent()) {
       fault.filter(text -> !policy.faults().contains(text)).ifPresent(policy.faults()::add);

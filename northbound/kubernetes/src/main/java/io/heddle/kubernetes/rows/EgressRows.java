@@ -1,5 +1,6 @@
 package io.heddle.kubernetes.rows;
 
+import com.google.common.collect.Iterables;
 import io.heddle.kubernetes.cluster.Names;
 import io.heddle.kubernetes.cluster.NodeAddresses;
 import io.heddle.kubernetes.cluster.NodeRows;
@@ -8,7 +9,6 @@ import io.heddle.kubernetes.object.Cidr;
 import io.heddle.kubernetes.object.EgressAddress;
 import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.store.DesiredRows;
-import io.heddle.kubernetes.store.Fault;
 import io.heddle.kubernetes.store.Part;
 import io.heddle.model.analysis.ExternalMarks;
 import io.heddle.model.net.Address;
@@ -16,12 +16,15 @@ import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitchPort;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -30,11 +33,18 @@ import java.util.stream.Stream;
  * So it needs no list of pods, and a new pod's first packet has the right source.
  */
 final class EgressRows {
-  /** The most EgressAddresses. Each has a priority of its own. */
+  /** The most shares of all EgressAddresses. Each has a priority of its own. */
   static final int MOST = 1_000;
 
   /** rules.nft of heddle-cni knows this beginning. */
   private static final long MAC_PREFIX = 0x0a5aL << Integer.SIZE;
+
+  /** The addresses that one node holds for a part of an object's pods. */
+  record Share(
+      ObjectId id,
+      EgressAddress egress,
+      List<Address> addresses,
+      Optional<Selections.Selection> pods) {}
 
   private final DesiredRows rows;
   private final NodeRows nodes;
@@ -42,7 +52,7 @@ final class EgressRows {
   private final Holders holders;
   private final AnnouncedRows announced;
   private final SharedEntries notes;
-  private final Map<ObjectId, EgressAddress> objects =
+  private final Map<ObjectId, List<Share>> objects =
       new TreeMap<>(Comparator.comparing(ObjectId::name));
 
   EgressRows(
@@ -61,17 +71,37 @@ final class EgressRows {
   }
 
   void set(ObjectId id, Optional<EgressAddress> egress) {
-    var before = Optional.ofNullable(objects.remove(id)).flatMap(EgressRows::selection);
-    var now = egress.flatMap(EgressRows::selection);
-    if (!now.equals(before)) {
-      now.ifPresent(one -> selections.use(one, id));
-      before.ifPresent(one -> selections.release(one, id));
+    var before = objects.getOrDefault(id, List.of());
+    var now = egress.map(one -> divide(id, one)).orElse(List.of());
+    objects.compute(id, (key, old) -> now.isEmpty() ? null : now);
+    var selected = now.stream().flatMap(share -> share.pods.stream()).toList();
+    selected.forEach(pods -> selections.use(pods, id));
+    before.stream()
+        .flatMap(share -> share.pods.stream())
+        .filter(pods -> !selected.contains(pods))
+        .forEach(pods -> selections.release(pods, id));
+    for (var share : Iterables.skip(before, now.size())) {
+      rows.remove(share.id.toString());
+      notes.replace(share.id, List.of());
     }
-    egress.ifPresent(one -> objects.put(id, one));
-    if (egress.isEmpty()) {
-      rows.remove(id.toString());
-      notes.replace(id, List.of());
-    }
+    rows.remove("status of " + id);
+  }
+
+  private static List<Share> divide(ObjectId id, EgressAddress egress) {
+    int count = egress.shares().size();
+    return IntStream.range(0, count)
+        .mapToObj(
+            i ->
+                new Share(
+                    i == 0 ? id : id.variant("" + i),
+                    egress,
+                    egress.shares().get(i),
+                    egress.pods().map(pods -> new Selections.Selection(pods, "", i, count))))
+        .toList();
+  }
+
+  Stream<Share> shares() {
+    return objects.values().stream().flatMap(List::stream);
   }
 
   boolean exist() {
@@ -79,44 +109,12 @@ final class EgressRows {
   }
 
   Stream<Address> addresses() {
-    return objects.values().stream().flatMap(egress -> egress.addresses().stream());
-  }
-
-  /**
-   * Returns a fault for each object that needs a refused row. Dropping its packets is no remedy,
-   * because the guard would refuse that too.
-   */
-  List<Fault> consequences(List<Fault> refusals) {
-    var faults = new ArrayList<Fault>();
-    objects.forEach(
-        (id, egress) ->
-            refusals.stream()
-                .filter(
-                    refusal -> group(egress).filter(pods -> needs(id, pods, refusal)).isPresent())
-                .map(Fault::message)
-                .min(Comparator.naturalOrder())
-                .map(why -> "its pods may leave with their node's address, because " + why)
-                .ifPresent(
-                    text ->
-                        faults.add(
-                            new Fault(
-                                id.toString(),
-                                Optional.of(new Part.Subject(id, egress.uid())),
-                                text))));
-    return faults;
-  }
-
-  private boolean needs(ObjectId id, Selections.Group pods, Fault refusal) {
-    return List.of(id.toString(), EgressChain.OWNER, pods.owner()).contains(refusal.owner())
-        || refusal
-            .subject()
-            .filter(pod -> selections.groupsOf(pod.id()).contains(pods.uuid().toString()))
-            .isPresent();
+    return shares().flatMap(share -> share.addresses.stream());
   }
 
   /** Returns the groups of all selected pods. */
   List<Selections.Group> groups() {
-    return objects.values().stream().flatMap(egress -> group(egress).stream()).distinct().toList();
+    return shares().flatMap(share -> group(share).stream()).distinct().toList();
   }
 
   /**
@@ -124,84 +122,120 @@ final class EgressRows {
    * @param taken the addresses of nodes and services
    */
   void build(List<Cidr> inner, Set<Address> taken) {
-    var used = new HashSet<>(taken);
+    var users = new HashMap<Address, Share>();
     int priority = MOST;
-    for (var entry : objects.entrySet()) {
-      var faults = new ArrayList<>(entry.getValue().faults());
-      for (var address : entry.getValue().addresses()) {
-        if (!used.add(address)) {
-          faults.add("a node, a service or another EgressAddress has " + address);
-        } else if (inner.stream().anyMatch(network -> network.contains(address))) {
-          faults.add(address + " is in a network of pods or services");
+    for (var shares : objects.values()) {
+      var places = new StringJoiner(", ");
+      for (var share : shares) {
+        var faults = new ArrayList<>(share.egress.faults());
+        for (var address : share.addresses) {
+          if (taken.contains(address)
+              || !agree(users.computeIfAbsent(address, first -> share), share)) {
+            faults.add("a node, a service or another EgressAddress has " + address);
+          } else if (inner.stream().anyMatch(network -> network.contains(address))) {
+            faults.add(address + " is in a network of pods or services");
+          }
         }
+        if (priority == 0) {
+          faults.add("there are more than " + MOST + " EgressAddresses");
+        }
+        var holder = build(share, priority, faults).orElse("no node");
+        share.addresses.forEach(address -> places.add(address + " at " + holder));
+        priority = Math.max(0, priority - 1);
       }
-      if (priority == 0) {
-        faults.add("there are more than " + MOST + " EgressAddresses");
-      }
-      build(entry.getKey(), entry.getValue(), priority, faults);
-      priority = Math.max(0, priority - 1);
+      report(shares.get(0), places.toString());
     }
   }
 
-  private void build(ObjectId id, EgressAddress egress, int priority, List<String> faults) {
-    var part = Part.of(id, egress.uid());
-    var candidates = faults.isEmpty() ? candidates(egress) : List.<String>of();
+  /** Returns the node that holds the addresses. */
+  private Optional<String> build(Share share, int priority, List<String> faults) {
+    var id = share.id;
+    var part = Part.of(id, share.egress.uid());
+    var candidates = faults.isEmpty() ? candidates(share) : List.<String>of();
     if (faults.isEmpty() && candidates.isEmpty()) {
       faults.add("no node matches its nodeSelector and has its IP versions");
     }
-    var group = group(egress);
-    var effect = group.isPresent() ? "its pods cannot reach the outside" : "it selects no pod";
+    var effect = share.pods.isPresent() ? "its pods cannot reach the outside" : "it selects no pod";
     faults.forEach(fault -> part.faults().add(fault + ", so " + effect));
-    announced.fault(egress.attraction()).ifPresent(part.faults()::add);
-
+    announced.fault(share.egress.attraction()).ifPresent(part.faults()::add);
     // Another address gets another MAC address, whose packets a node drops until it has the note.
-    var hash = Names.uuid(id + " " + egress.addresses()).getMostSignificantBits() >>> Integer.SIZE;
+    var hash = Names.uuid(id + " " + share.addresses).getMostSignificantBits() >>> Integer.SIZE;
     var mac = Address.mac(MAC_PREFIX | hash).toString();
     var holder = holders.holder(candidates).or(() -> candidates.stream().findFirst());
-    boolean layer2 = egress.attraction().layer2();
+    boolean layer2 = share.egress.attraction().layer2();
     var own = new ArrayList<SharedEntries.Entry>();
-    for (var address : egress.addresses()) {
+    for (var address : share.addresses) {
       own.addAll(holders.notes(id, address, candidates, layer2, Optional.of(mac)));
       holder
           .filter(node -> !layer2)
           .ifPresent(node -> announced.addEgress(id, address, node, part));
     }
     candidates.forEach(node -> link(id, node, mac, part));
-    for (var version : group.isPresent() ? List.of("ip4", "ip6") : List.<String>of()) {
-      var policy =
-          EgressChain.policy(
-                  priority, "%s.src == $%s_%s".formatted(version, group.get().name(), version))
-              .putExternalIds(ExternalMarks.EGRESS_PODS, group.get().uuid().toString());
-      var address =
-          egress.addresses().stream()
-              .filter(ip -> ip.isIpv6() == version.equals("ip6"))
-              .findFirst();
-      if (holder.isEmpty()) {
-        policy
-            .setAction("drop")
-            .putExternalIds(ExternalMarks.EGRESS, "none, because " + id + " has a problem");
-      } else if (address.isPresent()) {
-        policy
-            .setAction("reroute")
-            .addNexthops(nextHop(holder.get(), address.get()).orElseThrow().toString())
-            .setOutputPort(Names.uuid(portName(id, holder.get())).toString())
-            .putExternalIds(
-                ExternalMarks.EGRESS, "%s at %s (%s)".formatted(address.get(), holder.get(), id));
-      }
-      part.add(Names.uuid(id + " " + version), policy);
+    for (var version : share.pods.isPresent() ? List.of("ip4", "ip6") : List.<String>of()) {
+      steer(share, version, priority, holder, part);
     }
     ExternalAddresses.record(part);
     notes.replace(id, own);
     rows.replace(part);
+    return holder;
   }
 
-  private List<String> candidates(EgressAddress egress) {
+  /** Two objects can have an address in common if they choose the same holder for it. */
+  private static boolean agree(Share one, Share other) {
+    return one.addresses.equals(other.addresses)
+        && one.egress.attraction().equals(other.egress.attraction());
+  }
+
+  private void report(Share first, String places) {
+    var part = Part.about(first.id, first.egress.uid(), "status of " + first.id);
+    if (!first.egress.holders().equals(places)) {
+      part.setStatus(Map.of("holders", places));
+    }
+    rows.replace(part);
+  }
+
+  private void steer(
+      Share share, String version, int priority, Optional<String> holder, Part part) {
+    boolean ipv6 = version.equals("ip6");
+    var group = group(share).orElseThrow();
+    var match = "%s.src == $%s_%s".formatted(version, group.name(), version);
+    var networks =
+        share.egress.destinations().stream()
+            .filter(one -> one.isIpv6() == ipv6)
+            .map(Cidr::toString)
+            .collect(Collectors.joining(", "));
+    if (!networks.isEmpty()) {
+      match += " && %s.dst == {%s}".formatted(version, networks);
+    } else if (!share.egress.destinations().isEmpty()) {
+      return;
+    }
+    var policy =
+        EgressChain.policy(priority, match)
+            .putExternalIds(ExternalMarks.EGRESS_PODS, group.reference());
+    var address = share.addresses.stream().filter(ip -> ip.isIpv6() == ipv6).findFirst();
+    var id = share.id.origin();
+    if (holder.isEmpty()) {
+      policy
+          .setAction("drop")
+          .putExternalIds(ExternalMarks.EGRESS, "none, because " + id + " has a problem");
+    } else if (address.isPresent()) {
+      var place = "%s at %s (%s)".formatted(address.get(), holder.get(), id);
+      policy
+          .setAction("reroute")
+          .addNexthops(nextHop(holder.get(), address.get()).orElseThrow().toString())
+          .setOutputPort(Names.uuid(portName(share.id, holder.get())).toString())
+          .putExternalIds(
+              ExternalMarks.EGRESS, networks.isEmpty() ? place : place + " for " + networks);
+    }
+    part.add(Names.uuid(share.id + " " + version), policy);
+  }
+
+  private List<String> candidates(Share share) {
     var eligible =
         holders
-            .selected(egress.attraction().nodes())
-            .filter(
-                node -> egress.addresses().stream().allMatch(ip -> nextHop(node, ip).isPresent()));
-    return holders.candidates(eligible, egress.addresses().get(0));
+            .selected(share.egress.attraction().nodes())
+            .filter(node -> share.addresses.stream().allMatch(ip -> nextHop(node, ip).isPresent()));
+    return holders.candidates(eligible, share.addresses.get(0));
   }
 
   private Optional<Address> nextHop(String node, Address like) {
@@ -234,11 +268,7 @@ final class EgressRows {
     return Names.fit("k8s.egress/" + node + "/" + id.name());
   }
 
-  private Optional<Selections.Group> group(EgressAddress egress) {
-    return selection(egress).map(one -> selections.groups(one).get(0));
-  }
-
-  private static Optional<Selections.Selection> selection(EgressAddress egress) {
-    return egress.pods().map(pods -> new Selections.Selection(pods, ""));
+  Optional<Selections.Group> group(Share share) {
+    return share.pods.map(one -> selections.groups(one).get(0));
   }
 }

@@ -117,7 +117,7 @@ final class FixedNetworks {
 
   private static Optional<String> overlap(Cidr network, Stream<Cidr> others, String use) {
     return others
-        .filter(other -> other.contains(network.first()) || network.contains(other.first()))
+        .filter(network::overlaps)
         .map(other -> "overlaps " + other + " " + use)
         .min(Comparator.naturalOrder());
   }

@@ -158,8 +158,9 @@ final class Holders {
     var fault =
         "%s gets no reply to pings of %s, so other nodes take the node's addresses of pools and EgressAddresses; check the node, its tunnels, and that its firewall accepts ICMP on heddle0"
             .formatted(witness, address(node));
-    var subject = new Part.Subject(NodeRows.id(node), node(node).uid());
-    rows.replace(new Part(owner(node), Optional.of(subject), Map.of(), List.of(fault)));
+    var part = Part.about(NodeRows.id(node), node(node).uid(), owner(node));
+    part.faults().add(fault);
+    rows.replace(part);
   }
 
   private static String owner(String node) {

@@ -14,8 +14,6 @@ import io.heddle.model.state.Snapshot;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.Encap;
 import java.util.HashSet;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -82,8 +80,9 @@ final class NodeKeys {
     if (report.group(1).isEmpty()) {
       var fault =
           "the node cannot encrypt, so its pods reach no other node; read the log of its pod of heddle-node";
-      var subject = new Part.Subject(NodeRows.id(name), node.uid());
-      rows.replace(new Part(owner(name), Optional.of(subject), Map.of(), List.of(fault)));
+      var part = Part.about(NodeRows.id(name), node.uid(), owner(name));
+      part.faults().add(fault);
+      rows.replace(part);
     }
     var endpoint =
         snapshot

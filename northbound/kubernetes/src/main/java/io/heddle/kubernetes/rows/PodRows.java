@@ -32,6 +32,7 @@ final class PodRows {
   private final Inventory inventory;
   private final NodeRows nodes;
   private final Selections selections;
+  private final SelfConnections self;
   private final Leases leases;
   private final FixedAddresses fixed;
   private final FurtherInterfaces further;
@@ -46,6 +47,7 @@ final class PodRows {
       Inventory inventory,
       NodeRows nodes,
       Selections selections,
+      SelfConnections self,
       Leases leases,
       FixedAddresses fixed,
       FurtherInterfaces further,
@@ -56,6 +58,7 @@ final class PodRows {
     this.inventory = inventory;
     this.nodes = nodes;
     this.selections = selections;
+    this.self = self;
     this.leases = leases;
     this.fixed = fixed;
     this.further = further;
@@ -73,6 +76,7 @@ final class PodRows {
 
   void build(ObjectId id, Snapshot snapshot) {
     guests.inverse().remove(id);
+    self.release(id);
     var pod = inventory.pod(id);
     var part = Part.of(id, pod.map(Pod::uid).orElse(""));
     // Without the labels of its namespace, the pod's policies are unknown.
@@ -131,7 +135,7 @@ final class PodRows {
       FixedAddresses.route(pod, addresses, part);
       port.putExternalIds(KubernetesMarks.FIXED, "true");
     }
-    part.add(uuid, port);
+    part.add(uuid, port.addAllPortGroups(self.groups(id, pod, addresses)));
     if (!addresses.isEmpty() && !addresses.containsAll(pod.addresses())) {
       part.faults()
           .add(

@@ -14,8 +14,10 @@ import io.heddle.kubernetes.rows.Selections.Selection;
 import io.heddle.kubernetes.store.Part;
 import io.heddle.v1.Acl;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -36,6 +38,7 @@ final class PolicyAcls {
   private final Function<Peer, Optional<String>> nodes;
   private final DomainRows domains;
   private final Part part;
+  private final Set<String> persistent = new HashSet<>();
 
   /**
    * @param groups returns the port groups of a selection
@@ -180,7 +183,7 @@ final class PolicyAcls {
     return Acls.in(side, group.name() + "_ip4", group.name() + "_ip6");
   }
 
-  private static String match(Policy.Range range) {
+  static String match(Policy.Range range) {
     var protocol = range.protocol().word();
     if (range.isAll()) {
       return protocol;
@@ -200,15 +203,18 @@ final class PolicyAcls {
     int priority =
         policy.tier() == Policy.Tier.NAMESPACE
             ? ADMITS
-            : FIRST - policy.priority() * Policy.RULES - rule.index();
-    var key = rule.direction().word() + " " + rule.index() + " " + variant;
+            : FIRST - policy.priority() * Policy.RULES - policy.rank(rule);
+
     var acl = acl(rule.direction(), subject, match).setAction(action).setPriority(priority);
     if (!rule.peers().isEmpty() && rule.peers().get(0) instanceof Policy.Domain) {
-      // Connections outlast the TTL of their address. They end with the row, so another match gets
-      // another row.
-      add(key + acl.getMatch(), acl.putOptions("persist-established", "true"));
+      // Connections outlast the TTL of their address. They end with the row, which therefore
+      // depends
+      // on the match alone. Of two rules with one match, the second never decides.
+      if (persistent.add(acl.getMatch())) {
+        add(acl.getMatch(), acl.putOptions("persist-established", "true"));
+      }
     } else {
-      add(key, acl);
+      add(rule.direction().word() + " " + rule.index() + " " + variant, acl);
     }
   }
 

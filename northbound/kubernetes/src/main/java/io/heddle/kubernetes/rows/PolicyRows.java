@@ -7,6 +7,7 @@ import io.heddle.kubernetes.object.ObjectKind;
 import io.heddle.kubernetes.object.Policy;
 import io.heddle.kubernetes.rows.Selections.Selection;
 import io.heddle.kubernetes.store.DesiredRows;
+import io.heddle.model.net.Address;
 import io.heddle.model.state.Snapshot;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -24,9 +25,10 @@ final class PolicyRows {
   private final Selections selections;
   private final NodeSets nodeSets;
   private final Map<ObjectId, Known> policies = new HashMap<>();
-  private DomainRows domains = new DomainRows(List.of(), Map.of(), false);
+  private DomainRows domains;
 
-  PolicyRows(DesiredRows rows, Selections selections, NodeSets nodeSets) {
+  PolicyRows(DesiredRows rows, Selections selections, NodeSets nodeSets, List<Address> dnsServers) {
+    this.domains = new DomainRows(List.of(), dnsServers, Map.of(), false);
     this.rows = rows;
     this.selections = selections;
     this.nodeSets = nodeSets;
@@ -38,7 +40,7 @@ final class PolicyRows {
     domains = before.after(changes, snapshot);
     if (!domains.equals(before)) {
       policies.keySet().stream()
-          .filter(id -> id.kind() == ObjectKind.CLUSTER_POLICY)
+          .filter(id -> id.kind() != ObjectKind.NETWORK_POLICY)
           .toList()
           .forEach(this::rebuild);
     }

@@ -1,5 +1,7 @@
 package io.heddle.kubernetes.rows;
 
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
 import com.google.protobuf.Message;
 import io.heddle.kubernetes.cluster.Inventory;
 import io.heddle.kubernetes.cluster.NodeRows;
@@ -23,6 +25,7 @@ import io.heddle.v1.LoadBalancer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -65,6 +68,7 @@ final class PoolRows {
 
   void setPool(ObjectId id, Optional<AddressPool> pool) {
     objects.remove(id);
+    rows.remove("status of " + id);
     pool.ifPresentOrElse(one -> objects.put(id, one), () -> rows.remove(id.toString()));
   }
 
@@ -135,7 +139,28 @@ final class PoolRows {
                         new Part.Subject(one.getKey(), one.getValue().service().uid()),
                         one.getValue().addresses()))
             .collect(Collectors.toUnmodifiableSet());
+    var assigned =
+        shares.values().stream()
+            .flatMap(one -> one.addresses().stream())
+            .collect(Collectors.toSet());
+    objects.forEach((id, pool) -> count(id, pool, assigned, Sets.union(assigned, reserved)));
     return shares.keySet().stream().filter(id -> !shares.get(id).equals(before.get(id))).toList();
+  }
+
+  /** The fields of the status are MetalLB's. */
+  private void count(ObjectId id, AddressPool pool, Set<Address> assigned, Set<Address> taken) {
+    var status = new HashMap<String, Long>();
+    for (var version : List.of("IPv4", "IPv6")) {
+      boolean ipv6 = version.equals("IPv6");
+      Predicate<Address> own = ip -> ip.isIpv6() == ipv6 && pool.contains(ip);
+      status.put("assigned" + version, assigned.stream().filter(own).count());
+      status.put("available" + version, pool.size(ipv6) - taken.stream().filter(own).count());
+    }
+    var part = Part.about(id, pool.uid(), "status of " + id);
+    if (!pool.status().equals(Maps.transformValues(status, String::valueOf))) {
+      part.setStatus(status);
+    }
+    rows.replace(part);
   }
 
   /** Returns the test for the nodes that may be next hops of an address. */

@@ -2,6 +2,7 @@ package io.heddle.kubernetes.rows;
 
 import com.google.common.collect.HashMultimap;
 import com.google.common.collect.SetMultimap;
+import com.google.common.hash.Hashing;
 import io.heddle.kubernetes.cluster.Inventory;
 import io.heddle.kubernetes.cluster.Names;
 import io.heddle.kubernetes.object.ObjectId;
@@ -18,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * The pods that the selectors of policies select, as port groups. Policies with equal selectors
@@ -29,8 +31,19 @@ final class Selections {
    * Pods that a policy names.
    *
    * @param portName if not empty, only pods with a port of this name, in one group for each number
+   * @param share only the pods with this hash of their name, out of {@code shares}
    */
-  record Selection(Pods pods, String portName) {
+  record Selection(Pods pods, String portName, int share, int shares) {
+    Selection(Pods pods, String portName) {
+      this(pods, portName, 0, 1);
+    }
+
+    boolean shares(ObjectId pod) {
+      return shares == 1
+          || Hashing.consistentHash(Names.uuid(pod.path()).getMostSignificantBits(), shares)
+              == share;
+    }
+
     @Override
     public String toString() {
       return "pods ["
@@ -38,7 +51,8 @@ final class Selections {
           + "] in namespaces ["
           + pods.namespaces()
           + "]"
-          + (portName.isEmpty() ? "" : " with port " + portName);
+          + (portName.isEmpty() ? "" : " with port " + portName)
+          + (shares == 1 ? "" : ", share " + share + " of " + shares);
     }
   }
 
@@ -165,6 +179,10 @@ final class Selections {
     return byPod.get(pod).stream().map(one -> one.group.reference()).sorted().toList();
   }
 
+  Stream<ObjectId> pods(Selection selection) {
+    return all.get(selection).groups.values().stream().flatMap(members -> members.pods.stream());
+  }
+
   List<Group> groups(Selection selection) {
     return all.get(selection).list();
   }
@@ -181,7 +199,8 @@ final class Selections {
     var namespace = inventory.namespace(id.namespace()).orElseThrow();
     var selection = selected.selection;
     if (!selection.pods().pods().matches(pod.labels())
-        || !selection.pods().namespaces().matches(namespace.labels())) {
+        || !selection.pods().namespaces().matches(namespace.labels())
+        || !selection.shares(id)) {
       return List.of();
     }
     if (selection.portName().isEmpty()) {

@@ -24,6 +24,7 @@ import io.heddle.kubernetes.object.ServiceCidr;
 import io.heddle.kubernetes.store.DesiredRows;
 import io.heddle.kubernetes.store.Fault;
 import io.heddle.kubernetes.store.Grant;
+import io.heddle.model.net.Address;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
 import java.util.HashMap;
@@ -49,8 +50,14 @@ public final class Translation {
    *
    * @param controllerPorts the TCP ports of the nodes that pods must not reach
    * @param serviceNetworks networks of cluster IPs, besides those of ServiceCIDR objects
+   * @param podNetworks from which nodes without a podCIDR get one; may be empty
+   * @param dnsServers those of pods, besides the service kube-dns
    */
-  public record Settings(SortedSet<Integer> controllerPorts, List<Cidr> serviceNetworks) {}
+  public record Settings(
+      SortedSet<Integer> controllerPorts,
+      List<Cidr> serviceNetworks,
+      List<Cidr> podNetworks,
+      List<Address> dnsServers) {}
 
   private final Settings settings;
   private final DesiredRows rows;
@@ -72,6 +79,9 @@ public final class Translation {
   private final Selections selections;
   private final NodeSets nodeSets;
   private final NodeKeys keys;
+  private final NodeDuties duties;
+  private final SelfConnections self;
+  private final RefusedEgress refusedEgress;
   private final Leases leases;
   private final FixedNetworks fixedNetworks;
   private final FixedAddresses fixed;
@@ -91,19 +101,23 @@ public final class Translation {
     this.leases = new Leases(rows, inventory);
     this.fixedNetworks = new FixedNetworks(rows, nodes, notes);
     this.fixed = new FixedAddresses(inventory, nodes, fixedNetworks);
-    this.policies = new PolicyRows(rows, selections, nodeSets);
+    this.policies = new PolicyRows(rows, selections, nodeSets, settings.dnsServers);
+    this.duties = new NodeDuties(rows, nodes, settings.podNetworks);
+    this.self = new SelfConnections(rows, inventory, outdated::add);
     this.pods =
         new PodRows(
             rows,
             inventory,
             nodes,
             selections,
+            self,
             leases,
             fixed,
             further,
             notes,
             settings.controllerPorts);
     this.external = new ExternalAddresses(rows, nodes, inventory, selections, announced, notes);
+    this.refusedEgress = new RefusedEgress(rows, nodes, selections, external.egress(), notes);
     this.claims = new ExternalIpClaims(settings.controllerPorts);
     this.services =
         new ServiceRows(
@@ -125,6 +139,7 @@ public final class Translation {
     outdatedRouter |= RouterRows.dependsOn(change);
     external.changed(change);
     keys.changed(change);
+    duties.changed(change);
   }
 
   /**
@@ -157,8 +172,10 @@ public final class Translation {
     policies.followDns(objects, snapshot);
     // Before the pods: a new selector is compared with each pod of its namespaces, but a new pod
     // finds its selectors in an index.
-    each(byKind, Policy.class, ObjectKind.NETWORK_POLICY, policies::set);
-    each(byKind, Policy.class, ObjectKind.CLUSTER_POLICY, policies::set);
+    for (var kind : Sets.filter(byKind.keySet(), ObjectKind::isPolicy)) {
+      each(byKind, Policy.class, kind, policies::set);
+      each(byKind, Policy.class, kind, self::set);
+    }
     each(
         byKind,
         Pod.class,
@@ -185,9 +202,10 @@ public final class Translation {
     return external.pools().grants();
   }
 
-  /** Returns what follows for other objects from rows that the store has refused. */
-  public List<Fault> consequences(List<Fault> refusals) {
-    return external.egress().consequences(refusals);
+  /** Updates what depends on the rows that the store has refused. */
+  public void refused(List<Fault> refusals, Snapshot snapshot) {
+    refusedEgress.follow(refusals, snapshot);
+    settleScopes();
   }
 
   /** Returns a measure of all work so far. */
@@ -229,6 +247,7 @@ public final class Translation {
       services.exposedChanged();
     }
     keys.nodeChanged(name);
+    duties.nodeChanged(name);
     outdatedAddresses = true;
     outdatedNotes.add(Scope.node(name));
     for (var one : Stream.concat(old.stream(), node.stream()).toList()) {
@@ -270,6 +289,7 @@ public final class Translation {
     services.settle();
     nodeSets.settle();
     keys.settle(snapshot);
+    duties.settle(snapshot);
     settleScopes();
     if (outdatedAddresses) {
       rows.replace(ClusterRows.nodeAddresses(nodes.all()));

@@ -6,21 +6,25 @@ import io.heddle.model.schema.Schema;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /** All rows that Kubernetes' objects need, and which of them may differ from the store. */
 public final class DesiredRows {
   private final Map<String, Part> parts = new HashMap<>();
   private final Map<UUID, Part> owners = new HashMap<>();
   private final Map<String, Part> faulty = new HashMap<>();
+  private final Map<String, List<Patch>> patches = new HashMap<>();
   private Map<UUID, Kind> unchecked = new LinkedHashMap<>();
   private long replaced;
 
   /** Replaces the rows and faults of the part's owner. */
   public void replace(Part part) {
     replaced++;
+    patches.compute(part.owner(), (owner, old) -> part.patches().isEmpty() ? null : part.patches());
     boolean empty = part.rows().isEmpty() && part.faults().isEmpty();
     var old = empty ? parts.remove(part.owner()) : parts.put(part.owner(), part);
     var before = old == null ? Map.<UUID, Message>of() : old.rows();
@@ -49,6 +53,10 @@ public final class DesiredRows {
   /** Removes the rows and faults of an owner. */
   public void remove(String owner) {
     replace(Part.of(owner));
+  }
+
+  public Stream<Patch> patches() {
+    return patches.values().stream().flatMap(List::stream);
   }
 
   /** Returns how many parts were computed so far, a measure of work. */
