@@ -233,6 +233,135 @@ spec:
                   enum: [Layer2, BGP]
                   default: Layer2
 ---
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  name: clusteruserdefinednetworks.k8s.ovn.org
+  annotations:
+    helm.sh/resource-policy: keep
+spec:
+  group: k8s.ovn.org
+  scope: Cluster
+  names: {kind: ClusterUserDefinedNetwork, plural: clusteruserdefinednetworks}
+  versions:
+    - name: v1
+      served: true
+      storage: true
+      subresources: {status: {}}
+      additionalPrinterColumns:
+        - {name: State, type: string, jsonPath: ".status.conditions[0].message"}
+      schema:
+        openAPIV3Schema:
+          type: object
+          required: [spec]
+          properties:
+            status: {type: object, x-kubernetes-preserve-unknown-fields: true}
+            spec:
+              type: object
+              x-kubernetes-preserve-unknown-fields: true
+              required: [namespaceSelector, network]
+              properties:
+                namespaceSelector:
+                  description: The namespaces that use the network.
+                  type: object
+                  x-kubernetes-map-type: atomic
+                  properties:
+                    matchLabels: {type: object, additionalProperties: {type: string}}
+                    matchExpressions:
+                      type: array
+                      items:
+                        type: object
+                        required: [key, operator]
+                        properties:
+                          key: {type: string}
+                          operator: {type: string, enum: [In, NotIn, Exists, DoesNotExist]}
+                          values: {type: array, items: {type: string}}
+                network:
+                  type: object
+                  x-kubernetes-preserve-unknown-fields: true
+                  required: [topology]
+                  properties:
+                    topology:
+                      type: string
+                      maxLength: 16
+                      x-kubernetes-validations: [{rule: self == oldSelf, message: running pods cannot follow a change}]
+                    layer2:
+                      type: object
+                      x-kubernetes-preserve-unknown-fields: true
+                      x-kubernetes-validations: [{rule: self == oldSelf, message: running pods cannot follow a change}]
+                    localnet:
+                      type: object
+                      x-kubernetes-preserve-unknown-fields: true
+                      x-kubernetes-validations: [{rule: self == oldSelf, message: running pods cannot follow a change}]
+---
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  name: ipamclaims.k8s.cni.cncf.io
+  annotations:
+    helm.sh/resource-policy: keep
+spec:
+  group: k8s.cni.cncf.io
+  scope: Namespaced
+  names: {kind: IPAMClaim, plural: ipamclaims}
+  versions:
+    - name: v1alpha1
+      served: true
+      storage: true
+      subresources: {status: {}}
+      additionalPrinterColumns:
+        - {name: Addresses, type: string, jsonPath: .status.ips}
+      schema:
+        openAPIV3Schema:
+          type: object
+          required: [spec]
+          properties:
+            status: {type: object, x-kubernetes-preserve-unknown-fields: true}
+            spec:
+              type: object
+              x-kubernetes-preserve-unknown-fields: true
+---
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
+  name: userdefinednetworks.k8s.ovn.org
+  annotations:
+    helm.sh/resource-policy: keep
+spec:
+  group: k8s.ovn.org
+  scope: Namespaced
+  names: {kind: UserDefinedNetwork, plural: userdefinednetworks}
+  versions:
+    - name: v1
+      served: true
+      storage: true
+      subresources: {status: {}}
+      additionalPrinterColumns:
+        - {name: State, type: string, jsonPath: ".status.conditions[0].message"}
+      schema:
+        openAPIV3Schema:
+          type: object
+          required: [spec]
+          properties:
+            status: {type: object, x-kubernetes-preserve-unknown-fields: true}
+            spec:
+              type: object
+              x-kubernetes-preserve-unknown-fields: true
+              required: [topology]
+              properties:
+                topology:
+                  type: string
+                  maxLength: 16
+                  x-kubernetes-validations: [{rule: self == oldSelf, message: running pods cannot follow a change}]
+                layer2:
+                  type: object
+                  x-kubernetes-preserve-unknown-fields: true
+                  x-kubernetes-validations: [{rule: self == oldSelf, message: running pods cannot follow a change}]
+                localnet:
+                  type: object
+                  x-kubernetes-preserve-unknown-fields: true
+                  x-kubernetes-validations: [{rule: self == oldSelf, message: running pods cannot follow a change}]
+---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -246,7 +375,19 @@ rules:
     verbs: [list, watch]
   - apiGroups: [k8s.cni.cncf.io]
     resources: [network-attachment-definitions]
+    verbs: [list, watch, create, delete]
+  - apiGroups: [k8s.cni.cncf.io]
+    resources: [ipamclaims, multi-networkpolicies]
     verbs: [list, watch]
+  - apiGroups: [k8s.cni.cncf.io]
+    resources: [ipamclaims/status]
+    verbs: [patch]
+  - apiGroups: [k8s.ovn.org]
+    resources: [userdefinednetworks, clusteruserdefinednetworks]
+    verbs: [list, watch]
+  - apiGroups: [k8s.ovn.org]
+    resources: [userdefinednetworks/status, clusteruserdefinednetworks/status]
+    verbs: [patch]
   - apiGroups: [networking.k8s.io]
     resources: [networkpolicies, servicecidrs]
     verbs: [list, watch]
@@ -260,7 +401,7 @@ rules:
     resources: [addresspools, egressaddresses]
     verbs: [list, watch]
   - apiGroups: [""]
-    resources: [services/status, nodes/status]
+    resources: [services/status, pods/status, nodes/status]
     verbs: [patch]
   - apiGroups: [k8s.heddle.io]
     resources: [addresspools/status, egressaddresses/status]
@@ -454,6 +595,8 @@ spec:
             - {name: HEDDLE_KUBERNETES_SERVICE_NETWORKS, value: ""}
             - {name: HEDDLE_KUBERNETES_POD_NETWORKS, value: ""}
             - {name: HEDDLE_KUBERNETES_DNS_SERVERS, value: ""}
+            - {name: HEDDLE_KUBERNETES_TENANT_LINKS, value: ""}
+            - {name: HEDDLE_KUBERNETES_SECONDARY, value: "false"}
           # No liveness probe: Heddle exits when it cannot start or runs out of memory.
           readinessProbe:
             exec: {command: [test, -e, /tmp/ready]}

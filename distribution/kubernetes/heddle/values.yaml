@@ -28,6 +28,15 @@ noMasquerade: []
 # The DNS servers of pods besides the service kube-dns, such as NodeLocal DNSCache.
 dnsServers: []
 
+# true: Heddle serves only further interfaces, beside another pod network.
+secondary: false
+
+tenants:
+  # Defines the kinds for tenant networks, unless another program has.
+  definitions: true
+  # Unused networks in which each primary tenant network gets an address. Empty: 100.65.0.0/16 and fd99::/64.
+  links: []
+
 # geneve or vxlan
 encapsulation: geneve
 

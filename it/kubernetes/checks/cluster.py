@@ -13,7 +13,8 @@ STATE = Path(os.environ["STATE"])
 PATIENCE = int(os.environ.get("PATIENCE") or 420)  # seconds; a busy machine needs minutes to start a controller
 ALL = os.environ.get("ALL", "") not in ("", "0")
 EMULATED = ("n1", "n2") if (STATE / "emulated").exists() else ()  # The control plane is then on n3.
-API_ADDRESS = "192.0.2.13" if EMULATED else "192.0.2.11"
+CONTROL = "n3" if EMULATED else "n1"
+API_ADDRESS = f"192.0.2.1{CONTROL[1]}"
 SYSTEM = "/api/v1/namespaces/heddle-system"
 
 _TLS = ssl.create_default_context(cafile=STATE / "cert.pem")
@@ -103,7 +104,7 @@ def system_pod(component, node="n1"):
     return until(f"pod of {component} on {node}", lambda: get(f"{SYSTEM}/pods?{query}")["items"])[0]
 
 
-def heddlectl(*arguments, node="n1", **options):
+def heddlectl(*arguments, node=CONTROL, **options):
     pod = system_pod("controller", node)["metadata"]["name"]
     return kubectl("-n", "heddle-system", "exec", "-i", pod, "--", "/opt/heddle/bin/heddlectl", *arguments, **options)
 

@@ -11,13 +11,19 @@ GROUP, KIND, PLURAL = "k8s.cni.cncf.io", "NetworkAttachmentDefinition", "network
 CONFIG = json.dumps({"cniVersion": "1.0.0", "name": "storage", "type": "heddle-cni", "switch": "storage"})
 
 
-def plugin(command, pod):
+def plugin(command, pod, config=CONFIG):
     found = get(pod.path)
-    container = found["status"]["containerStatuses"][0]["containerID"].removeprefix("containerd://")
-    process = on(pod.node, f"ctr --namespace k8s.io tasks ps {container}").splitlines()[1].split()[0]
     arguments = f"K8S_POD_NAMESPACE=red;K8S_POD_NAME={pod.name};K8S_POD_UID={found['metadata']['uid']}"
-    variables = f"CNI_COMMAND={command} CNI_CONTAINERID={container} CNI_NETNS=/proc/{process}/ns/net CNI_IFNAME=net1"
-    return on(pod.node, f"echo '{CONFIG}' | {variables} CNI_ARGS='{arguments}' /opt/cni/bin/heddle-cni")
+    variables = f"CNI_CONTAINERID={pod.name} CNI_NETNS=/proc/{pod.process()}/ns/net CNI_IFNAME=net1"
+    return on(pod.node, f"echo '{config}' | CNI_COMMAND={command} {variables} CNI_ARGS='{arguments}' /opt/cni/bin/heddle-cni")
+
+
+def define_kind(test):
+    schema = {"openAPIV3Schema": {"type": "object", "x-kubernetes-preserve-unknown-fields": True}}
+    spec = {"group": GROUP, "scope": "Namespaced", "names": {"kind": KIND, "plural": PLURAL}}
+    spec["versions"] = [{"name": "v1", "served": True, "storage": True, "schema": schema}]
+    definition = {"metadata": {"name": f"{PLURAL}.{GROUP}"}, "spec": spec}
+    until(KIND, lambda: create(test, "/apis/apiextensions.k8s.io/v1/customresourcedefinitions", definition))
 
 
 class Interfaces(unittest.TestCase):
@@ -45,10 +51,6 @@ class Interfaces(unittest.TestCase):
         return [ip["address"].split("/")[0] for ip in result["ips"]]
 
     def define_network(self):
-        schema = {"openAPIV3Schema": {"type": "object", "x-kubernetes-preserve-unknown-fields": True}}
-        spec = {"group": GROUP, "scope": "Namespaced", "names": {"kind": KIND, "plural": PLURAL}}
-        spec["versions"] = [{"name": "v1", "served": True, "storage": True, "schema": schema}]
-        definition = {"metadata": {"name": f"{PLURAL}.{GROUP}"}, "spec": spec}
-        create(self, "/apis/apiextensions.k8s.io/v1/customresourcedefinitions", definition)
+        define_kind(self)
         body = {"apiVersion": f"{GROUP}/v1", "kind": KIND, "metadata": {"name": "storage"}, "spec": {"config": CONFIG}}
         until(KIND, lambda: create(self, f"/apis/{GROUP}/v1/namespaces/red/{PLURAL}", body))

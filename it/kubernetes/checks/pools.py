@@ -7,7 +7,7 @@ import time
 import unittest
 from pathlib import Path
 
-from cluster import HERE, api, create, delete, get, heddlectl, on, run, until
+from cluster import CONTROL, HERE, api, create, delete, get, heddlectl, on, run, until
 from traffic import KINDS, N1, N2, OUT, Case, expect, faults
 from workloads import pods, service
 
@@ -39,7 +39,7 @@ def await_event(name, text):
 def page(pod):
     """The fields that the web page shows for a pod."""
     url = f"http://127.0.0.1:9654/data/row?kind=LogicalSwitchPort&id={pod}"
-    return {f["name"]: f["texts"] for f in json.loads(on("n1", f"curl -fsS --noproxy '*' '{url}'"))["fields"]}
+    return {f["name"]: f["texts"] for f in json.loads(on(CONTROL, f"curl -fsS --noproxy '*' '{url}'"))["fields"]}
 
 
 def ingress(target):

@@ -21,6 +21,10 @@ DROPPED, REFUSED = "timeout", "refused"
 _SOCKETS = os.open(STATE / "probes", os.O_RDONLY)  # The folder's path may be too long for a socket.
 
 
+def unix_address(name):
+    return f"/proc/self/fd/{_SOCKETS}/{name}"
+
+
 @dataclass
 class Peer:
     name: str
@@ -38,7 +42,7 @@ class Peer:
                 if not connection.recv(1):
                     raise ConnectionRefusedError(f"{self.name} takes no orders")
             else:
-                connection.connect(f"/proc/self/fd/{_SOCKETS}/{self.name}.sock")
+                connection.connect(unix_address(f"{self.name}.sock"))
             connection.sendall(json.dumps(orders).encode())
         except OSError:
             connection.close()
@@ -137,7 +141,7 @@ def spread(client, protocol, address, port, servers):
 def lossless(cases):
     """Keeps a connection of each case busy during the block. Each packet must be answered.
 
-    No pod may start or end on their nodes meanwhile: the userspace datapath can lose tunnelled packets when any
+    With UDP, no pod may start or end on their nodes meanwhile: the userspace datapath can lose tunnelled packets when any
     interface of its host changes.
     """
     expect(cases)

@@ -3,7 +3,7 @@
 import functools
 from dataclasses import dataclass
 
-from cluster import EMULATED, api, create, delete, get, kill_container, until
+from cluster import EMULATED, api, create, delete, get, kill_container, on, until
 from traffic import PROTOCOLS, Peer
 
 
@@ -31,6 +31,11 @@ class Pod(Peer):
         """Ends the pod's process, which may ignore SIGTERM."""
         kill_container(self.node, get(self.path)["status"]["containerStatuses"][0])
 
+    def process(self):
+        """Returns the number of its process on its node."""
+        container = get(self.path)["status"]["containerStatuses"][0]["containerID"].removeprefix("containerd://")
+        return on(self.node, f"ctr --namespace k8s.io tasks ps {container}").splitlines()[1].split()[0]
+
     def remove(self):
         api("DELETE", self.path, {"gracePeriodSeconds": 1}, absent_ok=True)
         until(f"end of pod {self.name}", lambda: not get(self.path), pause=0.2)
@@ -57,7 +62,7 @@ def start_pod(name, node, namespace="red", labels=(), annotations=(), grace=1, w
 
 
 def own_pod(test, name, node, **options):
-    """Creates a pod in the namespace red, which is deleted after the test."""
+    """Creates a pod that is deleted after the test."""
     shared()
     pod = start_pod(name, node, **options)
     test.addCleanup(delete, pod.path)
@@ -96,12 +101,12 @@ class Service:
     health_port: int
 
 
-def service(test, name, selector=None, servers=(), port=8080, protocols=PROTOCOLS, **spec):
+def service(test, name, selector=None, servers=(), port=8080, protocols=PROTOCOLS, namespace="red", **spec):
     """Creates a dual-stack service for TCP and UDP on port 80. Its back ends are selected pods, or other machines."""
     shared()
     ports = [{"name": p, "protocol": p.upper(), "port": 80, "targetPort": port} for p in protocols]
     spec.update(selector=selector, ports=ports, ipFamilyPolicy="RequireDualStack")
-    path, created = create(test, "/api/v1/namespaces/red/services", {"metadata": {"name": name}, "spec": spec})
+    path, created = create(test, f"/api/v1/namespaces/{namespace}/services", {"metadata": {"name": name}, "spec": spec})
     for family, kind in enumerate(("IPv4", "IPv6") if servers else ()):
         body = {
             "metadata": {"generateName": f"{name}-", "labels": {"kubernetes.io/service-name": name}},
@@ -109,7 +114,7 @@ def service(test, name, selector=None, servers=(), port=8080, protocols=PROTOCOL
             "endpoints": [{"addresses": [s.addresses[family]]} | node_name(s) for s in servers],
             "ports": [{"name": p, "protocol": p.upper(), "port": port} for p in protocols],
         }
-        create(test, "/apis/discovery.k8s.io/v1/namespaces/red/endpointslices", body)
+        create(test, f"/apis/discovery.k8s.io/v1/namespaces/{namespace}/endpointslices", body)
     spec = created["spec"]
     node_ports = {entry["name"]: entry.get("nodePort") for entry in spec["ports"]}
     return Service(path, spec["clusterIPs"], node_ports, spec.get("healthCheckNodePort"))

@@ -29,6 +29,7 @@ type order struct {
 	Action string
 	Size   int64
 	SeenAs string
+Interval float64 // seconds between the requests of a stream; optional
 }
 
 type result struct {
@@ -38,6 +39,7 @@ type result struct {
 	Seconds  float64 `json:"seconds"`
 	Sent     int     `json:"sent"`
 	Answered int     `json:"answered"`
+Pause float64 `json:"pause"` // the longest time between two answers of a stream, in seconds
 }
 
 func (o order) carryOut(stop <-chan struct{}) (r result) {
@@ -78,7 +80,7 @@ func (o order) talk(r *result, stop <-chan struct{}) error {
 	case "insist":
 		return insist(connection, input, r, o.SeenAs, dialer.Deadline)
 	case "stream":
-		return stream(connection, input, r, stop, timeout)
+		return stream(connection, input, r, stop, cmp.Or(time.Duration(o.Interval*float64(time.Second)), streamInterval), timeout)
 	}
 	_ = connection.SetDeadline(dialer.Deadline)
 	if _, err := fmt.Fprintln(connection, o.Action, o.Size); err != nil {
@@ -115,7 +117,7 @@ func insist(connection net.Conn, input *bufio.Reader, r *result, seenAs string, 
 }
 
 // stream counts requests and answers. After the stop, it waits for the outstanding answers.
-func stream(connection net.Conn, input *bufio.Reader, r *result, stop <-chan struct{}, patience time.Duration) error {
+func stream(connection net.Conn, input *bufio.Reader, r *result, stop <-chan struct{}, interval, patience time.Duration) error {
 	answers := make(chan result)
 	go func() {
 		defer close(answers)
@@ -123,7 +125,7 @@ func stream(connection net.Conn, input *bufio.Reader, r *result, stop <-chan str
 			answers <- answer
 		}
 	}()
-	ticker := time.NewTicker(streamInterval)
+	ticker, last := time.NewTicker(interval), time.Now()
 	defer ticker.Stop()
 	for ticks := ticker.C; ticks != nil || r.Answered < r.Sent; {
 		select {
@@ -137,6 +139,7 @@ func stream(connection net.Conn, input *bufio.Reader, r *result, stop <-chan str
 				return errors.New("answers are missing")
 			}
 			r.Server, r.Client, r.Answered = answer.Server, answer.Client, r.Answered+1
+r.Pause, last = max(r.Pause, time.Since(last).Seconds()), time.Now()
 		case <-stop:
 			ticks, stop = nil, nil
 			_ = connection.SetDeadline(time.Now().Add(patience))

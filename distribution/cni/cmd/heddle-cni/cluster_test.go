@@ -92,6 +92,8 @@ func (c *cluster) note(pairs ...string) {
 
 // apply also waits for the end of the round, which flushes UDP connections after the new rules work. Routes come last.
 func (c *cluster) apply(pairs ...string) {
+	c.note("pods:last", "[]")
+	await(c.t, "dev eth0", func() string { return c.sh("ip route get %s", c.of("10.244.3.1")) })
 	c.note(append(pairs, "pods:last", `["10.244.3.0/24"]`)...)
 	await(c.t, "dev heddle0", func() string { return c.sh("ip route get %s", c.of("10.244.3.1")) })
 }

@@ -27,6 +27,9 @@ func install(o options) error {
 	if err != nil {
 		return err
 	}
+	if o.secondary {
+		return os.RemoveAll(o.configuration())
+	}
 	return writeConfiguration(o)
 }
 
@@ -56,7 +59,7 @@ func writeConfiguration(o options) error {
 func isInstalled(o options) bool {
 	_, binaryErr := os.Stat(o.binary())
 	_, configurationErr := os.Stat(o.configuration())
-	return binaryErr == nil && configurationErr == nil
+	return binaryErr == nil && (configurationErr == nil || o.secondary)
 }
 
 // replaceFile renames a complete copy, so that the runtime never reads half a file, and a running plugin is not disturbed.

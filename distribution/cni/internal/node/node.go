@@ -137,6 +137,9 @@ func (d *daemon) apply(db *ovsdb.Client) (warnings []string, err error) {
 	if d.encrypt {
 		ports = append(ports, uint16(d.wireguardPort))
 	}
+	if d.secondary {
+		return nil, d.applySecondary(db, ports)
+	}
 	n, err := parseNotes(nodeNotes(interfaces), ports)
 	if err != nil {
 		return nil, err

@@ -25,7 +25,7 @@ type options struct {
 	addresses                    []netip.Addr
 	routed                       []netip.Prefix
 	healthPort, wireguardPort    uint
-	encrypt, remove              bool
+	encrypt, remove, secondary   bool
 }
 
 func parseOptions(command string, arguments []string) (options, error) {
@@ -52,6 +52,7 @@ func parseOptions(command string, arguments []string) (options, error) {
 		o.routed = append(o.routed, network)
 		return err
 	})
+	flags.BoolVar(&o.secondary, "secondary", false, "serve only further interfaces, beside another pod network")
 	flags.BoolVar(&o.remove, "remove", false, "undo the set-up, and exit")
 	if err := flags.Parse(arguments); err != nil {
 		return o, err
@@ -92,6 +93,8 @@ func (o options) validate() error {
 		return errors.New("--health-port must be from 0 to 65535")
 	case o.wireguardPort == 0 || o.wireguardPort > math.MaxUint16:
 		return errors.New("--wireguard-port must be from 1 to 65535")
+	case o.secondary && (o.encrypt || o.directBridge != ""):
+		return errors.New("--encrypt and --direct-bridge need the pod network, and so exclude --secondary")
 	case o.encrypt && o.directBridge != "":
 		return errors.New("--direct-bridge would send clear text in spite of --encrypt")
 	case (o.controllers == "") == (o.controllersFile == ""):

@@ -11,7 +11,7 @@ import (
 	"heddle.io/cni/internal/podport"
 )
 
-// addition is one ADD. It reads a fixed number of rows, and none of the notes on the node's interface.
+// addition connects one veth pair. It reads a fixed number of rows, and none of the notes on the node's interface.
 type addition struct {
 	*request
 	db       *ovsdb.Client
@@ -35,7 +35,7 @@ func add(r *request) (any, error) {
 		return nil, err
 	}
 	defer namespace.Close()
-	pair := &veth{attachment: r.attachment, namespace: namespace}
+	pair := &veth{outer: r.nodeInterface(), inner: r.containerInterface, namespace: namespace}
 	if err := pair.refuseExisting(); err != nil {
 		return nil, err
 	}
@@ -50,21 +50,34 @@ func add(r *request) (any, error) {
 		return nil, err
 	}
 	pair.mtu, pair.userspace = node.mtu, node.userspace
-	if err := a.removeFormer(); err != nil {
-		return nil, err
+	pairs := []*veth{pair}
+	probes, err := a.connect(node.bridge)
+	if err == nil && probes != "" {
+		// Runtimes take the first addresses for the pod's.
+		pairs = []*veth{{outer: r.probeInterface(), inner: r.containerInterface, forProbes: true, namespace: namespace, mtu: node.mtu, userspace: node.userspace}, pair}
+		err = a.connectAnother(pairs[0], probes, node.bridge)
 	}
-	note, err := a.connect(node.bridge)
 	if err != nil {
-		_ = podport.Remove(db, r.nodeInterface()) // The first error names the cause, and the runtime calls DEL too.
+		_ = podport.Remove(db, r.nodeInterface(), r.probeInterface()) // The first error names the cause, and the runtime calls DEL too.
 		return nil, err
 	}
-	return newResult(r, pair, note), nil
+	return newResult(r, pairs), nil
+}
+
+func (a addition) connectAnother(pair *veth, port, bridge string) (err error) {
+	if a.db, err = ovsdb.Dial(a.Socket); err != nil { // Each connection monitors one interface.
+		return err
+	}
+	defer a.db.Close()
+	a.pair, a.pod = pair, map[string]string{"iface-id": port, "iface-id-ver": a.pod["iface-id-ver"]}
+	_, err = a.connect(bridge)
+	return err
 }
 
 // removeFormer removes the interfaces of the pod's former sandboxes. Those of other pods with the same name stay, because
 // the controller tells them apart, and they may belong to this pod's successor.
-func (a addition) removeFormer() error {
-	found, err := a.db.Transact(podport.Select(a.pod))
+func (a addition) removeFormer(port map[string]string) error {
+	found, err := a.db.Transact(podport.Select(port))
 	if err != nil {
 		return err
 	}
@@ -79,11 +92,15 @@ func (a addition) removeFormer() error {
 	return podport.Remove(a.db, former...)
 }
 
-func (a addition) connect(bridge string) (note podNote, err error) {
-	if err := a.pair.create(); err != nil {
-		return note, err
+// connect returns the port for probes, if the pod needs one.
+func (a addition) connect(bridge string) (probes string, err error) {
+	if err := a.removeFormer(a.pod); err != nil {
+		return "", err
 	}
-	name := a.nodeInterface()
+	if err := a.pair.create(); err != nil {
+		return "", err
+	}
+	name := a.pair.outer
 	marks := map[string]string{
 		podport.Mark: "pod", podport.NetworkKey: a.Network, podport.ContainerKey: a.container, podport.InterfaceKey: a.containerInterface,
 	}
@@ -95,27 +112,56 @@ func (a addition) connect(bridge string) (note podNote, err error) {
 		ovsdb.Insert("Port", "port", ovsdb.Columns{"name": name, "interfaces": ovsdb.Inserted("interface")}),
 		ovsdb.Add("Bridge", ovsdb.Equal("name", bridge), "ports", ovsdb.Inserted("port")),
 	); err != nil {
-		return note, err
+		return "", err
 	}
 	watch := ovsdb.Watch{Columns: []string{"external_ids", "ofport", "error"}, Where: []ovsdb.Condition{ovsdb.Equal("name", name)}}
 	if err := a.db.Monitor(map[string]ovsdb.Watch{"Interface": watch}); err != nil {
-		return note, err
+		return "", err
 	}
-	row, err := a.await(hasNote)
-	if err == nil {
-		note, err = parseNote(row)
+	row, note, err := a.awaitNote("")
+	probes = note.Probes
+	if err == nil && note.Port != "" {
+		row, note, err = a.follow(note.Port, row)
+	}
+	if err == nil && probes != "" {
+		err = a.pair.rename(tenantInterface)
 	}
 	if err == nil { // while the controller installs the flows
 		err = a.pair.configure(note)
 	}
 	if err != nil {
-		return note, err
+		return "", err
 	}
 	last, err := a.await(isInstalled)
 	if err == nil && last.Map("external_ids")[noteKey] != row.Map("external_ids")[noteKey] {
 		err = failure(types.ErrTryAgainLater, "the addresses of pod %s changed during its start; kubelet will try again", a.pod["iface-id"])
 	}
-	return note, err
+	return probes, err
+}
+
+// follow makes the interface claim the port of the pod's VM.
+func (a addition) follow(port string, row ovsdb.Row) (ovsdb.Row, podNote, error) {
+	claim, own := map[string]string{"iface-id": port}, ovsdb.Equal("name", a.pair.outer)
+	first := row.Map("external_ids")[noteKey]
+	err := a.removeFormer(claim)
+	if err == nil {
+		_, err = a.db.Transact(
+			ovsdb.Remove("Interface", own, "external_ids", ovsdb.Set("iface-id", "ovn-installed")),
+			ovsdb.Add("Interface", own, "external_ids", ovsdb.Map(claim)))
+	}
+	if err != nil {
+		return nil, podNote{}, err
+	}
+	return a.awaitNote(first)
+}
+
+func (a addition) awaitNote(outdated string) (ovsdb.Row, podNote, error) {
+	row, err := a.await(func(row ovsdb.Row) bool { return hasNote(row) && row.Map("external_ids")[noteKey] != outdated })
+	if err != nil {
+		return nil, podNote{}, err
+	}
+	note, err := parseNote(row)
+	return row, note, err
 }
 
 func (a addition) await(done func(ovsdb.Row) bool) (ovsdb.Row, error) {
@@ -123,7 +169,7 @@ func (a addition) await(done func(ovsdb.Row) bool) (ovsdb.Row, error) {
 		rows := a.db.Rows("Interface")
 		switch {
 		case len(rows) == 0:
-			return nil, failure(types.ErrTryAgainLater, "another program removed the port %s from Open vSwitch; kubelet will try again", a.nodeInterface())
+			return nil, failure(types.ErrTryAgainLater, "another program removed the port %s from Open vSwitch; kubelet will try again", a.pair.outer)
 		case done(rows[0]):
 			return rows[0], nil
 		case time.Now().After(a.deadline):

@@ -16,10 +16,10 @@ func del(r *request) (any, error) {
 	db, err := ovsdb.Dial(r.Socket)
 	if err == nil {
 		defer db.Close()
-		err = podport.Remove(db, r.nodeInterface())
+		err = podport.Remove(db, r.nodeInterface(), r.probeInterface())
 	}
 	if errors.Is(err, ovsdb.ErrUnavailable) {
-		err = linux.DeleteLink(r.nodeInterface())
+		err = errors.Join(linux.DeleteLink(r.nodeInterface()), linux.DeleteLink(r.probeInterface()))
 	}
 	return nil, err
 }
@@ -51,7 +51,10 @@ func check(r *request) (any, error) {
 	if err != nil {
 		return nil, err
 	}
-	pair := veth{attachment: r.attachment, namespace: namespace}
+	pair := veth{inner: r.containerInterface, namespace: namespace}
+	if probes, _ := linux.Link(r.probeInterface()); probes != nil {
+		pair.inner = tenantInterface
+	}
 	return nil, pair.compare(note, r.Previous)
 }
 
@@ -63,7 +66,8 @@ func collect(r *request) (any, error) {
 	}
 	valid := map[string]bool{}
 	for _, one := range listed {
-		valid[podport.Name(one.ContainerID, one.IfName)] = true
+		a := attachment{one.ContainerID, one.IfName}
+		valid[a.nodeInterface()], valid[a.probeInterface()] = true, true
 	}
 	db, err := ovsdb.Dial(r.Socket)
 	if err != nil {

@@ -18,6 +18,11 @@ type podNote struct {
 	MAC       string
 	Addresses []netip.Prefix
 	Gateways  []netip.Addr
+	Routes    []netip.Prefix // the networks behind the gateways; none for all
+	Topology  string         // of a tenant network, which may leave the addresses to the pod
+	MTU       int
+	Probes    string // the port that a tenant's pod has in the pod network
+	Port      string // the port of the pod's VM, which has the real note
 
 	mac net.HardwareAddr
 }
@@ -32,16 +37,27 @@ func parseNote(row ovsdb.Row) (podNote, error) {
 	var note podNote
 	text := row.Map("external_ids")[noteKey]
 	err := json.Unmarshal([]byte(text), &note)
+	if err == nil && note.Port != "" {
+		return note, nil
+	}
 	if err == nil {
 		note.mac, err = net.ParseMAC(note.MAC)
 	}
-	if err == nil && (len(note.Addresses) == 0 || slices.Contains(note.Addresses, netip.Prefix{}) || slices.Contains(note.Gateways, netip.Addr{})) {
+	if err == nil && (len(note.Addresses) == 0 && note.Topology == "" || slices.Contains(note.Addresses, netip.Prefix{}) || slices.Contains(note.Gateways, netip.Addr{})) {
 		err = errors.New("an address is missing")
 	}
 	if err != nil {
 		return note, fmt.Errorf("the controller wrote the invalid %s %s: %w; run `heddlectl problems`", noteKey, text, err)
 	}
 	return note, nil
+}
+
+// behind returns the networks that a gateway leads to.
+func (n podNote) behind(gateway netip.Addr) []netip.Prefix {
+	if len(n.Routes) == 0 {
+		return []netip.Prefix{everywhere(gateway)}
+	}
+	return slices.DeleteFunc(slices.Clone(n.Routes), func(network netip.Prefix) bool { return network.Addr().Is4() != gateway.Is4() })
 }
 
 func (n podNote) hasIPv6() bool {

@@ -23,6 +23,7 @@ type request struct {
 	Socket      string          `json:"ovsdb"`
 	Timeout     float64         `json:"timeout"` // seconds that ADD waits for the controller
 	Switch      string          `json:"switch"`  // set for a further interface; the controller reads it too
+	Tenant      string          `json:"network"` // set instead for one in a tenant network
 	Encrypted   bool            `json:"encrypted"`
 	Previous    *result         `json:"prevResult"`
 	Attachments json.RawMessage `json:"cni.dev/valid-attachments"`
@@ -36,6 +37,11 @@ type attachment struct {
 }
 
 func (a attachment) nodeInterface() string { return podport.Name(a.container, a.containerInterface) }
+
+// probeInterface is the node's end of the second pair of a tenant's pod.
+func (a attachment) probeInterface() string {
+	return podport.Name(a.container, a.containerInterface+"/probes")
+}
 
 func (r *request) readConfiguration(stdin io.Reader) error {
 	text, err := io.ReadAll(stdin)
@@ -80,7 +86,7 @@ func (r *request) pod() (map[string]string, error) {
 		}
 	}
 	port := arguments["K8S_POD_NAME"]
-	if r.Switch != "" {
+	if r.Switch+r.Tenant != "" {
 		port += "/" + r.containerInterface
 	}
 	return map[string]string{

@@ -9,15 +9,24 @@ type result struct {
 	DNS        map[string]any   `json:"dns,omitempty"`
 }
 
-// newResult adds the veth pair to the result of the earlier plugins, in the format of the request's version.
-func newResult(r *request, pair *veth, note podNote) result {
+// newResult adds the veth pairs to the result of the earlier plugins, in the format of the request's version.
+func newResult(r *request, pairs []*veth) result {
 	var all result
 	if r.Previous != nil {
 		all = *r.Previous
 	}
 	all.Version = r.Version
-	outer := map[string]any{"name": r.nodeInterface(), "mac": pair.nodeMAC.String()}
-	inner := map[string]any{"name": r.containerInterface, "mac": note.mac.String(), "sandbox": r.getenv("CNI_NETNS")}
+	for _, pair := range pairs {
+		all.add(r, pair)
+	}
+	return all
+}
+
+// add names no gateway for probes, because Multus takes the first interface with one for the pod's default.
+func (all *result) add(r *request, pair *veth) {
+	note := pair.note
+	outer := map[string]any{"name": pair.outer, "mac": pair.nodeMAC.String()}
+	inner := map[string]any{"name": pair.inner, "mac": note.mac.String(), "sandbox": r.getenv("CNI_NETNS")}
 	if r.Version >= "1.1.0" {
 		outer["mtu"], inner["mtu"] = pair.mtu, pair.mtu
 	}
@@ -25,7 +34,7 @@ func newResult(r *request, pair *veth, note podNote) result {
 	for _, address := range note.Addresses {
 		ip := map[string]any{"address": address, "interface": len(all.Interfaces) - 1}
 		for _, gateway := range note.Gateways {
-			if gateway.Is4() == address.Addr().Is4() {
+			if gateway.Is4() == address.Addr().Is4() && !pair.forProbes {
 				ip["gateway"] = gateway
 			}
 		}
@@ -37,8 +46,5 @@ func newResult(r *request, pair *veth, note podNote) result {
 		}
 		all.IPs = append(all.IPs, ip)
 	}
-	for _, gateway := range pair.defaultGateways {
-		all.Routes = append(all.Routes, map[string]any{"dst": everywhere(gateway), "gw": gateway})
-	}
-	return all
+	all.Routes = append(all.Routes, pair.routes...)
 }

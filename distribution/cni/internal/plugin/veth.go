@@ -17,21 +17,23 @@ import (
 
 // veth is the pair of interfaces between a pod and Open vSwitch.
 type veth struct {
-	attachment
-	namespace netns.NsHandle
-	mtu       int
-	userspace bool // whether the bridge has the userspace datapath
+	outer, inner string // the names of the ends in the node and the pod
+	forProbes    bool
+	namespace    netns.NsHandle
+	mtu          int
+	userspace    bool // whether the bridge has the userspace datapath
 
-	nodeMAC         net.HardwareAddr
-	defaultGateways []netip.Addr
+	nodeMAC net.HardwareAddr
+	note    podNote
+	routes  []map[string]any // for the result
 }
 
 // refuseExisting fails if the pod's interface exists, as the specification requires.
 func (v *veth) refuseExisting() error {
 	return linux.Inside(v.namespace, func() error {
-		link, err := linux.Link(v.containerInterface)
+		link, err := linux.Link(v.inner)
 		if link != nil {
-			return failure(errConflict, "the container already has an interface %s", v.containerInterface)
+			return failure(errConflict, "the container already has an interface %s", v.inner)
 		}
 		return err
 	})
@@ -40,8 +42,8 @@ func (v *veth) refuseExisting() error {
 // create adds the pair, with the node's end up. The userspace datapath leaves that end connected to the node's IP stack,
 // which must neither answer the pod's ARP requests nor follow its router advertisements.
 func (v *veth) create() error {
-	link := &netlink.Veth{LinkAttrs: netlink.NewLinkAttrs(), PeerName: v.containerInterface, PeerNamespace: netlink.NsFd(v.namespace)}
-	link.Name, link.MTU = v.nodeInterface(), v.mtu
+	link := &netlink.Veth{LinkAttrs: netlink.NewLinkAttrs(), PeerName: v.inner, PeerNamespace: netlink.NsFd(v.namespace)}
+	link.Name, link.MTU = v.outer, v.mtu
 	// udev replaces MAC addresses that the kernel has chosen.
 	link.HardwareAddr = append(net.HardwareAddr{0xfe}, link.Name[len(link.Name)-5:]...)
 	v.nodeMAC = link.HardwareAddr
@@ -63,13 +65,17 @@ func (v *veth) create() error {
 
 // configure sets up the pod's end.
 func (v *veth) configure(note podNote) error {
+	v.note = note
+	if err := v.setMTU(); err != nil {
+		return err
+	}
 	return linux.Inside(v.namespace, func() error {
-		link, err := netlink.LinkByName(v.containerInterface)
+		link, err := netlink.LinkByName(v.inner)
 		if err == nil && v.userspace { // That datapath does not complete checksums.
-			err = linux.DisableChecksumOffload(v.containerInterface)
+			err = linux.DisableChecksumOffload(v.inner)
 		}
 		if err == nil {
-			err = linux.ConfigureIPv6(v.containerInterface, note.hasIPv6())
+			err = linux.ConfigureIPv6(v.inner, note.hasIPv6())
 		}
 		if err == nil {
 			err = netlink.LinkSetHardwareAddr(link, note.mac)
@@ -78,34 +84,43 @@ func (v *veth) configure(note podNote) error {
 			err = netlink.LinkSetUp(link)
 		}
 		if err != nil {
-			return fmt.Errorf("cannot set up %s in the container: %w", v.containerInterface, err)
+			return fmt.Errorf("cannot set up %s in the container: %w", v.inner, err)
+		}
+		if v.forProbes {
+			return v.answerOnly(link)
 		}
 		for _, address := range note.Addresses {
 			if err := linux.AddAddress(link, address); err != nil {
 				return err
 			}
 		}
-		for _, gateway := range note.Gateways {
-			route := netlink.Route{LinkIndex: link.Attrs().Index, Dst: linux.IPNet(everywhere(gateway)), Gw: gateway.AsSlice()}
+		return v.addRoutes(link)
+	})
+}
+
+func (v *veth) addRoutes(link netlink.Link) error {
+	for _, gateway := range v.note.Gateways {
+		for _, network := range v.note.behind(gateway) {
+			route := netlink.Route{LinkIndex: link.Attrs().Index, Dst: linux.IPNet(network), Gw: gateway.AsSlice()}
 			// A fixed address is a network of its own, without the gateway.
-			if slices.ContainsFunc(note.Addresses, netip.Prefix.IsSingleIP) {
+			if slices.ContainsFunc(v.note.Addresses, netip.Prefix.IsSingleIP) {
 				route.SetFlag(netlink.FLAG_ONLINK)
 			}
 			err := netlink.RouteAdd(&route)
 			if err == nil {
-				v.defaultGateways = append(v.defaultGateways, gateway)
-			} else if !errors.Is(err, unix.EEXIST) { // The default route of another network stays.
-				return fmt.Errorf("cannot add a default route via %v: %w", gateway, err)
+				v.routes = append(v.routes, map[string]any{"dst": network, "gw": gateway})
+			} else if !errors.Is(err, unix.EEXIST) { // The route of another network stays.
+				return fmt.Errorf("cannot add a route to %v via %v: %w", network, gateway, err)
 			}
 		}
-		return nil
-	})
+	}
+	return nil
 }
 
 // compare fails if the pod's end differs from the note, or lacks a route of the earlier result by one of its gateways.
 func (v *veth) compare(note podNote, earlier *result) error {
 	return linux.Inside(v.namespace, func() error {
-		name := v.containerInterface
+		name := v.inner
 		link, err := linux.Link(name)
 		switch {
 		case err != nil:

@@ -59,6 +59,8 @@ spec:
             - {name: HEDDLE_KUBERNETES_SERVICE_NETWORKS, value: {{ join "," .Values.serviceNetworks | quote }}}
             - {name: HEDDLE_KUBERNETES_POD_NETWORKS, value: {{ join "," .Values.podNetworks | quote }}}
             - {name: HEDDLE_KUBERNETES_DNS_SERVERS, value: {{ join "," .Values.dnsServers | quote }}}
+            - {name: HEDDLE_KUBERNETES_TENANT_LINKS, value: {{ join "," (.Values.tenants).links | quote }}}
+            - {name: HEDDLE_KUBERNETES_SECONDARY, value: {{ .Values.secondary | default false | quote }}}
             {{- range $name, $value := .Values.controller.env }}
             - {name: {{ $name }}, value: {{ quote $value }}}
             {{- end }}

@@ -2,6 +2,8 @@
 {{- $folder := printf "%s/node" .Values.dataFolder -}}
 {{- if and .Values.encryption .Values.directBridge -}}
 {{- fail "encryption excludes directBridge, which sends the packets of pods in clear text" -}}
+{{- else if and .Values.secondary (or .Values.encryption .Values.directBridge) -}}
+{{- fail "encryption and directBridge need the pod network, and so exclude secondary" -}}
 {{- else if and .Values.encryption (not .Values.tls.enabled) -}}
 {{- fail "encryption needs tls.enabled, which protects the exchange of keys" -}}
 {{- end -}}
@@ -65,6 +67,9 @@ spec:
             {{- end }}
             {{- range .Values.noMasquerade }}
             - --no-masquerade={{ . }}
+            {{- end }}
+            {{- if .Values.secondary }}
+            - --secondary
             {{- end }}
             - --health-port={{ .Values.node.healthPort }}
             - --cni-bin=/host/cni/bin

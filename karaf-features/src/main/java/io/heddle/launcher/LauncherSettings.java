@@ -76,6 +76,8 @@ final class LauncherSettings {
           Map.entry("kubernetes.enabled", "false"),
           Map.entry("kubernetes.server", ""),
           Map.entry("kubernetes.config", ""),
+          Map.entry("kubernetes.secondary", "false"),
+          Map.entry("kubernetes.tenant.links", ""),
           Map.entry("kubernetes.pod.networks", ""),
           Map.entry("kubernetes.dns.servers", ""),
           Map.entry("kubernetes.service.networks", ""));

@@ -26,7 +26,7 @@ final class UnknownSettings {
           ssh.address ssh.port
           backup.interval backup.folder backup.keep
           kubernetes.enabled kubernetes.server kubernetes.config kubernetes.service.networks
-          kubernetes.pod.networks kubernetes.dns.servers
+          kubernetes.pod.networks kubernetes.dns.servers kubernetes.tenant.links kubernetes.secondary
           """);
 
   /** Variables that only the commands read. */

@@ -1,6 +1,7 @@
 package io.heddle.web;
 
 import io.heddle.model.analysis.ExternalMarks;
+import io.heddle.model.analysis.KubernetesMarks;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.model.observation.RowNames;
@@ -75,13 +76,18 @@ final class PortData {
         .build();
   }
 
-  /** The addresses that nodes hold for a pod, as further fields of its page. */
-  static List<Page.Field> externalAddresses(Row row, Snapshot snapshot) {
+  /**
+   * A pod's network and VM, and the addresses that nodes hold for it, as further fields of its
+   * page.
+   */
+  static List<Page.Field> podFields(Row row, Snapshot snapshot) {
     var port = row.as(LogicalSwitchPort.class);
     if (!RowNames.isPod(port)) {
       return List.of();
     }
     return Stream.of(
+            field("Tenant network", mark(port, KubernetesMarks.NETWORK)),
+            field("VM", mark(port, KubernetesMarks.VM)),
             field("Egress address", ExternalMarks.egress(port, snapshot)),
             field("Load balancers", ExternalMarks.services(port, snapshot)))
         .filter(field -> field.getTotal() > 0)
@@ -94,6 +100,10 @@ final class PortData {
 
   static String state(LogicalSwitchPort port) {
     return port.hasEnabled() && !port.getEnabled() ? "disabled" : port.getUp() ? "up" : "down";
+  }
+
+  private static List<String> mark(LogicalSwitchPort port, String key) {
+    return Stream.ofNullable(port.getExternalIdsMap().get(key)).toList();
   }
 
   private static Page.Field field(String name, List<String> texts) {

@@ -41,8 +41,7 @@ final class RowData {
             .setRow(RowNames.of(row))
             .setCreated(row.created())
             .setVersion(row.version())
-            .addAllFields(
-                port.map(found -> PortData.externalAddresses(found, snapshot)).orElse(List.of()))
+            .addAllFields(port.map(found -> PortData.podFields(found, snapshot)).orElse(List.of()))
             .addAllFields(
                 row.kind().columns().stream()
                     .map(column -> field(column, row, snapshot))

@@ -45,6 +45,7 @@ public final class Explainer {
   private final List<Explanation.Leg> legs = new ArrayList<>();
   private final Set<String> assumptions = new LinkedHashSet<>();
   private final Predicate<IpAddress> announced;
+  private String networks = "";
 
   private Explainer(
       Snapshot snapshot, TracedNetwork network, Question question, Predicate<IpAddress> announced) {
@@ -95,7 +96,7 @@ public final class Explainer {
   }
 
   private Explanation result(boolean works, String verdict) {
-    var sentence = verdict + NodeTranslations.of(legs, snapshot);
+    var sentence = verdict + networks + NodeTranslations.of(legs, snapshot);
     return new Explanation(works, sentence, List.of(), legs, List.copyOf(assumptions));
   }
 
@@ -155,6 +156,7 @@ public final class Explainer {
         throw new Obstacle(question.from() + " is both ends; name another port or address");
       }
     }
+    networks = TenantNetworks.of(from, to.port());
     var route = route(from, to);
     var source = route.source();
     var asker = new Asker(from, source, chassis(binding), binding.getOfport());

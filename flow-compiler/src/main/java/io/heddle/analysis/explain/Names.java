@@ -2,6 +2,7 @@ package io.heddle.analysis.explain;
 
 import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.topology.Addressing;
+import io.heddle.model.analysis.KubernetesMarks;
 import io.heddle.model.host.ProviderPort;
 import io.heddle.model.net.AddressText;
 import io.heddle.model.net.Prefix;
@@ -15,6 +16,7 @@ import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,7 +41,7 @@ final class Names {
     if (exact.isEmpty() && AddressText.ip(name).isPresent()) {
       throw new Obstacle(name + " is an address; name the port that sends" + holders(name));
     }
-    var port = exact.isPresent() ? exact : called(name);
+    var port = exact.isPresent() ? exact : called(name).or(() -> machine(name));
     if (port.isEmpty()) {
       throw unknown(name, "there is no logical port " + name);
     }
@@ -98,6 +100,10 @@ final class Names {
     if (!balanced.isEmpty()) {
       return Destination.of(balanced);
     }
+    var machine = machine(name);
+    if (machine.isPresent()) {
+      return destination(machine.get());
+    }
     var answered = ResolvedNames.addresses(snapshot, from, name);
     if (!answered.isEmpty()) {
       return Destination.of(answered);
@@ -145,8 +151,28 @@ final class Names {
     return snapshot.values(LogicalSwitchPort.class);
   }
 
+  /** The pod of a KubeVirt VM means the VM. */
   private Optional<LogicalSwitchPort> port(String name) {
-    return snapshot.byName(LogicalSwitchPort.class, name);
+    var port = snapshot.byName(LogicalSwitchPort.class, name);
+    return port.map(one -> one.getExternalIdsMap().get(KubernetesMarks.STANDS_FOR))
+        .flatMap(other -> snapshot.byName(LogicalSwitchPort.class, other))
+        .or(() -> port);
+  }
+
+  /** The port of the KubeVirt VM "NAMESPACE/NAME", or that of its pod if it has none. */
+  private Optional<LogicalSwitchPort> machine(String name) {
+    if (!name.contains("/")) {
+      return Optional.empty();
+    }
+    return port(name.replaceFirst("/", "/" + KubernetesMarks.VM_PREFIX))
+        .or(
+            () ->
+                ports()
+                    .filter(
+                        port ->
+                            port.getExternalIdsOrDefault(KubernetesMarks.VM, "").equals(name)
+                                && port.getName().indexOf('/') == port.getName().lastIndexOf('/'))
+                    .min(Comparator.comparing(LogicalSwitchPort::getName)));
   }
 
   /** The port with this name in OpenStack. */

@@ -51,6 +51,11 @@ public final class ExternalMarks {
     return snapshot
         .values(LoadBalancer.class)
         .filter(one -> one.containsExternalIds(PLACES))
+        // The addresses of tenants overlap.
+        .filter(
+            one ->
+                !pod.containsExternalIds(KubernetesMarks.NETWORK)
+                    || one.getName().startsWith(pod.getName().replaceFirst("/.*", "/")))
         .filter(
             one ->
                 starts.stream()

@@ -24,6 +24,24 @@ public final class KubernetesMarks {
   /** The port group of all nodes. They carry the packets between pods and the outside. */
   public static final String NODES = "k8s_nodes";
 
+  /** The key in the external_ids of a port for its tenant network. */
+  public static final String NETWORK = "k8s.heddle.io/network";
+
+  /**
+   * The key in the external_ids of the ports of a KubeVirt VM and of its pods, for
+   * "NAMESPACE/NAME".
+   */
+  public static final String VM = "k8s.heddle.io/vm";
+
+  /**
+   * The key in the external_ids of a port that only leads a VM's pod to the VM's port, for its
+   * name.
+   */
+  public static final String STANDS_FOR = "k8s.heddle.io/stands-for";
+
+  /** Precedes the name of a VM in the names of its ports. No pod has a colon in its name. */
+  public static final String VM_PREFIX = "vm:";
+
   private KubernetesMarks() {}
 
   public static String write(Map<String, String> labels) {

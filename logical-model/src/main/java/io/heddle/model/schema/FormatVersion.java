@@ -225,6 +225,9 @@ public record FormatVersion(int version, String schema) {
   /** From this version on, the cluster can replace its authority. */
   public static final int AUTHORITY_CHANGES = 9;
 
+  /** From this version on, all members know the tenant networks and VMs of Kubernetes. */
+  public static final int KUBERNETES_TENANTS = 9;
+
   /** The oldest cluster version that this build can join. */
   public static final int OLDEST = 1;
 

@@ -1,5 +1,6 @@
 package io.heddle.kubernetes;
 
+import io.heddle.kubernetes.cluster.ClusterSettings;
 import io.heddle.kubernetes.object.ClusterObject;
 import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.rows.Translation;
@@ -37,7 +38,7 @@ public final class Reconciler implements AutoCloseable {
    */
   public Reconciler(
       Store store,
-      Translation.Settings settings,
+      ClusterSettings settings,
       RowWriter.Author author,
       int operations,
       Runnable committed) {

@@ -1,10 +1,10 @@
 package io.heddle.kubernetes;
 
 import io.heddle.kubernetes.api.ClusterObjects;
+import io.heddle.kubernetes.cluster.ClusterSettings;
 import io.heddle.kubernetes.object.ClusterObject;
 import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.object.ObjectKind;
-import io.heddle.kubernetes.rows.Translation;
 import io.heddle.kubernetes.store.Fault;
 import io.heddle.kubernetes.store.OwnedRows;
 import io.heddle.kubernetes.store.RowWriter;
@@ -52,7 +52,7 @@ public final class Watcher implements AutoCloseable {
   private final Membership membership;
   private final Problems problems;
   private final ClusterObjects.Source location;
-  private final Translation.Settings settings;
+  private final ClusterSettings settings;
   private final Scheduler scheduler;
   private final Loop thread;
   private final AtomicBoolean due = new AtomicBoolean();
@@ -70,7 +70,7 @@ public final class Watcher implements AutoCloseable {
       Membership membership,
       Problems problems,
       ClusterObjects.Source location,
-      Translation.Settings settings,
+      ClusterSettings settings,
       Scheduler scheduler) {
     this.store = store;
     this.membership = membership;

@@ -3,8 +3,8 @@ package io.heddle.kubernetes;
 import com.google.common.base.CharMatcher;
 import com.google.common.base.Splitter;
 import io.heddle.kubernetes.api.ApiServer;
+import io.heddle.kubernetes.cluster.ClusterSettings;
 import io.heddle.kubernetes.object.Cidr;
-import io.heddle.kubernetes.rows.Translation;
 import io.heddle.model.net.AddressText;
 import io.heddle.model.net.Quoted;
 import java.net.URI;
@@ -25,6 +25,10 @@ public final class WatcherSettings {
   private static final Splitter LIST =
       Splitter.on(CharMatcher.anyOf(",;").or(CharMatcher.whitespace())).omitEmptyStrings();
   private static final Pattern PORT = Pattern.compile("(?:^|:)([0-9]{1,5})$");
+
+  /** ovn-kubernetes reserves the same networks, so its users have left them free. */
+  private static final List<Cidr> LINKS =
+      Stream.of("100.65.0.0/16", "fd99::/64").flatMap(text -> Cidr.parse(text).stream()).toList();
 
   private WatcherSettings() {}
 
@@ -63,22 +67,25 @@ public final class WatcherSettings {
    * @param endpoints the ports that pods must not reach, as numbers or lists of "NAME=HOST:PORT"
    * @throws IllegalArgumentException if a value is invalid; the message names the setting
    */
-  public static Translation.Settings translation(Map<String, String> values, String... endpoints) {
+  public static ClusterSettings translation(Map<String, String> values, String... endpoints) {
     var ports =
         Stream.of(endpoints)
             .flatMap(LIST::splitToStream)
             .flatMap(endpoint -> PORT.matcher(endpoint).results())
             .map(port -> Integer.valueOf(port.group(1)))
             .collect(Collectors.toCollection(TreeSet::new));
-    return new Translation.Settings(
+    var links = ofEachVersion(values, "tenant.links");
+    return new ClusterSettings(
         ports,
         list(values, "service.networks", Cidr::parse, "a network"),
         ofEachVersion(values, "pod.networks"),
-        list(values, "dns.servers", AddressText::address, "an IP address"));
+        list(values, "dns.servers", AddressText::address, "an IP address"),
+        links.isEmpty() ? LINKS : links,
+        Boolean.parseBoolean(values.getOrDefault("secondary", "").strip()));
   }
 
   /** Returns the defaults, except for the networks of services. */
-  public static Translation.Settings translation(String serviceNetworks, String... endpoints) {
+  public static ClusterSettings translation(String serviceNetworks, String... endpoints) {
     return translation(Map.of("service.networks", serviceNetworks), endpoints);
   }
 

@@ -2,6 +2,7 @@ package io.heddle.kubernetes;
 
 import static io.heddle.kubernetes.Manifests.annotated;
 import static io.heddle.kubernetes.Manifests.namespace;
+import static io.heddle.kubernetes.Manifests.network;
 import static io.heddle.kubernetes.Manifests.node;
 import static io.heddle.kubernetes.Manifests.object;
 import static io.heddle.kubernetes.Manifests.pod;
@@ -17,6 +18,8 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Interfaces that Multus adds. It counts all networks of a pod for the names net1, net2 and so on.
@@ -82,8 +85,62 @@ class FurtherInterfacesTest {
             + definition("broken", "{'type"));
     assertFault("bank/a", "shop/storage", "admits the namespace");
     assertFault("shop/a", "bare, broken", "has no switch");
-    assertFault("shop/a", "[{'name': 'storage', 'ips': ['10.0.1.9']}]", "remove ips and mac");
+    assertFault("shop/a", "[{'name': 'storage', 'ips': ['10.0.2.9']}]", "choose addresses in");
+    assertFault("shop/a", "[{'name': 'storage', 'mac': 'ff:ff:ff:ff:ff:ff'}]", "no unicast MAC");
     assertFault("shop/a", "storage@net2, storage", "requested twice");
+  }
+
+  @Test
+  void aChosenAddressBelongsToItsFirstPod() {
+    var wish = "[{'name': 'storage', 'ips': ['10.0.1.9/24'], 'mac': '02:00:00:00:00:09'}]";
+    cluster.apply(STORAGE + attached("shop/b", "n2", wish));
+    assertFault("shop/a", wish, "shop/b/net1 has it");
+    traced.assertRestartChangesNothing();
+    cluster.delete(pod("shop/b", "n2", ""));
+    assertEquals(
+        List.of("02:00:00:00:00:09 10.0.1.9"),
+        cluster.port("shop/a/net1").orElseThrow().getPortSecurityList());
+  }
+
+  @Test
+  void aSwitchKeepsTheAddressOfAClaim() {
+    var claiming = attached("shop/a", "n1", "[{'name': 'storage', 'ipam-claim-reference': 'c'}]");
+    cluster.apply(STORAGE + claiming + MachinesTest.claim("shop/c", "storage", ""));
+    cluster.assertPatch("IPAMClaim shop/c", "['10.0.1.2/24']");
+    cluster.apply(MachinesTest.claim("shop/c", "storage", "10.0.1.2/24"));
+    cluster.delete(claiming);
+    cluster.apply(attached("shop/b", "n2", "storage"));
+    cluster.apply(claiming);
+    assertEquals("shop/a/net1", traced.receiver("shop/b/net1 10.0.1.2 tcp 80"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, Layer2, 10.1.0.0/16", "true, Layer3, {cidr: 10.1.0.0/16}"})
+  void secondaryNetworksHaveTheirOwnPolicies(boolean alone, String topology, String subnet) {
+    cluster.configure("secondary", "" + alone);
+    cluster.apply(
+        network("shop/more", topology, "role: Secondary, subnets: [" + subnet + "]")
+            + namespace("bank", "")
+            + policy("shop/closed", "podSelector: {}")
+            + attached("shop/a", "n1", "more")
+            + attached("shop/b", "n2", "more").replace("labels: {", "labels: {app: db")
+            + attached("bank/a", "n1", "shop/more"));
+    traced.assertPasses("shop/a/net1 shop/b/net1 tcp 80", "reaches");
+    cluster.apply(
+        annotated(
+            object(
+                "MultiNetworkPolicy",
+                "shop/db",
+                "",
+                "spec: {podSelector: {matchLabels: {app: db}}}"),
+            "k8s.v1.cni.cncf.io/policy-for",
+            "shop/more"));
+    traced.assertFails("shop/a/net1 shop/b/net1 tcp 80", "ACL shop/db");
+    traced.assertPasses("shop/b/net1 shop/a/net1 tcp 80", "reaches");
+    assertEquals(alone, cluster.port("shop/a").isEmpty());
+    assertEquals(Optional.empty(), cluster.port("bank/a/net1"));
+    assertEquals(List.of(), cluster.faults());
+    assertEquals(List.of(), traced.problems());
   }
 
   private void assertFault(String pod, String networks, String fault) {

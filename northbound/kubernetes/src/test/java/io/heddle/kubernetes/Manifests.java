@@ -4,6 +4,7 @@ import io.heddle.kubernetes.object.Fields;
 import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.object.ObjectKind;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.snakeyaml.engine.v2.api.Load;
@@ -69,8 +70,12 @@ public final class Manifests {
 
   /** Adds an annotation to an object. */
   public static String annotated(String object, String key, String value) {
-    return object.replace(
-        "metadata: {", "metadata: {annotations: {" + key + ": '" + value + "'}, ");
+    var prepared =
+        object.contains("annotations: {")
+            ? object
+            : object.replace("metadata: {", "metadata: {annotations: {}, ");
+    return prepared.replace(
+        "annotations: {", "annotations: {" + key + ": '" + value.replace('\'', '"') + "', ");
   }
 
   public static String policy(String path, String spec) {
@@ -101,5 +106,28 @@ public final class Manifests {
         + object("ServiceCIDR", "kubernetes", "", "spec: {cidrs: [10.96.0.0/16, 'fd00:96::/112']}")
         + node(1, "topology.kubernetes.io/zone: a")
         + node(2, "topology.kubernetes.io/zone: b");
+  }
+
+  /** A network of a namespace, or with a bare name one for the namespaces with this label. */
+  public static String network(String path, String topology, String config) {
+    var spec =
+        "{topology: %s, %s: {%s}}".formatted(topology, topology.toLowerCase(Locale.ROOT), config);
+    return path.contains("/")
+        ? object("UserDefinedNetwork", path, "", "spec: " + spec)
+        : object(
+            "ClusterUserDefinedNetwork",
+            path,
+            "",
+            "spec: {namespaceSelector: {matchLabels: {" + path + ": ''}}, network: " + spec + "}");
+  }
+
+  /** A namespace with the primary network "net", which has 10.0.0.0/16 and fd10::/60. */
+  public static String tenant(String name, String topology) {
+    var subnets =
+        topology.equals("Layer2")
+            ? "[10.0.0.0/16, 'fd10::/60']"
+            : "[{cidr: 10.0.0.0/16}, {cidr: 'fd10::/60'}]";
+    return namespace(name, "k8s.ovn.org/primary-user-defined-network: ''")
+        + network(name + "/net", topology, "role: Primary, subnets: " + subnets);
   }
 }

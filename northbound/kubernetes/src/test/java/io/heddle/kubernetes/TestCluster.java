@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
 import com.google.gson.Gson;
+import io.heddle.kubernetes.cluster.ClusterSettings;
 import io.heddle.kubernetes.object.ClusterObject;
 import io.heddle.kubernetes.object.Fields;
 import io.heddle.kubernetes.object.ObjectId;
-import io.heddle.kubernetes.rows.Translation;
 import io.heddle.kubernetes.store.RowWriter;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.PortAddresses;
@@ -25,13 +25,12 @@ public final class TestCluster implements AutoCloseable {
   public static final RowWriter.Author AUTHOR =
       new RowWriter.Author("m1", Clock.systemUTC(), Runnable::run);
 
-  public static final Translation.Settings SETTINGS =
-      WatcherSettings.translation("", "6640", "6653");
+  public static final ClusterSettings SETTINGS = WatcherSettings.translation("", "6640", "6653");
 
   private final Store store;
   private final int operations;
   private final Map<ObjectId, Optional<ClusterObject>> objects = new LinkedHashMap<>();
-  private Translation.Settings settings = SETTINGS;
+  private ClusterSettings settings = SETTINGS;
   private Reconciler reconciler;
 
   public TestCluster(Store store) {
@@ -106,6 +105,10 @@ public final class TestCluster implements AutoCloseable {
         .filter(patch -> patch.target().toString().equals(target))
         .map(patch -> patch.verb() + " " + new Gson().toJson(patch.body()).replace('"', '\''))
         .collect(Collectors.joining());
+  }
+
+  void assertFault(String text) {
+    assertTrue(faults().toString().contains(text), faults()::toString);
   }
 
   void assertPatch(String target, String... parts) {

@@ -1,5 +1,6 @@
 package io.heddle.kubernetes;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -11,7 +12,9 @@ import io.heddle.compiler.Network;
 import io.heddle.compiler.TestNetwork;
 import io.heddle.feature.Features;
 import io.heddle.model.MemoryStore;
+import io.heddle.model.analysis.KubernetesMarks;
 import io.heddle.model.analysis.Reachability;
+import io.heddle.model.host.PortClaims;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Change;
@@ -75,6 +78,20 @@ final class TracedCluster {
     return question + ": " + answer.verdict() + " " + Reachability.lines(answer.steps());
   }
 
+  /** A new leader computes all rows from scratch, and must find nothing to change. */
+  void assertRestartChangesNothing() {
+    int before = uncompiled.size();
+    cluster.restart();
+    assertEquals(List.of(), uncompiled.subList(before, uncompiled.size()));
+  }
+
+  /** Returns the port at which the first packet of a working connection arrives. */
+  String receiver(String question) {
+    var answer = trace(question);
+    assertTrue(answer.works(), () -> describe(question, answer));
+    return answer.legs().get(0).trace().arrivals().get(0).to().logicalPort();
+  }
+
   /** Returns what the compiler has to object to. */
   List<String> problems() {
     compile();
@@ -102,10 +119,14 @@ final class TracedCluster {
   private void plug() {
     for (var row : store.snapshot().rows(LogicalSwitchPort.class).values()) {
       var port = row.as(LogicalSwitchPort.class);
-      var node = port.getOptionsOrDefault("requested-chassis", "");
+      var node = port.getOptionsOrDefault("requested-chassis", "").replaceFirst(",.*", "");
       var snapshot = store.snapshot();
       if (!node.isEmpty()
-          && snapshot.index(PortBinding.class, "logical_port", port.getName()).isEmpty()) {
+          && !port.containsExternalIds(KubernetesMarks.STANDS_FOR)
+          && PortClaims.of(port, snapshot).accepted().isEmpty()) {
+        snapshot
+            .index(PortBinding.class, "logical_port", port.getName())
+            .forEach(old -> observe(List.of(Edit.delete(PortBinding.class, old))));
         if (snapshot.index(Chassis.class, "name", node).isEmpty()) {
           observe(TestNetwork.chassis(node, Integer.parseInt(node.substring(1)), "geneve"));
         }

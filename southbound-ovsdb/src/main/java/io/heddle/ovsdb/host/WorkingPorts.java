@@ -39,7 +39,12 @@ final class WorkingPorts {
           }
         });
     var additional = held.isPresent() ? Optional.<Long>empty() : additional(chassis, one, snapshot);
-    additional.ifPresent(revision -> wanted.put(MARK, WORKS));
+    if (additional.isPresent()) {
+      wanted.putAll(
+          HostNotes.of(
+              snapshot.byName(LogicalSwitchPort.class, one.logicalPort()).orElseThrow(), snapshot));
+      wanted.put(MARK, WORKS);
+    }
     var keys = new TreeSet<>(wanted.keySet());
     keys.addAll(HostNotes.in(one.externalIds()).keySet());
     keys.add(MARK);

@@ -8,6 +8,7 @@ import io.heddle.model.net.AddressText;
 import io.heddle.v1.Acl;
 import io.heddle.v1.AddressSet;
 import io.heddle.v1.LoadBalancerGroup;
+import io.heddle.v1.LogicalRouterPolicy;
 import io.heddle.v1.PortGroup;
 import java.util.Collection;
 import java.util.List;
@@ -32,6 +33,27 @@ public final class ClusterRows {
 
   private ClusterRows() {}
 
+  /** Adds an empty address set, by which a new leader knows that the object's kind must exist. */
+  public static void record(Part part) {
+    var uuid = Names.uuid(part.owner());
+    part.add(uuid, AddressSet.newBuilder().setName(Names.identifier(uuid)));
+  }
+
+  /** Returns a policy of the router, without an action. */
+  public static LogicalRouterPolicy.Builder policy(int priority, String match) {
+    return LogicalRouterPolicy.newBuilder()
+        .setLogicalRouter(Names.uuid(Names.ROUTER).toString())
+        .setPriority(priority)
+        .setMatch(match);
+  }
+
+  /** Matches connections to Heddle at the addresses of nodes. */
+  public static String toController(SortedSet<Integer> controllerPorts) {
+    var ports = controllerPorts.stream().map(String::valueOf).collect(Collectors.joining(", "));
+    return "(%s) && tcp.dst == {%s}"
+        .formatted(Acls.in("dst", NODE_ADDRESSES, NODE_ADDRESSES), ports);
+  }
+
   /** Returns the UUID of the load balancer group of all nodes, or of a zone. */
   public static UUID group(Scope scope) {
     return Names.uuid("group " + scope);
@@ -44,7 +66,7 @@ public final class ClusterRows {
             part.add(
                 group(scope),
                 LoadBalancerGroup.newBuilder()
-                    .setName(OwnedRows.GROUP_PREFIX + scope)
+                    .setName(Names.fit(OwnedRows.GROUP_PREFIX + scope))
                     .addAllLoadBalancer(all)));
     return part;
   }
@@ -55,12 +77,6 @@ public final class ClusterRows {
     var group = PortGroup.newBuilder().setName(Names.NODES).putAllExternalIds(notes);
     Notes.putServiceNetworks(group, serviceNetworks);
     part.add(Names.uuid(Names.NODES), group);
-    if (serviceNetworks.isEmpty()) {
-      part.faults()
-          .add(
-              "nodes cannot reach services, because the API server has no ServiceCIDR; set"
-                  + " kubernetes.service.networks");
-    }
     return part;
   }
 
@@ -94,10 +110,7 @@ public final class ClusterRows {
     // rules.
     var loopback = "outport == @" + Names.NODES + " && ip4.dst == 127.0.0.0/8";
     add(part, nodes, Acls.ingress("loopback of a node", loopback).setAction("drop"), Acls.PROTECTS);
-    var ports = controllerPorts.stream().map(String::valueOf).collect(Collectors.joining(", "));
-    var toController =
-        " && (%s) && tcp.dst == {%s}"
-            .formatted(Acls.in("dst", NODE_ADDRESSES, NODE_ADDRESSES), ports);
+    var toController = " && " + toController(controllerPorts);
     var direct = Acls.egress("ports of Heddle", "inport == @" + Names.PODS + toController);
     add(part, pods, direct.setAction("drop"), Acls.PROTECTS);
     // A pod can also reach a service through its node.

@@ -2,6 +2,7 @@ package io.heddle.kubernetes.cluster;
 
 import com.google.common.collect.HashMultimap;
 import com.google.common.collect.SetMultimap;
+import io.heddle.kubernetes.object.Machine;
 import io.heddle.kubernetes.object.Namespace;
 import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.object.Pod;
@@ -65,13 +66,33 @@ public final class Inventory {
   }
 
   public Stream<ObjectId> podsIn(Selector selector) {
-    if (pods.isEmpty()) {
-      return Stream.empty();
-    }
+    return pods.isEmpty()
+        ? Stream.empty()
+        : namespaces(selector).flatMap(name -> byNamespace.get(name).stream());
+  }
+
+  public Stream<String> namespaces(Selector selector) {
     return anchors(selector).stream()
         .flatMap(pair -> namespacesByLabel.get(pair).stream())
-        .filter(name -> selector.matches(namespaces.get(name).labels()))
-        .flatMap(name -> byNamespace.get(name).stream());
+        .filter(name -> selector.matches(namespaces.get(name).labels()));
+  }
+
+  /** Whether the pods of a namespace belong into a primary tenant network. */
+  public boolean isIsolated(String namespace) {
+    return namespace(namespace).filter(Namespace::isIsolated).isPresent();
+  }
+
+  /**
+   * Whether a pod has its own addresses in the pod network. Either a VM has them, or each of its
+   * pods.
+   */
+  public boolean isInPodNetwork(ObjectId id, Pod pod) {
+    boolean ofMachine =
+        pod.launcher()
+            .or(() -> pod.machine().map(Machine::launcher))
+            .filter(one -> one.bridged() && !isIsolated(id.namespace()))
+            .isPresent();
+    return ofMachine == pod.machine().isPresent();
   }
 
   public Set<ObjectId> podsOn(String node) {

@@ -2,6 +2,7 @@ package io.heddle.kubernetes.cluster;
 
 import com.google.common.hash.Hashing;
 import io.heddle.kubernetes.object.ObjectId;
+import io.heddle.kubernetes.object.Pod;
 import io.heddle.model.analysis.KubernetesMarks;
 import io.heddle.model.net.Address;
 import io.heddle.model.schema.Column;
@@ -50,6 +51,16 @@ public final class Names {
     return fit(pod.path());
   }
 
+  /** The name of the port of another interface than that with the default route. */
+  public static String podPort(ObjectId pod, String interfaceName) {
+    return fit(pod.path() + "/" + interfaceName);
+  }
+
+  /** A pod's successor gets another port, and so none of its connections. */
+  public static UUID podPortUuid(ObjectId id, Pod pod) {
+    return uuid(id + " " + pod.sandboxUid());
+  }
+
   /** No pod has such a name, because the names of namespaces have no dots. */
   public static String nodePort(String node) {
     return fit("k8s.node/" + node);
@@ -82,7 +93,11 @@ public final class Names {
     if (ip.isIpv4()) {
       return Address.mac((IPV4_MACS << Integer.SIZE) | ip.low());
     }
-    var hash = Hashing.sha256().hashString(ip.toString(), StandardCharsets.UTF_8).asBytes();
+    return hashedMac(ip.toString());
+  }
+
+  public static Address hashedMac(String key) {
+    var hash = Hashing.sha256().hashString(key, StandardCharsets.UTF_8).asBytes();
     return Address.mac(0x0e00_0000_0000L | (ByteBuffer.wrap(hash).getLong() >>> 24));
   }
 

@@ -67,6 +67,11 @@ public final class NodeRows {
     return get(name).map(NodeRows::networks).orElse(List.of());
   }
 
+  /** Whether the node has a port in the pod network. */
+  public boolean isConnected(String name) {
+    return !networks(name).isEmpty() && !nodes.get(name).isFormer();
+  }
+
   public List<Cidr> fixedNetworks() {
     return fixedNetworks;
   }
@@ -98,8 +103,10 @@ public final class NodeRows {
   /**
    * @param balancers the load balancers that only this node has
    * @param notes the notes that only this node gets
+   * @param machines whether VMs are in its switch
    */
-  public Part part(String name, Set<String> balancers, Map<String, String> notes) {
+  public Part part(
+      String name, Set<String> balancers, Map<String, String> notes, boolean machines) {
     var node = get(name);
     var part = Part.of(id(name), node.map(Node::uid).orElse(""));
     var networks = networks(name);
@@ -111,9 +118,11 @@ public final class NodeRows {
               .addAllLoadBalancer(balancers)
               .addLoadBalancerGroup(ClusterRows.group(Scope.CLUSTER).toString())
               .addLoadBalancerGroup(ClusterRows.group(Scope.zone(node.get().zone())).toString()));
-      link(name, networks, part);
-      port(name, node.get(), notes, part);
-      rules(name, networks, part);
+      link(name, networks, machines, part);
+      if (isConnected(name)) {
+        port(name, node.get(), notes, part);
+        rules(name, networks, part);
+      }
     } else if (node.isPresent()) {
       part.faults()
           .add(
@@ -125,7 +134,32 @@ public final class NodeRows {
     return part;
   }
 
-  private static void link(String name, List<Cidr> networks, Part part) {
+  /**
+   * The rows of a node beside another pod network. Its port shows heddle-cni the MTU, and that a
+   * controller knows it.
+   */
+  public Part withoutPods(String name) {
+    var part = Part.of(id(name), get(name).map(Node::uid).orElse(""));
+    if (get(name).isPresent()) {
+      part.add(
+          Names.nodeSwitch(name), LogicalSwitch.newBuilder().setName(Names.fit("k8s." + name)));
+      part.add(
+          Names.uuid("node port " + name),
+          ownPort(name).addAddresses(Names.hashedMac(name).toString()));
+    }
+    return part;
+  }
+
+  private static LogicalSwitchPort.Builder ownPort(String name) {
+    return LogicalSwitchPort.newBuilder()
+        .setName(Names.nodePort(name))
+        .setLogicalSwitch(Names.nodeSwitch(name).toString())
+        .setHost(name)
+        .putOptions("interface", INTERFACE)
+        .putOptions("requested-chassis", name);
+  }
+
+  private static void link(String name, List<Cidr> networks, boolean machines, Part part) {
     var router = Names.uuid(Names.ROUTER).toString();
     var routerPort = Names.routerPort(name);
     var port =
@@ -145,15 +179,13 @@ public final class NodeRows {
               .setIpPrefix(all)
               .setNexthop(network.address(NodeAddresses.NODE).toString()));
     }
+    if (machines) {
+      Ports.advertise(port);
+    }
     part.add(Names.routerPortUuid(name), port);
     part.add(
         Names.uuid("link " + name),
-        LogicalSwitchPort.newBuilder()
-            .setName(Names.fit("k8s.link/" + name))
-            .setLogicalSwitch(Names.nodeSwitch(name).toString())
-            .setType("router")
-            .addAddresses("router")
-            .putOptions("router-port", routerPort));
+        Ports.link("k8s.link/" + name, Names.nodeSwitch(name), routerPort));
   }
 
   private static void port(String name, Node node, Map<String, String> notes, Part part) {
@@ -162,14 +194,9 @@ public final class NodeRows {
         addresses(
             networks, NodeAddresses.NODE, NodeAddresses.OWN_SOURCE, NodeAddresses.CLIENT_SOURCE);
     var port =
-        LogicalSwitchPort.newBuilder()
-            .setName(Names.nodePort(name))
-            .setLogicalSwitch(Names.nodeSwitch(name).toString())
+        ownPort(name)
             .addAddresses(Names.addresses(addresses))
             .addPortGroups(Names.uuid(Names.NODES).toString())
-            .setHost(name)
-            .putOptions("interface", INTERFACE)
-            .putOptions("requested-chassis", name)
             .putAllExternalIds(notes);
     Notes.putNode(port, networks, node.leaving());
     part.add(Names.uuid("node port " + name), port);

@@ -1,7 +1,9 @@
 package io.heddle.kubernetes.cluster;
 
+import com.google.gson.Gson;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
 import io.heddle.kubernetes.cluster.SharedEntries.Entry;
 import io.heddle.kubernetes.object.Cidr;
 import io.heddle.kubernetes.object.ObjectId;
@@ -19,6 +21,8 @@ import java.util.Optional;
  * HostNotes}). docs/kubernetes.md describes their format.
  */
 public final class Notes {
+  private static final Gson JSON = new Gson();
+
   private Notes() {}
 
   /**
@@ -55,6 +59,14 @@ public final class Notes {
     note.add("addresses", texts(addresses));
     note.add("gateways", texts(gateways));
     port.putExternalIds(HostNotes.PREFIX + "pod", note.toString());
+  }
+
+  /** Adds a field to the note of a pod. */
+  public static void extendPod(LogicalSwitchPort.Builder port, String field, Object value) {
+    var key = HostNotes.PREFIX + "pod";
+    var note = JsonParser.parseString(port.getExternalIdsOrDefault(key, "{}")).getAsJsonObject();
+    note.add(field, JSON.toJsonTree(value));
+    port.putExternalIds(key, note.toString());
   }
 
   public static void putNode(LogicalSwitchPort.Builder port, List<Cidr> networks, boolean leaving) {

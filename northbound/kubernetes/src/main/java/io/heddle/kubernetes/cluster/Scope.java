@@ -2,12 +2,22 @@ package io.heddle.kubernetes.cluster;
 
 import java.util.Locale;
 
-/** A set of nodes: all, those of one zone, or a single one. */
+/**
+ * A set of nodes: all, those of one zone, or a single one. Load balancers can also belong to a
+ * tenant network.
+ */
 public record Scope(Level level, String name) {
   public static final Scope CLUSTER = new Scope(Level.CLUSTER, "");
 
+  /** The switches of all primary tenant networks. */
+  public static final Scope TENANTS = new Scope(Level.TENANT, "");
+
   public enum Level {
     CLUSTER,
+    /** The switches of a tenant network. */
+    TENANT,
+    /** Its router, for clients outside. */
+    ENTRANCE,
     ZONE,
     NODE
   }

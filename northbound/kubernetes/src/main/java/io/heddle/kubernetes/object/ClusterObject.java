@@ -12,6 +12,9 @@ public sealed interface ClusterObject
         EndpointSlice,
         ServiceCidr,
         Policy,
+        MultiPolicy,
+        TenantNetwork,
+        AddressClaim,
         AddressPool,
         AttachmentDefinition,
         EgressAddress {}

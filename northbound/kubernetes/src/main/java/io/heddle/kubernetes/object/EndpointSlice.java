@@ -21,11 +21,22 @@ public record EndpointSlice(String service, List<Port> ports, List<Endpoint> end
    *
    * @param ready false if it is terminating
    * @param node empty if it is unknown
+   * @param pod its name; empty if the back end is none
    * @param forZones the zones that should use it
    * @param forNodes the nodes that should use it
    */
   public record Endpoint(
-      Address address, boolean ready, String node, List<String> forZones, List<String> forNodes) {}
+      Address address,
+      boolean ready,
+      String node,
+      String pod,
+      List<String> forZones,
+      List<String> forNodes) {
+    /** Returns the back end at another address, without hints. */
+    public Endpoint at(Address other) {
+      return new Endpoint(other, ready, node, pod, List.of(), List.of());
+    }
+  }
 
   static Optional<EndpointSlice> read(Fields object) {
     var labels = object.at("metadata", "labels");
@@ -58,6 +69,7 @@ public record EndpointSlice(String service, List<Port> ports, List<Endpoint> end
                     address,
                     ready,
                     endpoint.at("nodeName").text(),
+                    endpoint.at("targetRef", "name").text(),
                     endpoint.at("hints", "forZones").texts("name"),
                     endpoint.at("hints", "forNodes").texts("name")));
   }

@@ -1,6 +1,7 @@
 package io.heddle.kubernetes.object;
 
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -16,6 +17,20 @@ public record Namespace(String uid, Map<String, String> labels, String fixedNetw
 
   /** The annotation with the networks in which pods may have fixed addresses. */
   public static final String FIXED_NETWORKS = "k8s.heddle.io/fixed-networks";
+
+  /** The label of a namespace with a primary tenant network. Its value does not matter. */
+  public static final String ISOLATED = "k8s.ovn.org/primary-user-defined-network";
+
+  public boolean isIsolated() {
+    return labels.containsKey(ISOLATED);
+  }
+
+  /** Adds the labels for {@link Selector#within}. */
+  public Namespace within(List<String> networks) {
+    var all = new HashMap<>(labels);
+    networks.forEach(network -> all.put(Selector.NETWORK + network, ""));
+    return networks.isEmpty() ? this : new Namespace(uid, all, fixedNetworks);
+  }
 
   static Namespace read(Fields object) {
     var labels = new HashMap<>(object.at("metadata", "labels").map());

@@ -12,10 +12,11 @@ import java.util.regex.Pattern;
  * A further interface that a pod asks Multus for, in the annotation {@link Pod#NETWORKS}.
  *
  * @param definition its NetworkAttachmentDefinition
- * @param choosesAddresses whether it has "ips" or "mac"
  */
-public record NetworkSelection(
-    ObjectId definition, String interfaceName, boolean choosesAddresses) {
+public record NetworkSelection(ObjectId definition, String interfaceName, AddressWish wish) {
+  /** The most further interfaces of one pod. */
+  public static final int PER_POD = 32;
+
   private static final Pattern SHORT = Pattern.compile("(?:([^/@]*)/)?([^/@]*)(?:@([^/@]*))?");
 
   /** Reads a JSON list, or "[NAMESPACE/]NAME[@INTERFACE],…". Multus itself reports invalid ones. */
@@ -33,7 +34,7 @@ public record NetworkSelection(
                   element.at("namespace").text(namespace),
                   element.at("name").text()),
               element.at("interface").text("net" + (all.size() + 1)),
-              element.at("ips").isPresent() || element.at("mac").isPresent()));
+              AddressWish.read(element, namespace, "")));
     }
     return all;
   }

@@ -12,6 +12,7 @@ import java.util.Map;
  * @param ready whether its condition Ready is true
  * @param leaving whether the cluster autoscaler is about to delete it
  * @param unavailable whether its condition {@link #UNAVAILABLE} is true
+ * @param created its creationTimestamp
  */
 public record Node(
     String uid,
@@ -20,9 +21,13 @@ public record Node(
     List<Address> addresses,
     boolean ready,
     boolean leaving,
-    boolean unavailable)
+    boolean unavailable,
+    boolean cordoned,
+    String created)
     implements ClusterObject {
   public static final String UNAVAILABLE = "NetworkUnavailable";
+
+  private static final String FORMER = "former";
 
   static Node read(Fields object) {
     var spec = object.at("spec");
@@ -42,7 +47,27 @@ public record Node(
         Cidr.addresses(addresses),
         holds(object, "Ready"),
         spec.at("taints").texts("key").contains("ToBeDeletedByClusterAutoscaler"),
-        holds(object, UNAVAILABLE));
+        holds(object, UNAVAILABLE),
+        spec.at("unschedulable").isTrue(false),
+        object.at("metadata", "creationTimestamp").text());
+  }
+
+  /** Stands for a deleted node while VMs have addresses of its networks. */
+  public static Node former(List<Cidr> networks) {
+    return new Node(FORMER, Map.of(), networks, List.of(), false, false, false, false, "");
+  }
+
+  public boolean isControlPlane() {
+    return labels.containsKey("node-role.kubernetes.io/control-plane");
+  }
+
+  public boolean isFormer() {
+    return uid.equals(FORMER);
+  }
+
+  /** Leaves out what concerns only the pod network. */
+  public Node withoutPods() {
+    return new Node(uid, labels, List.of(), addresses, ready, leaving, false, cordoned, created);
   }
 
   private static boolean holds(Fields object, String condition) {

@@ -9,6 +9,10 @@ public enum ObjectKind {
   POD("Pod", "v1", "pods"),
   ATTACHMENT_DEFINITION(
       "NetworkAttachmentDefinition", "k8s.cni.cncf.io/v1", "network-attachment-definitions"),
+  NETWORK("UserDefinedNetwork", "k8s.ovn.org/v1", "userdefinednetworks"),
+  CLUSTER_NETWORK("ClusterUserDefinedNetwork", "k8s.ovn.org/v1", "clusteruserdefinednetworks"),
+  ADDRESS_CLAIM("IPAMClaim", "k8s.cni.cncf.io/v1alpha1", "ipamclaims"),
+  MULTI_POLICY("MultiNetworkPolicy", "k8s.cni.cncf.io/v1beta1", "multi-networkpolicies"),
   SERVICE("Service", "v1", "services"),
   ENDPOINT_SLICE("EndpointSlice", "discovery.k8s.io/v1", "endpointslices"),
   SERVICE_CIDR("ServiceCIDR", "networking.k8s.io/v1", "servicecidrs"),
@@ -49,6 +53,9 @@ public enum ObjectKind {
 
   public boolean hasNamespaces() {
     return this == POD
+        || this == NETWORK
+        || this == ADDRESS_CLAIM
+        || this == MULTI_POLICY
         || this == ATTACHMENT_DEFINITION
         || this == SERVICE
         || this == ENDPOINT_SLICE
@@ -87,6 +94,10 @@ public enum ObjectKind {
       case NODE -> Optional.of(Node.read(object));
       case POD -> Pod.read(object);
       case ATTACHMENT_DEFINITION -> AttachmentDefinition.read(object);
+      case NETWORK, CLUSTER_NETWORK ->
+          Optional.of(TenantNetworkReader.read(object, this == CLUSTER_NETWORK));
+      case ADDRESS_CLAIM -> Optional.of(AddressClaim.read(object));
+      case MULTI_POLICY -> Optional.of(MultiPolicy.read(object));
       case SERVICE -> Service.read(object);
       case ENDPOINT_SLICE -> EndpointSlice.read(object);
       case SERVICE_CIDR -> Optional.of(ServiceCidr.read(object));

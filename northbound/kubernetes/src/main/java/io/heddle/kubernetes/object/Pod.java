@@ -11,6 +11,7 @@ import java.util.stream.Stream;
  * A pod that needs a port: it has a node, has not ended, and is not in its node's network.
  *
  * @param sandboxUid the UID that the CNI plugin gets; a static pod has another one than its mirror
+ * @param node for a machine in the pod network, the one with the switch of its port
  * @param addresses those in its status
  * @param annotations only those that Heddle reads
  */
@@ -21,7 +22,9 @@ public record Pod(
     Map<String, String> labels,
     List<Address> addresses,
     List<Port> ports,
-    Map<String, String> annotations)
+    Map<String, String> annotations,
+    Optional<Launcher> launcher,
+    Optional<Machine> machine)
     implements ClusterObject {
   /** The annotation with the name of an existing switch for the pod. */
   public static final String SWITCH = "k8s.heddle.io/switch";
@@ -32,8 +35,28 @@ public record Pod(
   /** The annotation with the further interfaces that Multus adds. */
   public static final String NETWORKS = "k8s.v1.cni.cncf.io/networks";
 
+  /** The annotation with the ports at which the pod network reaches a tenant's pod. */
+  public static final String OPEN_PORTS = "k8s.ovn.org/open-default-ports";
+
+  /** The annotation in which Heddle records the addresses in tenant networks, by interface. */
+  public static final String INTERFACES = "k8s.heddle.io/interfaces";
+
   public static final String INGRESS_BANDWIDTH = "kubernetes.io/ingress-bandwidth";
   public static final String EGRESS_BANDWIDTH = "kubernetes.io/egress-bandwidth";
+
+  private static final String FIRST_NETWORK = "v1.multus-cni.io/default-network";
+  private static final String FIRST_CLAIM = "k8s.ovn.org/primary-udn-ipamclaim";
+  private static final List<String> ANNOTATIONS =
+      List.of(
+          SWITCH,
+          NETWORKS,
+          ADDRESSES,
+          INGRESS_BANDWIDTH,
+          EGRESS_BANDWIDTH,
+          OPEN_PORTS,
+          INTERFACES,
+          FIRST_NETWORK,
+          FIRST_CLAIM);
 
   /**
    * A port of a container.
@@ -57,7 +80,7 @@ public record Pod(
     var uid = object.at("metadata", "uid").text();
     var all = object.at("metadata", "annotations");
     var annotations = new HashMap<String, String>();
-    for (var key : List.of(SWITCH, NETWORKS, ADDRESSES, INGRESS_BANDWIDTH, EGRESS_BANDWIDTH)) {
+    for (var key : ANNOTATIONS) {
       if (!all.at(key).text().isBlank()) {
         annotations.put(key, all.at(key).text().strip());
       }
@@ -70,7 +93,9 @@ public record Pod(
             object.at("metadata", "labels").map(),
             Cidr.addresses(object.at("status", "podIPs").texts("ip")),
             ports(spec),
-            Map.copyOf(annotations)));
+            Map.copyOf(annotations),
+            Launcher.read(object),
+            Optional.empty()));
   }
 
   private static List<Port> ports(Fields spec) {
@@ -94,5 +119,45 @@ public record Pod(
 
   public Optional<String> annotation(String key) {
     return Optional.ofNullable(annotations.get(key));
+  }
+
+  public List<NetworkSelection> furtherInterfaces(String namespace) {
+    return annotation(NETWORKS)
+        .map(text -> NetworkSelection.parse(text, namespace))
+        .orElse(List.of());
+  }
+
+  /** Returns the wish for the interface with the default route. */
+  public AddressWish wish(String namespace) {
+    if (annotations.isEmpty()) {
+      return AddressWish.NONE;
+    }
+    var element =
+        annotation(FIRST_NETWORK)
+            .flatMap(text -> Fields.parse(text).list().stream().findFirst())
+            .orElse(Fields.of(Map.of()));
+    return AddressWish.read(element, namespace, annotation(FIRST_CLAIM).orElse(""));
+  }
+
+  /** Returns the addresses of an interface in {@link #INTERFACES}. */
+  public List<Address> recorded(String interfaceName) {
+    return annotation(INTERFACES)
+        .map(text -> AddressWish.ips(Fields.parse(text).at(interfaceName, "ips")))
+        .orElse(List.of());
+  }
+
+  public Pod withoutLauncher() {
+    return new Pod(
+        uid, sandboxUid, node, labels, addresses, ports, annotations, Optional.empty(), machine);
+  }
+
+  /**
+   * @param newest the VM's newest pod, which has the interfaces that were plugged in meanwhile
+   */
+  public Pod asMachine(Machine place, String home, Pod newest) {
+    var all = new HashMap<>(annotations);
+    newest.annotation(NETWORKS).ifPresent(text -> all.put(NETWORKS, text));
+    return new Pod(
+        uid, "", home, labels, addresses, ports, all, Optional.empty(), Optional.of(place));
   }
 }

@@ -93,6 +93,11 @@ public record Policy(
 
   public record Pods(Selector namespaces, Selector pods) implements Peer {
     public static final Pods ALL = new Pods(Selector.ALL, Selector.ALL);
+
+    /** Returns the ports of these pods in a tenant network. */
+    public Pods within(String network) {
+      return new Pods(namespaces.within(network), pods);
+    }
   }
 
   public record Block(Cidr network, List<Cidr> except) implements Peer {}

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A label selector in a normal form, so that selectors with the same requirements are equal.
@@ -18,6 +19,9 @@ import java.util.stream.Collectors;
  */
 public record Selector(List<Requirement> requirements) {
   public static final Selector ALL = new Selector(List.of());
+
+  /** Begins the label for each tenant network of a namespace. No user can write such a label. */
+  static final String NETWORK = "#";
 
   /** The characters of labels. Others could make the texts of two selectors equal. */
   private static final CharMatcher LABEL =
@@ -88,6 +92,20 @@ public record Selector(List<Requirement> requirements) {
       }
     }
     return new Selector(List.copyOf(valid));
+  }
+
+  /** Narrows a selector of namespaces to a tenant network; the empty name is the pod network. */
+  Selector within(String network) {
+    var label = new Requirement(NETWORK + network, true, List.of(""));
+    return network.isEmpty()
+        ? this
+        : new Selector(Stream.concat(Stream.of(label), requirements.stream()).toList());
+  }
+
+  /** Returns the network of {@link #within}. */
+  public String network() {
+    var key = requirements.isEmpty() ? "" : requirements.get(0).key;
+    return key.startsWith(NETWORK) ? key.substring(NETWORK.length()) : "";
   }
 
   public boolean matches(Map<String, String> labels) {

@@ -72,6 +72,15 @@ public record Service(
   }
 
   public Service withExternalAddresses(List<Address> addresses) {
+    return with(addresses, externalLocal);
+  }
+
+  /** Returns the service with the externalTrafficPolicy Cluster. */
+  public Service withoutLocalPolicy() {
+    return with(externalAddresses, false);
+  }
+
+  private Service with(List<Address> addresses, boolean local) {
     return new Service(
         uid,
         clusterAddresses,
@@ -80,7 +89,7 @@ public record Service(
         balancerAddresses,
         sourceRanges,
         internalLocal,
-        externalLocal,
+        local,
         affinitySeconds,
         healthCheckPort,
         request);

@@ -32,6 +32,10 @@ public final class Kubernetes {
 
     String kubernetes_dns_servers() default "";
 
+    String kubernetes_tenant_links() default "";
+
+    String kubernetes_secondary() default "";
+
     String openflow_port();
 
     String ovsdb_port();
@@ -62,7 +66,11 @@ public final class Kubernetes {
                     "pod.networks",
                     config.kubernetes_pod_networks(),
                     "dns.servers",
-                    config.kubernetes_dns_servers()),
+                    config.kubernetes_dns_servers(),
+                    "tenant.links",
+                    config.kubernetes_tenant_links(),
+                    "secondary",
+                    config.kubernetes_secondary()),
                 config.openflow_port(),
                 config.ovsdb_port(),
                 config.cluster_port(),

@@ -58,12 +58,7 @@ final class EgressChain {
 
   /** Returns a policy of the chain that keeps the route. */
   static LogicalRouterPolicy.Builder policy(int priority, String match) {
-    return LogicalRouterPolicy.newBuilder()
-        .setLogicalRouter(Names.uuid(Names.ROUTER).toString())
-        .setChain(CHAIN)
-        .setPriority(priority)
-        .setMatch(match)
-        .setAction("allow");
+    return ClusterRows.policy(priority, match).setChain(CHAIN).setAction("allow");
   }
 
   /**
@@ -99,7 +94,14 @@ final class EgressChain {
 
   /** Only one QoS rule applies to a packet, so a limited pod needs one that also marks replies. */
   void podChanged(ObjectId id) {
-    var pod = inventory.pod(id).filter(one -> one.annotation(Pod.EGRESS_BANDWIDTH).isPresent());
+    var pod =
+        inventory
+            .pod(id)
+            .filter(
+                one ->
+                    one.annotation(Pod.EGRESS_BANDWIDTH).isPresent()
+                        && inventory.isInPodNetwork(id, one)
+                        && !inventory.isIsolated(id.namespace()));
     if (!limited.remove(id) && pod.isEmpty()) {
       return;
     }

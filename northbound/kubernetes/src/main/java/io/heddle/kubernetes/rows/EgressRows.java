@@ -1,19 +1,21 @@
 package io.heddle.kubernetes.rows;
 
 import com.google.common.collect.Iterables;
+import io.heddle.kubernetes.cluster.ClusterRows;
 import io.heddle.kubernetes.cluster.Names;
 import io.heddle.kubernetes.cluster.NodeAddresses;
 import io.heddle.kubernetes.cluster.NodeRows;
+import io.heddle.kubernetes.cluster.Ports;
 import io.heddle.kubernetes.cluster.SharedEntries;
 import io.heddle.kubernetes.object.Cidr;
 import io.heddle.kubernetes.object.EgressAddress;
 import io.heddle.kubernetes.object.ObjectId;
+import io.heddle.kubernetes.object.ObjectKind;
 import io.heddle.kubernetes.store.DesiredRows;
 import io.heddle.kubernetes.store.Part;
 import io.heddle.model.analysis.ExternalMarks;
 import io.heddle.model.net.Address;
 import io.heddle.v1.LogicalRouterPort;
-import io.heddle.v1.LogicalSwitchPort;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -104,6 +106,10 @@ final class EgressRows {
     return objects.values().stream().flatMap(List::stream);
   }
 
+  boolean selects(ObjectId pod) {
+    return exist() && selections.isUsedBy(pod, ObjectKind.EGRESS_ADDRESS);
+  }
+
   boolean exist() {
     return !objects.isEmpty();
   }
@@ -174,7 +180,7 @@ final class EgressRows {
     for (var version : share.pods.isPresent() ? List.of("ip4", "ip6") : List.<String>of()) {
       steer(share, version, priority, holder, part);
     }
-    ExternalAddresses.record(part);
+    ClusterRows.record(part);
     notes.replace(id, own);
     rows.replace(part);
     return holder;
@@ -256,12 +262,7 @@ final class EgressRows {
             .setMac(mac));
     part.add(
         Names.uuid("link " + name),
-        LogicalSwitchPort.newBuilder()
-            .setName(Names.fit("k8s.link/" + node + "/" + id.name()))
-            .setLogicalSwitch(Names.nodeSwitch(node).toString())
-            .setType("router")
-            .addAddresses("router")
-            .putOptions("router-port", name));
+        Ports.link("k8s.link/" + node + "/" + id.name(), Names.nodeSwitch(node), name));
   }
 
   private static String portName(ObjectId id, String node) {

@@ -2,7 +2,6 @@ package io.heddle.kubernetes.rows;
 
 import com.google.common.collect.Sets;
 import io.heddle.kubernetes.cluster.Inventory;
-import io.heddle.kubernetes.cluster.Names;
 import io.heddle.kubernetes.cluster.NodeRows;
 import io.heddle.kubernetes.cluster.SharedEntries;
 import io.heddle.kubernetes.object.AddressPool;
@@ -13,11 +12,9 @@ import io.heddle.kubernetes.object.Node;
 import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.object.Service;
 import io.heddle.kubernetes.store.DesiredRows;
-import io.heddle.kubernetes.store.Part;
 import io.heddle.model.net.Address;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
-import io.heddle.v1.AddressSet;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -56,12 +53,6 @@ final class ExternalAddresses {
     this.pools = new PoolRows(rows, nodes, inventory, holders, announced);
     this.egress = new EgressRows(rows, nodes, selections, holders, announced, notes);
     this.chain = new EgressChain(rows, nodes, inventory, selections);
-  }
-
-  /** Adds an empty address set, by which a new leader knows that the object's kind must exist. */
-  static void record(Part part) {
-    var uuid = Names.uuid(part.owner());
-    part.add(uuid, AddressSet.newBuilder().setName(Names.identifier(uuid)));
   }
 
   EgressRows egress() {

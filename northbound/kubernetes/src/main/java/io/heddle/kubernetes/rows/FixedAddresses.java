@@ -3,6 +3,7 @@ package io.heddle.kubernetes.rows;
 import com.google.common.collect.HashMultimap;
 import com.google.common.collect.SetMultimap;
 import io.heddle.kubernetes.cluster.Acls;
+import io.heddle.kubernetes.cluster.ClusterRows;
 import io.heddle.kubernetes.cluster.Inventory;
 import io.heddle.kubernetes.cluster.Names;
 import io.heddle.kubernetes.cluster.NodeRows;
@@ -12,7 +13,6 @@ import io.heddle.kubernetes.object.Pod;
 import io.heddle.kubernetes.store.Part;
 import io.heddle.model.net.Address;
 import io.heddle.model.state.Snapshot;
-import io.heddle.v1.LogicalRouterPolicy;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -70,7 +70,8 @@ final class FixedAddresses {
       requests.remove(id);
       inventory
           .pod(id)
-          .filter(pod -> pod.annotation(Pod.ADDRESSES).isPresent())
+          .filter(
+              pod -> pod.annotation(Pod.ADDRESSES).isPresent() && inventory.isInPodNetwork(id, pod))
           .ifPresent(pod -> requests.put(id, request(id, pod)));
       claimed(id).forEach(ip -> claimants.put(ip, id));
     }
@@ -106,10 +107,7 @@ final class FixedAddresses {
     for (var ip : addresses) {
       part.add(
           Names.uuid(part.owner() + " fixed " + ip + " on " + pod.node()),
-          LogicalRouterPolicy.newBuilder()
-              .setLogicalRouter(Names.uuid(Names.ROUTER).toString())
-              .setPriority(PRIORITY)
-              .setMatch(Acls.field("dst", ip) + " == " + ip)
+          ClusterRows.policy(PRIORITY, Acls.field("dst", ip) + " == " + ip)
               .setAction("reroute")
               .addNexthops(ip.toString())
               .setOutputPort(Names.routerPortUuid(pod.node()).toString()));

@@ -2,7 +2,8 @@ package io.heddle.kubernetes.rows;
 
 import com.google.common.base.CharMatcher;
 import com.google.common.base.Splitter;
-import io.heddle.kubernetes.cluster.Notes;
+import io.heddle.kubernetes.cluster.Attachment;
+import io.heddle.kubernetes.cluster.Names;
 import io.heddle.kubernetes.object.Cidr;
 import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.object.Pod;
@@ -20,11 +21,9 @@ import io.heddle.model.state.Snapshot;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -83,7 +82,7 @@ final class ForeignSwitch {
         .anyMatch(word -> word.equals("*") || word.equalsIgnoreCase(namespace));
   }
 
-  private static List<Cidr> subnets(Row logicalSwitch) {
+  static List<Cidr> subnets(Row logicalSwitch) {
     var config = logicalSwitch.as(LogicalSwitch.class).getOtherConfigMap();
     var prefix = config.getOrDefault("ipv6_prefix", "");
     return Stream.of(
@@ -93,58 +92,94 @@ final class ForeignSwitch {
         .toList();
   }
 
-  /** Sets the addresses of a pod's port, and returns those that the switch has allocated. */
-  static List<Address> connect(
+  /**
+   * Returns the addresses of a pod's first port. A running pod needs its address again if its port
+   * was lost.
+   */
+  static Optional<Attachment> connect(
       LogicalSwitchPort.Builder port, UUID uuid, Pod pod, Row logicalSwitch, Snapshot snapshot) {
-    return connect(
-        port, uuid, pod.addresses(), routers(logicalSwitch, snapshot), logicalSwitch, snapshot);
+    var running =
+        pod.addresses().stream()
+            .filter(
+                ip ->
+                    ip.isIpv4()
+                        && subnets(logicalSwitch).stream().anyMatch(subnet -> subnet.contains(ip)))
+            .limit(1)
+            .toList();
+    return request(
+        port,
+        uuid,
+        Names.addresses("dynamic", running),
+        routers(logicalSwitch, snapshot),
+        logicalSwitch,
+        snapshot);
   }
 
   /** The same for a further interface, which has no default route. */
-  static void attach(
-      LogicalSwitchPort.Builder port, UUID uuid, Row logicalSwitch, Snapshot snapshot) {
-    connect(port, uuid, List.of(), List.of(), logicalSwitch, snapshot);
-  }
-
-  private static List<Address> connect(
+  static Optional<Attachment> attach(
       LogicalSwitchPort.Builder port,
       UUID uuid,
-      List<Address> running,
+      Optional<Address> mac,
+      List<Address> ips,
+      Row logicalSwitch,
+      Snapshot snapshot) {
+    if (ips.isEmpty()) {
+      return request(
+          port,
+          uuid,
+          mac.map(own -> own + " ").orElse("") + "dynamic",
+          List.of(),
+          logicalSwitch,
+          snapshot);
+    }
+    var attachment =
+        attachment(mac.orElse(Names.fixedMac(ips.get(0))), ips, List.of(), logicalSwitch);
+    attachment.configure(port);
+    return Optional.of(attachment);
+  }
+
+  static Stream<Address> addresses(LogicalRouterPort port) {
+    return port.getNetworksList().stream()
+        .flatMap(network -> Prefix.parse(network).stream())
+        .map(prefix -> Address.of(prefix.address()));
+  }
+
+  private static Optional<Attachment> request(
+      LogicalSwitchPort.Builder port,
+      UUID uuid,
+      String dynamic,
       List<Address> routers,
       Row logicalSwitch,
       Snapshot snapshot) {
-    var subnets = subnets(logicalSwitch);
-    // A running pod needs its address again if its port was lost.
-    port.addAddresses(
-        running.stream()
-            .filter(ip -> ip.isIpv4() && subnets.stream().anyMatch(subnet -> subnet.contains(ip)))
-            .findFirst()
-            .map(ip -> "dynamic " + ip)
-            .orElse("dynamic"));
     var given =
         snapshot
             .get(LogicalSwitchPort.class, uuid)
             .filter(stored -> stored.getLogicalSwitch().equals(port.getLogicalSwitch()))
             .flatMap(PortAddresses::given)
-            .filter(known -> !known.ips().isEmpty());
-    if (given.isEmpty()) {
-      port.setEnabled(false);
-      return List.of();
-    }
-    var ips = given.get().ips();
-    var mac = Address.mac(given.get().mac()).toString();
-    port.addPortSecurity(
-        ips.stream().map(Address::toString).collect(Collectors.joining(" ", mac + " ", "")));
-    var addresses = new ArrayList<String>();
-    var gateways = new ArrayList<Address>();
-    for (var subnet : subnets) {
-      ips.stream()
-          .filter(subnet::contains)
-          .forEach(ip -> addresses.add(ip + "/" + subnet.length()));
-      routers.stream().filter(subnet::contains).findFirst().ifPresent(gateways::add);
-    }
-    Notes.putPod(port, mac, addresses, gateways);
-    return ips;
+            .filter(known -> !known.ips().isEmpty())
+            .map(
+                known -> attachment(Address.mac(known.mac()), known.ips(), routers, logicalSwitch));
+    given.ifPresentOrElse(attachment -> attachment.configure(port), () -> port.setEnabled(false));
+    port.clearAddresses().addAddresses(dynamic);
+    return given;
+  }
+
+  private static Attachment attachment(
+      Address mac, List<Address> ips, List<Address> routers, Row logicalSwitch) {
+    var subnets =
+        ips.stream()
+            .map(
+                ip ->
+                    subnets(logicalSwitch).stream()
+                        .filter(subnet -> subnet.contains(ip))
+                        .findFirst()
+                        .orElse(Cidr.of(ip)))
+            .toList();
+    var gateways =
+        subnets.stream()
+            .flatMap(subnet -> routers.stream().filter(subnet::contains).limit(1))
+            .toList();
+    return new Attachment(mac.toString(), ips, subnets, gateways, List.of(), 0);
   }
 
   /** Returns the addresses of the routers in a switch, those of the oldest port first. */
@@ -155,9 +190,7 @@ final class ForeignSwitch {
         .map(port -> port.getOptionsOrDefault("router-port", ""))
         .flatMap(name -> snapshot.streamRows(LogicalRouterPort.class, "name", name))
         .sorted(Row.OLDEST_FIRST)
-        .flatMap(row -> row.as(LogicalRouterPort.class).getNetworksList().stream())
-        .flatMap(network -> Prefix.parse(network).stream())
-        .map(prefix -> Address.of(prefix.address()))
+        .flatMap(row -> addresses(row.as(LogicalRouterPort.class)))
         .toList();
   }
 }

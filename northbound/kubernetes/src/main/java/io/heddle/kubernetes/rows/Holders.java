@@ -35,7 +35,6 @@ final class Holders {
   static final int CANDIDATES = 4;
 
   private static final Pattern MISSES = Pattern.compile("(?:^|,)heddle-misses=([^,]*)");
-  private static final String CONTROL_PLANE = "node-role.kubernetes.io/control-plane";
 
   /** The owner of the notes that make nodes watch each other. */
   private static final ObjectId ALL = NodeRows.id("");
@@ -82,7 +81,7 @@ final class Holders {
   /** Returns the nodes with a network that a selector names. */
   Stream<String> selected(Selector selector) {
     return nodes.names().stream()
-        .filter(name -> !nodes.networks(name).isEmpty() && selector.matches(node(name).labels()));
+        .filter(name -> nodes.isConnected(name) && selector.matches(node(name).labels()));
   }
 
   /**
@@ -94,7 +93,7 @@ final class Holders {
         Comparators.least(
             CANDIDATES,
             Comparator.comparing((String name) -> !node(name).ready() || node(name).leaving())
-                .thenComparing(name -> node(name).labels().containsKey(CONTROL_PLANE))
+                .thenComparing(name -> node(name).isControlPlane())
                 .thenComparingLong(name -> AnnouncedRows.rank(address(name), address))));
   }
 

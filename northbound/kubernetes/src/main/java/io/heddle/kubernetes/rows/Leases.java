@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
 import java.util.function.BiFunction;
 
 /** The addresses that pods have in the networks of their nodes. */
@@ -42,11 +41,6 @@ final class Leases {
   Leases(DesiredRows rows, Inventory inventory) {
     this.rows = rows;
     this.inventory = inventory;
-  }
-
-  /** A pod's successor gets another port, and so none of its connections. */
-  static UUID port(ObjectId id, Pod pod) {
-    return Names.uuid(id + " " + pod.sandboxUid());
   }
 
   /** Replaces the networks of a node. Its pods lose their leases, and must be updated. */
@@ -75,7 +69,7 @@ final class Leases {
     pods.forEach(this::followStatus);
     var asking = new ArrayList<ObjectId>();
     for (var id : pods) {
-      if (!leases.containsKey(id) && inventory.pod(id).filter(this::asks).isPresent()) {
+      if (!leases.containsKey(id) && inventory.pod(id).filter(pod -> asks(id, pod)).isPresent()) {
         asking.add(id);
       }
     }
@@ -90,8 +84,9 @@ final class Leases {
     changed.clear();
   }
 
-  private boolean asks(Pod pod) {
-    return nodes.containsKey(pod.node())
+  private boolean asks(ObjectId id, Pod pod) {
+    return inventory.isInPodNetwork(id, pod)
+        && nodes.containsKey(pod.node())
         && pod.annotation(Pod.SWITCH).isEmpty()
         && pod.annotation(Pod.ADDRESSES).isEmpty();
   }
@@ -103,7 +98,7 @@ final class Leases {
             .pod(id)
             .filter(
                 pod ->
-                    asks(pod)
+                    asks(id, pod)
                         && pod.sandboxUid().equals(lease.uid)
                         && pod.node().equals(lease.node))
             .isEmpty()) {
@@ -129,7 +124,7 @@ final class Leases {
 
   static List<Address> stored(ObjectId id, Pod pod, Snapshot snapshot) {
     return snapshot
-        .get(LogicalSwitchPort.class, port(id, pod))
+        .get(LogicalSwitchPort.class, Names.podPortUuid(id, pod))
         .map(PortAddresses::listed)
         .orElse(List.of());
   }

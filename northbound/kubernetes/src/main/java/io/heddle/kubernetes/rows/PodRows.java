@@ -1,168 +1,223 @@
 package io.heddle.kubernetes.rows;
 
-import com.google.common.collect.BiMap;
-import com.google.common.collect.HashBiMap;
-import io.heddle.kubernetes.cluster.Inventory;
+import com.google.common.collect.Iterables;
+import io.heddle.kubernetes.cluster.Acls;
 import io.heddle.kubernetes.cluster.Names;
-import io.heddle.kubernetes.cluster.NodeAddresses;
-import io.heddle.kubernetes.cluster.NodeRows;
 import io.heddle.kubernetes.cluster.Notes;
-import io.heddle.kubernetes.cluster.SharedEntries;
-import io.heddle.kubernetes.object.Cidr;
+import io.heddle.kubernetes.cluster.Ports;
+import io.heddle.kubernetes.object.AttachmentDefinition;
+import io.heddle.kubernetes.object.Machine;
+import io.heddle.kubernetes.object.Namespace;
 import io.heddle.kubernetes.object.ObjectId;
+import io.heddle.kubernetes.object.OpenPorts;
 import io.heddle.kubernetes.object.Pod;
-import io.heddle.kubernetes.store.DesiredRows;
+import io.heddle.kubernetes.rows.PodNetworkPorts.Draft;
 import io.heddle.kubernetes.store.Part;
+import io.heddle.kubernetes.tenant.Seat;
+import io.heddle.kubernetes.tenant.TenantRows;
+import io.heddle.kubernetes.vm.GuestRows;
 import io.heddle.model.analysis.KubernetesMarks;
 import io.heddle.model.net.Address;
-import io.heddle.model.schema.Row;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.LogicalSwitchPort;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.stream.IntStream;
+import java.util.function.Consumer;
 
-/** The rows of pods: a port in the groups of its policies, and limits on its bandwidth. */
+/**
+ * The rows of pods and VMs: their ports in the groups of their policies, and limits on their
+ * bandwidth.
+ */
 final class PodRows {
-  private static final String ALL_PODS = Names.uuid(Names.PODS).toString();
+  /** The interface that a tenant's pod keeps in the pod network. */
+  static final String PROBES = "eth0";
 
-  private final DesiredRows rows;
-  private final Inventory inventory;
-  private final NodeRows nodes;
-  private final Selections selections;
+  private static final String PROBED = Names.uuid(TenantRows.PROBED).toString();
+
+  private final Topics topics;
   private final SelfConnections self;
-  private final Leases leases;
-  private final FixedAddresses fixed;
+  private final EgressRows egress;
+  private final ChosenAddresses chosen = new ChosenAddresses();
+  private final PodNetworkPorts podNetwork;
   private final FurtherInterfaces further;
-  private final SharedEntries notes;
-  private final Set<Integer> controllerPorts;
-
-  /** The pods that name a switch, by the UUID of their port. */
-  private final BiMap<UUID, ObjectId> guests = HashBiMap.create();
+  private final Set<ObjectId> machines = new HashSet<>();
+  private List<Address> dnsServers = List.of();
 
   PodRows(
-      DesiredRows rows,
-      Inventory inventory,
-      NodeRows nodes,
-      Selections selections,
-      SelfConnections self,
-      Leases leases,
-      FixedAddresses fixed,
-      FurtherInterfaces further,
-      SharedEntries notes,
-      Set<Integer> controllerPorts) {
-    this.controllerPorts = controllerPorts;
-    this.rows = rows;
-    this.inventory = inventory;
-    this.nodes = nodes;
-    this.selections = selections;
+      Topics topics, SelfConnections self, Leases leases, FixedAddresses fixed, EgressRows egress) {
+    this.topics = topics;
     this.self = self;
-    this.leases = leases;
-    this.fixed = fixed;
-    this.further = further;
-    this.notes = notes;
+    this.egress = egress;
+    this.podNetwork = new PodNetworkPorts(topics, leases, fixed, chosen, egress);
+    this.further = new FurtherInterfaces(topics, chosen);
   }
 
   /** Returns the pods that depend on a change of the store. */
-  Set<ObjectId> dependingOn(Change change) {
-    var guest = guests.get(change.uuid());
-    if (guest != null) {
-      return Set.of(guest);
-    }
-    return !guests.isEmpty() && ForeignSwitch.dependsOn(change) ? guests.values() : Set.of();
+  Iterable<ObjectId> dependingOn(Change change) {
+    return Iterables.concat(
+        podNetwork.dependingOn(change), further.dependingOn(change), chosen.dependingOn(change));
   }
 
-  void build(ObjectId id, Snapshot snapshot) {
-    guests.inverse().remove(id);
+  /** Replaces a definition, and returns the pods that name it. */
+  List<ObjectId> setDefinition(ObjectId id, Optional<AttachmentDefinition> definition) {
+    return further.set(id, definition);
+  }
+
+  /** Replaces the servers that guests get by DHCP, and returns the VMs that this concerns. */
+  Set<ObjectId> setDnsServers(List<Address> servers) {
+    boolean same = dnsServers.equals(servers);
+    dnsServers = servers;
+    return same ? Set.of() : machines;
+  }
+
+  void update(Set<ObjectId> pods, Set<ObjectId> changedClaims, Snapshot snapshot) {
+    chosen.begin(pods);
+    var claims = new HashSet<>(changedClaims);
+    for (var id : pods) {
+      build(id, snapshot);
+      claims.addAll(topics.claims().of(id));
+    }
+    further.park(claims, snapshot);
+  }
+
+  private void build(ObjectId id, Snapshot snapshot) {
+    podNetwork.forget(id);
     self.release(id);
-    var pod = inventory.pod(id);
-    var part = Part.of(id, pod.map(Pod::uid).orElse(""));
+    machines.remove(id);
     // Without the labels of its namespace, the pod's policies are unknown.
+    var pod =
+        topics
+            .inventory()
+            .pod(id)
+            .filter(one -> topics.inventory().namespace(id.namespace()).isPresent())
+            .filter(one -> one.launcher().isEmpty() || hasSwitch(one.node()));
+    var machine = pod.flatMap(Pod::machine);
+    machine.ifPresent(any -> machines.add(id));
+    var part =
+        Part.about(
+            machine.map(Machine::pod).orElse(id), pod.map(Pod::uid).orElse(""), id.toString());
     var hostPorts =
-        pod.filter(one -> inventory.namespace(id.namespace()).isPresent())
-            .map(one -> HostPorts.of(id, one, port(id, one, snapshot, part), controllerPorts, part))
-            .orElse(List.of());
-    notes.replace(id, hostPorts);
+        pod.filter(any -> !topics.settings().secondary())
+            .map(
+                one ->
+                    HostPorts.of(
+                        id,
+                        one,
+                        connect(id, one, snapshot, part),
+                        topics.settings().controllerPorts(),
+                        part));
+    topics.notes().replace(id, hostPorts.orElse(List.of()));
     further.build(id, pod, snapshot, part);
-    rows.replace(part);
+    pod.ifPresent(one -> topics.tenantLeases().record(id, one, part));
+    topics.rows().replace(part);
   }
 
-  /** Returns a port of a pod, without addresses and without the groups of policies. */
-  static LogicalSwitchPort.Builder newPort(String name, Pod pod, UUID logicalSwitch) {
-    return LogicalSwitchPort.newBuilder()
-        .setName(name)
-        .setLogicalSwitch(logicalSwitch.toString())
-        .putOptions("requested-chassis", pod.node())
-        .putOptions("iface-id-ver", pod.sandboxUid())
-        .putExternalIds(KubernetesMarks.LABELS, KubernetesMarks.write(pod.labels()))
-        .addPortGroups(ALL_PODS);
+  private boolean hasSwitch(String node) {
+    return topics.settings().secondary()
+        ? topics.nodes().get(node).isPresent()
+        : topics.nodes().isConnected(node);
   }
 
-  /** Adds the pod's port if it can have one, and returns its addresses. */
-  private List<Address> port(ObjectId id, Pod pod, Snapshot snapshot, Part part) {
-    var uuid = Leases.port(id, pod);
-    var granted = pod.annotation(Pod.ADDRESSES).map(any -> fixed.of(id, part));
-    if (granted.filter(List::isEmpty).isPresent()) {
-      return List.of();
-    }
-    var named = pod.annotation(Pod.SWITCH);
-    named.ifPresent(name -> guests.put(uuid, id));
-    var foreign = named.flatMap(name -> ForeignSwitch.find(id, name, snapshot, part));
-    var lease = granted.or(() -> leases.of(id).map(Leases.Lease::addresses));
-    if (foreign.isEmpty() && lease.isEmpty()) {
-      if (named.isEmpty() && !nodes.networks(pod.node()).isEmpty()) {
-        part.faults()
-            .add(
-                "node %s has no free address in %s; lower its maxPods, or give it a larger podCIDR"
-                    .formatted(pod.node(), nodes.networks(pod.node())));
-      }
-      return List.of();
-    }
-    var logicalSwitch = foreign.map(Row::uuid).orElseGet(() -> Names.nodeSwitch(pod.node()));
-    // A running pod keeps its port when its annotation becomes invalid.
-    if (!Bandwidth.add(id, pod, logicalSwitch, part) && pod.addresses().isEmpty()) {
-      return List.of();
-    }
-    var port =
-        newPort(Names.podPort(id), pod, logicalSwitch).addAllPortGroups(selections.groupsOf(id));
-    var addresses =
-        foreign.isPresent()
-            ? ForeignSwitch.connect(port, uuid, pod, foreign.get(), snapshot)
-            : connect(port, lease.get(), nodes.networks(pod.node()));
-    if (granted.isPresent()) {
-      FixedAddresses.route(pod, addresses, part);
-      port.putExternalIds(KubernetesMarks.FIXED, "true");
-    }
-    part.add(uuid, port.addAllPortGroups(self.groups(id, pod, addresses)));
-    if (!addresses.isEmpty() && !addresses.containsAll(pod.addresses())) {
+  /** Adds the ports that every pod needs, and returns its addresses in the pod network. */
+  private List<Address> connect(ObjectId id, Pod pod, Snapshot snapshot, Part part) {
+    boolean isolated = topics.inventory().isIsolated(id.namespace());
+    if (isolated && topics.tenants().primary(id.namespace()).isEmpty()) {
       part.faults()
           .add(
-              "the pod has the addresses %s, but its network gives it %s; create the pod again"
-                  .formatted(pod.addresses(), addresses));
+              "its namespace has the label %s, but no working primary network; check kubectl describe userdefinednetworks,clusteruserdefinednetworks"
+                  .formatted(Namespace.ISOLATED));
+      return List.of();
     }
+    boolean own = topics.inventory().isInPodNetwork(id, pod);
+    var usual =
+        own ? podNetwork.draft(id, pod, dnsServers, snapshot, part) : Optional.<Draft>empty();
+    var addresses = usual.map(Draft::addresses).orElse(List.of());
+    if (own && !isolated) {
+      return usual.filter(draft -> add(id, pod, draft, part)).isPresent() ? addresses : List.of();
+    }
+    usual.ifPresent(draft -> addForProbes(id, pod, draft, part));
+    Consumer<LogicalSwitchPort.Builder> nameProbes =
+        port -> {
+          if (own) {
+            Notes.extendPod(port, "probes", Names.podPort(id, PROBES));
+          }
+        };
+    if (pod.launcher().isPresent()) {
+      var port =
+          Ports.signpost(
+              Names.podPort(id),
+              id,
+              pod,
+              Names.podPort(pod.launcher().get().machine(id.namespace())));
+      nameProbes.accept(port);
+      part.add(Names.uuid("signpost " + Names.podPortUuid(id, pod)), port);
+    }
+    inTenantNetwork(id, part)
+        .ifPresent(
+            draft -> {
+              nameProbes.accept(draft.port());
+              add(id, pod, draft, part);
+            });
     return addresses;
   }
 
-  /** A fixed address has no neighbours but its gateway. */
-  private static String withLength(Address ip, Cidr network) {
-    return ip + "/" + (network.contains(ip) ? network.length() : ip.bits());
+  private Optional<Draft> inTenantNetwork(ObjectId id, Part part) {
+    var seat = topics.tenantLeases().seat(id, Seat.PRIMARY);
+    if (seat.isPresent() && egress.selects(id)) {
+      part.faults()
+          .add("EgressAddresses have no effect in tenant networks; narrow their selectors");
+    }
+    return seat.flatMap(
+        one ->
+            one.port(dnsServers, part)
+                .map(
+                    port ->
+                        new Draft(
+                            one.uuid(),
+                            port.addPortGroups(Ports.ALL_PODS)
+                                .addAllPortGroups(topics.selections().groupsOf(id, one.network())),
+                            one.ips())));
   }
 
-  private static List<Address> connect(
-      LogicalSwitchPort.Builder port, List<Address> addresses, List<Cidr> networks) {
-    var first = addresses.get(0);
-    var mac = networks.get(0).contains(first) ? Names.mac(first) : Names.fixedMac(first).toString();
-    var text = Names.addresses(mac, addresses);
-    port.addAddresses(text).addPortSecurity(text);
-    Notes.putPod(
-        port,
-        mac,
-        IntStream.range(0, networks.size())
-            .mapToObj(i -> withLength(addresses.get(i), networks.get(i)))
-            .toList(),
-        networks.stream().map(network -> network.address(NodeAddresses.ROUTER)).toList());
-    return addresses;
+  /** Adds the port with the default route, and returns whether the pod can have it. */
+  private boolean add(ObjectId id, Pod pod, Draft draft, Part part) {
+    // A running pod keeps its port when its annotation becomes invalid.
+    if (!Bandwidth.add(id, pod, UUID.fromString(draft.port().getLogicalSwitch()), part)
+        && pod.addresses().isEmpty()) {
+      part.rows().clear();
+      return false;
+    }
+    pod.machine().ifPresent(machine -> GuestRows.awaitClients(draft.port(), machine, part));
+    part.add(draft.uuid(), draft.port().addAllPortGroups(self.groups(id, pod, draft.addresses())));
+    return true;
+  }
+
+  private static void addForProbes(ObjectId id, Pod pod, Draft draft, Part part) {
+    var port = draft.port().setName(Names.podPort(id, PROBES)).addPortGroups(PROBED);
+    var open = pod.annotation(Pod.OPEN_PORTS).map(OpenPorts::matches);
+    if (open.filter(all -> !all.isEmpty()).isPresent()) {
+      var rule =
+          Acls.ingress(
+              "open ports", "outport == \"" + port.getName() + "\" && " + Acls.or(open.get()));
+      part.add(
+          Names.uuid("open ports of " + id),
+          rule.addSwitches(port.getLogicalSwitch())
+              .setPriority(TenantRows.LOCKS + 1)
+              .setAction("pass"));
+    } else {
+      // Only its node reaches the port, so guards about the namespace leave it out.
+      port.removeExternalIds(KubernetesMarks.LABELS);
+      open.ifPresent(
+          none ->
+              part.faults()
+                  .add(
+                      Pod.OPEN_PORTS
+                          + " opens nothing; write a list such as [{protocol: tcp, port: 80}]"));
+    }
+    part.add(draft.uuid(), port);
   }
 }

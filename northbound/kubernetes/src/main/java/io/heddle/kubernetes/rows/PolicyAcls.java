@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Translates one policy into ACLs. A rule has one ACL for its numbered ports, and one for each
@@ -117,7 +118,11 @@ final class PolicyAcls {
   /** Only pods have named ports, so other peers narrow down the pods of the whole cluster. */
   private void namedInPeers(Rule rule, Policy.Named port, Group subject) {
     var others = new ArrayList<Peer>();
-    for (var peer : rule.peers().isEmpty() ? List.<Peer>of(Pods.ALL) : rule.peers()) {
+    var everywhere =
+        Stream.of(Pods.ALL, Pods.ALL.within(policy.subject().namespaces().network()))
+            .distinct()
+            .toList();
+    for (var peer : rule.peers().isEmpty() ? List.<Peer>copyOf(everywhere) : rule.peers()) {
       if (peer instanceof Pods pods) {
         having(pods, port).forEach(group -> add(rule, group.name(), subject, destination(group)));
       } else {
@@ -126,7 +131,7 @@ final class PolicyAcls {
     }
     if (!others.isEmpty()) {
       var within = peers("dst", others) + " && ";
-      for (var group : having(Pods.ALL, port)) {
+      for (var group : everywhere.stream().flatMap(pods -> having(pods, port).stream()).toList()) {
         add(rule, "within " + group.name(), subject, within + destination(group));
       }
     }
@@ -221,8 +226,8 @@ final class PolicyAcls {
   private Acl.Builder acl(Direction direction, Group subject, String match) {
     var acl =
         direction == Direction.INGRESS
-            ? Acls.ingress(id.path(), "outport == @" + subject.name() + " && " + match)
-            : Acls.egress(id.path(), "inport == @" + subject.name() + " && " + match);
+            ? Acls.ingress(id.origin().path(), "outport == @" + subject.name() + " && " + match)
+            : Acls.egress(id.origin().path(), "inport == @" + subject.name() + " && " + match);
     return acl.addPortGroups(subject.reference()).setTier(policy.tier().ordinal() + 1);
   }
 

@@ -46,6 +46,11 @@ final class PolicyRows {
     }
   }
 
+  /** Returns the servers that guests should ask. */
+  List<Address> dnsServers() {
+    return domains.servers().isEmpty() ? domains.further() : domains.servers();
+  }
+
   /** Replaces a policy and its rows. */
   void set(ObjectId id, Optional<Policy> policy) {
     var old = Optional.ofNullable(policies.get(id));

@@ -3,6 +3,7 @@ package io.heddle.kubernetes.rows;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import com.google.protobuf.Message;
+import io.heddle.kubernetes.cluster.ClusterRows;
 import io.heddle.kubernetes.cluster.Inventory;
 import io.heddle.kubernetes.cluster.NodeRows;
 import io.heddle.kubernetes.cluster.SharedEntries;
@@ -117,7 +118,7 @@ final class PoolRows {
                         + AnnouncedRows.EXCLUDED);
           }
           announced.fault(pool.attraction()).ifPresent(part.faults()::add);
-          ExternalAddresses.record(part);
+          ClusterRows.record(part);
           rows.replace(part);
         });
     pools = checked;

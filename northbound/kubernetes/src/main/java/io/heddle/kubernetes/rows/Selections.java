@@ -6,6 +6,7 @@ import com.google.common.hash.Hashing;
 import io.heddle.kubernetes.cluster.Inventory;
 import io.heddle.kubernetes.cluster.Names;
 import io.heddle.kubernetes.object.ObjectId;
+import io.heddle.kubernetes.object.ObjectKind;
 import io.heddle.kubernetes.object.Policy;
 import io.heddle.kubernetes.object.Policy.Pods;
 import io.heddle.kubernetes.store.DesiredRows;
@@ -124,8 +125,17 @@ final class Selections {
       all.put(selection, selected);
       start(selected);
     }
-    selected.policies.add(policy);
+    if (selected.policies.add(policy)) {
+      userChanged(selection, policy);
+    }
     return selected.list();
+  }
+
+  /** The rows of a pod depend on whether it has an EgressAddress. */
+  private void userChanged(Selection selection, ObjectId user) {
+    if (user.kind() == ObjectKind.EGRESS_ADDRESS) {
+      pods(selection).forEach(outdated);
+    }
   }
 
   private void start(Selected selected) {
@@ -142,6 +152,7 @@ final class Selections {
   void release(Selection selection, ObjectId policy) {
     var selected = all.get(selection);
     selected.policies.remove(policy);
+    userChanged(selection, policy);
     if (selected.policies.isEmpty()) {
       all.remove(selection);
       keys(selection.pods()).forEach(key -> index.remove(key, selected));
@@ -174,9 +185,24 @@ final class Selections {
     now.forEach(members -> join(id, members));
   }
 
-  /** Returns the UUIDs of a pod's groups. */
+  /** Returns the UUIDs of a pod's groups in the pod network. */
   List<String> groupsOf(ObjectId pod) {
-    return byPod.get(pod).stream().map(one -> one.group.reference()).sorted().toList();
+    return groupsOf(pod, "");
+  }
+
+  /** The same in a tenant network. Each has its own groups, because their addresses overlap. */
+  List<String> groupsOf(ObjectId pod, String network) {
+    return byPod.get(pod).stream()
+        .filter(one -> one.selected.selection.pods().namespaces().network().equals(network))
+        .map(one -> one.group.reference())
+        .sorted()
+        .toList();
+  }
+
+  boolean isUsedBy(ObjectId pod, ObjectKind kind) {
+    return byPod.get(pod).stream()
+        .flatMap(one -> one.selected.policies.stream())
+        .anyMatch(user -> user.kind() == kind);
   }
 
   Stream<ObjectId> pods(Selection selection) {

@@ -64,6 +64,10 @@ final class ServiceBalancers {
   private final Collection<EndpointSlice> slices;
   private final NodeRows nodes;
   private final Set<Integer> controllerPorts;
+
+  /** Takes the place of {@link Scope#CLUSTER}. */
+  private final Scope everywhere;
+
   private final Part part;
   private final Map<Key, LoadBalancer.Builder> balancers = new LinkedHashMap<>();
   private final List<Notes.Entrance> entrances = new ArrayList<>();
@@ -78,7 +82,9 @@ final class ServiceBalancers {
       Service service,
       Collection<EndpointSlice> slices,
       NodeRows nodes,
-      Set<Integer> controllerPorts) {
+      Set<Integer> controllerPorts,
+      Scope everywhere) {
+    this.everywhere = everywhere;
     this.controllerPorts = controllerPorts;
     this.id = id;
     this.service = service;
@@ -112,6 +118,10 @@ final class ServiceBalancers {
   /** Returns the UUIDs of the load balancers, each with the nodes that need it. */
   List<Entry> attachments() {
     return attachments;
+  }
+
+  boolean isExposed() {
+    return !entrances.isEmpty();
   }
 
   List<Entry> notes() {
@@ -286,7 +296,7 @@ final class ServiceBalancers {
   }
 
   private void local(Service.Port port, String vip, List<Backend> chosen) {
-    if (chosen.size() <= BACKENDS) {
+    if (chosen.size() <= BACKENDS || !everywhere.equals(Scope.CLUSTER)) {
       local(Scope.CLUSTER, port, vip, chosen);
     } else {
       // Each node gets its own load balancer. Nodes without one find no back end.
@@ -353,9 +363,10 @@ final class ServiceBalancers {
   }
 
   private void attach(Key key, LoadBalancer.Builder balancer) {
-    var uuid = Names.uuid(id + " " + key.scope + " " + key.protocol + " " + key.local);
+    var scope = key.scope.equals(Scope.CLUSTER) ? everywhere : key.scope;
+    var uuid = Names.uuid(id + " " + scope + " " + key.protocol + " " + key.local);
     part.add(uuid, balancer);
-    attachments.add(new Entry(key.scope, uuid.toString(), ""));
+    attachments.add(new Entry(scope, uuid.toString(), ""));
   }
 
   private void healthCheck() {

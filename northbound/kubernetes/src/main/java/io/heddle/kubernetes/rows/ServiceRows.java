@@ -1,12 +1,15 @@
 package io.heddle.kubernetes.rows;
 
 import io.heddle.kubernetes.cluster.NodeRows;
+import io.heddle.kubernetes.cluster.Scope;
 import io.heddle.kubernetes.cluster.SharedEntries;
 import io.heddle.kubernetes.object.EndpointSlice;
 import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.object.ObjectKind;
 import io.heddle.kubernetes.object.Service;
 import io.heddle.kubernetes.store.DesiredRows;
+import io.heddle.kubernetes.tenant.Tenants;
+import io.heddle.kubernetes.tenant.WayOut;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -17,6 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /** Keeps the load balancers and notes of services up to date. */
 final class ServiceRows {
@@ -25,6 +29,8 @@ final class ServiceRows {
   private final SharedEntries attachments;
   private final SharedEntries notes;
   private final AnnouncedRows announced;
+  private final Tenants tenants;
+  private final TenantServices ofTenants;
   private final PoolRows pools;
   private final ExternalIpClaims claims;
   private final Set<Integer> controllerPorts;
@@ -40,22 +46,22 @@ final class ServiceRows {
   private final Set<ObjectId> outdated = new HashSet<>();
 
   ServiceRows(
-      DesiredRows rows,
-      NodeRows nodes,
+      Topics topics,
       SharedEntries attachments,
-      SharedEntries notes,
       AnnouncedRows announced,
       PoolRows pools,
       ExternalIpClaims claims,
-      Set<Integer> controllerPorts) {
-    this.controllerPorts = controllerPorts;
-    this.claims = claims;
-    this.pools = pools;
-    this.announced = announced;
-    this.rows = rows;
-    this.nodes = nodes;
+      WayOut wayOut) {
+    this.rows = topics.rows();
+    this.nodes = topics.nodes();
+    this.notes = topics.notes();
+    this.tenants = topics.tenants();
+    this.controllerPorts = topics.settings().controllerPorts();
+    this.ofTenants = new TenantServices(topics, wayOut);
     this.attachments = attachments;
-    this.notes = notes;
+    this.announced = announced;
+    this.pools = pools;
+    this.claims = claims;
   }
 
   void setService(ObjectId id, Optional<Service> service) {
@@ -83,7 +89,17 @@ final class ServiceRows {
     outdated.add(service);
   }
 
+  void podChanged(ObjectId pod) {
+    outdated.addAll(ofTenants.dependingOn(pod));
+  }
+
+  /** Notes that the tenant networks of some namespaces may be others. */
+  void namespacesChanged(Predicate<String> names) {
+    services.keySet().stream().filter(id -> names.test(id.namespace())).forEach(outdated::add);
+  }
+
   void nodesChanged() {
+    outdated.addAll(TenantServices.SHARED);
     outdated.addAll(placed);
   }
 
@@ -104,6 +120,7 @@ final class ServiceRows {
 
   private void build(ObjectId id) {
     placed.remove(id);
+    ofTenants.forget(id);
     var service = services.get(id);
     if (service == null) {
       rows.remove(id.toString());
@@ -112,7 +129,14 @@ final class ServiceRows {
       return;
     }
     var own = slices.getOrDefault(id, Collections.emptySortedMap()).values();
-    var balancers = new ServiceBalancers(id, service, own, nodes, controllerPorts);
+    var tenant = tenants.primary(id.namespace());
+    var balancers =
+        tenant.isPresent()
+            ? ofTenants.translate(id, service, own, tenant.get())
+            : new ServiceBalancers(id, service, own, nodes, controllerPorts, Scope.CLUSTER);
+    if (tenant.isEmpty()) {
+      ofTenants.share(id, service, own, balancers);
+    }
     balancers.part().faults().addAll(claims.faults(id));
     announced.addAddresses(id, service, own, pools::nextHops, balancers.part());
     var allNotes = new ArrayList<>(balancers.notes());

@@ -3,12 +3,14 @@ package io.heddle.kubernetes.rows;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Multimaps;
 import com.google.common.collect.Sets;
+import io.heddle.kubernetes.cluster.Claims;
 import io.heddle.kubernetes.cluster.ClusterRows;
+import io.heddle.kubernetes.cluster.ClusterSettings;
 import io.heddle.kubernetes.cluster.Inventory;
 import io.heddle.kubernetes.cluster.NodeRows;
 import io.heddle.kubernetes.cluster.Notes;
 import io.heddle.kubernetes.cluster.Scope;
-import io.heddle.kubernetes.cluster.SharedEntries;
+import io.heddle.kubernetes.object.AddressClaim;
 import io.heddle.kubernetes.object.AttachmentDefinition;
 import io.heddle.kubernetes.object.Cidr;
 import io.heddle.kubernetes.object.ClusterObject;
@@ -21,21 +23,24 @@ import io.heddle.kubernetes.object.Pod;
 import io.heddle.kubernetes.object.Policy;
 import io.heddle.kubernetes.object.Service;
 import io.heddle.kubernetes.object.ServiceCidr;
+import io.heddle.kubernetes.object.TenantNetwork;
 import io.heddle.kubernetes.store.DesiredRows;
 import io.heddle.kubernetes.store.Fault;
 import io.heddle.kubernetes.store.Grant;
-import io.heddle.model.net.Address;
+import io.heddle.kubernetes.tenant.TenantLeases;
+import io.heddle.kubernetes.tenant.TenantPolicies;
+import io.heddle.kubernetes.tenant.TenantRows;
+import io.heddle.kubernetes.tenant.Tenants;
+import io.heddle.kubernetes.tenant.WayOut;
+import io.heddle.kubernetes.vm.Machines;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
@@ -45,37 +50,28 @@ import java.util.stream.Stream;
  * foreign rows that pods and nodes name. Not safe for threads.
  */
 public final class Translation {
-  /**
-   * What the objects do not contain.
-   *
-   * @param controllerPorts the TCP ports of the nodes that pods must not reach
-   * @param serviceNetworks networks of cluster IPs, besides those of ServiceCIDR objects
-   * @param podNetworks from which nodes without a podCIDR get one; may be empty
-   * @param dnsServers those of pods, besides the service kube-dns
-   */
-  public record Settings(
-      SortedSet<Integer> controllerPorts,
-      List<Cidr> serviceNetworks,
-      List<Cidr> podNetworks,
-      List<Address> dnsServers) {}
 
-  private final Settings settings;
+  private final ClusterSettings settings;
   private final DesiredRows rows;
 
   /** The pods and policies with outdated rows. */
   private final Set<ObjectId> outdated = new LinkedHashSet<>();
 
-  private final Set<Scope> outdatedBalancers = new HashSet<>(Set.of(Scope.CLUSTER));
-  private final Set<Scope> outdatedNotes = new HashSet<>(Set.of(Scope.CLUSTER));
   private boolean outdatedAddresses = true;
   private boolean outdatedRouter = true;
 
   private final Map<String, ServiceCidr> serviceCidrs = new HashMap<>();
-  private final SharedEntries attachments = new SharedEntries(outdatedBalancers::add);
-  private final SharedEntries notes = new SharedEntries(outdatedNotes::add);
+
   private final Inventory inventory = new Inventory();
   private final NodeRows nodes = new NodeRows();
   private final AnnouncedRows announced = new AnnouncedRows(nodes);
+  private final ScopeRows scopes = new ScopeRows();
+  private final Machines machines = new Machines();
+  private final Topics topics;
+  private final WayOut wayOut;
+  private final TenantRows tenantRows;
+  private final Tenants tenants;
+  private final TenantPolicies tenantPolicies;
   private final Selections selections;
   private final NodeSets nodeSets;
   private final NodeKeys keys;
@@ -85,14 +81,15 @@ public final class Translation {
   private final Leases leases;
   private final FixedNetworks fixedNetworks;
   private final FixedAddresses fixed;
-  private final FurtherInterfaces further = new FurtherInterfaces();
+
   private final PolicyRows policies;
   private final PodRows pods;
   private final ExternalAddresses external;
   private final ExternalIpClaims claims;
   private final ServiceRows services;
 
-  public Translation(Settings settings, DesiredRows rows) {
+  public Translation(ClusterSettings settings, DesiredRows rows) {
+    var notes = scopes.notes;
     this.settings = settings;
     this.rows = rows;
     this.selections = new Selections(rows, inventory, outdated::add);
@@ -101,41 +98,39 @@ public final class Translation {
     this.leases = new Leases(rows, inventory);
     this.fixedNetworks = new FixedNetworks(rows, nodes, notes);
     this.fixed = new FixedAddresses(inventory, nodes, fixedNetworks);
-    this.policies = new PolicyRows(rows, selections, nodeSets, settings.dnsServers);
-    this.duties = new NodeDuties(rows, nodes, settings.podNetworks);
+    this.policies = new PolicyRows(rows, selections, nodeSets, settings.dnsServers());
+    this.duties =
+        new NodeDuties(rows, nodes, settings.secondary() ? List.of() : settings.podNetworks());
     this.self = new SelfConnections(rows, inventory, outdated::add);
-    this.pods =
-        new PodRows(
+    this.wayOut = new WayOut(rows, nodes, notes, settings);
+    this.tenantRows = new TenantRows(rows, wayOut, scopes::balancersChanged);
+    this.tenants = new Tenants(rows, tenantRows);
+    this.tenantPolicies = new TenantPolicies(rows, tenants, inventory, policies::set);
+    var addressClaims = new Claims(rows);
+    var tenantLeases = new TenantLeases(rows, inventory, tenants, tenantRows, addressClaims);
+    this.topics =
+        new Topics(
             rows,
+            settings,
             inventory,
             nodes,
-            selections,
-            self,
-            leases,
-            fixed,
-            further,
             notes,
-            settings.controllerPorts);
+            selections,
+            tenants,
+            tenantLeases,
+            addressClaims);
     this.external = new ExternalAddresses(rows, nodes, inventory, selections, announced, notes);
     this.refusedEgress = new RefusedEgress(rows, nodes, selections, external.egress(), notes);
-    this.claims = new ExternalIpClaims(settings.controllerPorts);
+    this.claims = new ExternalIpClaims(settings.controllerPorts());
+    this.pods = new PodRows(topics, self, leases, fixed, external.egress());
     this.services =
-        new ServiceRows(
-            rows,
-            nodes,
-            attachments,
-            notes,
-            announced,
-            external.pools(),
-            claims,
-            settings.controllerPorts);
-    rows.replace(ClusterRows.rules(settings.controllerPorts));
+        new ServiceRows(topics, scopes.attachments, announced, external.pools(), claims, wayOut);
+    rows.replace(ClusterRows.rules(settings.controllerPorts()));
   }
 
   /** Notes a change of the store for the next {@link #update}. */
   public void changed(Change change) {
-    outdated.addAll(pods.dependingOn(change));
-    outdated.addAll(further.dependingOn(change));
+    pods.dependingOn(change).forEach(outdated::add);
     outdatedRouter |= RouterRows.dependsOn(change);
     external.changed(change);
     keys.changed(change);
@@ -154,42 +149,28 @@ public final class Translation {
             setServiceCidr(id, object.map(ServiceCidr.class::cast));
           }
         });
-    var objects = claims.filter(changes, serviceNetworks());
+    var relevant = settings.secondary() ? SecondaryOnly.filter(changes) : changes;
+    var objects = claims.filter(machines.filter(relevant, snapshot), serviceNetworks());
     objects.forEach(external::set);
     var byKind = Multimaps.index(objects.entrySet(), change -> change.getKey().kind());
-    var regrouped = new LinkedHashSet<ObjectId>();
-    each(
-        byKind,
-        Namespace.class,
-        ObjectKind.NAMESPACE,
-        (id, namespace) -> {
-          if (inventory.setNamespace(id.name(), namespace)) {
-            regrouped.addAll(inventory.podsIn(id.name()));
-            fixedNetworks.set(id, namespace);
-          }
-        });
     each(byKind, Node.class, ObjectKind.NODE, (id, node) -> setNode(id, node, snapshot));
+    each(byKind, Namespace.class, ObjectKind.NAMESPACE, tenants::setNamespace);
+    each(byKind, TenantNetwork.class, ObjectKind.NETWORK, tenants::setNetwork);
+    each(byKind, TenantNetwork.class, ObjectKind.CLUSTER_NETWORK, tenants::setNetwork);
+    each(byKind, AttachmentDefinition.class, ObjectKind.ATTACHMENT_DEFINITION, this::setDefinition);
+    each(byKind, AddressClaim.class, ObjectKind.ADDRESS_CLAIM, topics.claims()::set);
+    var regrouped = setNamespaces(tenants.assign(serviceNetworks(), snapshot));
     policies.followDns(objects, snapshot);
     // Before the pods: a new selector is compared with each pod of its namespaces, but a new pod
     // finds its selectors in an index.
     for (var kind : Sets.filter(byKind.keySet(), ObjectKind::isPolicy)) {
       each(byKind, Policy.class, kind, policies::set);
       each(byKind, Policy.class, kind, self::set);
+      each(byKind, ClusterObject.class, kind, tenantPolicies::set);
     }
-    each(
-        byKind,
-        Pod.class,
-        ObjectKind.POD,
-        (id, pod) -> {
-          if (!inventory.setPod(id, pod).equals(pod)) {
-            regrouped.add(id);
-          }
-        });
-    each(
-        byKind,
-        AttachmentDefinition.class,
-        ObjectKind.ATTACHMENT_DEFINITION,
-        (id, definition) -> outdated.addAll(further.set(id, definition)));
+    each(byKind, ClusterObject.class, ObjectKind.MULTI_POLICY, tenantPolicies::set);
+    each(byKind, Pod.class, ObjectKind.POD, (id, pod) -> setPod(id, pod, regrouped));
+    outdated.addAll(pods.setDnsServers(policies.dnsServers()));
     each(byKind, Service.class, ObjectKind.SERVICE, services::setService);
     each(byKind, EndpointSlice.class, ObjectKind.ENDPOINT_SLICE, services::setSlice);
     regrouped.forEach(selections::update);
@@ -205,7 +186,7 @@ public final class Translation {
   /** Updates what depends on the rows that the store has refused. */
   public void refused(List<Fault> refusals, Snapshot snapshot) {
     refusedEgress.follow(refusals, snapshot);
-    settleScopes();
+    scopes.settle(topics, announced, tenantRows, serviceNetworks());
   }
 
   /** Returns a measure of all work so far. */
@@ -223,6 +204,40 @@ public final class Translation {
         .forEach(change -> action.accept(change.getKey(), change.getValue().map(type::cast)));
   }
 
+  /** Returns the pods of these namespaces. */
+  private Set<ObjectId> setNamespaces(Set<String> names) {
+    var affected = new LinkedHashSet<ObjectId>();
+    for (var name : names) {
+      var namespace = tenants.labelled(name);
+      inventory.setNamespace(name, namespace);
+      fixedNetworks.set(new ObjectId(ObjectKind.NAMESPACE, "", name), namespace);
+      topics.claims().networksChanged(name);
+      affected.addAll(inventory.podsIn(name));
+    }
+    if (!names.isEmpty()) {
+      services.namespacesChanged(names::contains);
+    }
+    tenantPolicies.namespacesChanged(names);
+    return affected;
+  }
+
+  private void setDefinition(ObjectId id, Optional<AttachmentDefinition> definition) {
+    tenants.setDefinition(id, definition);
+    outdated.addAll(pods.setDefinition(id, definition));
+  }
+
+  private void setPod(ObjectId id, Optional<Pod> pod, Set<ObjectId> regrouped) {
+    var old = inventory.setPod(id, pod);
+    if (!old.equals(pod)) {
+      regrouped.add(id);
+      topics.claims().podChanged(id, pod);
+      for (var side : List.of(old, pod)) {
+        side.filter(one -> one.machine().isPresent())
+            .ifPresent(vm -> scopes.notesChanged(Scope.node(vm.node())));
+      }
+    }
+  }
+
   private void setNode(ObjectId id, Optional<Node> node, Snapshot snapshot) {
     var name = id.name();
     var before = nodes.networks(name);
@@ -231,10 +246,10 @@ public final class Translation {
       return;
     }
     var networks = nodes.networks(name);
-    if (!networks.equals(before)) {
+    if (!networks.equals(before) || old.isEmpty() || node.isEmpty()) {
       leases.setNetworks(name, networks, snapshot);
       outdated.addAll(inventory.podsOn(name));
-      notes.replace(
+      scopes.notes.replace(
           id, networks.isEmpty() ? List.of() : List.of(Notes.podNetworks(name, networks)));
     }
     if (!networks.equals(before)
@@ -246,21 +261,23 @@ public final class Translation {
     if (announced.dependOn(old, node)) {
       services.exposedChanged();
     }
+    wayOut.clusterChanged();
     keys.nodeChanged(name);
     duties.nodeChanged(name);
     outdatedAddresses = true;
-    outdatedNotes.add(Scope.node(name));
+    scopes.notesChanged(Scope.node(name));
     for (var one : Stream.concat(old.stream(), node.stream()).toList()) {
       nodeSets.changed(one);
-      outdatedBalancers.add(Scope.zone(one.zone()));
+      scopes.balancersChanged(Scope.zone(one.zone()));
     }
   }
 
   private void setServiceCidr(ObjectId id, Optional<ServiceCidr> cidr) {
     fixedNetworks.clusterChanged();
+    wayOut.clusterChanged();
     serviceCidrs.remove(id.name());
     cidr.ifPresent(one -> serviceCidrs.put(id.name(), one));
-    outdatedNotes.add(Scope.CLUSTER);
+    scopes.notesChanged(Scope.CLUSTER);
   }
 
   private void settle(Snapshot snapshot) {
@@ -276,21 +293,20 @@ public final class Translation {
     if (fixedNetworks.settle(serviceNetworks())) {
       changedPods.addAll(fixed.pods());
       external.fixedNetworksChanged();
+      wayOut.clusterChanged();
       services.nodesChanged();
     }
-    fixed.update(changedPods, snapshot);
-    leases.update(changedPods, snapshot);
-    changedPods.forEach(id -> pods.build(id, snapshot));
+    settlePods(changedPods, snapshot);
     if (outdatedRouter && announced.follow(snapshot)) {
       services.exposedChanged();
-      nodes.names().forEach(name -> outdatedNotes.add(Scope.node(name)));
+      nodes.names().forEach(name -> scopes.notesChanged(Scope.node(name)));
     }
     external.settle(changedPods, serviceNetworks(), services, snapshot);
     services.settle();
     nodeSets.settle();
     keys.settle(snapshot);
     duties.settle(snapshot);
-    settleScopes();
+    scopes.settle(topics, announced, tenantRows, serviceNetworks());
     if (outdatedAddresses) {
       rows.replace(ClusterRows.nodeAddresses(nodes.all()));
     }
@@ -303,27 +319,21 @@ public final class Translation {
 
   private List<Cidr> serviceNetworks() {
     var ofObjects = serviceCidrs.values().stream().flatMap(one -> one.networks().stream());
-    return Stream.concat(settings.serviceNetworks.stream(), ofObjects).toList();
+    return Stream.concat(settings.serviceNetworks().stream(), ofObjects).toList();
   }
 
-  private void settleScopes() {
-    for (var scope : Sets.union(outdatedBalancers, outdatedNotes)) {
-      var balancers = attachments.of(scope).keySet();
-      if (scope.level() == Scope.Level.NODE) {
-        var part = nodes.part(scope.name(), balancers, notes.of(scope));
-        announced.addNetworks(scope.name(), part);
-        rows.replace(part);
-      } else if (outdatedBalancers.contains(scope)) {
-        boolean exists = scope.equals(Scope.CLUSTER) || nodes.zones().contains(scope.name());
-        rows.replace(ClusterRows.groupPart(scope, Optional.of(balancers).filter(all -> exists)));
-      }
+  private void settlePods(Set<ObjectId> changed, Snapshot snapshot) {
+    var changedClaims = topics.claims().takeOutdated();
+    var networks = topics.tenantLeases().update(changed, changedClaims, snapshot);
+    fixed.update(changed, snapshot);
+    leases.update(changed, snapshot);
+    pods.update(changed, changedClaims, snapshot);
+    changed.forEach(services::podChanged);
+    boolean all = tenantRows.settle(serviceNetworks());
+    if (all || !networks.isEmpty()) {
+      TenantServices.SHARED.forEach(services::changed);
+      services.namespacesChanged(
+          name -> tenants.primary(name).filter(one -> all || networks.contains(one)).isPresent());
     }
-    if (outdatedNotes.contains(Scope.CLUSTER)) {
-      var networks = new TreeSet<String>();
-      serviceNetworks().forEach(network -> networks.add(network.toString()));
-      rows.replace(ClusterRows.nodeGroup(notes.of(Scope.CLUSTER), networks));
-    }
-    outdatedBalancers.clear();
-    outdatedNotes.clear();
   }
 }

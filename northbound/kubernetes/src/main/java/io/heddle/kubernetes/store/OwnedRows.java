@@ -10,7 +10,9 @@ import io.heddle.model.schema.Schema;
 import io.heddle.v1.Acl;
 import io.heddle.v1.AddressSet;
 import io.heddle.v1.BgpRoute;
+import io.heddle.v1.DhcpOptions;
 import io.heddle.v1.DomainSet;
+import io.heddle.v1.GatewayChassis;
 import io.heddle.v1.LoadBalancer;
 import io.heddle.v1.LoadBalancerGroup;
 import io.heddle.v1.LogicalRouter;
@@ -18,6 +20,7 @@ import io.heddle.v1.LogicalRouterPolicy;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
+import io.heddle.v1.Nat;
 import io.heddle.v1.PortGroup;
 import io.heddle.v1.Qos;
 import io.heddle.v1.StaticRoute;
@@ -43,6 +46,9 @@ public final class OwnedRows {
               LoadBalancerGroup.class,
               LogicalSwitch.class,
               LogicalRouterPort.class,
+              GatewayChassis.class,
+              Nat.class,
+              DhcpOptions.class,
               StaticRoute.class,
               BgpRoute.class,
               AddressSet.class,

@@ -1,0 +1,141 @@
+package io.heddle.kubernetes.tenant;
+
+import io.heddle.kubernetes.cluster.Attachment;
+import io.heddle.kubernetes.cluster.Names;
+import io.heddle.kubernetes.cluster.Notes;
+import io.heddle.kubernetes.cluster.Ports;
+import io.heddle.kubernetes.object.AddressWish;
+import io.heddle.kubernetes.object.ObjectId;
+import io.heddle.kubernetes.object.Pod;
+import io.heddle.kubernetes.object.TenantNetwork;
+import io.heddle.kubernetes.store.Part;
+import io.heddle.kubernetes.vm.GuestRows;
+import io.heddle.model.analysis.KubernetesMarks;
+import io.heddle.model.net.Address;
+import io.heddle.model.net.PortAddresses;
+import io.heddle.model.net.Quoted;
+import io.heddle.model.state.Snapshot;
+import io.heddle.v1.LogicalSwitchPort;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+/** One interface of a pod in a tenant network: its request, and what it has got. */
+public final class Seat {
+  /** The interface in a primary network. ovn-kubernetes has the same name. */
+  public static final String PRIMARY = "ovn-udn1";
+
+  private static final int ETHERNET_MTU = 1500;
+
+  final ObjectId id;
+  final Pod pod;
+  final Tenant tenant;
+  final String interfaceName;
+  final AddressWish wish;
+  final UUID uuid;
+
+  /** The addresses of its stored port. */
+  final Optional<PortAddresses.Known> stored;
+
+  Optional<TenantAddresses.Lease> lease = Optional.empty();
+
+  /** Whether the lease is that of its claim. */
+  boolean borrowed;
+
+  Optional<Address> mac = Optional.empty();
+  Optional<String> fault = Optional.empty();
+
+  Seat(
+      ObjectId id,
+      Pod pod,
+      Tenant tenant,
+      String interfaceName,
+      AddressWish wish,
+      Snapshot snapshot) {
+    this.id = id;
+    this.pod = pod;
+    this.tenant = tenant;
+    this.interfaceName = interfaceName;
+    this.wish = wish;
+    this.uuid = Names.uuid(Names.podPortUuid(id, pod) + " " + interfaceName + " " + tenant.name());
+    this.stored =
+        snapshot
+            .get(LogicalSwitchPort.class, uuid)
+            .flatMap(port -> PortAddresses.known(port).findFirst());
+  }
+
+  public UUID uuid() {
+    return uuid;
+  }
+
+  public String network() {
+    return tenant.name();
+  }
+
+  public List<Address> ips() {
+    return lease.filter(any -> fault.isEmpty()).map(TenantAddresses.Lease::ips).orElse(List.of());
+  }
+
+  /** Returns the port without its groups, or else adds a fault. */
+  public Optional<LogicalSwitchPort.Builder> port(List<Address> dnsServers, Part part) {
+    if (fault.isPresent()) {
+      part.faults().add("interface " + Quoted.of(interfaceName) + " " + fault.get());
+      return Optional.empty();
+    }
+    var name = tenant.spec.primary() ? Names.podPort(id) : Names.podPort(id, interfaceName);
+    var port =
+        Ports.of(
+                name, id, pod, Tenant.logicalSwitch(tenant.id, lease.orElseThrow().segment().index))
+            .putExternalIds(KubernetesMarks.NETWORK, tenant.name());
+    var attachment = attachment();
+    attachment.configure(port);
+    Notes.extendPod(port, "topology", tenant.spec.topology().name().toLowerCase(Locale.ROOT));
+    pod.machine()
+        .ifPresent(machine -> GuestRows.lease(port, machine, attachment, dnsServers, part));
+    return Optional.of(port);
+  }
+
+  Attachment attachment() {
+    var spec = tenant.spec;
+    var segment = lease.orElseThrow().segment();
+    return new Attachment(
+        mac.orElseThrow().toString(),
+        ips(),
+        segment.subnets,
+        segment.gateways,
+        spec.hasRouter() && !spec.primary() ? spec.networks() : List.of(),
+        spec.mtu() == 0 && spec.topology() == TenantNetwork.Topology.LOCALNET
+            ? ETHERNET_MTU
+            : spec.mtu());
+  }
+
+  /** The addresses that the running pod has. Its annotation outlasts the loss of the store. */
+  List<Address> former() {
+    return stored.map(PortAddresses.Known::ips).orElseGet(() -> pod.recorded(interfaceName));
+  }
+
+  /** Seats with lower ranks choose first. */
+  int rank() {
+    if (stored.isPresent()) {
+      return 0;
+    } else if (!former().isEmpty()) {
+      return 1;
+    }
+    return wish.ips().isEmpty() && wish.mac().isEmpty() ? 3 : 2;
+  }
+
+  /**
+   * An IP address keeps its MAC address from one pod to the next if it can, so no cached entry is
+   * wrong.
+   */
+  List<Address> macs() {
+    var own =
+        Stream.of(
+            stored.filter(old -> old.ips().equals(ips())).map(old -> Address.mac(old.mac())),
+            ips().stream().findFirst().map(Names::fixedMac),
+            Optional.of(Names.hashedMac(uuid + tenant.spec.uid())));
+    return wish.mac().map(List::of).orElseGet(() -> own.flatMap(Optional::stream).toList());
+  }
+}

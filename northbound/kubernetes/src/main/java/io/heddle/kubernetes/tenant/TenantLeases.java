@@ -1,0 +1,283 @@
+package io.heddle.kubernetes.tenant;
+
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.ImmutableMap;
+import com.google.common.collect.SetMultimap;
+import com.google.common.collect.Sets;
+import com.google.gson.Gson;
+import io.heddle.kubernetes.cluster.Claims;
+import io.heddle.kubernetes.cluster.Inventory;
+import io.heddle.kubernetes.object.AddressClaim;
+import io.heddle.kubernetes.object.NetworkSelection;
+import io.heddle.kubernetes.object.ObjectId;
+import io.heddle.kubernetes.object.ObjectKind;
+import io.heddle.kubernetes.object.Pod;
+import io.heddle.kubernetes.store.DesiredRows;
+import io.heddle.kubernetes.store.Part;
+import io.heddle.kubernetes.store.Patch;
+import io.heddle.model.net.Address;
+import io.heddle.model.state.Snapshot;
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Gives pods and claims their addresses in tenant networks. */
+public final class TenantLeases {
+  private record Kept(Tenant tenant, TenantAddresses.Lease lease) {}
+
+  private static final Gson JSON = new Gson();
+
+  private final DesiredRows rows;
+  private final Inventory inventory;
+  private final Tenants tenants;
+  private final TenantRows networks;
+  private final Claims claims;
+  private final Map<ObjectId, Map<String, Seat>> seats = new HashMap<>();
+
+  /** The addresses of claims, and the interfaces that use them. */
+  private final Map<ObjectId, Kept> kept = new HashMap<>();
+
+  private final Map<ObjectId, Seat> users = new HashMap<>();
+
+  /** The pods and claims that need another one to give way. */
+  private final SetMultimap<Tenant, ObjectId> waiting = HashMultimap.create();
+
+  /** The networks of this update, and whether they had VMs before it. */
+  private final Map<Tenant, Boolean> touched = new HashMap<>();
+
+  public TenantLeases(
+      DesiredRows rows, Inventory inventory, Tenants tenants, TenantRows networks, Claims claims) {
+    this.rows = rows;
+    this.inventory = inventory;
+    this.tenants = tenants;
+    this.networks = networks;
+    this.claims = claims;
+  }
+
+  public Optional<Seat> seat(ObjectId pod, String interfaceName) {
+    return Optional.ofNullable(seats.getOrDefault(pod, Map.of()).get(interfaceName));
+  }
+
+  /**
+   * Takes back the addresses of changed pods and claims, and gives them out again, to their former
+   * holders first.
+   *
+   * @param pods gets the others added that depend on them
+   * @return the networks that have got their first VM, or lost their last one
+   */
+  public Set<Tenant> update(Set<ObjectId> pods, Set<ObjectId> changedClaims, Snapshot snapshot) {
+    var all = new LinkedHashSet<ObjectId>();
+    var open = new ArrayDeque<>(Sets.union(pods, changedClaims));
+    for (var id = open.poll(); id != null; id = open.poll()) {
+      if (all.add(id)) {
+        release(id, open);
+      }
+    }
+    pods.addAll(Sets.filter(all, id -> id.kind() == ObjectKind.POD));
+    var asking =
+        pods.stream()
+            .flatMap(id -> request(id, snapshot))
+            .sorted(Comparator.comparingInt(Seat::rank))
+            .collect(
+                Collectors.partitioningBy(
+                    seat -> seat.stored.isPresent() && claimed(seat).isEmpty()));
+    asking.get(true).forEach(this::serve);
+    Sets.difference(all, pods).forEach(this::keep);
+    asking.get(false).forEach(this::serve);
+    var changed =
+        Set.copyOf(
+            Sets.filter(touched.keySet(), tenant -> touched.get(tenant) != tenant.hasMachines()));
+    touched.keySet().stream()
+        .filter(tenant -> tenant.addresses.settle() || changed.contains(tenant))
+        .forEach(networks::changed);
+    touched.clear();
+    return changed;
+  }
+
+  /** Has a pod's addresses written into its annotation and its claims. */
+  public void record(ObjectId id, Pod pod, Part part) {
+    var all = new TreeMap<String, Object>();
+    for (var seat : seats.getOrDefault(id, Map.of()).values()) {
+      if (seat.fault.isEmpty()) {
+        var attachment = seat.attachment();
+        all.put(
+            seat.interfaceName,
+            ImmutableMap.of(
+                "network", seat.network(), "mac", attachment.mac(), "ips", attachment.addresses()));
+        claims.fill(seat.wish, attachment.addresses(), part);
+      }
+    }
+    if (!all.isEmpty() && !pod.annotation(Pod.INTERFACES).equals(Optional.of(JSON.toJson(all)))) {
+      var subject = part.subject().orElseThrow();
+      var metadata =
+          Map.of("uid", subject.uid(), "annotations", Map.of(Pod.INTERFACES, JSON.toJson(all)));
+      // By the status, Heddle needs no right to change the containers of pods.
+      part.patches()
+          .add(
+              new Patch(
+                  subject,
+                  "its addresses",
+                  Patch.Verb.STATUS,
+                  subject.id(),
+                  Map.of("metadata", metadata)));
+    }
+  }
+
+  private void release(ObjectId id, Collection<ObjectId> affected) {
+    affected.addAll(claims.pods(id));
+    var ofClaim = kept.remove(id);
+    if (ofClaim != null) {
+      addresses(ofClaim.tenant).release(ofClaim.lease);
+      affected.addAll(waiting.removeAll(ofClaim.tenant));
+    }
+    for (var seat : Objects.requireNonNullElse(seats.remove(id), Map.<String, Seat>of()).values()) {
+      var addresses = addresses(seat.tenant);
+      seat.lease.filter(any -> !seat.borrowed).ifPresent(addresses::release);
+      seat.mac.ifPresent(addresses::releaseMac);
+      seat.wish.claim().ifPresent(claim -> users.remove(claim, seat));
+      seat.tenant.machines.remove(seat.uuid);
+      affected.addAll(waiting.removeAll(seat.tenant));
+    }
+  }
+
+  private Stream<Seat> request(ObjectId id, Snapshot snapshot) {
+    var namespace = id.namespace();
+    var found =
+        inventory
+            .pod(id)
+            .filter(one -> one.launcher().isEmpty() && !tenants.of(namespace).isEmpty());
+    if (found.isEmpty()) {
+      return Stream.empty();
+    }
+    var pod = found.get();
+    var own = new LinkedHashMap<String, Seat>();
+    tenants
+        .primary(namespace)
+        .ifPresent(
+            tenant ->
+                own.put(
+                    Seat.PRIMARY,
+                    new Seat(id, pod, tenant, Seat.PRIMARY, pod.wish(namespace), snapshot)));
+    for (var further : pod.furtherInterfaces(namespace)) {
+      var name = further.interfaceName();
+      tenants
+          .secondary(further.definition(), namespace)
+          .filter(any -> own.size() <= NetworkSelection.PER_POD && !name.equals(Seat.PRIMARY))
+          .ifPresent(
+              tenant ->
+                  own.putIfAbsent(name, new Seat(id, pod, tenant, name, further.wish(), snapshot)));
+    }
+    seats.put(id, own);
+    return own.values().stream();
+  }
+
+  private void keep(ObjectId id) {
+    var claim = claims.get(id).filter(one -> !one.addresses().isEmpty());
+    var part = Part.about(id, claim.map(AddressClaim::uid).orElse(""), "addresses of " + id);
+    var tenant =
+        tenants.of(id.namespace()).stream()
+            .filter(one -> claim.filter(one::serves).isPresent())
+            .findFirst();
+    if (tenant.isPresent()) {
+      addresses(tenant.get())
+          .take(claim.get().addresses(), "")
+          .ifPresent(lease -> kept.put(id, new Kept(tenant.get(), lease)));
+      if (!kept.containsKey(id)) {
+        part.faults().add("it " + unavailable(claim.get().addresses(), tenant.get()));
+        waiting.put(tenant.get(), id);
+      }
+    }
+    rows.replace(part);
+  }
+
+  private void serve(Seat seat) {
+    var addresses = addresses(seat.tenant);
+    seat.fault =
+        seat.wish
+            .fault()
+            .or(() -> seat.wish.claim().flatMap(claim -> useClaim(seat, claim)))
+            .or(() -> lease(seat));
+    if (seat.fault.isEmpty()) {
+      seat.mac =
+          seat.macs().stream()
+              .filter(mac -> addresses.takeMac(mac, seat.lease.orElseThrow().segment()))
+              .findFirst();
+      seat.fault =
+          seat.mac.isEmpty()
+              ? Optional.of(unavailable(seat.macs(), seat.tenant))
+              : Optional.empty();
+    }
+    if (seat.fault.isPresent()) {
+      waiting.put(seat.tenant, seat.id);
+    } else if (seat.pod.machine().isPresent()) {
+      seat.tenant.machines.add(seat.uuid);
+    }
+  }
+
+  /** Returns the fault, if any. A running pod outlasts its claim. */
+  private Optional<String> useClaim(Seat seat, ObjectId id) {
+    var claim = claims.get(id);
+    if (claim.isEmpty()) {
+      return Optional.of("waits for " + id).filter(any -> seat.former().isEmpty());
+    } else if (!seat.tenant.serves(claim.get())) {
+      return Optional.of("needs spec.network " + seat.tenant.configuration() + " in " + id);
+    }
+    return Optional.ofNullable(users.putIfAbsent(id, seat))
+        .map(other -> "waits for " + id + ", which " + other.id.path() + " uses");
+  }
+
+  /** Returns the fault, if any. */
+  private Optional<String> lease(Seat seat) {
+    var wished = seat.wish.ips();
+    seat.borrowed = !claimed(seat).isEmpty();
+    if (seat.borrowed) {
+      if (!claimed(seat).containsAll(wished)) {
+        return Optional.of(
+            "asks for other ips than its claim has; remove them, or delete the claim");
+      }
+      wished = claimed(seat);
+      seat.lease =
+          seat.wish
+              .claim()
+              .map(kept::get)
+              .filter(one -> one.tenant.equals(seat.tenant))
+              .map(Kept::lease);
+    } else {
+      var addresses = seat.tenant.addresses;
+      seat.lease =
+          Optional.of(seat.former())
+              .filter(former -> former.containsAll(seat.wish.ips()))
+              .flatMap(former -> addresses.take(former, seat.pod.node()))
+              .or(() -> addresses.take(seat.wish.ips(), seat.pod.node()));
+    }
+    return seat.lease.isPresent()
+        ? Optional.empty()
+        : Optional.of(unavailable(wished, seat.tenant));
+  }
+
+  private List<Address> claimed(Seat seat) {
+    return seat.wish.claim().flatMap(claims::get).map(AddressClaim::addresses).orElse(List.of());
+  }
+
+  private TenantAddresses addresses(Tenant tenant) {
+    touched.putIfAbsent(tenant, tenant.hasMachines());
+    return tenant.addresses;
+  }
+
+  private static String unavailable(List<Address> wished, Tenant tenant) {
+    return wished.isEmpty()
+        ? "finds no free address in " + tenant.id
+        : "cannot have " + wished + ": that is in use, or no address for pods of " + tenant.id;
+  }
+}

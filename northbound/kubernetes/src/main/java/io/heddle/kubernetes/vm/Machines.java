@@ -1,0 +1,186 @@
+package io.heddle.kubernetes.vm;
+
+import com.google.common.base.Splitter;
+import com.google.common.collect.HashBasedTable;
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Streams;
+import com.google.common.collect.Table;
+import io.heddle.kubernetes.cluster.Names;
+import io.heddle.kubernetes.cluster.NodeRows;
+import io.heddle.kubernetes.object.Cidr;
+import io.heddle.kubernetes.object.ClusterObject;
+import io.heddle.kubernetes.object.Launcher;
+import io.heddle.kubernetes.object.Machine;
+import io.heddle.kubernetes.object.Node;
+import io.heddle.kubernetes.object.ObjectId;
+import io.heddle.kubernetes.object.ObjectKind;
+import io.heddle.kubernetes.object.Pod;
+import io.heddle.model.analysis.KubernetesMarks;
+import io.heddle.model.schema.FormatVersion;
+import io.heddle.model.state.Snapshot;
+import io.heddle.v1.LogicalSwitchPort;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Adds one pod for each KubeVirt VM, which outlasts the VM's real pods. So all other topics treat a
+ * VM as a pod.
+ *
+ * <p>In the pod network, a VM stays in the switch of its first node, its home. That keeps its
+ * gateway. A deleted home is replaced by a {@link Node#former} node.
+ */
+public final class Machines {
+  /** The key in the external_ids of a VM's port for the networks of its home. */
+  public static final String HOME = "k8s.heddle.io/home";
+
+  /** The same for {@link Machine#exit}. */
+  public static final String EXIT = "k8s.heddle.io/exit";
+
+  private static final Comparator<Launcher> AGE =
+      Comparator.comparing(Launcher::created).thenComparing(Launcher::target);
+
+  /** The pods of each VM. */
+  private final Table<ObjectId, ObjectId, Pod> pods = HashBasedTable.create();
+
+  private final Map<ObjectId, ObjectId> machineOfPod = new HashMap<>();
+  private final Map<String, Node> nodes = new HashMap<>();
+  private final Map<Cidr, String> homes = new HashMap<>();
+
+  /** The networks of the VMs with a deleted home. */
+  private final Map<ObjectId, List<Cidr>> homeless = new HashMap<>();
+
+  /** Returns the changes with those of VMs and former nodes. */
+  public Map<ObjectId, Optional<ClusterObject>> filter(
+      Map<ObjectId, Optional<ClusterObject>> changes, Snapshot snapshot) {
+    var outdated = new HashSet<ObjectId>();
+    var all = new LinkedHashMap<>(changes);
+    changes.forEach(
+        (id, object) -> {
+          if (id.kind() == ObjectKind.POD) {
+            var pod = object.map(one -> admit(id, (Pod) one, snapshot));
+            setPod(id, pod, outdated);
+            all.put(id, pod.map(ClusterObject.class::cast));
+          } else if (id.kind() == ObjectKind.NODE
+              && setNode(id.name(), object.map(Node.class::cast))) {
+            outdated.addAll(pods.rowKeySet());
+          }
+        });
+    homeless.values().forEach(networks -> all.put(former(networks), Optional.empty()));
+    for (var id : outdated) {
+      homeless.remove(id);
+      all.put(id, pods.containsRow(id) ? Optional.of(machine(id, snapshot)) : Optional.empty());
+    }
+    homeless
+        .values()
+        .forEach(networks -> all.put(former(networks), Optional.of(Node.former(networks))));
+    return all;
+  }
+
+  /** A pod that an older version has connected keeps its own ports. */
+  private static Pod admit(ObjectId id, Pod pod, Snapshot snapshot) {
+    boolean ordinary =
+        pod.launcher().isPresent()
+            && (FormatVersion.of(snapshot) < FormatVersion.KUBERNETES_TENANTS
+                || snapshot
+                    .get(LogicalSwitchPort.class, Names.podPortUuid(id, pod))
+                    .filter(port -> !port.containsExternalIds(KubernetesMarks.VM))
+                    .isPresent());
+    return ordinary ? pod.withoutLauncher() : pod;
+  }
+
+  private void setPod(ObjectId id, Optional<Pod> pod, Set<ObjectId> outdated) {
+    var old = machineOfPod.remove(id);
+    if (old != null) {
+      pods.remove(old, id);
+      outdated.add(old);
+    }
+    pod.flatMap(Pod::launcher)
+        .map(launcher -> launcher.machine(id.namespace()))
+        .ifPresent(
+            machine -> {
+              machineOfPod.put(id, machine);
+              pods.put(machine, id, pod.get());
+              outdated.add(machine);
+            });
+  }
+
+  private boolean setNode(String name, Optional<Node> node) {
+    var old = Optional.ofNullable(nodes.remove(name));
+    old.ifPresent(one -> one.networks().forEach(network -> homes.remove(network, name)));
+    if (node.isPresent()) {
+      nodes.put(name, node.get());
+      node.get().networks().forEach(network -> homes.put(network, name));
+    }
+    return !old.equals(node);
+  }
+
+  private Pod machine(ObjectId id, Snapshot snapshot) {
+    var own = pods.row(id);
+    var order =
+        own.keySet().stream()
+            .sorted(
+                Comparator.comparing((ObjectId one) -> launcher(own.get(one)), AGE)
+                    .thenComparing(ObjectId::name))
+            .toList();
+    var running =
+        Streams.findLast(order.stream().filter(one -> launcher(own.get(one)).runs()))
+            .orElse(order.get(0));
+    var pod = own.get(running);
+    var newest = own.get(Iterables.getLast(order));
+    var marks =
+        snapshot
+            .byName(LogicalSwitchPort.class, Names.podPort(id))
+            .map(LogicalSwitchPort::getExternalIdsMap)
+            .orElse(Map.of());
+    // The exit has the translations of open connections, so it stays while it can.
+    var exit = Optional.ofNullable(marks.get(EXIT)).filter(this::stays).orElse(pod.node());
+    var place =
+        new Machine(
+            running,
+            launcher(pod),
+            Stream.of(pod.node(), newest.node()).distinct().toList(),
+            order.size() > 1,
+            exit);
+    return pod.asMachine(
+        place,
+        launcher(pod).bridged() ? home(id, pod, marks.getOrDefault(HOME, "")) : pod.node(),
+        newest);
+  }
+
+  private String home(ObjectId id, Pod pod, String stored) {
+    var networks =
+        Splitter.on(' ').splitToStream(stored).flatMap(text -> Cidr.parse(text).stream()).toList();
+    if (networks.isEmpty()) {
+      return homes.keySet().stream()
+          .filter(network -> pod.addresses().stream().anyMatch(network::contains))
+          .map(homes::get)
+          .findFirst()
+          .orElse(pod.node());
+    }
+    var home = networks.stream().filter(homes::containsKey).map(homes::get).findFirst();
+    if (home.isEmpty()) {
+      homeless.put(id, networks);
+    }
+    return home.orElse(former(networks).name());
+  }
+
+  private boolean stays(String name) {
+    var node = nodes.get(name);
+    return node != null && node.ready() && !node.leaving() && !node.cordoned();
+  }
+
+  private static Launcher launcher(Pod pod) {
+    return pod.launcher().orElseThrow();
+  }
+
+  private static ObjectId former(List<Cidr> networks) {
+    return NodeRows.id("former:" + networks.get(0));
+  }
+}
