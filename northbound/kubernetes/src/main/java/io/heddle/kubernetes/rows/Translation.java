@@ -135,6 +135,7 @@ public final class Translation {
     external.changed(change);
     keys.changed(change);
     duties.changed(change);
+    machines.changed(change);
   }
 
   /**

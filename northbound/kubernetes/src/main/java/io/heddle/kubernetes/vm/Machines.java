@@ -17,6 +17,7 @@ import io.heddle.kubernetes.object.ObjectKind;
 import io.heddle.kubernetes.object.Pod;
 import io.heddle.model.analysis.KubernetesMarks;
 import io.heddle.model.schema.FormatVersion;
+import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.LogicalSwitchPort;
 import java.util.Comparator;
@@ -56,16 +57,32 @@ public final class Machines {
   /** The networks of the VMs with a deleted home. */
   private final Map<ObjectId, List<Cidr>> homeless = new HashMap<>();
 
+  private final Set<ObjectId> outdated = new HashSet<>();
+
+  /** Notes a change of the store, which has the home and the exit. */
+  public void changed(Change change) {
+    if (change.kind().type() == LogicalSwitchPort.class && !pods.isEmpty()) {
+      change
+          .sides()
+          .filter(row -> row.as(LogicalSwitchPort.class).containsExternalIds(HOME))
+          .map(row -> row.name().split("/", 2))
+          .filter(path -> path.length == 2)
+          .map(path -> new ObjectId(ObjectKind.POD, path[0], path[1]))
+          .filter(pods::containsRow)
+          .forEach(outdated::add);
+    }
+  }
+
   /** Returns the changes with those of VMs and former nodes. */
   public Map<ObjectId, Optional<ClusterObject>> filter(
       Map<ObjectId, Optional<ClusterObject>> changes, Snapshot snapshot) {
-    var outdated = new HashSet<ObjectId>();
+
     var all = new LinkedHashMap<>(changes);
     changes.forEach(
         (id, object) -> {
           if (id.kind() == ObjectKind.POD) {
             var pod = object.map(one -> admit(id, (Pod) one, snapshot));
-            setPod(id, pod, outdated);
+            setPod(id, pod);
             all.put(id, pod.map(ClusterObject.class::cast));
           } else if (id.kind() == ObjectKind.NODE
               && setNode(id.name(), object.map(Node.class::cast))) {
@@ -80,6 +97,7 @@ public final class Machines {
     homeless
         .values()
         .forEach(networks -> all.put(former(networks), Optional.of(Node.former(networks))));
+    outdated.clear();
     return all;
   }
 
@@ -95,7 +113,7 @@ public final class Machines {
     return ordinary ? pod.withoutLauncher() : pod;
   }
 
-  private void setPod(ObjectId id, Optional<Pod> pod, Set<ObjectId> outdated) {
+  private void setPod(ObjectId id, Optional<Pod> pod) {
     var old = machineOfPod.remove(id);
     if (old != null) {
       pods.remove(old, id);
