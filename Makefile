@@ -24,7 +24,7 @@ demo-down: ## take the demo down
 kubernetes: ## a Kubernetes cluster in namespaces with Heddle as its network; ONCE=1 checks and removes it, ALL=1 checks more, KERNEL=1 emulates nodes
 	@it/setup kubernetes
 	$(if $(filter-out 0,$(KERNEL)),@it/setup image emulated)
-	$(if $(filter-out 0,$(ALL))$(findstring machines,$(CHECKS)),@LAB_DEBIAN=13 it/setup emulated)
+	$(if $(filter-out 0,$(ALL))$(findstring machines,$(CHECKS)),@it/setup emulated && LAB_DEBIAN=13 it/lab/emulated/prepare)
 	@it/kubernetes/tools
 	@$(if $(DISTRIBUTION),,it/tools/build)
 	@it/kubernetes/kubernetes $(if $(filter-out 0,$(ONCE) $(ALL)),--once $(CHECKS))

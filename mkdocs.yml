@@ -50,6 +50,8 @@ nav:
       - kubernetes-platforms.md
       - kubernetes-load-balancers.md
       - kubernetes-egress.md
+      - kubernetes-tenants.md
+      - kubevirt.md
       - pod-addresses.md
       - kubernetes-nodes.md
   - Other platforms:

@@ -10,6 +10,7 @@ from pathlib import Path
 
 HERE = Path(__file__).resolve().parent.parent
 STATE = Path(os.environ["STATE"])
+NAMESPACES = os.environ["NAMESPACES"]  # begins the paths of the machines' network namespaces
 PATIENCE = int(os.environ.get("PATIENCE") or 420)  # seconds; a busy machine needs minutes to start a controller
 ALL = os.environ.get("ALL", "") not in ("", "0")
 EMULATED = ("n1", "n2") if (STATE / "emulated").exists() else ()  # The control plane is then on n3.

@@ -11,30 +11,16 @@ from workloads import await_fault, own_pod, pods
 
 class Domains(unittest.TestCase):
     def test_only_answers_of_the_clusters_dns_open_addresses(self):
-        define_cluster_policies()
         client = own_pod(self, "by-name", "n2").await_running()
-        large, other = pods("b1 c1")
+        large, other = pods("b1 a1")
         many = [f"203.0.113.{number}" for number in range(1, 100)]
-        self.start_resolver(
-            {"a.b.example.org": OUT.addresses, "large.test": large.addresses + many, "example.org": other.addresses}
+        start_resolver(
+            self,
+            {"a.b.example.org": OUT.addresses, "large.test": large.addresses + many, "example.org": other.addresses},
         )
-        dns = [{protocol: {"destinationPort": {"number": 53}}} for protocol in PROTOCOLS]
-        anywhere = [{"networks": ["0.0.0.0/0", "::/0"]}]
-        rules = [
-            {"action": "Accept", "to": anywhere, "protocols": dns},
-            {"action": "Accept", "to": [{"domainNames": ["*.example.org", "large.test"]}]},
-            {"action": "Deny", "to": anywhere},
-        ]
-        subject = {"pods": {"namespaceSelector": {}, "podSelector": {"matchLabels": {"name": client.name}}}}
-        policy = {
-            "apiVersion": "policy.networking.k8s.io/v1alpha2",
-            "kind": "ClusterNetworkPolicy",
-            "metadata": {"name": "names"},
-            "spec": {"tier": "Admin", "priority": 1, "subject": subject, "egress": rules},
-        }
-        path, _ = create(self, CLUSTER_POLICIES, policy)
+        path = accept_only(self, client, ["*.example.org", "large.test"])
         await_fault("names", "there is no service kube-system/kube-dns")
-        trusted = self.start_service()
+        trusted = start_service(self)
 
         def trace():
             return heddlectl("trace", "red/by-name", "a.b.example.org", "tcp", "8080", check=False)
@@ -64,19 +50,41 @@ class Domains(unittest.TestCase):
         delete(path)
         expect(cases(other, other.name))
 
-    def start_resolver(self, names):
-        records = [f"{name}={','.join(addresses)}" for name, addresses in names.items()]
-        command = [HERE.parent / "lab/resolver", ",".join(OUT.addresses), "1", *records]
-        server = self.enterContext(subprocess.Popen(command, stdout=subprocess.PIPE))
-        self.addCleanup(server.kill)
-        self.assertEqual(b"ready\n", server.stdout.readline())
 
-    def start_service(self):
-        """Returns its cluster IPs."""
-        ports = [{"name": protocol, "protocol": protocol.upper(), "port": 53} for protocol in PROTOCOLS]
-        metadata = {"generateName": "kube-dns-", "labels": {"kubernetes.io/service-name": "kube-dns"}}
-        for kind, address in zip(("IPv4", "IPv6"), OUT.addresses):
-            body = {"metadata": metadata, "addressType": kind, "endpoints": [{"addresses": [address]}], "ports": ports}
-            create(self, "/apis/discovery.k8s.io/v1/namespaces/kube-system/endpointslices", body)
-        body = {"metadata": {"name": "kube-dns"}, "spec": {"ports": ports, "ipFamilyPolicy": "RequireDualStack"}}
-        return create(self, "/api/v1/namespaces/kube-system/services", body)[1]["spec"]["clusterIPs"]
+def accept_only(test, client, names, name="names"):
+    """Returns the path of a policy that admits only DNS and these names."""
+    define_cluster_policies()
+    dns = [{protocol: {"destinationPort": {"number": 53}}} for protocol in PROTOCOLS]
+    anywhere = [{"networks": ["0.0.0.0/0", "::/0"]}]
+    rules = [
+        {"action": "Accept", "to": anywhere, "protocols": dns},
+        {"action": "Accept", "to": [{"domainNames": names}]},
+        {"action": "Deny", "to": anywhere},
+    ]
+    subject = {"pods": {"namespaceSelector": {}, "podSelector": {"matchLabels": {"name": client.name}}}}
+    policy = {
+        "apiVersion": "policy.networking.k8s.io/v1alpha2",
+        "kind": "ClusterNetworkPolicy",
+        "metadata": {"name": name},
+        "spec": {"tier": "Admin", "priority": 1, "subject": subject, "egress": rules},
+    }
+    return create(test, CLUSTER_POLICIES, policy)[0]
+
+
+def start_resolver(test, names, listening=OUT.addresses, prefix=()):
+    records = [f"{name}={','.join(addresses)}" for name, addresses in names.items()]
+    command = [*prefix, HERE.parent / "lab/resolver", ",".join(listening), "1", *records]
+    server = test.enterContext(subprocess.Popen(command, stdout=subprocess.PIPE))
+    test.addCleanup(server.kill)
+    test.assertEqual(b"ready\n", server.stdout.readline())
+
+
+def start_service(test):
+    """Returns its cluster IPs."""
+    ports = [{"name": protocol, "protocol": protocol.upper(), "port": 53} for protocol in PROTOCOLS]
+    metadata = {"generateName": "kube-dns-", "labels": {"kubernetes.io/service-name": "kube-dns"}}
+    for kind, address in zip(("IPv4", "IPv6"), OUT.addresses):
+        body = {"metadata": metadata, "addressType": kind, "endpoints": [{"addresses": [address]}], "ports": ports}
+        create(test, "/apis/discovery.k8s.io/v1/namespaces/kube-system/endpointslices", body)
+    body = {"metadata": {"name": "kube-dns"}, "spec": {"ports": ports, "ipFamilyPolicy": "RequireDualStack"}}
+    return create(test, "/api/v1/namespaces/kube-system/services", body)[1]["spec"]["clusterIPs"]

@@ -1,6 +1,7 @@
-"""A guest in QEMU, in pods that have KubeVirt's marks. This module does KubeVirt's part, as for its binding l2bridge."""
+"""A guest in QEMU, in pods with KubeVirt's marks. This module does KubeVirt's part, as for its binding l2bridge."""
 
 import functools
+import ipaddress
 import itertools
 import json
 import socket
@@ -16,8 +17,10 @@ ip address flush dev {link}; sysctl -qw net.ipv6.conf.all.disable_ipv6=1; ip lin
 ip link add k6t up type bridge mcast_snooping 0; ip tuntap add tap0 mode tap
 ip link set tap0 master k6t up; ip link set {link} master k6t; bridge link set dev {link} learning off
 """
-_QEMU = """cd /run/cluster/probes; qemu-system-x86_64 -daemonize -pidfile {name}.pid -nodefaults -no-reboot -display none \\
--M pc,accel=tcg -cpu qemu64,+rdrand -m 192 -kernel ../guest/vmlinuz -initrd ../guest/initrd \\
+# Without KVM, QEMU 7.2 damages a migrating guest if the size of its memory is a multiple of 256 KiB.
+_QEMU = """cd /run/cluster/probes
+qemu-system-x86_64 -daemonize -pidfile {name}.pid -nodefaults -no-reboot -display none \\
+-M pc,accel=tcg -cpu qemu64,+rdrand -m 196616k -kernel ../guest/vmlinuz -initrd ../guest/initrd \\
 -append "console=ttyS0 loglevel=0 panic=-1 no_timer_check nosoftlockup tsc=reliable mitigations=off" \\
 -serial unix:{name}.console,server,nowait -qmp unix:{name}.qmp,server,nowait \\
 -netdev tap,id=n,ifname=tap0,script=no,downscript=no,vnet_hdr=off \\
@@ -58,7 +61,8 @@ class Guest(Peer):
     def start(self, node):
         self.pod = self._launch(node, {}, "")
         with _connect(f"{self.pod.name}.console") as console:
-            self.addresses = next(line for line in console if line.startswith("ready")).split()[1:]
+            leased = next(line for line in console if line.startswith("ready")).split()[1:]
+        self.addresses = [str(ipaddress.ip_address(text)) for text in leased]
         self._mark({"labels": {"kubevirt.io/nodeName": node}})
 
     def prepare(self, node):

@@ -15,7 +15,9 @@ def plugin(command, pod, config=CONFIG):
     found = get(pod.path)
     arguments = f"K8S_POD_NAMESPACE=red;K8S_POD_NAME={pod.name};K8S_POD_UID={found['metadata']['uid']}"
     variables = f"CNI_CONTAINERID={pod.name} CNI_NETNS=/proc/{pod.process()}/ns/net CNI_IFNAME=net1"
-    return on(pod.node, f"echo '{config}' | CNI_COMMAND={command} {variables} CNI_ARGS='{arguments}' /opt/cni/bin/heddle-cni")
+    return on(
+        pod.node, f"echo '{config}' | CNI_COMMAND={command} {variables} CNI_ARGS='{arguments}' /opt/cni/bin/heddle-cni"
+    )
 
 
 def define_kind(test):

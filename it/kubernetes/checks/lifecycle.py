@@ -1,13 +1,30 @@
 """The steps of docs/kubernetes-installation.md after the installation, in this order. Only with ALL=1."""
 
 import re
+import subprocess
 import unittest
 
-from cluster import HERE, STATE, SYSTEM, api, await_rollout, get, heddlectl, install, kubectl, on, run, until
+import domains
+import egress
+from cluster import (
+    HERE,
+    STATE,
+    SYSTEM,
+    api,
+    await_rollout,
+    get,
+    heddlectl,
+    install,
+    kubectl,
+    on,
+    run,
+    system_pod,
+    until,
+)
 from pods import all_paths
-from pools import LAN, resource
+from pools import LAN, await_holder, balancer, from_outside, resource
 from restarts import across_nodes
-from traffic import KINDS, Case, direct, expect, lossless
+from traffic import DROPPED, KINDS, OUT, Case, direct, expect, lossless
 from workloads import own_pod, pods, service
 
 THREE = ("controller.count=3", r"controller.nodeSelector.kubernetes\.io/os=linux", "controller.heap=400m")
@@ -80,8 +97,39 @@ class Lifecycle(unittest.TestCase):
         run(HERE / "cluster", "start", "n3")
         until("three members", lambda: live("n2") == 3, pause=3)
 
-    def test_5_removal(self):
-        for namespace in ("default", "red", "blue"):
+    def test_5_upgrade_of_three_controllers(self):
+        def upgrade(*values):
+            run(HERE / "helm", "upgrade", *(f"--set={value}" for value in THREE + values))
+            await_rollout()
+
+        a1, a2, b1, b2 = pods("a1 a2 b1 b2")
+        nodes = {"matchExpressions": [{"key": "kubernetes.io/hostname", "operator": "In", "values": ["n1", "n2"]}]}
+        egress.egress(self, egress.FIXED, nodeSelector=nodes)
+        resource(self, "AddressPool", "lan", addresses=LAN, nodeSelector=nodes)
+        pooled = balancer(self, "upgraded-pool", "a1", "Cluster")
+        await_holder("n2", egress.FIXED + pooled)
+        cases = egress.seen_as(a1, egress.FIXED) + direct(a1, a2) + from_outside(pooled, "a1")
+        domains.start_resolver(self, {"db.test": OUT.addresses})
+        server = domains.start_service(self)[0]
+        askers = []
+        for pod in (b1, b2):
+            domains.accept_only(self, pod, ["db.test"], name=pod.name)
+            expect([Case(pod, "tcp", a1.addresses[0], 8080, {DROPPED})])
+            enter = [HERE / "cluster", "exec", pod.node, "nsenter", "--net", "--target", pod.process()]
+            command = [*enter, "/usr/bin/python3", "-c", (HERE / "checks/queries.py").read_text(), server]
+            askers.append(self.enterContext(subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE)))
+        values = ("controller.heap=450m", "node.resources.requests.cpu=60m")
+        with lossless(cases):
+            upgrade(*values)
+        self.assertRegex(b"".join(asker.communicate()[0] for asker in askers), rb"^(0 of \d{3,} lost\n){2}$")
+        # The userspace datapath forgets its translations, so the pool's connections are left out.
+        with lossless([case for case in cases if case.protocol == "tcp" and case.client is a1]):
+            upgrade(*values, "openvswitch.resources.requests.cpu=150m")
+        self.assertNotIn("holding", kubectl("-n", "heddle-system", "logs", system_pod("node")["metadata"]["name"]))
+        expect(cases)
+
+    def test_6_removal(self):
+        for namespace in ("default", "red", "blue", "oak", "elm", "ash"):
             kubectl("-n", namespace, "delete", "pods", "--all", "--grace-period=1")
         kubectl("-n", "heddle-system", "set", "env", "ds/heddle-node", "-c", "node", "REMOVE=true")
         await_rollout()

@@ -46,7 +46,10 @@ class Machines(unittest.TestCase):
         used = service(self, "used", servers=back_ends, namespace=guest.namespace).addresses
         cases, closed = [], []
         for f in FAMILIES:
-            cases += [Case(client, "tcp", guest.addresses[f], 8080, {"guest"}), Case(client, "tcp", own[f], 80, {"guest"})]
+            cases += [
+                Case(client, "tcp", guest.addresses[f], 8080, {"guest"}),
+                Case(client, "tcp", own[f], 80, {"guest"}),
+            ]
             cases += [Case(guest, "tcp", server.addresses[f], 8080, {server.name}) for server in (other, OUT)]
             cases += [Case(guest, "tcp", used[f], 80, {pod.name for pod in back_ends}, any_of=True)] * 2
             closed += [Case(other, "tcp", guest.addresses[f], 8080, {DROPPED})]

@@ -27,7 +27,9 @@ def networks(namespace):
 
 
 def await_condition(path, status):
-    until(f"condition of {path}", lambda: get(path).get("status", {}).get("conditions", [{}])[0].get("status") == status)
+    until(
+        f"condition of {path}", lambda: get(path).get("status", {}).get("conditions", [{}])[0].get("status") == status
+    )
 
 
 def inside(pod):
@@ -70,7 +72,9 @@ class Primary(unittest.TestCase):
             web = service(self, "web", {"name": second.name}, namespace=first.namespace, type="NodePort")
             wanted += direct(first, inside(second)) + direct(second, inside(first))
             wanted += cases(first, web.addresses, 80, second.name) + cases(second, web.addresses, 80, second.name)
-            wanted += [Case(OUT, p, n.addresses[f], web.node_ports[p], {second.name}) for f, p in KINDS for n in (N1, N2)]
+            wanted += [
+                Case(OUT, p, n.addresses[f], web.node_ports[p], {second.name}) for f, p in KINDS for n in (N1, N2)
+            ]
             wanted += [Case(b1, "tcp", address, 8081, {second.name}) for address in second.addresses]
             wanted += cases(first, b1.addresses, 8080, DROPPED)
             for other in [b1] + [pod for pod, _ in self.tenants if pod != first]:
@@ -124,8 +128,8 @@ class Primary(unittest.TestCase):
 class Secondary(unittest.TestCase):
     def test_layer_3(self):
         pods("a1")
-        create(self, networks("red"), network("routed", "Layer3", role="Secondary", subnets=DIVIDED, mtu=1300))
-        expect(self.attach("routed"))
+        add_routed(self)
+        expect(attach(self, "routed"))
 
     def test_vlan(self):
         for node in ("n1", "n2"):
@@ -135,24 +139,31 @@ class Secondary(unittest.TestCase):
         body = network("wired", "Localnet", role="Secondary", subnets=SUBNETS, physicalNetworkName="lan", vlan=vlan)
         body.update(kind="ClusterUserDefinedNetwork", spec={"namespaceSelector": {}, "network": body["spec"]})
         path, _ = create(self, f"{API}/clusteruserdefinednetworks", body)
-        expect(self.attach("wired"))
+        expect(attach(self, "wired"))
         self.assertEqual(2, on("n1", "ovs-appctl fdb/show br-phys").count(" 30  0a:58:"))
         api("PATCH", path, {"spec": {"namespaceSelector": {"matchLabels": {"no": "namespace"}}}})
         until("end of the definition", lambda: not get(definition("wired")))
 
-    def attach(self, name):
-        """Does what Multus would do for two new pods, and returns their connections."""
-        define_kind(self)
-        config = until("definition", lambda: get(definition(name)))["spec"]["config"]
-        self.addCleanup(delete, definition(name))
-        annotations = {"k8s.v1.cni.cncf.io/networks": name}
-        client, server = (own_pod(self, f"{name}-{node}", node, annotations=annotations) for node in ("n1", "n2"))
-        ends = []
-        for pod in (client, server):
-            ends.append([ip["address"].split("/")[0] for ip in json.loads(plugin("ADD", pod.await_running(), config))["ips"]])
-            self.addCleanup(pod.remove)
-            self.addCleanup(plugin, "DEL", pod, config)
-        return [Case(client, "tcp", ends[1][family], 8080, {server.name}, ends[0][family]) for family in FAMILIES]
+
+def add_routed(test):
+    create(test, networks("red"), network("routed", "Layer3", role="Secondary", subnets=DIVIDED, mtu=1300))
+
+
+def attach(test, name):
+    """Does what Multus would do for two new pods, and returns their connections."""
+    define_kind(test)
+    config = until("definition", lambda: get(definition(name)))["spec"]["config"]
+    test.addCleanup(delete, definition(name))
+    annotations = {"k8s.v1.cni.cncf.io/networks": name}
+    client, server = (own_pod(test, f"{name}-{node}", node, annotations=annotations) for node in ("n1", "n2"))
+    ends = []
+    for pod in (client, server):
+        ends.append(
+            [ip["address"].split("/")[0] for ip in json.loads(plugin("ADD", pod.await_running(), config))["ips"]]
+        )
+        test.addCleanup(pod.remove)
+        test.addCleanup(plugin, "DEL", pod, config)
+    return [Case(client, "tcp", ends[1][family], 8080, {server.name}, ends[0][family]) for family in FAMILIES]
 
 
 def definition(name):

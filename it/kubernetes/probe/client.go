@@ -26,10 +26,10 @@ type order struct {
 	// "connect" only connects, "upload" and "download" move Size bytes, "stream" sends numbered requests until it is
 	// stopped, "insist" repeats its request until it is answered, as a client with the address SeenAs if that is set.
 	// The default is one request.
-	Action string
-	Size   int64
-	SeenAs string
-Interval float64 // seconds between the requests of a stream; optional
+	Action   string
+	Size     int64
+	SeenAs   string
+	Interval float64 // seconds between the requests of a stream; optional
 }
 
 type result struct {
@@ -39,7 +39,7 @@ type result struct {
 	Seconds  float64 `json:"seconds"`
 	Sent     int     `json:"sent"`
 	Answered int     `json:"answered"`
-Pause float64 `json:"pause"` // the longest time between two answers of a stream, in seconds
+	Pause    float64 `json:"pause"` // the longest time between two answers of a stream, in seconds
 }
 
 func (o order) carryOut(stop <-chan struct{}) (r result) {
@@ -139,7 +139,7 @@ func stream(connection net.Conn, input *bufio.Reader, r *result, stop <-chan str
 				return errors.New("answers are missing")
 			}
 			r.Server, r.Client, r.Answered = answer.Server, answer.Client, r.Answered+1
-r.Pause, last = max(r.Pause, time.Since(last).Seconds()), time.Now()
+			r.Pause, last = max(r.Pause, time.Since(last).Seconds()), time.Now()
 		case <-stop:
 			ticks, stop = nil, nil
 			_ = connection.SetDeadline(time.Now().Add(patience))

@@ -22,6 +22,10 @@ const (
 	// The same for a node that has not replied yet, because its tunnel may be new.
 	firstLosses = 15
 
+	// The rounds in which lost probes do not count after a node has announced a pause.
+	pauseRounds = 75
+	// The identifier and sequence number of the ping that announces it.
+	pauseToken   = 0x70617573
 	socketBuffer = 4 << 20 // bytes for the probes or replies of one round
 )
 
@@ -53,6 +57,7 @@ func (t target) after(replied bool) target {
 type prober struct {
 	router  netip.Addr
 	targets map[netip.Addr]target
+	paused  map[netip.Addr]int // the remaining rounds
 	socket  *pingSocket
 }
 
@@ -79,34 +84,58 @@ func (p *prober) round(plan Plan) (err error) {
 		return nil
 	}
 	if p.socket == nil {
-		if p.socket, err = openPings(plan.Router.Is6()); err != nil {
+		if p.socket, err = openPings(plan.Router.Is6(), rand.Uint32()); err != nil {
 			return fmt.Errorf("cannot open a socket for pings: %w", err)
 		}
 	}
-	replied := p.socket.replies()
+	replied, pausing := p.socket.receive()
+	paused := map[netip.Addr]int{}
 	router := p.targets[plan.Router].after(replied[plan.Router])
 	next := map[netip.Addr]target{plan.Router: router}
 	for node := range peers {
+		if paused[node] = p.paused[node] - 1; pausing[node] {
+			paused[node] = pauseRounds
+		}
 		switch {
 		case router.state == dead:
 			next[node] = target{}
-		case replied[plan.Router] || replied[node]:
+		case replied[plan.Router] && paused[node] <= 0 || replied[node]:
 			next[node] = p.targets[node].after(replied[node])
 		default:
 			next[node] = p.targets[node]
 		}
 	}
-	p.router, p.targets = plan.Router, next
+	p.router, p.targets, p.paused = plan.Router, next, paused
 	p.socket.send(slices.Collect(maps.Keys(next)))
 	return nil
+}
+
+// AnnouncePause asks the nodes that watch this one to leave it its addresses while its Open vSwitch restarts. A move would break
+// their connections.
+func AnnouncePause(plan Plan) error {
+	peers := slices.Collect(maps.Keys(plan.peers()))
+	if len(peers) == 0 {
+		return nil
+	}
+	socket, err := openPings(plan.Router.Is6(), pauseToken)
+	if err != nil {
+		return err
+	}
+	for range losses {
+		socket.send(peers)
+		time.Sleep(interval)
+	}
+	return unix.Close(socket.descriptor)
 }
 
 type pingSocket struct {
 	descriptor int
 	request    []byte
+	start      uint32 // of ICMP in a received packet
 }
 
-func openPings(ipv6 bool) (*pingSocket, error) {
+// openPings takes the identifier and the sequence number as one token.
+func openPings(ipv6 bool, token uint32) (*pingSocket, error) {
 	// Only sockets of IPv4 receive the IP header.
 	family, protocol, request, reply, start := unix.AF_INET, unix.IPPROTO_ICMP, byte(8), uint32(0), uint32(20)
 	if ipv6 {
@@ -116,16 +145,18 @@ func openPings(ipv6 bool) (*pingSocket, error) {
 	if err != nil {
 		return nil, err
 	}
-	token := rand.Uint32() // the identifier and the sequence number
-	s := &pingSocket{descriptor, binary.BigEndian.AppendUint32([]byte{request, 0, 0, 0}, token)}
+	s := &pingSocket{descriptor, binary.BigEndian.AppendUint32([]byte{request, 0, 0, 0}, token), start}
 	if !ipv6 { // Linux computes the checksum of ICMPv6.
 		sum := uint32(request)<<8 + token>>16 + token&0xffff
 		sum = sum>>16 + sum&0xffff
 		binary.BigEndian.PutUint16(s.request[2:], ^uint16(sum+sum>>16))
 	}
-	// Admits only replies with the token, so that other ICMP cannot fill the buffer.
+	// Admits only replies with the token and announcements, so that other ICMP cannot fill the buffer.
 	filter := []unix.SockFilter{
 		{Code: unix.BPF_LD | unix.BPF_B | unix.BPF_ABS, K: start},
+		{Code: unix.BPF_JMP | unix.BPF_JEQ, K: uint32(request), Jf: 2},
+		{Code: unix.BPF_LD | unix.BPF_W | unix.BPF_ABS, K: start + 4},
+		{Code: unix.BPF_JMP | unix.BPF_JEQ, K: pauseToken, Jt: 3, Jf: 4},
 		{Code: unix.BPF_JMP | unix.BPF_JEQ, K: reply, Jf: 3},
 		{Code: unix.BPF_LD | unix.BPF_W | unix.BPF_ABS, K: start + 4},
 		{Code: unix.BPF_JMP | unix.BPF_JEQ, K: token, Jf: 1},
@@ -158,17 +189,21 @@ func (s *pingSocket) send(targets []netip.Addr) {
 	}
 }
 
-func (s *pingSocket) replies() map[netip.Addr]bool {
-	senders := map[netip.Addr]bool{}
-	for {
-		_, from, _ := unix.Recvfrom(s.descriptor, make([]byte, 1), 0)
+func (s *pingSocket) receive() (replied, pausing map[netip.Addr]bool) {
+	replied, pausing = map[netip.Addr]bool{}, map[netip.Addr]bool{}
+	for packet := make([]byte, s.start+1); ; {
+		_, from, _ := unix.Recvfrom(s.descriptor, packet, 0)
+		senders := replied
+		if packet[s.start] == s.request[0] {
+			senders = pausing
+		}
 		switch from := from.(type) {
 		case *unix.SockaddrInet4:
 			senders[netip.AddrFrom4(from.Addr)] = true
 		case *unix.SockaddrInet6:
 			senders[netip.AddrFrom16(from.Addr)] = true
 		default:
-			return senders
+			return replied, pausing
 		}
 	}
 }

@@ -17,6 +17,8 @@ import (
 
 	"heddle.io/cni/internal/floating"
 	"heddle.io/cni/internal/linux"
+	"heddle.io/cni/internal/ovsdb"
+	"heddle.io/cni/internal/podport"
 )
 
 const (
@@ -91,6 +93,28 @@ func (n *notes) readPeer(text string) error {
 func (n notes) floatingPlan(uplink netip.Addr) floating.Plan {
 	own := n.networks[0]
 	return floating.Plan{Self: own.Address.Addr(), Router: own.Gateway, Uplink: uplink, Ring: n.peers, Addresses: n.floating}
+}
+
+// Pause is the command pause.
+func Pause(arguments []string) error {
+	o, err := parseOptions("pause", arguments)
+	if err != nil {
+		return err
+	}
+	db, err := ovsdb.Dial(o.socket)
+	if err != nil {
+		return err
+	}
+	defer db.Close()
+	found, err := db.Transact(ovsdb.Select("Interface", ovsdb.Equal("name", podport.NodeInterface), "name", "external_ids"))
+	if err != nil {
+		return err
+	}
+	n, err := parseNotes(nodeNotes(found[0]), nil)
+	if err != nil {
+		return nil // Such a node holds no address.
+	}
+	return floating.AnnouncePause(n.floatingPlan(netip.Addr{}))
 }
 
 // withMisses puts the silent nodes into ovn-cms-options.

@@ -8,7 +8,7 @@ properties:
     type: string
     maxLength: 16
     x-kubernetes-validations: [{rule: self == oldSelf, message: running pods cannot follow a change}]
-  {{- range list "layer2" "localnet" }}
+  {{- range list "layer2" "layer3" "localnet" }}
   {{ . }}:
     type: object
     x-kubernetes-preserve-unknown-fields: true

@@ -4,8 +4,13 @@ import static io.heddle.it.bench.BenchFigures.median;
 import static io.heddle.it.bench.BenchFigures.percentile;
 import static io.heddle.it.bench.BenchFigures.print;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.heddle.compiler.Network;
+import io.heddle.compiler.TestNetwork;
+import io.heddle.feature.Features;
+import io.heddle.kubernetes.Manifests;
 import io.heddle.kubernetes.Reconciler;
 import io.heddle.kubernetes.TestCluster;
 import io.heddle.kubernetes.object.ClusterObject;
@@ -14,18 +19,22 @@ import io.heddle.kubernetes.rows.Translation;
 import io.heddle.kubernetes.store.DesiredRows;
 import io.heddle.kubernetes.store.RowWriter;
 import io.heddle.model.schema.FormatVersion;
+import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Edit;
 import io.heddle.northbound.raft.RaftStore;
 import io.heddle.northbound.raft.settings.StoreSettings;
 import io.heddle.v1.ClusterVersion;
+import io.heddle.v1.PortBinding;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -59,6 +68,62 @@ class KubernetesBench {
       reconciler.update(Map.of()).join();
       addPods(reconciler);
     }
+  }
+
+  /** Each network has a namespace, a pod and a policy. Hosts are not included. */
+  @Test
+  void oneMoreTenantNetwork() throws Exception {
+    var times = new double[1_100];
+    var network = new Network(Features.ALL);
+    var commits = new ConcurrentLinkedQueue<Runnable>();
+    try (var store = RaftStore.open(StoreSettings.alone(folder));
+        var cluster = new TestCluster(store)) {
+      var version = ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build();
+      store.commit(Edit.observation(Edit.put(version))).get();
+      network.update(store.snapshot(), List.of());
+      var unused =
+          store.subscribe((after, changes) -> commits.add(() -> network.update(after, changes)));
+      cluster.apply(Manifests.twoNodes());
+      for (int n = 1; n <= 20; n++) {
+        store.commit(Edit.observation(TestNetwork.chassis("n" + n, n, "geneve"))).get();
+        cluster.apply(Manifests.node(n, ""));
+        plug(store, "k8s.node/n" + n, n, 1);
+      }
+      for (int i = 0; i < times.length; i++) {
+        var name = "t" + i;
+        int node = 1 + i % 20;
+        long start = System.nanoTime();
+        cluster.apply(
+            Manifests.tenant(name, "Layer2")
+                + Manifests.pod(name + "/a", "n" + node, "")
+                + Manifests.policy(
+                    name + "/own", "podSelector: {}, ingress: [{from: [{podSelector: {}}]}]"));
+        plug(store, name + "/a", node, 2 + i);
+        while (!commits.isEmpty()) {
+          commits.remove().run();
+        }
+        times[i] = seconds(start) * 1000;
+      }
+      assertEquals(List.of(), cluster.faults());
+      assertEquals(List.of(), List.copyOf(network.problems()));
+    }
+    for (int among : new int[] {100, 1_000}) {
+      var last = Arrays.copyOfRange(times, among, among + 100);
+      print(
+          "a tenant network among %,d, until compiled: median %.1f ms, p95 %.1f ms",
+          among, median(last), percentile(last, 95));
+    }
+  }
+
+  private static void plug(RaftStore store, String port, int node, int number) {
+    var binding =
+        PortBinding.newBuilder()
+            .setLogicalPort(port)
+            .setChassis("n" + node)
+            .setInterface("if" + number)
+            .setOfport(number);
+    assertInstanceOf(
+        Outcome.Committed.class, store.commit(Edit.observation(Edit.put(binding.build()))).join());
   }
 
   private static void translate(List<Map<?, ?>> objects) {

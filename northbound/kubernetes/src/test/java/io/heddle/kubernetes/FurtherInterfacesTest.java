@@ -84,6 +84,12 @@ class FurtherInterfacesTest {
             + definition("bare", "{'type': 'heddle-cni'}")
             + definition("broken", "{'type"));
     assertFault("bank/a", "shop/storage", "admits the namespace");
+    cluster.apply(
+        annotated(
+            object("MultiNetworkPolicy", "shop/p", "", "spec: {}"),
+            "k8s.v1.cni.cncf.io/policy-for",
+            "storage"));
+    cluster.assertFault("no effect in shop/storage");
     assertFault("shop/a", "bare, broken", "has no switch");
     assertFault("shop/a", "[{'name': 'storage', 'ips': ['10.0.2.9']}]", "choose addresses in");
     assertFault("shop/a", "[{'name': 'storage', 'mac': 'ff:ff:ff:ff:ff:ff'}]", "no unicast MAC");

@@ -5,6 +5,7 @@ import static io.heddle.kubernetes.Manifests.clusterPolicy;
 import static io.heddle.kubernetes.Manifests.namespace;
 import static io.heddle.kubernetes.Manifests.network;
 import static io.heddle.kubernetes.Manifests.node;
+import static io.heddle.kubernetes.Manifests.object;
 import static io.heddle.kubernetes.Manifests.pod;
 import static io.heddle.kubernetes.Manifests.policy;
 import static io.heddle.kubernetes.Manifests.service;
@@ -17,6 +18,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.analysis.reach.UntimedAnalysis;
 import io.heddle.kubernetes.object.Namespace;
+import io.heddle.kubernetes.object.OpenPorts;
 import io.heddle.kubernetes.object.Pod;
 import io.heddle.model.Seeds;
 import io.heddle.model.apply.StateMachine;
@@ -32,6 +34,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Primary tenant networks. The tenants "red" and "blue" have the same subnets. */
 class TenantsTest {
@@ -207,6 +210,43 @@ class TenantsTest {
     cluster.assertPatch("NetworkAttachmentDefinition blue/team", "CREATE", "cluster_udn_team");
     cluster.apply(namespace("blue", Namespace.ISOLATED + ": ''"));
     assertEquals(Optional.empty(), cluster.port("blue/a"));
+  }
+
+  @Test
+  void aRunningPodMovesToNoOtherNetwork() {
+    cluster.apply(
+        twoNodes()
+            + tenant("red", "Layer2")
+            + annotated(
+                pod("red/a", "n1", ""),
+                Pod.INTERFACES,
+                "{'ovn-udn1': {'network': 'red/net', 'pod': 'uid-red/a'}}"));
+    cluster.apply(network("all", "Layer2", "role: Primary, subnets: [10.0.0.0/16]"));
+    for (var labels : List.of("", "all: '', " + Namespace.ISOLATED + ": ''")) {
+      cluster.apply(namespace("red", labels));
+      assertEquals(Optional.empty(), cluster.port("red/a"));
+    }
+    cluster.apply(
+        tenant("red", "Layer2")
+            + object("ServiceCIDR", "later", "", "spec: {cidrs: [10.0.9.0/24]}"));
+    traced.assertRestartChangesNothing();
+    assertTrue(cluster.port("red/a").isPresent());
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "\"\\UFFFFFFFF\"",
+        "!!int x",
+        "!!set a",
+        "!!seq a",
+        "&a [*a]",
+        "!!binary [a]",
+        "~",
+        "[{port: 0}]"
+      })
+  void anInvalidListOpensNoPort(String yaml) {
+    assertEquals(List.of(), OpenPorts.matches(yaml));
   }
 
   @Test

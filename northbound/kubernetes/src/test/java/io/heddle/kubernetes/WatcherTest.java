@@ -154,6 +154,18 @@ class WatcherTest {
   }
 
   @Test
+  void anUnknownFieldOfAnyShapeAffectsOnlyItsObject() throws IOException {
+    var config =
+        "deep: " + "[".repeat(600) + "]".repeat(600) + ", ? " + "x".repeat(60_000) + " : 1";
+    server.apply(Manifests.network("shop/listed", "Layer2", config));
+    try (var unused = start()) {
+      becomes(List.of("a", "b", "c"), this::pods);
+      server.apply(Manifests.network("shop/watched", "Layer2", config.replace("deep", "deeper")));
+      eventually("the field is reported", () -> reports("deeper"));
+    }
+  }
+
+  @Test
   void worksWithoutHeddlesKindsUntilTheyHaveObjects() throws IOException {
     server.refused.putAll(Map.of(ObjectKind.ADDRESS_POOL, 403, ObjectKind.EGRESS_ADDRESS, 404));
     try (var unused = start()) {

@@ -21,7 +21,6 @@ import java.util.Set;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import tools.jackson.databind.json.JsonMapper;
 
 /** A connection to Kubernetes' API server: watches all kinds, and collects their changes. */
 public final class ApiServer implements ClusterObjects {
@@ -95,7 +94,7 @@ public final class ApiServer implements ClusterObjects {
     config.setWatchReconnectInterval(RECONNECT_MILLIS);
     config.setRequestRetryBackoffLimit(1);
     // Without the client's model classes, objects stay maps, whatever fields a newer server adds.
-    var serialization = new KubernetesSerialization(new JsonMapper(), false);
+    var serialization = new KubernetesSerialization(AnyJson.mapper(), false);
     serialization.registerKubernetesResource(Status.class);
     return new KubernetesClientBuilder()
         .withConfig(config)

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Optional;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
-import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
 /** Reads the annotation {@link Pod#OPEN_PORTS}, a YAML list of protocols and ports. */
 public final class OpenPorts {
@@ -31,7 +30,8 @@ public final class OpenPorts {
       var entries = Fields.of(Collections.singletonMap("all", parsed)).at("all").list();
       var matches = entries.stream().flatMap(entry -> match(entry).stream()).limit(MOST).toList();
       return matches.size() == entries.size() ? matches : List.of();
-    } catch (YamlEngineException invalid) {
+    } catch (RuntimeException invalid) { // The parser does not wrap all of its failures.
+
       return List.of();
     }
   }

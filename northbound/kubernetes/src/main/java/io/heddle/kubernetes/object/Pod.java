@@ -44,6 +44,9 @@ public record Pod(
   public static final String INGRESS_BANDWIDTH = "kubernetes.io/ingress-bandwidth";
   public static final String EGRESS_BANDWIDTH = "kubernetes.io/egress-bandwidth";
 
+  /** The interface in a primary tenant network. ovn-kubernetes has the same name. */
+  public static final String TENANT_INTERFACE = "ovn-udn1";
+
   private static final String FIRST_NETWORK = "v1.multus-cni.io/default-network";
   private static final String FIRST_CLAIM = "k8s.ovn.org/primary-udn-ipamclaim";
   private static final List<String> ANNOTATIONS =
@@ -144,6 +147,29 @@ public record Pod(
     return annotation(INTERFACES)
         .map(text -> AddressWish.ips(Fields.parse(text).at(interfaceName, "ips")))
         .orElse(List.of());
+  }
+
+  /**
+   * Returns the network of an interface in {@link #INTERFACES}, unless that was copied from another
+   * pod.
+   */
+  public Optional<String> recordedNetwork(String interfaceName) {
+    return annotation(INTERFACES)
+        .map(text -> Fields.parse(text).at(interfaceName))
+        .filter(one -> one.at("pod").text().equals(uid))
+        .map(one -> one.at("network").text());
+  }
+
+  /**
+   * Returns the interfaces that have a {@link #recordedNetwork}, and that the pod still asks for.
+   */
+  public List<String> recordedInterfaces() {
+    return Stream.concat(
+            Stream.of(TENANT_INTERFACE),
+            furtherInterfaces("").stream().map(NetworkSelection::interfaceName))
+        .limit(1L + NetworkSelection.PER_POD)
+        .filter(name -> recordedNetwork(name).isPresent())
+        .toList();
   }
 
   public Pod withoutLauncher() {

@@ -44,6 +44,8 @@ final class FurtherInterfaces {
   /** The definitions that each pod names, whether they are Heddle's or not. */
   private final SetMultimap<ObjectId, ObjectId> named = HashMultimap.create();
 
+  private final SetMultimap<ObjectId, ObjectId> naming = HashMultimap.create();
+
   /** The pods in foreign switches, with the UUIDs of their ports. */
   private final SetMultimap<ObjectId, UUID> ports = HashMultimap.create();
 
@@ -65,7 +67,7 @@ final class FurtherInterfaces {
         .allMatch(AttachmentDefinition::ofTenant)) {
       topics.claims().switchesChanged();
     }
-    return named.keySet().stream().filter(pod -> named.containsEntry(pod, id)).toList();
+    return List.copyOf(naming.get(id));
   }
 
   /** Returns the pods that depend on a change of the store. */
@@ -81,7 +83,7 @@ final class FurtherInterfaces {
 
   /** Adds the further ports of a pod to its rows, or forgets a deleted pod. */
   void build(ObjectId id, Optional<Pod> pod, Snapshot snapshot, Part part) {
-    named.removeAll(id);
+    named.removeAll(id).forEach(definition -> naming.remove(definition, id));
     for (var port : ports.removeAll(id)) {
       pods.remove(port);
       claimOfPort.remove(port);
@@ -89,6 +91,7 @@ final class FurtherInterfaces {
     var names = new HashSet<String>();
     for (var selection : pod.map(one -> one.furtherInterfaces(id.namespace())).orElse(List.of())) {
       named.put(id, selection.definition());
+      naming.put(selection.definition(), id);
       var definition = Optional.ofNullable(definitions.get(selection.definition()));
       boolean ofTenant =
           definition.map(AttachmentDefinition::ofTenant).orElse(true)
@@ -247,7 +250,7 @@ final class FurtherInterfaces {
   }
 
   private static Optional<String> fault(String name, Set<String> earlier) {
-    if (!earlier.add(name) || name.equals(Seat.PRIMARY) || name.equals(PodRows.PROBES)) {
+    if (!earlier.add(name) || name.equals(Pod.TENANT_INTERFACE) || name.equals(PodRows.PROBES)) {
       return Optional.of("is requested twice; rename one");
     } else if (name.length() > 15 || !name.matches("[!-~&&[^\"\\\\]]+")) {
       return Optional.of("is no valid name; rename it");

@@ -13,7 +13,6 @@ import io.heddle.kubernetes.object.OpenPorts;
 import io.heddle.kubernetes.object.Pod;
 import io.heddle.kubernetes.rows.PodNetworkPorts.Draft;
 import io.heddle.kubernetes.store.Part;
-import io.heddle.kubernetes.tenant.Seat;
 import io.heddle.kubernetes.tenant.TenantRows;
 import io.heddle.kubernetes.vm.GuestRows;
 import io.heddle.model.analysis.KubernetesMarks;
@@ -65,6 +64,10 @@ final class PodRows {
   /** Replaces a definition, and returns the pods that name it. */
   List<ObjectId> setDefinition(ObjectId id, Optional<AttachmentDefinition> definition) {
     return further.set(id, definition);
+  }
+
+  Set<ObjectId> machines() {
+    return machines;
   }
 
   /** Replaces the servers that guests get by DHCP, and returns the VMs that this concerns. */
@@ -132,6 +135,14 @@ final class PodRows {
                   .formatted(Namespace.ISOLATED));
       return List.of();
     }
+    if (!isolated && pod.recordedNetwork(Pod.TENANT_INTERFACE).isPresent()) {
+      part.faults()
+          .add(
+              "it was in a tenant network; give its namespace the label "
+                  + Namespace.ISOLATED
+                  + " again");
+      return List.of();
+    }
     boolean own = topics.inventory().isInPodNetwork(id, pod);
     var usual =
         own ? podNetwork.draft(id, pod, dnsServers, snapshot, part) : Optional.<Draft>empty();
@@ -166,7 +177,7 @@ final class PodRows {
   }
 
   private Optional<Draft> inTenantNetwork(ObjectId id, Part part) {
-    var seat = topics.tenantLeases().seat(id, Seat.PRIMARY);
+    var seat = topics.tenantLeases().seat(id, Pod.TENANT_INTERFACE);
     if (seat.isPresent() && egress.selects(id)) {
       part.faults()
           .add("EgressAddresses have no effect in tenant networks; narrow their selectors");

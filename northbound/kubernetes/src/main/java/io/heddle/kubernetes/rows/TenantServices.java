@@ -10,7 +10,6 @@ import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.object.ObjectKind;
 import io.heddle.kubernetes.object.Pod;
 import io.heddle.kubernetes.object.Service;
-import io.heddle.kubernetes.tenant.Seat;
 import io.heddle.kubernetes.tenant.Tenant;
 import io.heddle.kubernetes.tenant.WayOut;
 import io.heddle.model.net.Address;
@@ -62,6 +61,11 @@ final class TenantServices {
       part.rows().replaceAll((uuid, row) -> sameOnAllNodes((LoadBalancer) row));
     }
     if (balancers.isExposed()) {
+      if (service.externalLocal()) {
+        part.faults()
+            .add(
+                "clients of a tenant network lose their address in spite of externalTrafficPolicy Local; set Cluster, and use loadBalancerSourceRanges");
+      }
       part.rows()
           .forEach(
               (uuid, row) -> {
@@ -131,7 +135,7 @@ final class TenantServices {
       podsOfService.put(service, id);
       servicesOfPod.put(id, service);
     }
-    var seat = topics.tenantLeases().seat(owner, Seat.PRIMARY);
+    var seat = topics.tenantLeases().seat(owner, Pod.TENANT_INTERFACE);
     return seat.isEmpty()
         ? Optional.of(endpoint.address()).filter(any -> !isPod(endpoint))
         : seat.get().ips().stream()

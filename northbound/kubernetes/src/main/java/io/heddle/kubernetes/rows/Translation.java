@@ -224,6 +224,7 @@ public final class Translation {
 
   private void setDefinition(ObjectId id, Optional<AttachmentDefinition> definition) {
     tenants.setDefinition(id, definition);
+    tenantPolicies.setDefinition(id, definition);
     outdated.addAll(pods.setDefinition(id, definition));
   }
 
@@ -250,6 +251,7 @@ public final class Translation {
     if (!networks.equals(before) || old.isEmpty() || node.isEmpty()) {
       leases.setNetworks(name, networks, snapshot);
       outdated.addAll(inventory.podsOn(name));
+      outdated.addAll(pods.machines());
       scopes.notes.replace(
           id, networks.isEmpty() ? List.of() : List.of(Notes.podNetworks(name, networks)));
     }
@@ -263,6 +265,7 @@ public final class Translation {
       services.exposedChanged();
     }
     wayOut.clusterChanged();
+    tenants.clusterChanged();
     keys.nodeChanged(name);
     duties.nodeChanged(name);
     outdatedAddresses = true;
@@ -276,6 +279,7 @@ public final class Translation {
   private void setServiceCidr(ObjectId id, Optional<ServiceCidr> cidr) {
     fixedNetworks.clusterChanged();
     wayOut.clusterChanged();
+    tenants.clusterChanged();
     serviceCidrs.remove(id.name());
     cidr.ifPresent(one -> serviceCidrs.put(id.name(), one));
     scopes.notesChanged(Scope.CLUSTER);
@@ -295,6 +299,7 @@ public final class Translation {
       changedPods.addAll(fixed.pods());
       external.fixedNetworksChanged();
       wayOut.clusterChanged();
+      tenants.clusterChanged();
       services.nodesChanged();
     }
     settlePods(changedPods, snapshot);

@@ -24,8 +24,6 @@ import java.util.stream.Stream;
 
 /** One interface of a pod in a tenant network: its request, and what it has got. */
 public final class Seat {
-  /** The interface in a primary network. ovn-kubernetes has the same name. */
-  public static final String PRIMARY = "ovn-udn1";
 
   private static final int ETHERNET_MTU = 1500;
 

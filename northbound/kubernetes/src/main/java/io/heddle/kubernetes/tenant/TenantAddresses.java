@@ -8,6 +8,7 @@ import io.heddle.kubernetes.object.TenantNetwork;
 import io.heddle.kubernetes.object.TenantNetwork.Block;
 import io.heddle.model.net.Address;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
@@ -39,6 +40,9 @@ final class TenantAddresses {
 
     /** Allocation continues here, so that a freed address rests as long as possible. */
     private final long[] next;
+
+    /** The IP versions without a free address. */
+    private final BitSet full = new BitSet();
 
     private int leases;
 
@@ -112,6 +116,7 @@ final class TenantAddresses {
   void release(Lease lease) {
     lease.ips.forEach(used::remove);
     lease.segment.leases--;
+    lease.segment.full.clear();
   }
 
   boolean takeMac(Address mac, Segment segment) {
@@ -144,6 +149,9 @@ final class TenantAddresses {
   }
 
   private Optional<Address> free(Segment segment, int version) {
+    if (segment.full.get(version)) {
+      return Optional.empty();
+    }
     var subnet = segment.subnets.get(version);
     for (long start : new long[] {Math.max(FIRST, segment.next[version]), FIRST}) {
       for (long offset = start; offset < last(subnet); offset++) {
@@ -162,6 +170,7 @@ final class TenantAddresses {
         }
       }
     }
+    segment.full.set(version);
     return Optional.empty();
   }
 

@@ -16,6 +16,7 @@ import io.heddle.kubernetes.store.DesiredRows;
 import io.heddle.kubernetes.store.Part;
 import io.heddle.kubernetes.store.Patch;
 import io.heddle.model.net.Address;
+import io.heddle.model.net.Quoted;
 import io.heddle.model.state.Snapshot;
 import java.util.ArrayDeque;
 import java.util.Collection;
@@ -93,7 +94,14 @@ public final class TenantLeases {
                 Collectors.partitioningBy(
                     seat -> seat.stored.isPresent() && claimed(seat).isEmpty()));
     asking.get(true).forEach(this::serve);
-    Sets.difference(all, pods).forEach(this::keep);
+    var inUse =
+        asking.get(false).stream()
+            .filter(seat -> seat.stored.isPresent())
+            .flatMap(seat -> seat.wish.claim().stream())
+            .collect(Collectors.toSet());
+    Sets.difference(all, pods).stream()
+        .sorted(Comparator.comparing(id -> !inUse.contains(id)))
+        .forEach(this::keep);
     asking.get(false).forEach(this::serve);
     var changed =
         Set.copyOf(
@@ -114,11 +122,21 @@ public final class TenantLeases {
         all.put(
             seat.interfaceName,
             ImmutableMap.of(
-                "network", seat.network(), "mac", attachment.mac(), "ips", attachment.addresses()));
+                "network",
+                seat.network(),
+                "mac",
+                attachment.mac(),
+                "ips",
+                attachment.addresses(),
+                "pod",
+                pod.uid()));
         claims.fill(seat.wish, attachment.addresses(), part);
       }
     }
-    if (!all.isEmpty() && !pod.annotation(Pod.INTERFACES).equals(Optional.of(JSON.toJson(all)))) {
+    // An incomplete record would lose the addresses of a network that is missing for a while.
+    if (!all.isEmpty()
+        && all.keySet().containsAll(pod.recordedInterfaces())
+        && !pod.annotation(Pod.INTERFACES).equals(Optional.of(JSON.toJson(all)))) {
       var subject = part.subject().orElseThrow();
       var metadata =
           Map.of("uid", subject.uid(), "annotations", Map.of(Pod.INTERFACES, JSON.toJson(all)));
@@ -167,13 +185,15 @@ public final class TenantLeases {
         .ifPresent(
             tenant ->
                 own.put(
-                    Seat.PRIMARY,
-                    new Seat(id, pod, tenant, Seat.PRIMARY, pod.wish(namespace), snapshot)));
+                    Pod.TENANT_INTERFACE,
+                    new Seat(
+                        id, pod, tenant, Pod.TENANT_INTERFACE, pod.wish(namespace), snapshot)));
     for (var further : pod.furtherInterfaces(namespace)) {
       var name = further.interfaceName();
       tenants
           .secondary(further.definition(), namespace)
-          .filter(any -> own.size() <= NetworkSelection.PER_POD && !name.equals(Seat.PRIMARY))
+          .filter(
+              any -> own.size() <= NetworkSelection.PER_POD && !name.equals(Pod.TENANT_INTERFACE))
           .ifPresent(
               tenant ->
                   own.putIfAbsent(name, new Seat(id, pod, tenant, name, further.wish(), snapshot)));
@@ -204,8 +224,15 @@ public final class TenantLeases {
   private void serve(Seat seat) {
     var addresses = addresses(seat.tenant);
     seat.fault =
-        seat.wish
-            .fault()
+        seat.pod
+            .recordedNetwork(seat.interfaceName)
+            .filter(name -> !name.equals(seat.network()))
+            .map(
+                name ->
+                    "was in the network "
+                        + Quoted.of(name)
+                        + ", and does not move; create the pod again")
+            .or(seat.wish::fault)
             .or(() -> seat.wish.claim().flatMap(claim -> useClaim(seat, claim)))
             .or(() -> lease(seat));
     if (seat.fault.isEmpty()) {

@@ -6,6 +6,7 @@ import com.google.common.collect.SetMultimap;
 import com.google.common.collect.Sets;
 import com.google.common.collect.Table;
 import io.heddle.kubernetes.cluster.Inventory;
+import io.heddle.kubernetes.object.AttachmentDefinition;
 import io.heddle.kubernetes.object.ClusterObject;
 import io.heddle.kubernetes.object.MultiPolicy;
 import io.heddle.kubernetes.object.ObjectId;
@@ -14,6 +15,7 @@ import io.heddle.kubernetes.object.Policy;
 import io.heddle.kubernetes.store.DesiredRows;
 import io.heddle.kubernetes.store.Part;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,6 +35,7 @@ public final class TenantPolicies {
   private final Table<String, ObjectId, ClusterObject> policies = HashBasedTable.create();
 
   private final SetMultimap<ObjectId, Tenant> copies = HashMultimap.create();
+  private final Set<ObjectId> ofSwitches = new HashSet<>();
   private final Map<String, Tenant> primaries = new HashMap<>();
 
   /**
@@ -55,10 +58,17 @@ public final class TenantPolicies {
     policy.ifPresent(one -> policies.put(id.namespace(), id, one));
     distribute(id, true);
     if (id.kind() == ObjectKind.MULTI_POLICY) {
-      var own = policy.map(TenantPolicies::policy);
-      var part = Part.of(id, own.map(Policy::uid).orElse(""));
-      own.ifPresent(one -> part.faults().addAll(one.faults()));
-      rows.replace(part);
+      report(id);
+    }
+  }
+
+  public void setDefinition(ObjectId id, Optional<AttachmentDefinition> definition) {
+    if (definition.filter(one -> !one.ofTenant()).isPresent()
+        ? ofSwitches.add(id)
+        : ofSwitches.remove(id)) {
+      policies.columnKeySet().stream()
+          .filter(policy -> policy.kind() == ObjectKind.MULTI_POLICY)
+          .forEach(this::report);
     }
   }
 
@@ -73,6 +83,28 @@ public final class TenantPolicies {
     if (ofTenants) {
       policies.row("").keySet().forEach(id -> distribute(id, false));
     }
+  }
+
+  /** The definitions of other plugins are left to other programs. */
+  private void report(ObjectId id) {
+    if (!(policies.get(id.namespace(), id) instanceof MultiPolicy multi)) {
+      rows.remove(id.toString());
+      return;
+    }
+    var part = Part.of(id, multi.policy().uid());
+    part.faults().addAll(multi.policy().faults());
+    for (var definition : multi.definitions()) {
+      if (definition.name().isEmpty()) {
+        part.faults().add("the annotation k8s.v1.cni.cncf.io/policy-for must name its networks");
+      } else if (ofSwitches.contains(definition)) {
+        part.faults()
+            .add(
+                "it has no effect in "
+                    + definition.path()
+                    + ", which is no tenant network; give the switch ACLs");
+      }
+    }
+    rows.replace(part);
   }
 
   private void distribute(ObjectId id, boolean changed) {

@@ -13,6 +13,7 @@ import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.object.ObjectKind;
 import io.heddle.kubernetes.object.TenantNetwork;
 import io.heddle.kubernetes.store.DesiredRows;
+import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Snapshot;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -38,6 +39,8 @@ public final class Tenants {
 
   private final Table<ObjectKind, ObjectId, TenantNetwork> objects = HashBasedTable.create();
   private final Map<ObjectId, List<String>> refused = new HashMap<>();
+  private final Set<ObjectId> untried = new HashSet<>();
+  private int version;
   private final SetMultimap<String, ObjectId> offered = HashMultimap.create();
   private final Map<String, List<Tenant>> serving = new HashMap<>();
 
@@ -74,6 +77,7 @@ public final class Tenants {
     unreported.add(id);
     if (!old.map(TenantNetwork::spec).equals(network.map(TenantNetwork::spec))) {
       rows.remove(id);
+      untried.add(id);
       refused.compute(id, (key, faults) -> network.isPresent() ? List.of() : null);
       outdated.addAll(selected.row(id).keySet());
     }
@@ -95,9 +99,18 @@ public final class Tenants {
     unreported.add(Tenant.id(id.name()));
   }
 
+  /** Notes that the addresses of nodes, pods or services may be others. */
+  public void clusterChanged() {
+    untried.addAll(refused.keySet());
+  }
+
   /** Returns the namespaces that have changed, or may have other networks. */
   public Set<String> assign(List<Cidr> serviceNetworks, Snapshot snapshot) {
-    for (var id : List.copyOf(refused.keySet())) {
+    if (version != FormatVersion.of(snapshot)) {
+      version = FormatVersion.of(snapshot);
+      clusterChanged();
+    }
+    for (var id : List.copyOf(Sets.intersection(untried, refused.keySet()))) {
       var faults = rows.add(id, objects.get(id.kind(), id).spec(), serviceNetworks, snapshot);
       if (!faults.equals(refused.put(id, faults))) {
         unreported.add(id);
@@ -117,6 +130,7 @@ public final class Tenants {
           refused.getOrDefault(id, List.of()),
           selected.row(id));
     }
+    untried.clear();
     outdated.clear();
     unreported.clear();
     return changed;

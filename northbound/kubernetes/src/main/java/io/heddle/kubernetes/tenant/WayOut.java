@@ -126,7 +126,7 @@ public final class WayOut {
   }
 
   /**
-   * Adds a network, or returns the reason against it. A new node takes no subnet from a running
+   * Adds a network, or returns the reason against it. New addresses of the cluster end no running
    * network.
    */
   Optional<String> add(Tenant tenant, List<Cidr> serviceNetworks, Snapshot snapshot) {
@@ -138,6 +138,7 @@ public final class WayOut {
     var cluster =
         Stream.of(serviceNetworks, settings.podNetworks(), nodes.fixedNetworks())
             .flatMap(List::stream)
+            .filter(any -> stored.isEmpty())
             .collect(Collectors.toCollection(ArrayList::new));
     for (var node : stored.isEmpty() ? nodes.all() : List.<Node>of()) {
       cluster.addAll(node.networks());
