@@ -3,7 +3,7 @@
 import subprocess
 import unittest
 
-from cluster import HERE, create, delete, heddlectl, until
+from cluster import EMULATED, HERE, api, create, delete, heddlectl, until
 from policies import CLUSTER_POLICIES, define_cluster_policies
 from traffic import DROPPED, FAMILIES, OUT, PROTOCOLS, Case, endpoint, expect, faults, lossless
 from workloads import await_fault, own_pod, pods
@@ -19,8 +19,13 @@ class Domains(unittest.TestCase):
             {"a.b.example.org": OUT.addresses, "large.test": large.addresses + many, "example.org": other.addresses},
         )
         path = accept_only(self, client, ["*.example.org", "large.test"])
-        await_fault("names", "there is no service kube-system/kube-dns")
-        trusted = start_service(self)
+        if EMULATED:  # CoreDNS has the service there.
+            trusted = start_service(self, "resolver")
+            api("PATCH", path, {"metadata": {"annotations": {"k8s.heddle.io/dns-servers": ",".join(trusted)}}})
+            until("trusted servers", lambda: trusted[0] in heddlectl("list", "DomainSet", "--json"))
+        else:
+            await_fault("names", "there is no service kube-system/kube-dns")
+            trusted = start_service(self)
 
         def trace():
             return heddlectl("trace", "red/by-name", "a.b.example.org", "tcp", "8080", check=False)
@@ -79,12 +84,12 @@ def start_resolver(test, names, listening=OUT.addresses, prefix=()):
     test.assertEqual(b"ready\n", server.stdout.readline())
 
 
-def start_service(test):
+def start_service(test, name="kube-dns"):
     """Returns its cluster IPs."""
     ports = [{"name": protocol, "protocol": protocol.upper(), "port": 53} for protocol in PROTOCOLS]
-    metadata = {"generateName": "kube-dns-", "labels": {"kubernetes.io/service-name": "kube-dns"}}
+    metadata = {"generateName": f"{name}-", "labels": {"kubernetes.io/service-name": name}}
     for kind, address in zip(("IPv4", "IPv6"), OUT.addresses):
         body = {"metadata": metadata, "addressType": kind, "endpoints": [{"addresses": [address]}], "ports": ports}
         create(test, "/apis/discovery.k8s.io/v1/namespaces/kube-system/endpointslices", body)
-    body = {"metadata": {"name": "kube-dns"}, "spec": {"ports": ports, "ipFamilyPolicy": "RequireDualStack"}}
+    body = {"metadata": {"name": name}, "spec": {"ports": ports, "ipFamilyPolicy": "RequireDualStack"}}
     return create(test, "/api/v1/namespaces/kube-system/services", body)[1]["spec"]["clusterIPs"]

@@ -1,8 +1,9 @@
 """Fixed egress addresses, as docs/kubernetes-egress.md describes them. Only with ALL=1."""
 
+import json
 import unittest
 
-from cluster import PATIENCE, api, delete, heddlectl
+from cluster import PATIENCE, api, delete, get, heddlectl, until
 from pools import await_event, await_holder, failover, page, resource, start_bgp
 from traffic import DROPPED, FAMILIES, KINDS, N1, N2, OUT, Case, direct, endpoint, expect, faults
 from workloads import own_pod, pods, service
@@ -29,6 +30,7 @@ class Egress(unittest.TestCase):
         expect(usual + seen_as(a1, a1.addresses, b2) + seen_as(a1, N1.addresses, N2))
         large = [dict(action=action, size=200_000) for action in ("upload", "download")]
         expect(Case(a1, "tcp", OUT.addresses[f], 8080, {"out"}, FIXED[f], more=m) for f in FAMILIES for m in large)
+        until("status", lambda: f"{FIXED[0]} at n2" in get(path).get("status", {}).get("holders", ""))
         place = f"{FIXED[0]} at n2 (EgressAddress fixed)"
         self.assertIn(place, heddlectl("trace", "red/a1", OUT.addresses[0], "tcp", "8080"))
         self.assertIn(place, page("red/a1")["Egress address"])
@@ -75,6 +77,19 @@ class Egress(unittest.TestCase):
         first = follows(other, lambda: egress(self, FIXED), FIXED)
         follows(FIXED, lambda: delete(first), other)
         follows(other, lambda: delete(last), N2.addresses)
+
+    def test_a_guard_does_not_open_the_nodes_address(self):
+        a1, b1 = pods("a1 b1")
+        guard = {"kind": "Guard", "name": "out", "rule": "always-reaches", "from": "port:red/a1", "to": "outside"}
+        heddlectl("apply", "-", stdin=json.dumps([dict(guard, match="ip4.dst == 203.0.113.9 && tcp.dst == 443")]))
+        try:
+            egress(self, FIXED)
+            await_event("fixed", "nodes drop their packets")
+            expect(direct(a1, N2) + direct(b1, OUT) + [Case(a1, "tcp", OUT.addresses[0], 8080, {DROPPED})])
+        finally:
+            heddlectl("delete", "Guard", "out")
+        resource(self, "EgressAddress", "second", addresses=FIXED, namespaceSelector={}, destinations=["::/0"])
+        expect(seen_as(a1, FIXED) + seen_as(b1, [N1.addresses[0], FIXED[1]]))
 
     def test_bgp(self):
         routed = ["198.18.0.60", "2001:db8:18::60"]

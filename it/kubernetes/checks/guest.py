@@ -17,14 +17,14 @@ ip address flush dev {link}; sysctl -qw net.ipv6.conf.all.disable_ipv6=1; ip lin
 ip link add k6t up type bridge mcast_snooping 0; ip tuntap add tap0 mode tap
 ip link set tap0 master k6t up; ip link set {link} master k6t; bridge link set dev {link} learning off
 """
-# Without KVM, QEMU 7.2 damages a migrating guest if the size of its memory is a multiple of 256 KiB.
 _QEMU = """cd /run/cluster/probes
 qemu-system-x86_64 -daemonize -pidfile {name}.pid -nodefaults -no-reboot -display none \\
--M pc,accel=tcg -cpu qemu64,+rdrand -m 196616k -kernel ../guest/vmlinuz -initrd ../guest/initrd \\
+-M pc,accel=tcg -cpu qemu64,+rdrand -m 192 -kernel ../guest/vmlinuz -initrd ../guest/initrd \\
 -append "console=ttyS0 loglevel=0 panic=-1 no_timer_check nosoftlockup tsc=reliable mitigations=off" \\
 -serial unix:{name}.console,server,nowait -qmp unix:{name}.qmp,server,nowait \\
 -netdev tap,id=n,ifname=tap0,script=no,downscript=no,vnet_hdr=off \\
 -device virtio-net-pci,romfile=,netdev=n,mac={address},host_mtu={mtu} {more}
+[ ! -e /proc/self/autogroup ] || echo -6 >/proc/$(cat {name}.pid)/autogroup  # as much time as a node has
 """
 
 

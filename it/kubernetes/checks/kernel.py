@@ -2,7 +2,9 @@
 
 import unittest
 
-from cluster import EMULATED, SYSTEM, await_rollout, get, kubectl, on, system_pod, until
+from cluster import EMULATED, HERE, SYSTEM, await_rollout, get, kubectl, on, run, system_pod, until
+from egress import FIXED, egress, seen_as
+from pools import LAN, balancer, from_outside, resource
 from traffic import FAMILIES, N3, OUT, Case, direct, expect
 from workloads import pods
 
@@ -52,6 +54,23 @@ class Kernel(unittest.TestCase):
             for program in ("iptables", "ip6tables"):
                 rules = on(node, f"{program} -S FORWARD").splitlines()
                 self.assertEqual(("-P FORWARD DROP", 3), (rules[0], len(rules)), rules)
+
+    def test_pools_and_egress_addresses_move(self):
+        both = pods("a1 a2")
+        egress(self, FIXED)
+        resource(self, "AddressPool", "lan", addresses=LAN)
+        cases = [case for pod in both for case in seen_as(pod, FIXED)] + transfers(*((pod, OUT) for pod in both))
+        pooled = {pod.name: balancer(self, f"pool-{pod.name}", pod.name, "Cluster") for pod in both}
+        cases += from_outside(balancer(self, "pool-local", "a2", "Local"), "a2", local=True)
+        cases += [case for name, addresses in pooled.items() for case in from_outside(addresses, name)]
+        for staying, leaving in (both, both[::-1]):
+            expect(cases)
+            run(HERE / "cluster", "unplug", leaving.node)
+            try:
+                expect(seen_as(staying, FIXED) + from_outside(pooled[staying.name], staying.name))
+            finally:
+                run(HERE / "cluster", "plug", leaving.node)
+        expect(cases)
 
     def test_new_pod_of_open_vswitch(self):
         a1, a2 = pods("a1 a2")

@@ -54,12 +54,14 @@ class Machines(unittest.TestCase):
             cases += [Case(guest, "tcp", used[f], 80, {pod.name for pod in back_ends}, any_of=True)] * 2
             closed += [Case(other, "tcp", guest.addresses[f], 8080, {DROPPED})]
             closed += [Case(guest, "tcp", OUT.addresses[f], 8081, {DROPPED})]
+        for case in cases:  # An emulated guest on a busy machine would do nothing but receive.
+            case.more = {"interval": 0.2}
         with lossless(cases):
             guest.stop(guest.prepare("n2"))  # a failed migration
             for node in ("n2", "n1"):
                 expect(cases + closed)
                 target = guest.prepare(node)
-                order = dict(protocol="udp", address=endpoint(guest.addresses[0], 8080), timeout=0.5, interval=0.005)
+                order = dict(protocol="udp", address=endpoint(guest.addresses[0], 8080), timeout=0.5, interval=0.01)
                 watch = client.order([dict(order, action="stream")])
                 source, pause = guest.migrate(target)
                 expect(direct(client, guest))

@@ -3,13 +3,14 @@
 import dataclasses
 import functools
 import json
+import time
 import unittest
 
 from cluster import EMULATED, HERE, Refused, api, create, delete, get, heddlectl, on, run, until
 from interfaces import define_kind, plugin
 from policies import namespaced
 from pools import page
-from traffic import DROPPED, FAMILIES, KINDS, N1, N2, OUT, Case, direct, expect
+from traffic import DROPPED, FAMILIES, KINDS, N1, N2, OUT, Case, direct, expect, lossless
 from workloads import await_fault, own_pod, pods, service, start_pod
 
 API = "/apis/k8s.ovn.org/v1"
@@ -116,6 +117,14 @@ class Primary(unittest.TestCase):
             finally:
                 run(HERE / "cluster", "plug", node)
             expect(case for both in self.tenants for pod in both for case in direct(pod, OUT))
+
+    def test_connections_outlast_a_pause_of_their_gateway(self):
+        everyone = [pod for both in self.tenants for pod in both]
+        with lossless([Case(pod, "tcp", ip, 8080, {"out"}) for pod in everyone for ip in OUT.addresses]):
+            expect(direct(everyone[-1], OUT))
+            run(HERE / "cluster", "unplug", "n2")
+            time.sleep(2)
+            run(HERE / "cluster", "plug", "n2")
 
     def test_refusals(self):
         path, _ = create(self, networks("oak"), network("odd", "Layer2", role="Secondary", subnets=SUBNETS, later=1))

@@ -30,6 +30,7 @@ type notes struct {
 	closed   []closure
 	nodes    []netip.Prefix // their addresses, while there are closures
 	routed   []netip.Prefix // from --no-masquerade
+	links    []netip.Prefix // the part of pods that has the sources of tenant networks
 }
 
 // network is the node's own network of pods for one IP version.
@@ -90,7 +91,9 @@ func parseNotes(ids map[string]string, tunnelPorts []uint16) (notes, error) {
 		var err error
 		switch kind, name, _ := strings.Cut(key[len(notePrefix):], ":"); kind {
 		case "pods":
-			n.pods, err = appendNetworks(n.pods, ids[key])
+			if n.pods, err = appendNetworks(n.pods, ids[key]); name == "k8s.tenants:out" {
+				n.links, _ = appendNetworks(nil, ids[key])
+			}
 		case "services":
 			n.services, err = appendNetworks(n.services, ids[key])
 		case "entry":

@@ -34,7 +34,7 @@ type table struct {
 	Affinities                []entry             // one chain for each
 	Egress                    []egress
 	Closed                    []closure
-	Nodes, Routed             []netip.Prefix
+	Nodes, Routed, Links      []netip.Prefix
 	Zones                     map[string]uint32 // by the MAC address of an egress address
 	Client                    string
 }
@@ -75,7 +75,7 @@ func rules(n notes, tunnelPorts []uint16) (string, error) {
 		}
 		t.Zones = egressZones(t.Egress)
 		usable := func(all []netip.Prefix) []netip.Prefix { return outermost(ofVersion(all, own.Gateway)) }
-		t.Nodes, t.Routed = usable(n.nodes), usable(n.routed)
+		t.Nodes, t.Routed, t.Links = usable(n.nodes), usable(n.routed), usable(n.links)
 		for _, one := range n.closed {
 			t.Closed = append(t.Closed, closure{usable(one.Pods), usable(one.Destinations)})
 		}
