@@ -82,9 +82,13 @@ class Lifecycle(unittest.TestCase):
         def live(node):
             return len(re.findall(r"^controller_n\d .* yes +(leader|follower)", heddlectl("cluster", node=node), re.M))
 
-        with lossless(across_nodes(self, "grown")):
+        cases = across_nodes(self, "grown")
+        with lossless([case for case in cases if case.protocol == "tcp"]):
             run(HERE / "cluster", "start", "n3")
-            until("third node", lambda: get("/api/v1/nodes/n3"))
+            for network in until("third node", lambda: api("GET", "/api/v1/nodes/n3")["spec"].get("podCIDRs")):
+                for node in ("n1", "n2"):
+                    until("route to the third node", lambda: network in on(node, "ip route show table all"))
+        with lossless(cases):
             install(*THREE)
             until("three members", lambda: live("n1") == 3, pause=3)
             third = own_pod(self, "third", "n3").await_running()

@@ -141,8 +141,8 @@ def spread(client, protocol, address, port, servers):
 def lossless(cases):
     """Keeps a connection of each case busy during the block. Each packet must be answered.
 
-    With UDP, no pod may start or end on their nodes meanwhile: the userspace datapath can lose tunnelled packets
-    when any interface of its host changes.
+    With UDP, no node may join, and no pod may start or end on their nodes meanwhile: the userspace datapath can lose
+    tunnelled packets when any route or interface of its host changes.
     """
     expect(cases)
     running = [(case, case.client.order([dict(case.orders(20)[0], action="stream")])) for case in cases]

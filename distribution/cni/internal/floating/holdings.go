@@ -122,7 +122,7 @@ func (h *holdings) apply(plan Plan) error {
 	for address, index := range links {
 		switch one := h.held[address]; {
 		case index != 0 && (one == nil || one.link == nil || !proxied[address] || present[address] == nil):
-			link, failed := take(address, index)
+			link, failed := take(address, index, present[address] != nil)
 			h.held[address], err = &holding{link: link}, cmp.Or(err, failed)
 		case index == 0 && one != nil:
 			if route := present[address]; route != nil {
@@ -151,7 +151,8 @@ func proxy(link int, address netip.Addr) *netlink.Neigh {
 	return &netlink.Neigh{LinkIndex: link, IP: address.AsSlice(), Flags: unix.NTF_PROXY}
 }
 
-func take(address netip.Addr, index int) (netlink.Link, error) {
+// take leaves an existing route alone, because each change of a route can cost the userspace datapath packets.
+func take(address netip.Addr, index int, routed bool) (netlink.Link, error) {
 	link, linkErr := netlink.LinkByIndex(index)
 	inner, err := netlink.LinkByName(podport.NodeInterface)
 	if err = cmp.Or(linkErr, err); err == nil {
@@ -160,8 +161,10 @@ func take(address netip.Addr, index int) (netlink.Link, error) {
 			version, err = "ipv6", linux.SetSysctl("ipv6/conf/all/proxy_ndp", "1")
 		}
 		single := linux.IPNet(netip.PrefixFrom(address, address.BitLen()))
+		if !routed {
+			err = errors.Join(err, netlink.RouteReplace(&netlink.Route{LinkIndex: inner.Attrs().Index, Dst: single, Protocol: routeProtocol}))
+		}
 		err = errors.Join(err, linux.SetSysctl(version+"/neigh/"+link.Attrs().Name+"/proxy_delay", "0"),
-			netlink.RouteReplace(&netlink.Route{LinkIndex: inner.Attrs().Index, Dst: single, Protocol: routeProtocol}),
 			netlink.NeighSet(proxy(index, address)))
 	}
 	if err != nil {

@@ -41,6 +41,8 @@ final class PacketDuty {
     /** The role of a deputy is requested. */
     ASKED,
     DEPUTY,
+    /** Another member answers again, and the deputy finishes the packets that it has taken. */
+    RELIEVED,
     MASTER,
     ENDED
   }
@@ -64,6 +66,7 @@ final class PacketDuty {
   private final Scheduler scheduler;
   private final Alarm alarm;
   private Duty duty = Duty.NONE;
+  private long relievedUntil;
   private volatile OptionalLong lastPacket = OptionalLong.empty();
 
   /**
@@ -118,7 +121,7 @@ final class PacketDuty {
 
   /** Runs the request for the role of slave, unless it would end the work of a deputy. */
   synchronized void unlessDeputy(Runnable request) {
-    if (duty != Duty.ASKED && duty != Duty.DEPUTY) {
+    if (duty != Duty.ASKED && duty != Duty.DEPUTY && duty != Duty.RELIEVED) {
       request.run();
     }
   }
@@ -227,7 +230,10 @@ final class PacketDuty {
     unconfirmed.confirm(receipt, scheduler.nanos());
     if (duty == Duty.DEPUTY) {
       LOG.info("{}: another member answers its packets again", shared.directory().name(chassis));
-      resign();
+      // An overloaded owner may have dropped those packets.
+      duty = Duty.RELIEVED;
+      relievedUntil = scheduler.nanos() + Deputies.PATIENCE.toNanos();
+      alarm.at(relievedUntil);
     }
   }
 
@@ -259,6 +265,8 @@ final class PacketDuty {
     if (duty == Duty.MASTER || duty == Duty.DEPUTY) {
       sendReceipts();
       deputies.pulses().ifPresent(since -> alarm.at(receipts.nextPulse()));
+    } else if (duty == Duty.RELIEVED && alarm.isDue(relievedUntil)) {
+      resign();
     } else if (duty == Duty.NONE && watching && isOverdue()) {
       duty = Duty.ASKED;
       channel.sendNow(Requests.role(XID, Protocol.ROLE_EQUAL, 0));
