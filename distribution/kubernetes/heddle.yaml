@@ -289,6 +289,10 @@ spec:
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                       x-kubernetes-validations: [{rule: self == oldSelf, message: running pods cannot follow a change}]
+                    layer3:
+                      type: object
+                      x-kubernetes-preserve-unknown-fields: true
+                      x-kubernetes-validations: [{rule: self == oldSelf, message: running pods cannot follow a change}]
                     localnet:
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
@@ -354,6 +358,10 @@ spec:
                   maxLength: 16
                   x-kubernetes-validations: [{rule: self == oldSelf, message: running pods cannot follow a change}]
                 layer2:
+                  type: object
+                  x-kubernetes-preserve-unknown-fields: true
+                  x-kubernetes-validations: [{rule: self == oldSelf, message: running pods cannot follow a change}]
+                layer3:
                   type: object
                   x-kubernetes-preserve-unknown-fields: true
                   x-kubernetes-validations: [{rule: self == oldSelf, message: running pods cannot follow a change}]
