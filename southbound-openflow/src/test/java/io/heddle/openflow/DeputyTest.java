@@ -159,14 +159,19 @@ class DeputyTest {
 
   /** Sends a question, and returns the members that answer it. */
   private List<String> ask() {
+    int number = send();
+    eventually("a member answers", () -> answers.containsKey(number));
+    return answers.get(number);
+  }
+
+  private int send() {
     int number = ++questions;
     host.appctl(
         "netdev-dummy/receive",
         "p1",
         "in_port(1),eth(src=0a:00:00:00:00:%02x,dst=ff:ff:ff:ff:ff:ff),eth_type(0x0806)"
             .formatted(number));
-    eventually("a member answers", () -> answers.containsKey(number));
-    return answers.get(number);
+    return number;
   }
 
   /** The answers that the switch has accepted. It refuses those of a slave. */
@@ -228,6 +233,21 @@ class DeputyTest {
     becomes(roles, host::roles);
     clocks(StoppableTime::stop);
     assertEquals("m1", ask().get(0));
+  }
+
+  @Test
+  void aRelievedDeputyFinishesItsAnswers() {
+    members.remove("m3").close();
+    clocks(StoppableTime::resume);
+    members.keySet().forEach(name -> stalled.put(name, new CompletableFuture<>()));
+    send();
+    becomes(Set.of("m2"), () -> deputies);
+    members.get("m2").time.stop();
+    stalled.remove("m1").complete(null);
+    becomes(1, this::accepted);
+    stays("the deputy works", Duration.ofSeconds(1), () -> deputies.contains("m2"));
+    stalled.remove("m2").complete(null);
+    becomes(2, this::accepted);
   }
 
   @Test
