@@ -61,29 +61,30 @@
     <antlr.version>4.13.2</antlr.version>
     <!-- With it, update the texts in distribution/src/main/assembly/licenses; they are those of AWS-LC 1.47.0. -->
     <corretto.crypto.version>2.5.0</corretto.crypto.version>
-    <dnsjava.version>3.6.3</dnsjava.version>
+    <dnsjava.version>3.7.1</dnsjava.version>
     <jdd.version>108</jdd.version>
     <atomix.version>3.1.12</atomix.version>
     <fabric8.version>8.0.0</fabric8.version>
     <grpc.version>1.86.0</grpc.version>
-    <google.common.protos.version>2.64.1</google.common.protos.version>
-    <grpc.protoc.version>1.83.0</grpc.protoc.version>
-    <guava.version>33.6.0-jre</guava.version>
+    <google.common.protos.version>2.85.0</google.common.protos.version>
+    <guava.version>33.8.0-jre</guava.version>
     <jackson.version>2.23.1</jackson.version>
+    <!-- For fabric8. -->
+    <jackson3.version>3.2.4</jackson3.version>
     <karaf.version>4.4.10</karaf.version>
-    <micrometer.version>1.16.10</micrometer.version>
+    <micrometer.version>1.18.1</micrometer.version>
     <!-- Micrometer's. -->
-    <prometheus.version>1.4.3</prometheus.version>
+    <prometheus.version>1.10.0</prometheus.version>
     <netty.version>4.1.142.Final</netty.version>
     <openflowjava.version>0.16.3</openflowjava.version>
     <ovsdb.version>1.12.0</ovsdb.version>
-    <protobuf.version>4.34.0</protobuf.version>
+    <protobuf.version>4.37.1</protobuf.version>
     <vavr.version>1.0.1</vavr.version>
     <immutable.collections.version>0.5.2</immutable.collections.version>
     <ipaddress.version>5.6.2</ipaddress.version>
     <picocli.version>4.7.7</picocli.version>
-    <gson.version>2.13.2</gson.version>
-    <snakeyaml.engine.version>3.0.1</snakeyaml.engine.version>
+    <gson.version>2.15.0</gson.version>
+    <snakeyaml.engine.version>3.2</snakeyaml.engine.version>
     <slf4j.version>1.7.36</slf4j.version>
     <osgi.annotation.version>8.1.0</osgi.annotation.version>
     <osgi.core.version>8.0.0</osgi.core.version>
@@ -103,8 +104,8 @@
 
     <!-- For bundles that embed their libraries as jars, because some libraries are not bundles and others
          require different versions than those that work here. bundle.embed excludes libraries that the
-         bundles share, and bundle.imports lists all packages that may come from the container. -->
-    <bundle.embed>*;scope=compile|runtime;artifactId=!logical-model|flow-compiler|protobuf-java|guava|failureaccess|listenablefuture|vavr|vavr-match|kotlinx-collections-immutable-jvm|kotlin-stdlib|antlr4-runtime|dnsjava|jdd|jspecify|ipaddress|slf4j-api|picocli|checker-qual|error_prone_annotations|j2objc-annotations|jsr305|animal-sniffer-annotations|annotations</bundle.embed>
+         bundles share or do not need, and bundle.imports lists all packages that may come from the container. -->
+    <bundle.embed>*;scope=compile|runtime;artifactId=!logical-model|flow-compiler|protobuf-java|guava|failureaccess|listenablefuture|vavr|vavr-match|kotlinx-collections-immutable-jvm|kotlin-stdlib|antlr4-runtime|dnsjava|jdd|jspecify|ipaddress|slf4j-api|picocli|grpc-context|checker-qual|error_prone_annotations|j2objc-annotations|jsr305|animal-sniffer-annotations|annotations</bundle.embed>
     <bundle.imports>
       io.heddle.*,
       com.google.common.*,
@@ -121,11 +122,11 @@
       !*
     </bundle.imports>
 
-    <archunit.version>1.5.0</archunit.version>
+    <archunit.version>1.5.1</archunit.version>
     <record-builder.version>47</record-builder.version>
     <!-- The last version that runs on Java 17. -->
     <errorprone.version>2.42.0</errorprone.version>
-    <junit.version>5.14.2</junit.version>
+    <junit.version>5.14.5</junit.version>
     <byte-buddy.version>1.18.17</byte-buddy.version>
     <jacoco.version>0.8.14</jacoco.version>
     <jazzer.version>0.30.0</jazzer.version>
@@ -153,6 +154,13 @@
         <groupId>com.fasterxml.jackson</groupId>
         <artifactId>jackson-bom</artifactId>
         <version>${jackson.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>tools.jackson</groupId>
+        <artifactId>jackson-bom</artifactId>
+        <version>${jackson3.version}</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
@@ -285,6 +293,15 @@
           <exclusion>
             <groupId>io.github.classgraph</groupId>
             <artifactId>classgraph</artifactId>
+          </exclusion>
+          <!-- For Atomix's own settings and transport, which Heddle replaces. -->
+          <exclusion>
+            <groupId>com.typesafe</groupId>
+            <artifactId>config</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>io.netty</groupId>
+            <artifactId>netty-transport-native-epoll</artifactId>
           </exclusion>
         </exclusions>
       </dependency>
@@ -420,7 +437,8 @@
             <showWarnings>true</showWarnings>
             <failOnWarning>true</failOnWarning>
             <compilerArgs>
-              <arg>-Xlint:all,-processing,-serial,-classfile,-try${lint.newer}</arg>
+              <!-- The cases of protoc's code fall through. Error Prone checks those of all other code. -->
+              <arg>-Xlint:all,-processing,-serial,-classfile,-fallthrough,-try${lint.newer}</arg>
               <arg>-parameters</arg>
               <!-- A source without a new class file would make each build compile all modules. -->
               <arg>-Xpkginfo:always</arg>

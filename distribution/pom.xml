@@ -161,7 +161,7 @@
             </configuration>
           </execution>
           <!-- Karaf's own scripts would start the container without the launcher, and hot deployment
-               would write outside the data folder. The container never loads the jars that are removed from "system". -->
+               would write outside the data folder. The container never loads the removed jars. -->
           <execution>
             <id>leave-out</id>
             <phase>prepare-package</phase>
@@ -178,6 +178,7 @@
                     <include>bin/contrib/**</include>
                     <include>data/**</include>
                     <include>deploy/**</include>
+                    <include>lib/endorsed/*.java.xml*</include>
                     <include>lib/ext/**</include>
                     <include>**/README</include>
                     <include>etc/org.apache.felix.fileinstall-deploy.cfg</include>
@@ -185,6 +186,8 @@
                     <include>etc/equinox-debug.properties</include>
                     <include>etc/jmx.acl.*</include>
                     <include>etc/profile.cfg</include>
+                    <include>system/io/heddle/**/*-launcher.jar</include>
+                    <include>system/org/apache/karaf/jaas/org.apache.karaf.jaas.boot/**</include>
                     <include>system/org/eclipse/**</include>
                     <include>system/org/apache/felix/org.apache.felix.inventory/**</include>
                     <include>system/org/apache/felix/org.apache.felix.webconsole.plugins.ds/**</include>

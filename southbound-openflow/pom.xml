@@ -33,6 +33,21 @@
       <groupId>org.opendaylight.openflowplugin.openflowjava</groupId>
       <artifactId>openflow-protocol-impl</artifactId>
       <version>${openflowjava.version}</version>
+      <!-- For parts of the library that Heddle does not use. -->
+      <exclusions>
+        <exclusion>
+          <groupId>org.opendaylight.infrautils</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>tech.pantheon.triemap</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+        <exclusion>
+          <groupId>io.netty</groupId>
+          <artifactId>netty-resolver</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>io.soabase.record-builder</groupId>

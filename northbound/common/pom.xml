@@ -60,7 +60,7 @@
         <artifactId>protobuf-maven-plugin</artifactId>
         <configuration>
           <pluginId>grpc-java</pluginId>
-          <pluginArtifact>io.grpc:protoc-gen-grpc-java:${grpc.protoc.version}:exe:${native.system}-${native.processor}</pluginArtifact>
+          <pluginArtifact>io.grpc:protoc-gen-grpc-java:${grpc.version}:exe:${native.system}-${native.processor}</pluginArtifact>
         </configuration>
         <executions>
           <execution>

@@ -4,7 +4,7 @@
     <feature prerequisite="true">scr</feature>
     <feature>ssh</feature>
     <bundle dependency="true">mvn:com.google.protobuf/protobuf-java/${protobuf.version}</bundle>
-    <bundle dependency="true">mvn:org.jspecify/jspecify/1.0.0</bundle>
+    <bundle dependency="true">mvn:org.jspecify/jspecify/1.0.1</bundle>
     <bundle dependency="true">mvn:io.vavr/vavr/${vavr.version}</bundle>
     <bundle dependency="true">mvn:com.github.seancfoley/ipaddress/${ipaddress.version}</bundle>
     <bundle dependency="true">mvn:org.antlr/antlr4-runtime/${antlr.version}</bundle>
