@@ -30,7 +30,7 @@ class ReleasedDataTest {
   @TempDir Path data;
 
   @ParameterizedTest
-  @ValueSource(ints = {5, 6, 7, 8})
+  @ValueSource(ints = {5, 6, 7, 8, 9})
   void storeOfAReleaseOpensCompletely(int version) throws Exception {
     unpack(resource(version + ".zip"));
     try (var store = RaftStore.open(PatientSettings.alone(data));
