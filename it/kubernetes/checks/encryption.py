@@ -157,7 +157,7 @@ class Encryption(unittest.TestCase):
             expect(with_secrets([Case(a1, "udp", address, 8080, {DROPPED}) for address in a2.addresses]))
         self.assertNotEqual(before, keys("n2")["n1"])
         with self.no_clear_text(), without_repairs("n1"):
-            on("n1", "ip rule flush protocol 74; ip -6 rule flush protocol 74")
+            on("n1", "ip rule flush table 7200; ip -6 rule flush table 7200")
             expect(with_secrets([Case(a1, "udp", a, 8080, {DROPPED}) for a in a2.addresses + N2.addresses]))
 
     def test_5_restarts_lose_no_packet(self):

@@ -54,7 +54,7 @@ class Sctp(unittest.TestCase):
         other = service(self, "sctp-early", {"name": "a1"}, protocols=["sctp"])
         clients = (*pods("b1 b2"), N1, N2)
         expect(case for client in clients for case in associations(client, other, 80, {"a1"}))
-        # No entry expires on n1, so Heddle must delete them. Open vSwitch 3.1.0 on n2 cannot, and they expire there.
+        # No entry expires on n1, so Heddle must delete them.
         timeout = "sysctl net.netfilter.nf_conntrack_sctp_timeout_closed"
         on("n1", f"{timeout}=3600")
         self.addCleanup(on, "n1", f"{timeout}=10")
