@@ -85,8 +85,8 @@ site: ## the manual with search and pictures, in .run/site; the web page of make
 	@[ ! -d .run/heddle ] || { rm -rf .run/heddle/manual && cp -r .run/site .run/heddle/manual; }
 	@echo 'file://$(CURDIR)/.run/site/index.html'
 
-release-check: ## all that CI only samples; takes hours, and continues where it stopped; ONLY=REGEX selects steps, LIST=1 shows results
-	@$(if $(LIST),it/release/release-check --list,it/setup test && it/tools/build && it/release/release-check)
+release-check: ## all that CI only samples; takes hours, and continues where it stopped; ONLY=REGEX selects steps, LIST=1 shows results, CAUSE=TEXT explains a failure
+	@it/release/release-check $(if $(LIST),--list)
 
 release: ## Debian package, RPM, archive, image, chart, bill of materials and checksums, in distribution/target/release
 	@it/setup release

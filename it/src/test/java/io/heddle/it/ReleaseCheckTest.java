@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code make release-check} continues where it has stopped, and runs nothing twice. */
 class ReleaseCheckTest {
@@ -24,8 +26,10 @@ class ReleaseCheckTest {
     var steps = List.of(FIRST, "b printf b >>ran; cat repaired", LAST);
     assertTrue(run(1, steps, "steps results").contains("2 of 3 steps"));
     Files.createFile(folder.resolve("repaired"));
-    assertTrue(run(0, steps, "steps results").contains("passed after a failure"));
-    run(0, steps, "steps results");
+    assertTrue(run(1, steps, "steps results").contains("needs its CAUSE"));
+    run(1, steps, "CAUSE='all of them' steps results");
+    run(0, steps, "ONLY=b CAUSE='a missing file' steps results");
+    assertTrue(run(0, steps, "steps results").contains("passed after a failure: a missing file"));
     assertEquals("abcb", ran());
     assertTrue(Files.readString(folder.resolve("results/b.failed")).contains("repaired"));
   }
@@ -44,7 +48,49 @@ class ReleaseCheckTest {
     run(0, List.of(FIRST, LAST), "steps old");
     run(0, List.of(FIRST, LAST), "steps new");
     run(0, List.of(FIRST, "c printf C >>ran"), "steps new");
-    assertEquals("acacC", ran());
+    run(0, List.of("a [sources=2] printf a >>ran", "c printf C >>ran"), "steps new");
+    assertEquals("acacCa", ran());
+  }
+
+  /** A pipe opens only if both of its steps run, and a lock is free only if a step is alone. */
+  @Test
+  void stepsRunSideBySideAsFarAsLoadsAndLabsAllow() throws Exception {
+    var alone = " flock --nonblock lock sleep 0.2";
+    var start = "PROCESSORS=2 steps results";
+    run(
+        0,
+        List.of("a [load=1] echo >p", "b [load=1] cat p q", "c [load=0] echo >q"),
+        "mkfifo p q; " + start);
+    run(0, List.of("a [load=1.2]" + alone, "b [load=1]" + alone), start);
+    run(0, List.of("c [load=1 lab=x]" + alone, "d [load=1 lab=x]" + alone), start);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "docs/new.png,",
+    "flow-compiler/src/test/java/New.java,",
+    "flow-compiler/src/main/java/New.java, compiler member",
+    "logical-model/src/main/java/New.java, compiler store member",
+    "northbound/store/src/main/java/New.java, store member",
+    "northbound/kubernetes/src/main/java/New.java, watcher",
+    "new-module/pom.xml, member",
+    "distribution/cni/new.go, nodes",
+    "distribution/ansible/new.yml, package"
+  })
+  void aFileChangesOnlyItsParts(String file, String parts) throws Exception {
+    var script =
+        """
+        set -e
+        git init -q tree && cd tree && tree=$PWD
+        (cd '%s' && cp --parents pom.xml northbound/kubernetes/pom.xml distribution/src/version \
+          it/{common.sh,release/sources,packaging/{image,package}} "$tree")
+        all() { for part in compiler store member watcher nodes package; do echo $part $(it/release/sources $part); done; }
+        all >../before
+        install -D pom.xml %s
+        all | grep -vFf ../before | cut -d ' ' -f 1 | xargs
+        """;
+    var changed = run(0, List.of(), script.formatted(Path.of("..").toAbsolutePath(), file));
+    assertEquals(parts == null ? "" : parts, changed.strip());
   }
 
   @Test
@@ -58,14 +104,15 @@ class ReleaseCheckTest {
   void theStepsHaveEachLongTestOnce() throws Exception {
     var steps = run(0, List.of(), "release-check --steps");
     var classes =
-        Pattern.compile(" -Dit.test=(\\w+)")
+        Pattern.compile("] it/tools/junit ([\\w/-]+(?: -D\\w+.seed=\\d+)?)")
             .matcher(steps)
             .results()
             .map(found -> found.group(1))
             .toList();
     assertEquals(classes.stream().distinct().toList(), classes);
     assertTrue(
-        classes.containsAll(List.of("JavaVersionsIT", "CrowdIT", "PacketsSoak", "OraclePacketsIT")),
+        classes.containsAll(
+            List.of("distribution", "flow-compiler", "CrowdIT", "PacketsSoak", "OraclePacketsIT")),
         steps);
     assertTrue(steps.contains("kernel-13-KernelPacketsIT") && steps.contains("FuzzTest#"), steps);
   }
