@@ -61,7 +61,11 @@ class Guest(Peer):
     def start(self, node):
         self.pod = self._launch(node, {}, "")
         with _connect(f"{self.pod.name}.console") as console:
-            leased = next(line for line in console if line.startswith("ready")).split()[1:]
+            lines = [next(console)]
+            while not lines[-1].startswith("ready"):
+                lines.append(next(console))
+        leased = lines[-1].split()[1:]
+        assert len(leased) == 2, "".join(lines)
         self.addresses = [str(ipaddress.ip_address(text)) for text in leased]
         self._mark({"labels": {"kubevirt.io/nodeName": node}})
 
