@@ -260,7 +260,7 @@
                   </filterchain>
                 </copy>
                 <copy todir="${project.build.directory}/assembly">
-                  <fileset dir="${project.basedir}/.." includes="docs/*.png"/>
+                  <fileset dir="${project.basedir}/.." includes="docs/*.png,docs/*.svg"/>
                 </copy>
                 <!-- The definition of the API. -->
                 <copy todir="${project.build.directory}/assembly/proto">
