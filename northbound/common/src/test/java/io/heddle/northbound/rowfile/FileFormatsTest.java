@@ -203,10 +203,17 @@ class FileFormatsTest {
     assertEquals("the name of the file is empty", unread(Path.of("")));
   }
 
+    /** YAML 1.2.2, section 6.2. */
+  @Test
+  void aTabMayFollowAColon() throws Exception {
+    var text = "kind: LogicalSwitch\nname:\ta";
+    assertEquals(switches("a"), read(text.getBytes(StandardCharsets.UTF_8)));
+  }
+
   @Test
   void yamlErrorsSayWhatToDo() {
     var row = "kind: LogicalSwitch\n";
-    assertEquals("f: line 2: replace the tab with spaces", fault(row + "name:\ta"));
+    assertEquals("f: line 2: replace the tab with spaces", fault(row + "\tname: a"));
     assertEquals(
         "f: line 2: put the text that begins with @ in quotation marks", fault(row + "name: @a"));
     for (var text : List.of(row + "  name: a", row + "name: a: b", "- " + row + "name: a")) {
@@ -256,7 +263,7 @@ class FileFormatsTest {
     assertTrue(fault("[\"OVN_Northbound\", {\"op\": \"insert\"}]").contains("is a transaction"));
     assertEquals(
         "f: line 3: replace the tab with spaces",
-        fault("# heddlectl apply this\nkind: LogicalSwitch\nname:\ta"));
+        fault("# heddlectl apply this\nkind: LogicalSwitch\n\tname: a"));
   }
 
   @Test
