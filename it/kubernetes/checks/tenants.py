@@ -120,6 +120,9 @@ class Primary(unittest.TestCase):
 
     def test_connections_outlast_a_pause_of_their_gateway(self):
         everyone = [pod for both in self.tenants for pod in both]
+        # A connection that begins at a substitute ends when the first gateway returns.
+        sessions = "ovs-vsctl --bare --columns=name find Interface bfd:enable=true bfd_status:forwarding!=true"
+        until("sessions with all gateways", lambda: "heddle-gw" not in on("n1", sessions) + on("n2", sessions))
         with lossless([Case(pod, "tcp", ip, 8080, {"out"}) for pod in everyone for ip in OUT.addresses]):
             expect(direct(everyone[-1], OUT))
             run(HERE / "cluster", "unplug", "n2")
