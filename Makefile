@@ -55,7 +55,7 @@ storm: ## three members with TLS under traffic and random faults; SEED, SEEDS=10
 upgrade: ## the storm's cluster and traffic during a rolling upgrade; FROM names the old commit, which is built once
 	@it/setup storm
 	@$(if $(DISTRIBUTION),,it/tools/build)
-	@old=$$(it/storm/released $(or $(FROM),4bc097bc)) && it/storm/storm --upgrade-from "$$old"
+	@old=$$(it/storm/released $(FROM)) && it/storm/storm --upgrade-from "$$old"
 
 fabric: ## leaves and spines with BIRD and FRR, in which each part fails under traffic; DESIGNS=external or reflected, FAULTS=REGEX
 	@it/setup fabric

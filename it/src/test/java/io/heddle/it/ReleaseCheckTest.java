@@ -36,7 +36,9 @@ class ReleaseCheckTest {
 
   @Test
   void anInterruptedStepHasNotPassedWhateverItsStatus() throws Exception {
-    var steps = List.of(FIRST, "b printf b >>ran; [ -z \"$STOP\" ] || kill -$STOP $PPID", LAST);
+    var steps =
+        List.of(
+            FIRST, "b printf b >>ran; [ -z \"$STOP\" ] || kill -$STOP $(ps -o ppid= $PPID)", LAST);
     run(130, steps, "STOP=TERM steps results");
     run(137, steps, "STOP=KILL steps results");
     run(0, steps, "STOP= steps results");
