@@ -203,7 +203,7 @@ class FileFormatsTest {
     assertEquals("the name of the file is empty", unread(Path.of("")));
   }
 
-    /** YAML 1.2.2, section 6.2. */
+  /** YAML 1.2.2, section 6.2. */
   @Test
   void aTabMayFollowAColon() throws Exception {
     var text = "kind: LogicalSwitch\nname:\ta";
