@@ -45,6 +45,9 @@ final class ClusterRoutes implements AutoCloseable {
   private static final String SOURCE = "bgp sessions";
   private static final Duration TICK = Duration.ofMillis(100);
 
+  /** The time that sessions and other members get to return, after this one was cut off. */
+  private static final Duration RETURN = Duration.ofSeconds(20);
+
   private final Store store;
   private final Store.Subscription commits;
   private final Membership.Subscription views;
@@ -72,6 +75,12 @@ final class ClusterRoutes implements AutoCloseable {
   /** Whether that was so at the last merge, which may be long ago. */
   private boolean idle = true;
 
+  /** The last time at which this member ran and knew a leader. */
+  private long ledAt;
+
+  /** The end of the last {@link #RETURN}. */
+  private long returningUntil;
+
   /** Whether it has the routes of all peers, or has waited long enough. Lasts while it leads. */
   private boolean started;
 
@@ -85,6 +94,8 @@ final class ClusterRoutes implements AutoCloseable {
     this.alarm = new Alarm(thread, speaker.scheduler()::nanos, TICK, this::tick);
     this.clock = links.clock();
     this.idleAt = clock.getAsLong();
+    this.returningUntil = idleAt;
+
     this.unshared = new UnsharedSessions(links.activity(), clock, speaker.scheduler());
     this.exchange =
         new RouteExchange(
@@ -245,7 +256,9 @@ final class ClusterRoutes implements AutoCloseable {
     long now = clock.getAsLong();
     // The leader may write the routes of a new peer, and be lost before it has shared them.
     started &= membership.view().leads();
+    followLeader(now);
     idleAt = idle ? now : idleAt;
+
     idle = own.sessions().isEmpty();
     if (idle) {
       started |= settled;
@@ -255,7 +268,18 @@ final class ClusterRoutes implements AutoCloseable {
     // The members that elect this one may have routes, although it has not heard them for long.
     return started
         && membership.view().leader().isPresent()
+        && (uncovered.isEmpty() || now - returningUntil >= 0)
         && uncovered.stream().noneMatch(peer -> unshared.mayReach(peers.get(peer).name()));
+  }
+
+  /** What took the leader away may also have ended sessions with peers that still work. */
+  private void followLeader(long now) {
+    if (!idle && now - ledAt > BgpLimits.SILENCE.toNanos()) {
+      returningUntil = now + RETURN.toNanos();
+    }
+    if (idle || membership.view().leader().isPresent()) {
+      ledAt = now;
+    }
   }
 
   private List<Received> routes(Destination destination, List<MemberRoutes> members) {

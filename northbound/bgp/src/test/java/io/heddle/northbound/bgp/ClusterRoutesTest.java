@@ -41,6 +41,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Members with one store and one peer, of which m1 leads at first. */
 class ClusterRoutesTest {
@@ -256,6 +258,26 @@ class ClusterRoutesTest {
     time.stays("the routes", A_WHILE, () -> learned().equals(BOTH));
     unheard.losePeer();
     becomes(List.of(), this::learned);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aLeaderThatWasCutOffGivesSessionsTimeToReturn(boolean returns) throws IOException {
+    var one = start("m1", FIRST + SECOND);
+    becomes(BOTH, this::learned);
+    var alone = new TreeSet<>(Set.of("m1"));
+    one.membership.set(new View("m1", view("m1").members(), alone, Optional.empty(), term));
+    one.losePeer();
+    time.runFor(BgpLimits.SILENCE.plus(A_WHILE));
+    elect("m1");
+    time.stays("the routes", A_WHILE, () -> learned().equals(BOTH));
+    if (returns) {
+      one.peer.accept(600, PLAIN + RESTART);
+      one.peer.send(update("", USUAL, SECOND) + END_OF_RIB);
+      time.becomes(List.of("10.2.0.0/16"), this::learned, A_WHILE);
+    } else {
+      becomes(List.of(), this::learned);
+    }
   }
 
   @Test
