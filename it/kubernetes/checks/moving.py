@@ -60,4 +60,7 @@ class BesideAnotherNetwork(unittest.TestCase):
         cases = tenants.attach(self, "routed")
         self.assertRegex(cases[0].client.addresses[0], r"^10\.88\.")
         expect(cases)
-        self.assertNotIn("heddle0", heddlectl("problems", check=False))
+        # The port's MAC address has changed before the interface's. A report of that lasts until the next frame.
+        for node in ("n1", "n2"):
+            on(node, "ip neighbour replace 169.254.9.9 dev heddle0 use")
+        until("faultless heddle0", lambda: "heddle0" not in heddlectl("problems", check=False))
