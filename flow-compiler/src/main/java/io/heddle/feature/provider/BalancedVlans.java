@@ -2,6 +2,8 @@ package io.heddle.feature.provider;
 
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
+import io.heddle.engine.Relation;
+import io.heddle.engine.Relation.Pair;
 import io.heddle.feature.gateway.LocalRouting;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.IpAddress;
@@ -18,7 +20,10 @@ import io.heddle.framework.topology.Routing.RouterPort;
 import io.heddle.framework.topology.Topology.DatapathKey;
 import io.heddle.framework.topology.Topology.Port;
 import io.heddle.framework.topology.Uplinks;
+import io.heddle.model.net.Prefix;
+import io.heddle.v1.Nat;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
 /**
@@ -29,35 +34,61 @@ import java.util.stream.Stream;
 final class BalancedVlans {
   static final Rule<?> RULE = Rule.forEach(Domain.keys(Uplinks.UPLINKS), BalancedVlans::emit);
 
+  /** The logical addresses of distributed floating IPs, by the name of their port. */
+  static final Relation<String, IpAddress> FLOATING =
+      new Relation<>(
+          "FLOATING_OF_PORTS",
+          Domain.rows(Nat.class, row -> row.hasLogicalPort() && row.hasExternalMac()),
+          (uuid, network) -> {
+            var row = network.get(Nat.class, uuid).orElseThrow();
+            return Prefix.parse(row.getLogicalIp().strip()).stream()
+                .map(ip -> new Pair<>(row.getLogicalPort(), IpAddress.of(ip.address().getBytes())))
+                .toList();
+          });
+
   private BalancedVlans() {}
 
   private static void emit(Site site, Reads network, Emission.Sink out) {
     var routers = network.ask(new LocalRouting.BesideServices(site.logicalSwitch()));
-    var layer = new Layer.Datapath(site.logicalSwitch());
     if (routers.isEmpty()) {
       return;
     }
     var here = Match.of(Field.DATAPATH, network.ask(new DatapathKey(site.logicalSwitch())));
     var macs = routers.stream().map(RouterPort::mac).distinct().toList();
-    network.related(BoundPorts.PORTS_AT, site).stream()
-        .map(uuid -> network.ask(new WhereaboutsOf(uuid)).placed().orElseThrow())
-        .filter(placed -> placed.binding().chassis().equals(site.chassis()))
-        .flatMap(placed -> addresses(placed.port(), network))
-        .flatMap(ip -> MixedHops.to(ip, site.logicalSwitch(), here, network).stream())
-        .flatMap(to -> macs.stream().map(mac -> to.and(Field.ETH_SRC, mac)))
-        .forEach(leaving -> out.flow(layer, RoutingHosts.routedHere(leaving)));
+    BiConsumer<Layer, Stream<IpAddress>> route =
+        (layer, ips) ->
+            ips.distinct()
+                .flatMap(ip -> MixedHops.to(ip, site.logicalSwitch(), here, network).stream())
+                .flatMap(to -> macs.stream().map(mac -> to.and(Field.ETH_SRC, mac)))
+                .forEach(leaving -> out.flow(layer, RoutingHosts.routedHere(leaving)));
+    var ports =
+        network.related(BoundPorts.PORTS_AT, site).stream()
+            .map(uuid -> network.ask(new WhereaboutsOf(uuid)).placed().orElseThrow())
+            .filter(placed -> placed.binding().chassis().equals(site.chassis()))
+            .map(placed -> placed.port())
+            .toList();
+    route.accept(
+        new Layer.Datapath(site.logicalSwitch()),
+        ports.stream().flatMap(port -> addresses(port, network)));
+    // A packet that this host has translated would return from the VLAN like one from a gateway.
+    route.accept(
+        new Layer.Host(site.chassis()), ports.stream().flatMap(port -> unlisted(port, network)));
   }
 
   private static Stream<IpAddress> addresses(Port port, Reads network) {
     return network.ask(new Addressing.AddressesOf(port.uuid())).held().stream()
         .flatMap(held -> held.ips().stream())
-        .distinct()
-        .filter(
-            ip ->
-                Addressing.owner(
-                        network,
-                        Addressing.PORTS_WITH_IP,
-                        new Addressing.Address(port.logicalSwitch(), ip))
-                    .equals(Optional.of(port)));
+        .filter(ip -> owner(port, ip, network).equals(Optional.of(port)));
+  }
+
+  /** The addresses of a port that only its floating IPs name. */
+  private static Stream<IpAddress> unlisted(Port port, Reads network) {
+    return network.related(FLOATING, port.name()).stream()
+        .filter(ip -> owner(port, ip, network).isEmpty());
+  }
+
+  private static Optional<Port> owner(Port neighbour, IpAddress ip, Reads network) {
+    return Addressing.owner(
+        network, Addressing.PORTS_WITH_IP, new Addressing.Address(neighbour.logicalSwitch(), ip));
   }
 }

@@ -6,6 +6,7 @@ import com.google.common.collect.Iterables;
 import com.google.common.collect.Sets;
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
+import io.heddle.engine.Relation;
 import io.heddle.feature.gateway.Gateways.PlaceOf;
 import io.heddle.feature.gateway.LocalRouting;
 import io.heddle.feature.gateway.LocalRouting.GivenMac;
@@ -83,6 +84,11 @@ public final class RoutingHosts implements Feature {
   @Override
   public Coverage coverage() {
     return Coverage.MODELLED;
+  }
+
+  @Override
+  public List<Relation<?, ?>> relations() {
+    return List.of(BalancedVlans.FLOATING);
   }
 
   @Override
