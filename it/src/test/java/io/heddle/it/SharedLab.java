@@ -17,10 +17,13 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.extension.AfterEachCallback;
+import org.junit.jupiter.api.extension.DynamicTestInvocationContext;
 import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.extension.InvocationInterceptor;
 
 /**
  * A running controller with three hosts, shared by the tests that a JVM runs one after the other.
@@ -197,10 +200,25 @@ final class SharedLab implements AutoCloseable {
   }
 
   /** Cleans up after each test. After a failure, the next test gets a new lab. */
-  static final class Cleaning implements AfterEachCallback {
+  static final class Cleaning implements AfterEachCallback, InvocationInterceptor {
+    /** The factory of a dynamic test does not fail with it. */
+    private final AtomicBoolean dynamicTestFailed = new AtomicBoolean();
+
+    @Override
+    public void interceptDynamicTest(
+        Invocation<Void> invocation, DynamicTestInvocationContext dynamic, ExtensionContext test)
+        throws Throwable {
+      try {
+        invocation.proceed();
+      } catch (Exception | AssertionError e) {
+        dynamicTestFailed.set(true);
+        throw e;
+      }
+    }
+
     @Override
     public void afterEach(ExtensionContext test) {
-      if (test.getExecutionException().isPresent()) {
+      if (dynamicTestFailed.getAndSet(false) || test.getExecutionException().isPresent()) {
         discard();
         return;
       }
