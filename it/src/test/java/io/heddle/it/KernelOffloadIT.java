@@ -47,9 +47,22 @@ class KernelOffloadIT extends LabTest {
         host(
             Stream.concat(Stream.of("--kernel", "--offload"), TrafficNetwork.HOST.stream())
                 .toArray(String[]::new));
-    host.vsctl(
-        "set", "Open_vSwitch", ".", "other_config:hw-offload=true", "other_config:max-idle=300000");
+    enableOffload(host);
     return host;
+  }
+
+  /**
+   * Also keeps idle flows until a test has read them. Open vSwitch deletes them instead of
+   * revalidating them if its last dump took half of max-revalidator.
+   */
+  static void enableOffload(Host host) {
+    host.vsctl(
+        "set",
+        "Open_vSwitch",
+        ".",
+        "other_config:hw-offload=true",
+        "other_config:max-idle=300000",
+        "other_config:max-revalidator=60000");
   }
 
   private static void check(TrafficNetwork network, List<Host> hosts, TrafficPath path) {

@@ -44,6 +44,7 @@ class KernelTrafficIT extends LabTest {
   private final List<DynamicTest> tests = new ArrayList<>();
   private List<Host> hosts;
   private TrafficNetwork network;
+  private String tunnelType = "";
 
   @TestFactory
   Stream<DynamicTest> traffic() {
@@ -54,21 +55,19 @@ class KernelTrafficIT extends LabTest {
     add(
         "among hosts with the userspace datapath",
         () -> new KernelAmongOthers(this, hosts.get(0)).check());
-    tests.add(dynamicTest("the tenant's network", this::build));
     for (var type : List.of("geneve", "vxlan", "gre")) {
-      tests.add(dynamicTest(type + " tunnels", () -> tunnels(type)));
-      add(type + ": lease and downloads", () -> leaseAndDownloads(type));
+      add(type, "lease and downloads", () -> leaseAndDownloads(type));
       if (type.equals("geneve") || (ALL && type.equals("vxlan"))) {
-        add(type + ": long packets without a controller", this::longPacketsAlone);
+        add(type, "long packets without a controller", this::longPacketsAlone);
       }
       if (ALL || type.equals("geneve")) {
         Stream.of(TrafficPath.values()).forEach(path -> addPath(type, path));
       }
     }
-    add("removed back ends", () -> network.assertLeavesRemovedBackends(ALL ? 10 : 3));
+    add("gre", "removed back ends", () -> network.assertLeavesRemovedBackends(ALL ? 10 : 3));
     tests.add(
         dynamicTest("no flow is refused", () -> hosts.forEach(KernelTrafficIT::assertNoRefusal)));
-    add("offload to TC", this::offload);
+    add("geneve", "offload to TC", this::offload);
     return tests.stream().onClose(this::close);
   }
 
@@ -78,6 +77,22 @@ class KernelTrafficIT extends LabTest {
     }
   }
 
+  /** Adds a test in the tenant's network with this type of tunnel. It can run by itself. */
+  private void add(String type, String name, Executable test) {
+    add(
+        type + ": " + name,
+        () -> {
+          if (network == null) {
+            build();
+          }
+          if (!type.equals(tunnelType)) {
+            tunnels(type);
+            tunnelType = type;
+          }
+          test.execute();
+        });
+  }
+
   private void addPath(String type, TrafficPath path) {
     for (var narrow : Narrow.values()) {
       // The tunnel is too narrow in each of the tests.
@@ -85,7 +100,8 @@ class KernelTrafficIT extends LabTest {
           ALL ? type.equals("geneve") || narrow == Narrow.TUNNEL : narrow == usual(path);
       for (int version : tried ? List.of(4, 6) : List.<Integer>of()) {
         add(
-            "%s: %s, IPv%d, narrow %s".formatted(type, path, version, narrow),
+            type,
+            "%s, IPv%d, narrow %s".formatted(path, version, narrow),
             () -> {
               network.use(path);
               network.transfer(path, narrow, version);
@@ -174,15 +190,7 @@ class KernelTrafficIT extends LabTest {
    * on, so this comes last.
    */
   private void offload() {
-    tunnels("geneve");
-    hosts.forEach(
-        host ->
-            host.vsctl(
-                "set",
-                "Open_vSwitch",
-                ".",
-                "other_config:hw-offload=true",
-                "other_config:max-idle=300000"));
+    hosts.forEach(KernelOffloadIT::enableOffload);
     Northbound.await(
         "hosts that check no lengths",
         TrafficNetwork.PATIENCE,
@@ -200,19 +208,23 @@ class KernelTrafficIT extends LabTest {
     for (int version : List.of(4, 6)) {
       hosts.forEach(host -> host.appctl("revalidator/purge"));
       network.run("steady", TrafficPath.NEIGHBOUR, version, STEADY);
-      for (var host : hosts) {
-        var flows =
-            Megaflow.ofTransport(host.appctl("dpctl/dump-flows", "-m")).stream()
-                .map(Megaflow::match)
-                .filter(match -> match.contains("proto=17"))
-                .toList();
-        assertEquals(
-            List.of(true, true),
-            flows.stream().map(match -> match.contains("dp:tc")).toList(),
-            flows::toString);
-      }
+      // Any revalidation may delete a cached flow, and only a further packet brings it back.
+      network.duringTraffic(
+          TrafficPath.NEIGHBOUR, version, () -> hosts.forEach(KernelTrafficIT::assertOffloaded));
     }
     nbctl("remove", "NB_Global", ".", "options", "untracked_port_groups");
+  }
+
+  private static void assertOffloaded(Host host) {
+    var dump = host.appctl("dpctl/dump-flows", "-m");
+    assertEquals(
+        List.of(true, true),
+        Megaflow.ofTransport(dump).stream()
+            .map(Megaflow::match)
+            .filter(match -> match.contains("proto=17"))
+            .map(match -> match.contains("dp:tc"))
+            .toList(),
+        host.name() + ": " + dump);
   }
 
   /** The first packets pass ovs-vswitchd once for each cached flow; later ones must not. */

@@ -232,6 +232,17 @@ final class TrafficNetwork implements AutoCloseable {
     assertEquals(connection.seen().of(version), seen.strip(), "the client of " + server);
   }
 
+  /** Runs steps while a client exchanges datagrams, after its first reply. */
+  void duringTraffic(Connection connection, int version, Runnable steps) {
+    var from = connection.fromOutside() ? remote : vm;
+    var server = connection.server().of(version);
+    try (var client =
+        from.start(test.lab.program("traffic"), "follow", server, "" + connection.port())) {
+      client.await(output -> !output.isBlank(), PATIENCE);
+      steps.run();
+    }
+  }
+
   /** Asserts that a client that never pauses follows each change of a service's only back end. */
   void assertLeavesRemovedBackends(int changes) {
     var rows =
