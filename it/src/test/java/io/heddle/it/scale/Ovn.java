@@ -37,6 +37,8 @@ final class Ovn implements ControlPlane {
       serve("nb", server);
       serve("sb", server);
     }
+    // Otherwise ovn-northd and the first client race to create the row of NB_Global.
+    run(OracleFiles.program("ovn-nbctl"), "--db=" + address("nb"), "init");
     start(
         folder,
         OracleFiles.program("ovn-northd"),
