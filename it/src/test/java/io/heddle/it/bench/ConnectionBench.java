@@ -79,11 +79,14 @@ ls-lb-add near t -- ls-lb-add near u -- ls-lb-add far t -- ls-lb-add far u
 
   /**
    * Closes connections as soon as they are open, and answers a question mark. It returns when
-   * clients can connect.
+   * clients can connect. It keeps no sockets in TIME_WAIT: one would refuse a client that comes
+   * from the same port by another address of the server, and so with other TCP timestamps.
    */
   private static final String SERVER =
 """
 import os, socket
+with open('/proc/sys/net/ipv4/tcp_max_tw_buckets', 'w') as limit:
+    limit.write('0')
 for port in 5432, 8080, 8081:
     server = socket.create_server(('', port), backlog=999)
     datagrams = socket.socket(type=socket.SOCK_DGRAM)

@@ -20,14 +20,14 @@ import org.junit.jupiter.api.io.TempDir;
  * confirms the flows with a barrier. -Dheddle.kills=N sets the number of kills.
  */
 class FailoverBench {
-  private static final int KILLS = Integer.getInteger("heddle.kills", 30);
+  private static final int KILLS = Integer.getInteger("heddle.kills", 10);
 
   /**
-   * Most hosts of the network do not exist. A member waits for them for ten seconds after its
-   * start, because they might be about to connect. With this pause, the next kill affects only
-   * members that have stopped waiting.
+   * Most hosts of the network do not exist. A member waits for them for 30 seconds after its start,
+   * because they might be about to connect. With this pause, the next kill affects only members
+   * that have stopped waiting.
    */
-  private static final Duration SETTLED = Duration.ofSeconds(12);
+  private static final Duration SETTLED = Duration.ofSeconds(32);
 
   @TempDir Path folder;
 

@@ -22,15 +22,17 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Adds the same ports to Heddle as distributed, over OVSDB and over gRPC, and to ovsdb-server, with
  * one member each and with three. A single ovsdb-server does not wait for its disk; a cluster of
- * them does, and Heddle always does. Heddle is warmed up by {@value #WARM} rounds through each API,
+ * them does, and Heddle always does. Heddle is warmed up by {@link #WARM} rounds through each API,
  * so that the JIT compiler has optimised it as after a long run; ovsdb-server needs no warm-up.
- * Then they take turns, and the figures are medians of {@value #ROUNDS} rounds. After each round
- * the ports are deleted, and the next one starts {@value #REST_SECONDS} s later, so that the
- * clean-up of one does not slow down another.
+ * Then they take turns, and the figures are medians of {@link #ROUNDS} rounds. After each round the
+ * ports are deleted, and the next one starts {@value #REST_SECONDS} s later, so that the clean-up
+ * of one does not slow down another.
  */
 class NorthboundBench {
-  private static final int WARM = 40;
-  private static final int ROUNDS = 5;
+  /** With two processors, Heddle uses only Java's quick compiler, which is done after a round. */
+  private static final int WARM = Runtime.getRuntime().availableProcessors() > 2 ? 40 : 1;
+
+  private static final int ROUNDS = Integer.getInteger("heddle.bench.repetitions", 5);
   private static final int REST_SECONDS = 2;
   private static final int SWITCHES = 20;
 
