@@ -116,6 +116,7 @@ final class TrafficNetwork implements AutoCloseable {
           + " or (icmp6 and ip6[40] < 5 and (ip6[56:2] = 0xfd00 or ip6[72:2] = 0xfd00))";
 
   private final LabTest test;
+  private final Host compute;
   private final Host gateway;
   private final Vm vm;
   private final Vm other;
@@ -129,6 +130,7 @@ final class TrafficNetwork implements AutoCloseable {
 
   TrafficNetwork(LabTest test, Host compute, Host gateway) {
     this.test = test;
+    this.compute = compute;
     this.gateway = gateway;
     provider = test.lab.outside("x" + gateway.name());
     remote = test.lab.outside("w" + gateway.name());
@@ -180,6 +182,9 @@ final class TrafficNetwork implements AutoCloseable {
     }
     used = path;
     test.northbound.awaitInstalled();
+    // A switch confirms flows before it has revalidated its cache. A connection that began in
+    // between would get the former address, and stall.
+    List.of(compute, gateway).forEach(host -> host.appctl("revalidator/purge"));
   }
 
   /** Lets the VM of p5 get its IPv4 address by DHCP. */
@@ -227,8 +232,18 @@ final class TrafficNetwork implements AutoCloseable {
     var captured = leaks.output().lines().filter(line -> line.contains("ethertype")).toList();
     var fresh = captured.subList(leaked, captured.size());
     leaked = captured.size();
-    assertEquals(
-        List.of(), fresh, "private addresses in the physical network; the client: " + seen);
+    assertTrue(
+        fresh.isEmpty(),
+        () ->
+            "%d leaks: %s; the client: %s\n%s"
+                .formatted(
+                    fresh.size(),
+                    leaks
+                        .output()
+                        .substring(leaks.output().indexOf(fresh.get(0)))
+                        .replaceAll(".*ethertype.*\\n\\s+", ""),
+                    seen,
+                    gateway.appctl("dpctl/dump-flows")));
     assertEquals(connection.seen().of(version), seen.strip(), "the client of " + server);
   }
 
