@@ -75,6 +75,7 @@ class NbctlPacketsIT {
           "mirrors-rules.packets",
           "mirrors.packets",
           "multicast.packets",
+          "nat-changes.packets",
           "nat-errors.packets",
           "nat-faulty.packets",
           "nat-matches-gateway-replies.packets",
