@@ -8,6 +8,7 @@ import inet.ipaddr.MACAddressStringParameters;
 import inet.ipaddr.ipv4.IPv4Address;
 import java.util.HexFormat;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Parses single addresses strictly: without surrounding text, patterns, ranges or outdated
@@ -56,7 +57,7 @@ public final class AddressText {
     }
     return padded(text)
         ? Optional.empty()
-        : Optional.ofNullable(new IPAddressString(text, IP).getAddress())
+        : parsed(() -> new IPAddressString(text, IP).getAddress())
             .filter(ip -> !ip.isMultiple() && !ip.isPrefixed());
   }
 
@@ -129,9 +130,18 @@ public final class AddressText {
     // The library also accepts twelve digits without a separator.
     return text.indexOf(':') < 0 || padded(text)
         ? Optional.empty()
-        : Optional.ofNullable(new MACAddressString(text, MAC).getAddress())
+        : parsed(() -> new MACAddressString(text, MAC).getAddress())
             .filter(mac -> !mac.isMultiple() && mac.getSegmentCount() == MAC_BYTES)
             .map(mac -> Address.mac(mac.longValue()));
+  }
+
+  /** The library returns null for most invalid texts, but throws for some with overlong parts. */
+  static <T> Optional<T> parsed(Supplier<T> parser) {
+    try {
+      return Optional.ofNullable(parser.get());
+    } catch (RuntimeException invalid) {
+      return Optional.empty();
+    }
   }
 
   /**

@@ -55,10 +55,9 @@ public final class Formats {
       return false;
     }
     var host = new HostName(text.substring(4));
-    return host.isAddress()
-        && host.getPort() != null
-        && host.getPort() > 0
-        && host.getPort() < 65536;
+    return AddressText.parsed(() -> host.isAddress() ? host.getPort() : null)
+        .filter(port -> port > 0 && port < 65536)
+        .isPresent();
   }
 
   private static Optional<String> wrong(String text, String expected) {

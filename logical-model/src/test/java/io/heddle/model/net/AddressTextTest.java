@@ -1,8 +1,10 @@
 package io.heddle.model.net;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import inet.ipaddr.MACAddressString;
+import io.heddle.v1.Format;
 import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Collectors;
@@ -59,5 +61,18 @@ class AddressTextTest {
   @ValueSource(strings = {"a:0:0:0:0:1", "0A:00:00:00:00:01", "0a:0:00:00:00:01"})
   void otherMacAddresses(String text) {
     assertEquals(Optional.of(Address.mac(0x0a00_0000_0001L)), AddressText.mac(text));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "0ccccccccccccccccc:0:0:0:0:1",
+        "1.2.0b_____________________.4",
+        "1.2.3._b/111111111111111111111111"
+      })
+  void refusesOverlongParts(String text) {
+    assertEquals(Optional.empty(), AddressText.mac(text));
+    assertEquals(Optional.empty(), AddressText.ip(text));
+    assertTrue(Formats.fault(Format.OVSDB_TARGET, "tcp:" + text + ":80").isPresent());
   }
 }
