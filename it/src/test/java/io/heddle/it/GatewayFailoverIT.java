@@ -99,11 +99,16 @@ class GatewayFailoverIT extends TwoGateways {
    */
   private void assertHandsOver(String command, String result, Host next)
       throws InterruptedException {
-    assertFalse(learnedPort().contains("to-" + next.name() + " "));
+    var port = "to-" + next.name() + " ";
+    assertFalse(learnedPort().contains(port));
     try (var ping = inside.startPing(OUTSIDE, Duration.ofMillis(20))) {
       assertTrue(ctl(command + " " + gw1.name()).endsWith(result));
+      // Only a drain waits for its handover.
+      if (command.equals("undrain")) {
+        Northbound.await(port, Duration.ofSeconds(20), () -> learnedPort().contains(port));
+      }
+      assertTrue(learnedPort().contains(port));
       TimeUnit.SECONDS.sleep(2);
-      assertTrue(learnedPort().contains("to-" + next.name() + " "));
       var lost = ping.stop().missing();
       assertTrue(lost.size() < LOST_IN_FAILOVER, command + " lost " + lost);
     }
