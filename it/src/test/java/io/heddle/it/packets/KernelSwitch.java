@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 
 /**
  * An ovs-vswitchd with the kernel's datapath, in a network namespace of an {@link EmulatedMachine}.
@@ -24,6 +25,10 @@ import java.util.TreeMap;
 final class KernelSwitch implements TestSwitch {
   private static final String INTERFACE = "type=dummy";
   private static final String NUMBER = "ofport_request=";
+
+  /** Open vSwitch 3.1.0 lets its revalidators run during a purge, so they miss dumped flows. */
+  private static final Pattern PURGED =
+      Pattern.compile("(failed to flow_get|to unexpected flow) \\(No such file or directory\\)");
 
   private final EmulatedMachine machine;
   private final int number;
@@ -108,6 +113,7 @@ final class KernelSwitch implements TestSwitch {
     log()
         .lines()
         .filter(line -> line.matches(".*\\|(dpif|odp|ofproto_dpif)[a-z_]*[(|].*"))
+        .filter(PURGED.asPredicate().negate())
         .forEach(faults::add);
     // A bridge that loses its last controller deletes its flows.
     vsctl.clear();
