@@ -41,6 +41,7 @@ public final class RouterEntrance {
             ctClear(),
             load(Field.DATAPATH, port.datapath()),
             load(Field.INPORT, port.key()),
+            load(Field.OUTPORT, 0),
             clear(Flag.FROM_TUNNEL),
             load(Register.ROUTE_TABLE, table),
             SilentGateways.mark(port.router(), network),

@@ -127,22 +127,26 @@ public final class RouterPipeline implements Feature {
     out.flow(layer, error(Table.ROUTER_IN_ROUTING, RouteBands.NO_ROUTE, packets, errors.noRoute()));
 
     var own = Table.ROUTER_IN_OWN;
+    // While a host moves from OVN, its cached flows send routed packets from conntrack to the table
+    // with this number. A refusal would end their connections.
+    var unrouted = packets.and(Field.OUTPORT, 0);
     out.flow(
         layer,
-        error(own, RouterOwnBands.CLOSED_PORTS, packets.and(Field.IP_PROTO, UDP), errors.noPort()));
+        error(
+            own, RouterOwnBands.CLOSED_PORTS, unrouted.and(Field.IP_PROTO, UDP), errors.noPort()));
     // A reset needs no error address: its source is the address that the segment was sent to.
     out.flow(
         layer,
         Flow.of(
                 own,
                 RouterOwnBands.CLOSED_PORTS,
-                packets.and(Field.IP_PROTO, TCP),
+                unrouted.and(Field.IP_PROTO, TCP),
                 load(Field.PUNT, Punt.TCP_RESET.number()))
             .then(Stage.CONTROL));
     out.flow(
         layer,
         Flow.of(own, RouterOwnBands.CLOSED_PORTS, packets.and(Field.IP_PROTO, errors.icmp())));
-    out.flow(layer, error(own, RouterOwnBands.OTHER_PROTOCOLS, packets, errors.noProtocol()));
+    out.flow(layer, error(own, RouterOwnBands.OTHER_PROTOCOLS, unrouted, errors.noProtocol()));
     var source = move(errors.family().destination(), errors.family().nexthop());
     for (var refusal : List.of(errors.noService(), errors.noProtocol(), errors.noPort())) {
       var refused = packets.and(Field.PUNT, refusal.number());

@@ -325,6 +325,7 @@ public sealed interface RouterInTables permits Table {
           .matching(
               DATAPATH,
               INPORT,
+              Field.OUTPORT,
               ETH_TYPE,
               IPV4_SRC,
               IPV4_DST,
