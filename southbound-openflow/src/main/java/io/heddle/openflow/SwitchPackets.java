@@ -53,6 +53,9 @@ final class SwitchPackets implements Injector {
   private final LongAdder lost = new LongAdder();
   private final PortPackets ports = new PortPackets();
 
+  /** Whether the handler of the present packet reports its end by itself. */
+  private final AtomicBoolean postponed = new AtomicBoolean();
+
   /**
    * @param handled receives each packet that was handled or dropped
    */
@@ -122,7 +125,9 @@ final class SwitchPackets implements Injector {
     } catch (RuntimeException fault) {
       LOG.error("could not handle a packet-in from chassis {}", chassis, fault);
     } finally {
-      packet.ifPresent(handled);
+      if (!postponed.getAndSet(false)) {
+        packet.ifPresent(handled);
+      }
       busy.set(false);
       proceed();
     }
@@ -136,6 +141,12 @@ final class SwitchPackets implements Injector {
     } else {
       channel.sendNow(Requests.packetOut(injection), unsent::decrementAndGet);
     }
+  }
+
+  @Override
+  public Runnable postpone(PuntedPacket packet) {
+    postponed.set(true);
+    return () -> handled.accept(packet);
   }
 
   /** Discards waiting packets when the line ends. */

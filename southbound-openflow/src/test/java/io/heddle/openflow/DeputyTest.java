@@ -61,6 +61,7 @@ class DeputyTest {
   /** How often each member has found that switches need heartbeats. */
   private final Map<String, Integer> ticks = new ConcurrentHashMap<>();
 
+  private volatile String postponing = "";
   private volatile boolean heartbeats;
   private volatile boolean current = true;
   private OvsSwitch host;
@@ -77,6 +78,10 @@ class DeputyTest {
 
     @Override
     public void punted(UUID from, PuntedPacket packet, Injector back) {
+      if (member.equals(postponing)) {
+        back.postpone(packet);
+        return;
+      }
       Optional.ofNullable(stalled.get(member)).ifPresent(CompletableFuture::join);
       back.inject(new Injection(packet.packet(), Map.of(), Stage.LOOKUP));
       int number = packet.packet().bytes()[11];
@@ -233,6 +238,15 @@ class DeputyTest {
     becomes(roles, host::roles);
     clocks(StoppableTime::stop);
     assertEquals("m1", ask().get(0));
+  }
+
+  @Test
+  void anotherMemberAnswersWhatTheOwnerHasOnlyPostponed() {
+    members.remove("m3").close();
+    clocks(StoppableTime::resume);
+    postponing = "m1";
+    assertEquals(List.of("m2"), ask());
+    becomes(1, this::accepted);
   }
 
   @Test

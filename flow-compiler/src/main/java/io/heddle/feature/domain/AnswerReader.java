@@ -109,6 +109,7 @@ final class AnswerReader implements PacketInHandler {
     if (found.isEmpty()) {
       delivery.run();
     } else if (backlog.tryAcquire()) {
+      var handled = back.postpone(answer);
       loop.execute(
           () -> {
             backlog.release();
@@ -117,7 +118,8 @@ final class AnswerReader implements PacketInHandler {
                 port,
                 addresses.keep(found.stream().flatMap(one -> one.addresses().stream())),
                 aliases.keep(found.stream().flatMap(one -> one.aliases().stream())),
-                delivery);
+                delivery,
+                handled);
           });
     }
   }

@@ -27,7 +27,8 @@ final class HeldAnswers {
       List<UUID> rows,
       List<UUID> aliases,
       long since,
-      Runnable delivery) {}
+      Runnable delivery,
+      Runnable handled) {}
 
   /**
    * A revision that changes no flow reaches a switch without any event, so waiting answers poll.
@@ -53,11 +54,27 @@ final class HeldAnswers {
     this.writer = writer;
   }
 
-  /** Delivers an answer now or later, or drops it. */
-  void add(UUID chassis, UUID port, List<UUID> rows, List<UUID> aliases, Runnable delivery) {
-    var answer = new Held(chassis, port, rows, aliases, services.scheduler().nanos(), delivery);
-    if (!settle(answer) && ports.count(port) < DomainLimits.WAITING) {
+  /**
+   * Delivers an answer now or later, or drops it.
+   *
+   * @param handled runs afterwards; at once for new addresses, for which a deputy would wait too
+   */
+  void add(
+      UUID chassis,
+      UUID port,
+      List<UUID> rows,
+      List<UUID> aliases,
+      Runnable delivery,
+      Runnable handled) {
+    boolean old = rows.stream().allMatch(writer::isOld);
+    long now = services.scheduler().nanos();
+    var answer = new Held(chassis, port, rows, aliases, now, delivery, old ? handled : () -> {});
+    boolean waits = !settle(answer) && ports.count(port) < DomainLimits.WAITING;
+    if (waits) {
       hold(answer);
+    }
+    if (!waits || !old) {
+      handled.run();
     }
   }
 
@@ -74,7 +91,9 @@ final class HeldAnswers {
     held = new ArrayList<>();
     ports.clear();
     for (var answer : all) {
-      if (!settle(answer)) {
+      if (settle(answer)) {
+        answer.handled().run();
+      } else {
         hold(answer);
       }
     }

@@ -14,6 +14,7 @@ import io.heddle.feature.Features;
 import io.heddle.framework.packet.Datagram;
 import io.heddle.framework.packet.Packet;
 import io.heddle.framework.punt.Injection;
+import io.heddle.framework.punt.Injector;
 import io.heddle.framework.punt.PacketInDispatcher;
 import io.heddle.framework.punt.PuntedPacket;
 import io.heddle.model.MemoryStore;
@@ -78,6 +79,20 @@ class DomainAnswersTest {
   private UUID chassis;
   private UUID reporter;
   private int clientPort = 1_000;
+  private int postponed;
+
+  private final class Host implements Injector {
+    @Override
+    public void inject(Injection sent) {
+      DomainAnswersTest.this.inject(sent);
+    }
+
+    @Override
+    public Runnable postpone(PuntedPacket packet) {
+      postponed++;
+      return () -> postponed--;
+    }
+  }
 
   @BeforeEach
   void begin() throws IOException {
@@ -258,6 +273,17 @@ class DomainAnswersTest {
   }
 
   @Test
+  void otherMembersKeepAnAnswerWithOldAddressesUntilItIsDelivered() throws IOException {
+    ask(TRUSTED, answer("exact.test", WEB));
+    time.runFor(DomainLimits.TAKEOVER.plusSeconds(1));
+    ask(TRUSTED, answer("exact.test", WEB));
+    ask(TRUSTED, answer("exact.test", "10.0.0.81"));
+    assertEquals(List.of(0, 1), List.of(received.size(), postponed));
+    install();
+    assertEquals(List.of(2, 0), List.of(received.size(), postponed));
+  }
+
+  @Test
   void unusualAddressesNeitherOpenNorBlockOthers() throws IOException {
     ask(
         TRUSTED,
@@ -392,9 +418,7 @@ class DomainAnswersTest {
         .forEach(
             up ->
                 controller.punted(
-                    reporter,
-                    new PuntedPacket(up.why(), up.packet(), up.registers()),
-                    this::inject));
+                    reporter, new PuntedPacket(up.why(), up.packet(), up.registers()), new Host()));
   }
 
   private boolean fromClient(String address, int port) {
