@@ -17,6 +17,12 @@ def across_nodes(test, name):
     return cases + [Case(OUT, p, N2.addresses[f], target.node_ports[p], {"a1"}) for f, p in KINDS]
 
 
+def containers(node):
+    """Maps the ID of each container of a node to whether it is ready."""
+    listed = get(f"/api/v1/pods?fieldSelector=spec.nodeName={node},status.phase=Running")["items"]
+    return {entry.get("containerID"): entry["ready"] for pod in listed for entry in pod["status"]["containerStatuses"]}
+
+
 class Container:
     """A container of Heddle's pods, which can be killed and watched without the API server."""
 
@@ -65,9 +71,12 @@ class Restarts(unittest.TestCase):
         a1, b1 = pods("a1 b1")
         target = service(self, "near", {"name": "a1"})
         before = {pod.name: list(pod.addresses) for pod in pods("a2 b2 c2")}
+        old = containers("n2")
         with lossless(direct(a1, b1) + [Case(b1, p, target.addresses[f], 80, {"a1"}) for f, p in KINDS]):
             for step in ("stop", "start"):
                 run(HERE / "cluster", step, "n2")
             for pod in pods("a2 b2 c2"):
                 self.assertEqual(before[pod.name], until("address", lambda: pod.await_running().addresses))
+            # The kubelet retries each pod at another time. None may start during a later check; see lossless().
+            until("new containers", lambda: all(ready and key not in old for key, ready in containers("n2").items()))
             expect(all_paths())
