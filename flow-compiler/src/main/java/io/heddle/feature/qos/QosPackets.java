@@ -67,12 +67,16 @@ public final class QosPackets {
     @Override
     public Effect answer(Reads network) {
       var row = network.get(Qos.class, qos).orElseThrow();
+      boolean leaving = row.getDirection().equals("to-lport");
       var actions = new ArrayList<Action>();
       long rate = number(row.getBandwidthOrDefault("rate", 0));
       if (rate > 0) {
         long burst = number(row.getBandwidthOrDefault("burst", (int) rate));
         int meter = Meter.ofQos(row.getQosKey());
         actions.add(new Action.Police(new Limit(meter, Limit.Unit.KILOBITS, rate, burst)));
+        if (!leaving) {
+          actions.add(LimitedSolicitations.AFTER_LIMIT);
+        }
       }
       boolean marks = dscp(row).filter(value -> value <= HIGHEST_DSCP).isPresent();
       if (marks) {
@@ -82,12 +86,7 @@ public final class QosPackets {
         actions.add(Action.load(Field.PACKET_MARK, number(row.getActionOrThrow("mark"))));
       }
       return new Effect(
-          row.getDirection().equals("to-lport"),
-          row.getPriority(),
-          row.getQosKey(),
-          marks,
-          List.copyOf(actions),
-          rate > 0);
+          leaving, row.getPriority(), row.getQosKey(), marks, List.copyOf(actions), rate > 0);
     }
 
     private static long number(int unsigned) {

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.TestFactory;
  */
 class KernelPacketsIT {
   private static final String FEW =
-      "port-security-ipv6,neighbour-discovery-kernel,encapsulation-gateways,gateway-mtu,balancer-errors,learning.,qos.";
+      "port-security-ipv6,neighbour-discovery-kernel,encapsulation-gateways,gateway-mtu,balancer-errors,learning.,qos.,qos-solicitations";
 
   /** One of so many other files is played too. */
   private static final int SAMPLE = 128;
