@@ -46,7 +46,10 @@ class TablesPageTest {
   private void tables() throws IOException {
     page.heading("Tables");
     page.paragraph(
-        "In the order of execution. The last column says where packets go that no flow matches.");
+        """
+        In the order of execution. The last column says where packets go that no flow matches.
+        If the flow that led there has more actions after its `resubmit`, these still run.
+        """);
     page.columns("table", "name", "stage", "purpose", "fields matched", "other packets");
     var comments = new Comments(DECLARING);
     for (var table : Table.all()) {
