@@ -19,12 +19,12 @@ progress() { # of Maven's thousands of lines, shows one for each module and test
 }
 
 discard_classes() { # MARK: deletes each folder with a class that is newer than this file; all folders if it is missing
-  local folder
-  for folder in {.,northbound}/*/target/{classes,test-classes}; do
-    [ -d "$folder" ] || continue
-    if [ ! -e "$1" ] || [ -n "$(find "$folder" -name '*.class' -newer "$1" -print -quit)" ]; then
-      rm -rf "$folder"
-      [[ $folder = */test-classes ]] || rm -rf "${folder%/*}/generated-sources/annotations"
+  local classes
+  for classes in {.,northbound}/*/target/{classes,test-classes}; do
+    [ -d "$classes" ] || continue
+    if [ ! -e "$1" ] || [ -n "$(find "$classes" -name '*.class' -newer "$1" -print -quit)" ]; then
+      rm -rf "$classes"
+      [[ $classes = */test-classes ]] || rm -rf "${classes%/*}/generated-sources/annotations"
     fi
   done
 }
