@@ -28,7 +28,7 @@
 
   <properties>
     <!-- Heddle's version, with -dev between releases. Change it with it/release/set-version. -->
-    <revision>0.4.0</revision>
+    <revision>0.5.0-dev</revision>
     <!-- Atomix reads private fields in these packages. Java 24 and later would warn of native libraries and Unsafe. -->
     <test.jvm>-Xmx1500m --add-opens=java.base/java.util.concurrent.atomic=ALL-UNNAMED --add-opens=java.base/java.util=ALL-UNNAMED --enable-native-access=ALL-UNNAMED -Dsun.misc.unsafe.memory.access=allow</test.jvm>
     <!-- Unit tests are too short for better compilers and collectors to pay off. Most objects live only for a moment, so
