@@ -41,6 +41,8 @@
     <unit.limit>30m</unit.limit>
     <!-- The tags of the unit tests to run; empty for all. -->
     <unit.groups/>
+    <!-- The tags of the unit tests to leave out; DEPTH=quick sets it. -->
+    <unit.skipped/>
     <!-- A Java agent for the unit tests; "make coverage" sets it. -->
     <unit.agent/>
     <!-- The tests *IT need root and many programs. They run with -DskipITs=false, or if -Dit.test names some. -->
@@ -468,6 +470,7 @@
           <configuration>
             <argLine>${test.jvm} ${unit.jvm} ${unit.agent}</argLine>
             <groups>${unit.groups}</groups>
+            <excludedGroups>${unit.skipped}</excludedGroups>
             <!-- Tests expect the English messages of the C library, and pass UTF-8 to programs. -->
             <environmentVariables>
               <LANGUAGE>en</LANGUAGE>
@@ -598,6 +601,18 @@
       </activation>
       <properties>
         <native.processor>aarch_64</native.processor>
+      </properties>
+    </profile>
+    <profile>
+      <id>quick</id>
+      <activation>
+        <property>
+          <name>env.DEPTH</name>
+          <value>quick</value>
+        </property>
+      </activation>
+      <properties>
+        <unit.skipped>thorough</unit.skipped>
       </properties>
     </profile>
     <profile>

@@ -1,26 +1,27 @@
 package io.heddle.model;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /**
- * Chooses and prints the samples and seeds of tests. They follow from the number that {@code
- * it/tools/rotation} prints, so they change with the product's sources and are the same on each
- * machine. {@code ROTATION=N} in the environment repeats a choice.
+ * Chooses and prints the samples and seeds of tests. They follow from one number, which is fresh in
+ * each run. {@code ROTATION=N} in the environment repeats a choice.
  */
 public final class Rotation {
-  private static final long NUMBER = read();
+  private static final long NUMBER = parse(System.getenv().getOrDefault("ROTATION", ""));
 
   private Rotation() {}
 
-  /** Returns one of so many elements, at equal distances. Successive numbers cover all elements. */
+  /**
+   * Returns one of so many elements, at equal distances. Successive numbers cover all elements. The
+   * complete {@link Depth} takes all.
+   */
   public static <T> List<T> share(String test, List<T> all, int oneOf) {
+    if (Depth.isComplete() || oneOf == 1) {
+      return all;
+    }
     var chosen = share(NUMBER, all, oneOf);
     print(
         test,
@@ -43,23 +44,22 @@ public final class Rotation {
     return seed;
   }
 
-  private static void print(String test, Object choice) {
+  static long number() {
+    return NUMBER;
+  }
+
+  static void print(String test, Object choice) {
     System.out.println("ROTATION=" + NUMBER + " " + test + ": " + choice);
   }
 
-  private static long read() {
-    var script =
-        Stream.iterate(Path.of("").toAbsolutePath(), folder -> folder != null, Path::getParent)
-            .map(folder -> folder.resolve("it/tools/rotation"))
-            .filter(Files::exists)
-            .findFirst()
-            .orElseThrow(() -> new IllegalStateException("tests must run inside the repository"));
-    var builder =
-        new ProcessBuilder(script.toString()).redirectError(ProcessBuilder.Redirect.INHERIT);
-    try (var output = builder.start().getInputStream()) {
-      return Long.parseLong(new String(output.readAllBytes(), StandardCharsets.UTF_8).strip());
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+  static long parse(String text) {
+    if (text.isEmpty()) {
+      return ThreadLocalRandom.current().nextLong(1_000_000_000);
     }
+    if (!text.matches("[0-9]{1,9}")) {
+      throw new IllegalArgumentException(
+          "ROTATION must be a number of at most nine digits, not " + text);
+    }
+    return Long.parseLong(text);
   }
 }

@@ -1,21 +1,18 @@
 package io.heddle.model;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 class RotationTest {
-  @TempDir Path folder;
-
   @Test
   void successiveNumbersChooseEachElementOnce() {
     var all = IntStream.range(0, 21).boxed().toList();
@@ -26,42 +23,28 @@ class RotationTest {
   }
 
   @Test
-  void onlyTheSourcesOfTheProductChangeTheNumber() throws Exception {
-    var one = repository("one");
-    var other = repository("other");
-    write(other, "northbound/src/test/java/ATest.java");
-    write(other, "northbound/target/A.class");
-    write(other, "docs/page.md");
-    assertEquals(number(one, ""), number(other, ""));
-
-    Files.writeString(other.resolve("northbound/src/main/java/A.java"), "changed");
-    assertNotEquals(number(one, ""), number(other, ""));
-    assertEquals("17", number(other, "017"));
+  void theNumberIsFreshUnlessItIsGiven() {
+    assertTrue(LongStream.generate(() -> Rotation.parse("")).limit(5).distinct().count() > 1);
+    assertEquals(17, Rotation.parse("017"));
+    assertThrows(IllegalArgumentException.class, () -> Rotation.parse("-1"));
   }
 
-  private Path repository(String name) throws Exception {
-    var top = folder.resolve(name);
-    Files.createDirectories(top.resolve("it/tools"));
-    for (var script : List.of("it/tools/rotation", "it/common.sh")) {
-      Files.copy(Path.of("..", script), top.resolve(script), StandardCopyOption.COPY_ATTRIBUTES);
-    }
-    write(top, "northbound/src/main/java/A.java");
-    write(top, "northbound/kubernetes/src/main/java/B.java");
-    return top;
+  @Test
+  void aSlowMachineRunsFewerSeedsButTheMinimum() {
+    var budget = new SeedBudget(2, Duration.ofNanos(100));
+    assertArrayEquals(new long[] {7, 8, 9, 10}, run(budget, 30));
+    assertArrayEquals(new long[] {7, 8}, run(budget, 500));
   }
 
-  private static void write(Path top, String file) throws Exception {
-    Files.createDirectories(top.resolve(file).getParent());
-    Files.writeString(top.resolve(file), file);
+  @Test
+  void aMisspelledDepthIsRefused() {
+    assertEquals(Depth.QUICK, Depth.parse("Quick "));
+    assertEquals(Depth.THOROUGH, Depth.parse(""));
+    assertThrows(IllegalArgumentException.class, () -> Depth.parse("fast"));
   }
 
-  private static String number(Path top, String given) throws Exception {
-    var builder =
-        new ProcessBuilder(top.resolve("it/tools/rotation").toString()).redirectErrorStream(true);
-    builder.environment().put("ROTATION", given);
-    var process = builder.start();
-    var output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertEquals(0, process.waitFor(), output);
-    return output.strip();
+  private static long[] run(SeedBudget budget, long nanosPerSeed) {
+    var clock = new AtomicLong(1_000);
+    return budget.fresh(7, clock::get).peek(seed -> clock.addAndGet(nanosPerSeed)).toArray();
   }
 }

@@ -4,7 +4,7 @@ import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
-import java.util.stream.LongStream;
+import java.time.Duration;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -14,43 +14,44 @@ import org.junit.jupiter.params.provider.ArgumentsSource;
 import org.junit.jupiter.params.support.ParameterDeclarations;
 
 /**
- * Runs a test with this number of seeds, which {@link Rotation} chooses. {@code
- * -Dheddle.random.seeds=N} runs it with the seeds from 1 to N, as {@code make soak} does.
+ * Runs a test with its kept seeds, and then with fresh ones from a {@link SeedBudget}. The budget
+ * grows with the {@link Depth}: a tenth of {@link #seconds}, all of them, or ten times as many.
  */
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.METHOD)
 @Tag("random")
 @ArgumentsSource(Seeds.Provider.class)
 public @interface Seeds {
+  /** The minimum of fresh seeds in a thorough run. */
   int value();
 
-  /**
-   * The number of sets of seeds to choose from; the first begins with 1. Raise it once the further
-   * seeds have passed, so that a failure points to the change under test.
-   */
-  int sets() default 2;
+  /** The minimum of fresh seeds in a quick run. */
+  int quick() default 1;
+
+  /** The time for fresh seeds in a thorough run. */
+  int seconds() default 3;
+
+  /** Seeds that reach a rare branch or once failed. Each run has them. */
+  long[] kept() default {};
 
   /** Provides the seeds. */
   final class Provider extends AnnotationBasedArgumentsProvider<Seeds> {
+    private static final int COMPLETE_MINIMUM = 60;
+
     @Override
     protected Stream<? extends Arguments> provideArguments(
         ParameterDeclarations parameters, ExtensionContext context, Seeds seeds) {
-      var all = Integer.getInteger("heddle.random.seeds");
-      if (all != null) {
-        return LongStream.rangeClosed(1, all).mapToObj(Arguments::of);
-      }
       var test =
           context.getRequiredTestClass().getSimpleName()
               + "#"
               + context.getRequiredTestMethod().getName();
-      var sets =
-          LongStream.range(0, seeds.sets())
-              .map(set -> set * seeds.value())
-              .mapToObj(
-                  before ->
-                      LongStream.rangeClosed(before + 1, before + seeds.value()).boxed().toList())
-              .toList();
-      return Rotation.share(test, sets, sets.size()).get(0).stream().map(Arguments::of);
+      var time = Duration.ofSeconds(seeds.seconds());
+      var budget =
+          Depth.choose(
+              new SeedBudget(seeds.quick(), time.dividedBy(10)),
+              new SeedBudget(seeds.value(), time),
+              new SeedBudget(Math.max(COMPLETE_MINIMUM, seeds.value()), time.multipliedBy(10)));
+      return budget.seeds(test, seeds.kept()).mapToObj(Arguments::of);
     }
   }
 }
