@@ -172,20 +172,6 @@ final class OvsSwitch implements AutoCloseable {
     return run(all(ofctlCommand(command), arguments));
   }
 
-  /** Runs ovs-ofctl with all changes in one bundle. */
-  String ofctlBundle(String command, String... arguments) {
-    return run(
-        all(
-            List.of(
-                "ovs-ofctl",
-                "-O",
-                "OpenFlow13",
-                "--bundle",
-                command,
-                "unix:" + path("br-int.mgmt")),
-            arguments));
-  }
-
   /**
    * Sends encoded messages to the bridge.
    *

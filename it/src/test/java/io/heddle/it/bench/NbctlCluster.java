@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
- * Real switches with the network of {@link RouterBench}. The daemon of ovn-nbctl creates and
+ * Real switches with the network of {@link RoutedSwitches}. The daemon of ovn-nbctl creates and
  * changes the network, with the same commands for every implementation.
  */
 abstract class NbctlCluster implements AutoCloseable {

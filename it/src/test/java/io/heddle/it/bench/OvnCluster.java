@@ -14,10 +14,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * OVN with the network of {@link RouterBench}: its two databases, northd, and an ovn-controller for
- * each chassis, all on this machine. Uses the fastest configuration for this case: every chassis
- * monitors everything, ovn-nbctl runs as a daemon, and the databases are reached through Unix
- * sockets.
+ * OVN with the network of {@link RoutedSwitches}: its two databases, northd, and an ovn-controller
+ * for each chassis, all on this machine. Uses the fastest configuration for this case: every
+ * chassis monitors everything, ovn-nbctl runs as a daemon, and the databases are reached through
+ * Unix sockets.
  */
 final class OvnCluster extends NbctlCluster {
   private static final Duration LOCK = Duration.ofSeconds(5);

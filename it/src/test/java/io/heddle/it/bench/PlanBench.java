@@ -57,7 +57,7 @@ class PlanBench {
   private void build() {
     commit(
         List.of(Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build())));
-    RouterBench.transactions(SWITCHES, PORTS_PER_SWITCH).forEach(this::commit);
+    RoutedSwitches.transactions(SWITCHES, PORTS_PER_SWITCH).forEach(this::commit);
     for (int s = 0; s < SWITCHES; s++) {
       var rows = new ArrayList<Operation>();
       rows.add(Edit.put(PortGroup.newBuilder().setName("g" + s).build()));
