@@ -4,8 +4,8 @@ SHELL := /bin/bash
 .DEFAULT_GOAL := help
 .PHONY: help demo demo-down run build package image lint format check test coverage test-hosts kernel kubernetes kubernetes-down migration simulate storm upgrade fabric oracle compare judge neutron openstack incus bench soak fuzz setup production
 
-# Records that all packet files have passed; see PlayedFiles.
-list_played = cd flow-compiler/src/test/resources/packets && sha256sum -- *.packets >'$(CURDIR)/it/src/test/resources/$(1).sha256'
+# Java's optimising compiler pays off in long runs.
+optimised = -XX:TieredStopAtLevel=4
 
 set_up_unit_tests = it/setup $(if $(filter-out 0,$(SKIP_NO_TESTS) $(ALL)),test,unit) || \
   { it/setup build && echo 'Tests that need these packages do not run.'; }
@@ -49,17 +49,17 @@ simulate: ## further seeds of the cluster's simulation; SEEDS=20000 sets their n
 
 storm: ## three members with TLS under traffic and random faults; SEED, SEEDS=10 for several, DURATION=300 seconds, FAULTS=kill,pause
 	@it/setup storm
-	@$(if $(DISTRIBUTION),,it/tools/build)
+	@it/tools/build $(if $(DISTRIBUTION),--classes)
 	@it/storm/storm
 
 upgrade: ## the storm's cluster and traffic during a rolling upgrade; FROM names the old commit, which is built once
 	@it/setup storm
-	@$(if $(DISTRIBUTION),,it/tools/build)
+	@it/tools/build $(if $(DISTRIBUTION),--classes)
 	@old=$$(it/storm/released $(FROM)) && it/storm/storm --upgrade-from "$$old"
 
 fabric: ## leaves and spines with BIRD and FRR, in which each part fails under traffic; DESIGNS=external or reflected, FAULTS=REGEX
 	@it/setup fabric
-	@$(if $(DISTRIBUTION),,it/tools/build)
+	@it/tools/build $(if $(DISTRIBUTION),--classes)
 	@it/fabric/fabric
 
 run: build ## the controller alone, in the foreground; HEDDLE_DATA names its data folder (default .run/data)
@@ -85,18 +85,18 @@ site: ## the manual with search and pictures, in .run/site; the web page of make
 	@[ ! -d .run/heddle ] || { rm -rf .run/heddle/manual && cp -r .run/site .run/heddle/manual; }
 	@echo 'file://$(CURDIR)/.run/site/index.html'
 
-release-check: ## all that CI only samples; takes hours, and continues where it stopped; ONLY=REGEX selects steps, LIST=1 shows results, CAUSE=TEXT explains a failure
-	@it/release/release-check $(if $(LIST),--list)
+release-check: ## all tests in their complete form; takes hours, and continues where it stopped; MINUTES=60 runs the oldest steps, ONLY=REGEX selects steps, LIST=1 shows results, CAUSE=TEXT explains a failure
+	@it/release/release-check $(if $(LIST),--list,$(if $(MINUTES),--minutes '$(MINUTES)'))
 
 release: ## Debian package, RPM, archive, image, chart, bill of materials and checksums, in distribution/target/release
 	@it/setup release
 	@it/kubernetes/tools
-	@it/tools/build --anew
+	@it/tools/build
 	@it/release/release
 
 release-baseline: ## record the protos, commands, settings and metrics that later changes must keep
 	@it/setup build
-	@it/tools/test --check -Dtest=CompatibilityTest -Dsurefire.failIfNoSpecifiedTests=false -Drelease.record=true
+	@it/tools/test --only CompatibilityTest -Drelease.record=true
 
 lint: ## the formatter's check and the linters
 	@it/setup lint
@@ -106,13 +106,13 @@ format: ## format the Java code
 	@it/setup build
 	@./mvnw -q spotless:apply
 
-check: lint ## make lint and the unit tests; ARGS are for Maven
+check: lint ## make lint and the unit tests; ARGS are for Java
 	@$(set_up_unit_tests)
 	@it/tools/test --check $(ARGS)
 
-test: ## the unit tests and a ping between two real hosts; ONLY=CLASS runs one, ALL=1 adds make test-hosts, ROTATION=N repeats the samples and seeds of another run
+test: ## the quick form of the unit tests, and a ping between two real hosts; DEPTH=thorough as in CI, ONLY=CLASS runs one, ALL=1 adds make test-hosts, ROTATION=N repeats the samples and seeds of another run
 	@$(set_up_unit_tests)
-	@it/tools/test $(if $(ONLY),--only '$(ONLY)',--quick) $(ARGS)
+	@it/tools/test $(if $(ONLY),--only '$(ONLY)',--unit) $(ARGS)
 	$(if $(filter-out 0,$(ALL)),@$(MAKE) --no-print-directory test-hosts ONLY= ARGS=)
 
 coverage: ## the lines and branches that the unit tests reach, in .run/coverage; ONLY=CLASS runs one
@@ -127,26 +127,26 @@ kernel: ## all packet files, real traffic and the Helm chart on the kernel datap
 	@it/setup test
 	@for release in $(or $(DEBIAN),12 13); do \
 	  LAB_DEBIAN=$$release it/lab/emulated/prepare && LAB_DEBIAN=$$release it/lab/emulated/prepare-disk && \
-	  LAB_DEBIAN=$$release it/tools/test --it -Dit.test='Kernel*IT' -Dkernel.all=true $(ARGS) || exit; \
+	  LAB_DEBIAN=$$release DEPTH=complete it/tools/test --only 'Kernel*IT' $(optimised) $(ARGS) || exit; \
 	done
-	$(if $(DEBIAN)$(ARGS),,@$(call list_played,played/kernel))
+	$(if $(DEBIAN)$(ARGS),,@it/tools/record-played kernel)
 	$(if $(ARGS),,@LAB_DEBIAN=$(firstword $(DEBIAN) 12) $(MAKE) --no-print-directory kubernetes KERNEL=1 ONCE=1)
 
 oracle: ## all packet files on OVN; `make test-hosts` then repeats only changed ones and a sample
 	@it/setup test
-	@it/tools/test --it -Dit.test=OraclePacketsIT -Doracle.all=true
-	@$(call list_played,oracle/played)
+	@DEPTH=complete it/tools/test --only OraclePacketsIT $(optimised)
+	@it/tools/record-played ovn
 
 compare: ## random networks in Heddle and in OVN; NETWORKS=500 sets their number, SEED the first one
 	@it/setup test
 	@seed=$(or $(SEED),$$((RANDOM * 32768 + RANDOM))); echo "The first seed is $$seed."; \
-	  it/tools/test --it -Dit.test=CompareIT -Dcompare.shrinks=true \
+	  it/tools/test --only CompareIT $(optimised) -Dcompare.shrinks=true \
 	  -Dcompare.seed="$$seed" -Dcompare.networks=$(or $(NETWORKS),100) $(ARGS)
 
 judge: ## guards, traces and plans against real Linux machines in random networks; NETWORKS=200 sets their number, SEED the first one
 	@it/setup test
 	@seed=$(or $(SEED),$$((RANDOM * 32768 + RANDOM))); echo "The first seed is $$seed."; \
-	  it/tools/test --it -Dit.test=JudgeIT \
+	  it/tools/test --only JudgeIT $(optimised) \
 	  -Djudge.seed="$$seed" -Djudge.networks=$(or $(NETWORKS),50) $(ARGS)
 
 neutron: build ## OpenStack's Neutron with ML2/OVN on Heddle: networks, VMs, agents; PEER=ovn puts OVN in Heddle's place, MOVE=1 moves from OVN to three members
@@ -162,15 +162,16 @@ incus: build ## Incus with real containers on Heddle; PEER=ovn and MOVE=1 as for
 	@it/incus/prepare
 	@PEER='$(PEER)' it/incus/$(if $(filter-out 0,$(MOVE)),move,incus)
 
-bench: build ## the figures of docs/benchmarks.md, beside OVN's; ONLY=FlowPushBench runs one, ARGS are for Maven
+bench: ## the figures of docs/benchmarks.md, beside OVN's; ONLY=RaceBench runs one, ARGS are for Java
 	@it/setup bench
-	@it/tools/test -pl it -am -Dtest=None -Dsurefire.failIfNoSpecifiedTests=false -Dit.test='$(or $(ONLY),*Bench)' -Dit.processes=1 -Dheddle.bench.heap=5g $(ARGS)
+	@it/tools/test --only '$(or $(ONLY),*Bench)' -Dheddle.bench.heap=5g $(ARGS)
 	$(if $(ONLY),,-@$(MAKE) --no-print-directory kubernetes ALL=1 CHECKS=timing)
 
-soak: ## long random runs, most of them against real switches; ONLY and ARGS as for bench
+soak: ## the complete form of the unit tests, and long random runs against real switches; ONLY and ARGS as for bench
 	@it/setup lab
-	@it/tools/test -pl it -am $(if $(ONLY),-Dtest=None,-Dunit.groups=random -Dunit.limit=1d -Dheddle.random.seeds=60) -Dsurefire.failIfNoSpecifiedTests=false -Dit.test='$(or $(ONLY),*Soak)' $(ARGS)
-	$(if $(ONLY)$(ARGS),,@$(call list_played,played/nbctl))
+	$(if $(ONLY),,@DEPTH=complete it/tools/test --check -Djunit.jupiter.execution.timeout.mode=disabled $(optimised) $(ARGS))
+	@DEPTH=complete it/tools/test --only '$(or $(ONLY),*Soak)' $(optimised) $(ARGS)
+	$(if $(ONLY)$(ARGS),,@it/tools/record-played nbctl)
 
 fuzz: ## a minute of fuzzing for each thing that peers send
 	@it/setup unit

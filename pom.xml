@@ -29,22 +29,10 @@
   <properties>
     <!-- Heddle's version, with -dev between releases. Change it with it/release/set-version. -->
     <revision>0.5.0-dev</revision>
-    <!-- Atomix reads private fields in these packages. Java 24 and later would warn of native libraries and Unsafe. -->
-    <test.jvm>-Xmx1500m --add-opens=java.base/java.util.concurrent.atomic=ALL-UNNAMED --add-opens=java.base/java.util=ALL-UNNAMED --enable-native-access=ALL-UNNAMED -Dsun.misc.unsafe.memory.access=allow</test.jvm>
-    <!-- Unit tests are too short for better compilers and collectors to pay off. Most objects live only for a moment, so
-      a larger young generation saves collections. Large pages save page faults, and verifying classes takes a fifth of a
-      start. The check of registers (Liveness) needs a deep stack. -->
-    <unit.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -Xmn300m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -Xss16m</unit.jvm>
-    <!-- The number of test classes that run at the same time in one module. -->
-    <unit.classes>4</unit.classes>
-    <!-- Ends a unit test that hangs. It is no bound on the product's speed. -->
-    <unit.limit>30m</unit.limit>
-    <!-- The tags of the unit tests to run; empty for all. -->
-    <unit.groups/>
+    <!-- The argument files with Java's options for tests. it/tools/junit reads the same. -->
+    <jvm>${maven.multiModuleProjectDirectory}/it/tools/jvm</jvm>
     <!-- The tags of the unit tests to leave out; DEPTH=quick sets it. -->
     <unit.skipped/>
-    <!-- A Java agent for the unit tests; "make coverage" sets it. -->
-    <unit.agent/>
     <!-- The tests *IT need root and many programs. They run with -DskipITs=false, or if -Dit.test names some. -->
     <skipITs>true</skipITs>
     <!-- -Dit.test usually names a class of a later module. -->
@@ -52,8 +40,6 @@
     <!-- For protoc and native libraries. Profiles set them, because IDEs do not run a Maven extension that would. -->
     <native.system>linux</native.system>
     <native.processor>x86_64</native.processor>
-    <!-- The tags of the tests *IT to leave out; "make test-hosts" sets it. -->
-    <it.skipped/>
     <!-- Warnings that Java 17 does not have, and that the profiles below turn off. -->
     <lint.newer/>
     <maven.compiler.release>17</maven.compiler.release>
@@ -132,7 +118,6 @@
     <byte-buddy.version>1.18.17</byte-buddy.version>
     <jacoco.version>0.8.14</jacoco.version>
     <jazzer.version>0.30.0</jazzer.version>
-    <fuzz.instrument>false</fuzz.instrument>
   </properties>
 
   <dependencyManagement>
@@ -387,6 +372,12 @@
       <artifactId>junit-jupiter</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- For it/tools/junit. -->
+    <dependency>
+      <groupId>org.junit.platform</groupId>
+      <artifactId>junit-platform-reporting</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -468,8 +459,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.3</version>
           <configuration>
-            <argLine>${test.jvm} ${unit.jvm} ${unit.agent}</argLine>
-            <groups>${unit.groups}</groups>
+            <argLine>"@${jvm}/all" "@${jvm}/short-runs" "@${jvm}/side-by-side" "@${jvm}/unit-tests"</argLine>
             <excludedGroups>${unit.skipped}</excludedGroups>
             <!-- Tests expect the English messages of the C library, and pass UTF-8 to programs. -->
             <environmentVariables>
@@ -477,26 +467,6 @@
               <LC_ALL>C.UTF-8</LC_ALL>
             </environmentVariables>
             <trimStackTrace>false</trimStackTrace>
-            <properties>
-              <!-- Runs several classes at a time in one process, because many tests mostly wait. Slow classes have an
-                @Order, so that they start first. -->
-              <configurationParameters>
-                junit.jupiter.execution.timeout.default = ${unit.limit}
-                junit.jupiter.execution.parallel.enabled = true
-                junit.jupiter.testclass.order.default = org.junit.jupiter.api.ClassOrderer$OrderAnnotation
-                junit.jupiter.execution.parallel.mode.default = same_thread
-                junit.jupiter.execution.parallel.mode.classes.default = concurrent
-                junit.jupiter.execution.parallel.config.strategy = fixed
-                junit.jupiter.execution.parallel.config.fixed.parallelism = ${unit.classes}
-                junit.jupiter.execution.parallel.config.fixed.max-pool-size = ${unit.classes}
-              </configurationParameters>
-            </properties>
-            <systemPropertyVariables>
-              <!-- Fuzzing needs instrumented classes; replaying its findings does not. -->
-              <jazzer.hooks>${fuzz.instrument}</jazzer.hooks>
-              <!-- heddlectl's own limits run in real time, so SilentServersIT tests them. -->
-              <heddle.connect.seconds>120</heddle.connect.seconds>
-            </systemPropertyVariables>
           </configuration>
         </plugin>
         <plugin>
@@ -504,13 +474,12 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>3.5.3</version>
           <configuration>
-            <argLine>${test.jvm} ${unit.jvm}</argLine>
+            <argLine>"@${jvm}/all" "@${jvm}/short-runs"</argLine>
             <classesDirectory>${project.build.outputDirectory}</classesDirectory>
             <environmentVariables>
               <LANGUAGE>en</LANGUAGE>
               <LC_ALL>C.UTF-8</LC_ALL>
             </environmentVariables>
-            <excludedGroups>${it.skipped}</excludedGroups>
             <trimStackTrace>false</trimStackTrace>
           </configuration>
         </plugin>

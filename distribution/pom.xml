@@ -343,6 +343,10 @@
             <goals>
               <goal>testCompile</goal>
             </goals>
+            <configuration>
+              <!-- it/tools/build turns this off while it packages, which is when these tests are compiled. -->
+              <useIncrementalCompilation>true</useIncrementalCompilation>
+            </configuration>
           </execution>
         </executions>
       </plugin>
@@ -351,10 +355,6 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <failIfNoSpecifiedTests>true</failIfNoSpecifiedTests>
-          <systemPropertyVariables>
-            <bouncycastle.version>${bouncycastle.version}</bouncycastle.version>
-            <sshd.version>${sshd.version}</sshd.version>
-          </systemPropertyVariables>
         </configuration>
       </plugin>
     </plugins>

@@ -48,20 +48,32 @@ use_jdk() {
 
 take_build_lock() { # because two Maven runs in one working tree overwrite each other's output
   mkdir -p "$run"
-  exec 7>"$run/build.lock"
+  # A caller may hold it already.
+  [ /dev/fd/7 -ef "$run/build.lock" ] || exec 7>"$run/build.lock"
   if ! flock -n 7; then
     echo "Waiting for another build in this working tree."
     flock 7
   fi
 }
 
-sources() { # all files that the distribution is made of, from the top folder
-  find . -maxdepth 3 \( -name pom.xml -o -path './.mvn/*' \) -not -path './.run/*' -type f -print0
-  find ./karaf-features/web \( -name node_modules -o -name test \) -prune -o -type f -print0
-  find ./*/src ./northbound/*/src -path '*/src/test' -prune -o -path './it/*' -prune -o -path ./distribution/src/debian -prune -o -type f -print0
+share_build() { # [OPTION OF it/tools/build]: builds once for all commands of this script, and holds the lock until it ends
+  [ "${BUILT:-0}" = 0 ] || return 0
+  take_build_lock
+  "$top/it/tools/build" "$@"
+  export BUILT=1
 }
 
-fingerprint() { sources | LC_ALL=C sort -z | xargs -0 sha256sum | sha256sum | cut -c 1-12; }
+choose_depth() { # DEFAULT: exports DEPTH, the one switch for how much tests check
+  DEPTH=${DEPTH:-$1}
+  export DEPTH=${DEPTH,,}
+  [[ $DEPTH =~ ^(quick|thorough|complete)$ ]] || fail "DEPTH is quick, thorough or complete, not '$DEPTH'"
+}
+
+choose_rotation() { # exports ROTATION, from which tests choose their samples and seeds; a fresh number unless it is set
+  ROTATION=${ROTATION:-$((SRANDOM % 1000000000))}
+  [[ $ROTATION =~ ^[0-9]{1,9}$ ]] || fail "ROTATION must be a number of at most nine digits, not '$ROTATION'"
+  export ROTATION=$((10#$ROTATION))
+}
 
 version_of() { # DISTRIBUTION → such as 1.2.0 or 1.3.0-dev
   sed 's/ .*development build)$/-dev/; s/ .*//' "$1/version"

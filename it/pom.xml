@@ -13,9 +13,6 @@
 
   <properties>
     <failsafe.failIfNoSpecifiedTests>true</failsafe.failIfNoSpecifiedTests>
-    <it.processes>2</it.processes>
-    <!-- Further Java options. Benchmarks and long runs have none, because they need the optimising compiler. -->
-    <it.jvm/>
   </properties>
 
   <dependencies>
@@ -142,13 +139,8 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <!-- Tests have separate labs and mostly wait, so several run at once. Benchmarks run alone. -->
-          <forkCount>${it.processes}</forkCount>
-          <argLine>${test.jvm} ${it.jvm}</argLine>
           <!-- This module has no folder of classes, only an empty jar. -->
           <classesDirectory combine.self="override"/>
-          <!-- In this order the longest tests start first, so that no process runs alone at the end. -->
-          <runOrder>alphabetical</runOrder>
         </configuration>
       </plugin>
     </plugins>
@@ -182,6 +174,7 @@
                   <target>
                     <exec executable="${java.home}/bin/java" dir="${project.basedir}/.." taskname="tests">
                       <arg value="${project.build.testSourceDirectory}/io/heddle/it/scripts/RunSummary.java"/>
+                      <arg value="."/>
                       <arg value="${build.start}"/>
                     </exec>
                     <echo taskname="tests" level="info">Classes *IT are left out unless -Dit.test names them: most need root and hosts. "make test-hosts" runs them.</echo>
@@ -192,36 +185,6 @@
           </plugin>
         </plugins>
       </build>
-    </profile>
-    <!-- For "make test": a ping between two real hosts, after the unit tests. -->
-    <profile>
-      <id>smoke</id>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>smoke</id>
-                <goals>
-                  <goal>test</goal>
-                </goals>
-                <configuration>
-                  <test>TwoHostsIT#aPingCrossesGeneve</test>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <!-- For "make test-hosts". -->
-    <profile>
-      <id>short-runs</id>
-      <properties>
-        <it.jvm>${unit.jvm}</it.jvm>
-      </properties>
     </profile>
   </profiles>
 </project>

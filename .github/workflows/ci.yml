@@ -44,5 +44,7 @@ jobs:
           include-hidden-files: true
           path: |
             .run/*.log
+            .run/ci
+            .run/tests
             .run/kubernetes-logs
             .run/storm/*/story

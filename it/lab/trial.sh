@@ -1,12 +1,12 @@
 # shellcheck shell=bash disable=SC2154 # the sourcing script sets $top, common.sh $run
 # Runs a Java program of it/src/test that tries the packaged cluster, such as the storm. Source this file after common.sh.
-# Such a program is a client like heddlectl, so it needs no other jar. Without Maven, several can share a working tree.
+# Such a program is a client like heddlectl, so it needs no other jar. Several can share a working tree.
 
 distribution=$(readlink -f "${DISTRIBUTION:-$run/heddle}")
 readonly distribution client=$distribution/lib/heddlectl/heddlectl.jar quick=(-XX:TieredStopAtLevel=1 -XX:+UseSerialGC)
 failed=()
 
-prepare_trials() { # FOLDER CLASS [NICENESS]: compiles the class. The folder gets the logs
+prepare_trials() { # FOLDER CLASS [NICENESS]: the folder gets the logs
   [ -x "$distribution/bin/heddle" ] || fail "$distribution is no unpacked distribution"
   [ "$(id -u)" = 0 ] || fail "needs root, for network namespaces"
   use_jdk
@@ -14,8 +14,8 @@ prepare_trials() { # FOLDER CLASS [NICENESS]: compiles the class. The folder get
   mkdir -p "$trials"
   classes=$(mktemp -d "$trials/classes.XXXXXX")
   trap 'rm -rf "$classes"' EXIT
-  "$JAVA_HOME/bin/javac" "${quick[@]/#/-J}" -proc:none -encoding UTF-8 -cp "$client" -sourcepath "$top/it/src/test/java" \
-    -d "$classes" "$top/it/src/test/java/${main_class//.//}.java"
+  # A trial may take hours, so it runs from a copy that later builds do not change.
+  cp -r "$top/it/target/test-classes/io" "$classes" || fail "the tests are not built; run it/tools/build --classes"
 }
 
 trial() { # NAME ARGUMENT…: the program gets a new folder and the distribution before these. A failure adds NAME to $failed

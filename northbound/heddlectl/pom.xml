@@ -116,7 +116,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <argLine>${test.jvm} ${unit.jvm} -Djunit.jupiter.execution.parallel.enabled=true</argLine>
+          <argLine>"@${jvm}/all" "@${jvm}/short-runs" "@${jvm}/side-by-side"</argLine>
         </configuration>
       </plugin>
     </plugins>

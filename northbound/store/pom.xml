@@ -53,16 +53,8 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <properties>
-            <!-- These tests mostly wait, and later modules wait for them. -->
-            <configurationParameters>
-              junit.jupiter.execution.parallel.enabled = true
-              junit.jupiter.execution.parallel.mode.classes.default = concurrent
-              junit.jupiter.execution.parallel.config.strategy = fixed
-              junit.jupiter.execution.parallel.config.fixed.parallelism = ${unit.classes}
-              junit.jupiter.execution.parallel.config.fixed.max-pool-size = ${unit.classes}
-            </configurationParameters>
-          </properties>
+          <!-- These tests mostly wait, and later modules wait for them. -->
+          <argLine>"@${jvm}/all" "@${jvm}/short-runs" "@${jvm}/side-by-side"</argLine>
         </configuration>
       </plugin>
       <!-- For the tests of other modules. -->

@@ -4,13 +4,16 @@ import static java.util.stream.Collectors.toSet;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
+import javax.xml.xpath.XPathFactory;
 import org.cyclonedx.Version;
 import org.cyclonedx.model.Component;
 import org.cyclonedx.parsers.JsonParser;
 import org.junit.jupiter.api.Test;
+import org.xml.sax.InputSource;
 
 /** The distribution's bill of materials, read with CycloneDX's own library. */
 class BillOfMaterialsIT {
@@ -66,11 +69,16 @@ class BillOfMaterialsIT {
       assertEquals(1, versions(library -> group.equals(library.getGroup())).size(), group);
     }
     assertEquals(
-        Set.of(System.getProperty("sshd.version")),
+        Set.of(property("sshd.version")),
         versions(library -> library.getName().equals("sshd-osgi")));
     assertEquals(
-        Set.of(System.getProperty("bouncycastle.version")),
+        Set.of(property("bouncycastle.version")),
         versions(library -> library.getName().equals("bcprov-jdk18on")));
+  }
+
+  private static String property(String name) throws Exception {
+    var pom = new InputSource(Path.of("..", "pom.xml").toUri().toString());
+    return XPathFactory.newInstance().newXPath().evaluate("//*[name() = '" + name + "']", pom);
   }
 
   /** The versions of libraries that have a jar of their own. */

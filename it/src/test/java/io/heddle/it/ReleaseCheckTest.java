@@ -1,6 +1,8 @@
 package io.heddle.it;
 
+import static java.util.stream.Collectors.joining;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -9,12 +11,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
-/** {@code make release-check} continues where it has stopped, and runs nothing twice. */
+/** {@code make release-check} continues where it has stopped, and repeats only what it must. */
 class ReleaseCheckTest {
   private static final String FIRST = "a printf a >>ran";
   private static final String LAST = "c printf c >>ran";
@@ -27,8 +28,8 @@ class ReleaseCheckTest {
     assertTrue(run(1, steps, "steps results").contains("2 of 3 steps"));
     Files.createFile(folder.resolve("repaired"));
     assertTrue(run(1, steps, "steps results").contains("needs its CAUSE"));
-    run(1, steps, "CAUSE='all of them' steps results");
-    run(0, steps, "ONLY=b CAUSE='a missing file' steps results");
+    run(1, steps, "steps --cause='all of them' results");
+    run(0, steps, "steps --only=b --cause='a missing file' results");
     assertTrue(run(0, steps, "steps results").contains("passed after a failure: a missing file"));
     assertEquals("abcb", ran());
     assertTrue(Files.readString(folder.resolve("results/b.failed")).contains("repaired"));
@@ -36,22 +37,63 @@ class ReleaseCheckTest {
 
   @Test
   void anInterruptedStepHasNotPassedWhateverItsStatus() throws Exception {
-    var steps =
-        List.of(
-            FIRST, "b printf b >>ran; [ -z \"$STOP\" ] || kill -$STOP $(ps -o ppid= $PPID)", LAST);
-    run(130, steps, "STOP=TERM steps results");
-    run(137, steps, "STOP=KILL steps results");
+    var steps = List.of(FIRST, "b printf b >>ran; [ -z \"$STOP\" ] || kill -$STOP $STEPS", LAST);
+    run(130, steps, "STOP=TERM STEPS=$$ exec steps results");
+    run(137, steps, "STOP=KILL STEPS=$$ exec steps results");
     run(0, steps, "STOP= steps results");
     assertEquals("abbbc", ran());
   }
 
   @Test
-  void resultsHoldOnlyForTheirSourcesAndCommand() throws Exception {
-    run(0, List.of(FIRST, LAST), "steps old");
-    run(0, List.of(FIRST, LAST), "steps new");
-    run(0, List.of(FIRST, "c printf C >>ran"), "steps new");
-    run(0, List.of("a [sources=2] printf a >>ran", "c printf C >>ran"), "steps new");
-    assertEquals("acacCa", ran());
+  void aResultHoldsOnlyForItsCommand() throws Exception {
+    run(0, List.of(FIRST, LAST), "steps results");
+    run(0, List.of(FIRST, "c printf C >>ran"), "steps results");
+    assertEquals("acC", ran());
+  }
+
+  @Test
+  void aRepairRepeatsItsTopicsAndALargeChangeEverything() throws Exception {
+    var steps =
+        List.of(
+            "a [topic=^nat/] printf a >>ran",
+            "b [topic=^raft/] printf b >>ran",
+            "ci [topic=.] printf c >>ran");
+    var start = "sha256sum nat/* raft/* other/* >sums && steps --sources sums results";
+    run(0, steps, "mkdir nat raft other; touch nat/A raft/A other/A; " + start);
+    run(0, steps, "echo repaired >nat/A; " + start);
+    run(0, steps, "echo repaired >other/A; " + start);
+    run(0, steps, "mv raft/A raft/B; " + start);
+    run(0, steps, start);
+    assertEquals("abc" + "ac" + "c" + "bc", ran());
+    run(0, steps, "rm ran; touch other/{1..30}; " + start);
+    assertEquals("abc", ran());
+  }
+
+  @Test
+  void aRunOfAGivenTimeTakesTheOldestResultFirst() throws Exception {
+    var steps = List.of(FIRST, "b printf b >>ran; [ -z \"$BROKEN\" ]", LAST);
+    run(0, steps, "for run in 1 2 3 4; do steps --minutes 0 results <input || exit; done");
+    run(1, steps, "BROKEN=1 steps --minutes 0 results");
+    assertEquals("abcab", ran());
+  }
+
+  @Test
+  void onlyAFailedStepGetsItsSeedAgain() throws Exception {
+    var steps = List.of("a echo $ROTATION >>ran; [ -z \"$BROKEN\" ]");
+    run(1, steps, "BROKEN=1 steps results");
+    run(0, steps, "steps --minutes 0 results && steps --minutes 0 results <input");
+    var seeds = ran().lines().toList();
+    assertEquals(seeds.get(0), seeds.get(1));
+    assertNotEquals(seeds.get(1), seeds.get(2));
+  }
+
+  /** The limit ends the daemon after a second of CPU time, and the pipe stays open until then. */
+  @Test
+  void theCpuTimeOfAStepIncludesItsDaemons() throws Exception {
+    var daemon = "pid=$(setsid -f sh -c 'echo $$; ulimit -t 1; while :; do :; done')";
+    var step = "a " + daemon + "; while [ -e /proc/$pid ]; do sleep 0.01; done";
+    var output = run(0, List.of(step), "steps results");
+    assertTrue(output.contains("with 1 s of CPU time"), output);
   }
 
   /** A pipe opens only if both of its steps run, and a lock is free only if a step is alone. */
@@ -67,56 +109,48 @@ class ReleaseCheckTest {
     run(0, List.of("c [load=1 lab=x]" + alone, "d [load=1 lab=x]" + alone), start);
   }
 
-  @ParameterizedTest
-  @CsvSource({
-    "docs/new.png,",
-    "flow-compiler/src/test/java/New.java,",
-    "flow-compiler/src/main/java/New.java, compiler member",
-    "logical-model/src/main/java/New.java, compiler store member",
-    "northbound/store/src/main/java/New.java, store member",
-    "northbound/kubernetes/src/main/java/New.java, watcher",
-    "new-module/pom.xml, member",
-    "distribution/cni/new.go, nodes",
-    "distribution/ansible/new.yml, package"
-  })
-  void aFileChangesOnlyItsParts(String file, String parts) throws Exception {
-    var script =
-        """
-        set -e
-        git init -q tree && cd tree && tree=$PWD
-        (cd '%s' && cp --parents pom.xml northbound/kubernetes/pom.xml distribution/src/version \
-          it/{common.sh,release/sources,packaging/{image,package}} "$tree")
-        all() { for part in compiler store member watcher nodes package; do echo $part $(it/release/sources $part); done; }
-        all >../before
-        install -D pom.xml %s
-        all | grep -vFf ../before | cut -d ' ' -f 1 | xargs
-        """;
-    var changed = run(0, List.of(), script.formatted(Path.of("..").toAbsolutePath(), file));
-    assertEquals(parts == null ? "" : parts, changed.strip());
+  @Test
+  void testsAndTheManualAreNoSourcesOfTheProduct() throws Exception {
+    var files = run(0, List.of(), "sources").lines().map(line -> line.substring(66)).toList();
+    assertTrue(
+        files.containsAll(List.of("pom.xml", "distribution/cni/go.mod", "it/packaging/image")));
+    assertEquals(
+        List.of(),
+        files.stream().filter(file -> file.matches("docs/.*|.*/src/test/.*|it/lab/.*")).toList());
   }
 
   @Test
   void aPartOfTheStepsIsNoSuccess() throws Exception {
-    run(1, List.of(FIRST, LAST), "ONLY=c steps results");
+    run(1, List.of(FIRST, LAST), "steps --only=c results");
     run(1, List.of(FIRST, LAST), "steps --list results");
     assertEquals("c", ran());
   }
 
   @Test
-  void theStepsHaveEachLongTestOnce() throws Exception {
+  void theStepsHaveEachLongTestOnceAndEachTopicHasSources() throws Exception {
     var steps = run(0, List.of(), "release-check --steps");
     var classes =
-        Pattern.compile("] it/tools/junit ([\\w/-]+(?: -D\\w+.seed=\\d+)?)")
+        Pattern.compile("] it/tools/junit '([\\w/:*-]+)' --reports=(?!\\S+-1 )")
             .matcher(steps)
             .results()
             .map(found -> found.group(1))
             .toList();
     assertEquals(classes.stream().distinct().toList(), classes);
-    assertTrue(
-        classes.containsAll(
-            List.of("distribution", "flow-compiler", "CrowdIT", "PacketsSoak", "OraclePacketsIT")),
-        steps);
+    var expected =
+        List.of(
+            "distribution:*IT", "flow-compiler:*Test", "CrowdIT", "PacketsSoak", "OraclePacketsIT");
+    assertTrue(classes.containsAll(expected), steps);
     assertTrue(steps.contains("kernel-13-KernelPacketsIT") && steps.contains("FuzzTest#"), steps);
+    assertTrue(steps.endsWith("|.] .ci/run\n"), steps);
+
+    // A topic without files would never repeat its steps, as after a package is renamed.
+    var sources = run(0, List.of(), "sources").lines().map(line -> line.substring(66)).toList();
+    var topics = run(0, List.of(), ". topics.sh; printf '%s\\n' \"${topics[@]}\"");
+    for (var topic : topics.lines().toList()) {
+      for (var word : topic.split("\\|(?![^(]*\\))", -1)) {
+        assertTrue(sources.stream().anyMatch(Pattern.compile(word).asPredicate()), word);
+      }
+    }
   }
 
   private String ran() throws IOException {
@@ -129,10 +163,9 @@ class ReleaseCheckTest {
             .directory(folder.toFile())
             .redirectInput(Files.write(folder.resolve("input"), steps).toFile())
             .redirectErrorStream(true);
-    builder.environment().remove("ONLY");
-    builder
-        .environment()
-        .put("PATH", System.getenv("PATH") + ":" + Path.of("release").toAbsolutePath());
+    builder.environment().remove("ROTATION");
+    var path = Stream.of("release", "tools").map(name -> ":" + Path.of(name).toAbsolutePath());
+    builder.environment().put("PATH", System.getenv("PATH") + path.collect(joining()));
     var process = builder.start();
     var output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     assertEquals(status, process.waitFor(), output);

@@ -22,26 +22,6 @@ class RunSummaryTest {
   private final RunSummary summary = new RunSummary();
 
   @Test
-  void namesEachRepeatedTestWithItsFirstFailure() throws Exception {
-    summary.add(REPEATED);
-    summary.addRepeat("OraclePacketsIT nat.packets\tline 7 differs");
-    assertEquals(
-        List.of(
-            "Tests that passed only when repeated: 3."
-                + " Each may hide a fault of the product: find the cause.",
-            "FLAKY example.PingTest#losesAPacket",
-            "org.opentest4j.AssertionFailedError: replies ==> expected: <10> but was: <9>",
-            "PingTest.java:7, see " + REPEATED,
-            "FLAKY example.PingTest#connects(int)[2]",
-            "java.io.IOException: timed out after 1 s",
-            "PingTest.java:9, see " + REPEATED,
-            "FLAKY OraclePacketsIT nat.packets",
-            "line 7 differs"),
-        lines(summary.flakes()));
-    assertEquals("", summary.skipped());
-  }
-
-  @Test
   void namesSkippedTestsWithTheirReasons() throws Exception {
     summary.add(REPORTS.resolve("skipped.xml"));
     summary.add(REPORTS.resolve("empty.xml"));
@@ -52,7 +32,7 @@ class RunSummaryTest {
             "needs the program ovs-vswitchd: 2 in SwitchTest",
             "see its output in Maven's log: all in HostTest"),
         lines(summary.skipped()));
-    assertEquals("", summary.flakes());
+    assertEquals("", summary.failed());
   }
 
   @Test
@@ -63,6 +43,7 @@ class RunSummaryTest {
     summary.add(REPEATED);
     assertFalse(summary.passed());
     assertEquals("Tests run: 9, Failures: 1, Errors: 0, Skipped: 3", summary.totals());
+    assertEquals(2, lines(summary.failed()).size(), summary.failed());
   }
 
   @Test
@@ -76,8 +57,7 @@ class RunSummaryTest {
   @Test
   void findsTheNewReportsOfNestedModules(@TempDir Path top) throws Exception {
     var folder = Files.createDirectories(top.resolve("outer/inner/target/failsafe-reports"));
-    Files.createFile(top.resolve("outer/pom.xml"));
-    Files.createFile(top.resolve("outer/inner/pom.xml"));
+    Files.createFile(Files.createDirectory(top.resolve("src")).resolve("TEST-Sample.xml"));
     var report = Files.createFile(folder.resolve("TEST-New.xml"));
     Files.setLastModifiedTime(
         Files.createFile(folder.resolve("TEST-Old.xml")), FileTime.fromMillis(0));
