@@ -30,7 +30,7 @@
     <!-- Heddle's version, with -dev between releases. Change it with it/release/set-version. -->
     <revision>0.5.0-dev</revision>
     <!-- The argument files with Java's options for tests. it/tools/junit reads the same. -->
-    <jvm>${maven.multiModuleProjectDirectory}/it/tools/jvm</jvm>
+    <test.options>${maven.multiModuleProjectDirectory}/it/tools/jvm</test.options>
     <!-- The tags of the unit tests to leave out; DEPTH=quick sets it. -->
     <unit.skipped/>
     <!-- The tests *IT need root and many programs. They run with -DskipITs=false, or if -Dit.test names some. -->
@@ -459,7 +459,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.3</version>
           <configuration>
-            <argLine>"@${jvm}/all" "@${jvm}/short-runs" "@${jvm}/side-by-side" "@${jvm}/unit-tests"</argLine>
+            <argLine>"@${test.options}/all" "@${test.options}/short-runs" "@${test.options}/side-by-side" "@${test.options}/unit-tests"</argLine>
             <excludedGroups>${unit.skipped}</excludedGroups>
             <!-- Tests expect the English messages of the C library, and pass UTF-8 to programs. -->
             <environmentVariables>
@@ -474,7 +474,7 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>3.5.3</version>
           <configuration>
-            <argLine>"@${jvm}/all" "@${jvm}/short-runs"</argLine>
+            <argLine>"@${test.options}/all" "@${test.options}/short-runs"</argLine>
             <classesDirectory>${project.build.outputDirectory}</classesDirectory>
             <environmentVariables>
               <LANGUAGE>en</LANGUAGE>

@@ -116,7 +116,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <argLine>"@${jvm}/all" "@${jvm}/short-runs" "@${jvm}/side-by-side"</argLine>
+          <argLine>"@${test.options}/all" "@${test.options}/short-runs" "@${test.options}/side-by-side"</argLine>
         </configuration>
       </plugin>
     </plugins>

@@ -54,7 +54,7 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <!-- These tests mostly wait, and later modules wait for them. -->
-          <argLine>"@${jvm}/all" "@${jvm}/short-runs" "@${jvm}/side-by-side"</argLine>
+          <argLine>"@${test.options}/all" "@${test.options}/short-runs" "@${test.options}/side-by-side"</argLine>
         </configuration>
       </plugin>
       <!-- For the tests of other modules. -->
