@@ -27,8 +27,8 @@ import org.slf4j.LoggerFactory;
  * loop before each attempt, without a lock, and only the newest function of a key counts.
  *
  * <p>A batch with an unknown outcome is queued again, with exponential backoff. A refused batch is
- * halved until the refused key is alone; only that key is dropped. The writer ends with its loop.
- * Any thread may call the methods, except {@link #flush}.
+ * compared again and halved, until the refused key is alone; only that key is dropped. The writer
+ * ends with its loop. Any thread may call the methods, except {@link #flush}.
  */
 public final class BatchWriter<K> {
   /** The tick of a writer that does not wait for further keys. */
@@ -116,7 +116,7 @@ public final class BatchWriter<K> {
     } else {
       busy = true;
       // In a future, an exception of the store counts as an unknown outcome.
-      var done = CompletableFuture.completedFuture(batch).thenCompose(this::commit);
+      var done = CompletableFuture.completedFuture(batch).thenCompose(all -> commit(all, false));
       BackgroundTasks.whenComplete(done, (nothing, failure) -> ended(batch, failure), loop);
     }
   }
@@ -155,20 +155,21 @@ public final class BatchWriter<K> {
     }
   }
 
-  private CompletableFuture<Void> commit(List<Write<K>> batch) {
+  private CompletableFuture<Void> commit(List<Write<K>> batch, boolean repeated) {
     var operations = batch.stream().flatMap(write -> write.operations().stream()).toList();
     return store
         .commit(Edit.observation(operations))
-        .thenCompose(outcome -> isolateRefusal(batch, outcome));
+        .thenCompose(outcome -> isolateRefusal(batch, repeated, outcome));
   }
 
-  private CompletableFuture<Void> isolateRefusal(List<Write<K>> batch, Outcome outcome) {
+  private CompletableFuture<Void> isolateRefusal(
+      List<Write<K>> batch, boolean repeated, Outcome outcome) {
     var done = CompletableFuture.<Void>completedFuture(null);
     if (!(outcome instanceof Outcome.Refused)) {
       return done;
     }
     RareBranch.BATCH_REFUSED.reach();
-    if (batch.size() == 1) {
+    if (batch.size() == 1 && repeated) {
       LOG.warn("Cannot write {} for {}: {}", subject, batch.get(0).key(), outcome);
     } else {
       int middle = batch.size() / 2;
@@ -182,7 +183,7 @@ public final class BatchWriter<K> {
   /** Compares again, because the usual cause of a refusal is a concurrent commit. */
   private CompletableFuture<Void> repeat(List<Write<K>> writes) {
     var rest = writes.stream().flatMap(old -> compare(old.key(), old.edits()).stream()).toList();
-    return rest.isEmpty() ? CompletableFuture.completedFuture(null) : commit(rest);
+    return rest.isEmpty() ? CompletableFuture.completedFuture(null) : commit(rest, true);
   }
 
   private synchronized void ended(List<Write<K>> batch, Throwable failure) {

@@ -172,6 +172,23 @@ class BatchWriterTest {
   }
 
   @Test
+  void aKeyThatIsAloneInItsBatchIsComparedOnceMore() {
+    log =
+        transaction -> {
+          log = rows::commit;
+          return CompletableFuture.completedFuture(
+              new Outcome.Refused(Outcome.Reason.CONFLICT, List.of()));
+        };
+    put("a");
+    time.becomes("a", this::stored);
+
+    var orphan = LogicalSwitchPort.newBuilder().setName("p").setLogicalSwitch("gone").build();
+    writer.put("b", snapshot -> Optional.of(Edit.put(orphan)));
+    time.runFor(LONG);
+    assertEquals(4, commits.size());
+  }
+
+  @Test
   void aFaultCostsOnlyItsKeyAndIsReported() {
     put("a");
     writer.put(
