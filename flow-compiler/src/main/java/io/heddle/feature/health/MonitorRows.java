@@ -1,5 +1,7 @@
 package io.heddle.feature.health;
 
+import io.heddle.engine.Domain;
+import io.heddle.engine.LiveQuery;
 import io.heddle.model.cluster.Ownership;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.BatchWriter;
@@ -20,11 +22,10 @@ import java.util.UUID;
 import java.util.function.Function;
 
 /** Writes the results of checks to rows. All methods but {@link #mark} run on the loop. */
-final class MonitorRows {
-
+final class MonitorRows implements AutoCloseable {
   private final Function<UUID, Optional<ServiceMonitor>> checks;
-  private final Loop loop;
   private final BatchWriter<UUID> writer;
+  private final Store.Subscription newRows;
 
   /** Rows that this member writes although it does no check for them; empty to delete the row. */
   private final Map<UUID, Optional<ServiceMonitor>> idle = new HashMap<>();
@@ -42,8 +43,15 @@ final class MonitorRows {
       Loop loop) {
     var batches = new Batches<UUID>(HealthLimits.EDITS_PER_COMMIT, HealthLimits.TICK);
     this.checks = checks;
-    this.loop = loop;
     this.writer = new BatchWriter<>("results of health checks", store, scheduler, loop, batches);
+    this.newRows =
+        new LiveQuery<>(
+                Domain.rows(ServiceMonitor.class, row -> !row.hasStatus()),
+                (row, reads) -> Optional.of(row))
+            .subscribe(
+                store,
+                Runnable::run,
+                (rows, changes) -> changes.forEach(one -> one.after().ifPresent(this::mark)));
   }
 
   /** Marks a row whose check may have a new result. */
@@ -61,7 +69,6 @@ final class MonitorRows {
     if (wanted.isEmpty() || snapshot.get(ServiceMonitor.class, row).isPresent()) {
       return Optional.empty();
     }
-    loop.execute(() -> writer.putAll(row, later -> edits(row, later)));
     return Optional.of(List.of(Edit.put(row, wanted.get().toBuilder().clearStatus().build())));
   }
 
@@ -98,6 +105,11 @@ final class MonitorRows {
       return Optional.of(ServiceCheck.OFFLINE);
     }
     return service.place().filter(place -> place.mac() == 0).map(place -> "error");
+  }
+
+  @Override
+  public void close() {
+    newRows.close();
   }
 
   /** Writes marked rows before the next tick. */

@@ -266,5 +266,6 @@ final class ServiceWatch implements PacketInHandler {
   public void close() {
     loop.close();
     subscription.close();
+    rows.close();
   }
 }

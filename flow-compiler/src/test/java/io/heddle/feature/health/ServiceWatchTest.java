@@ -259,6 +259,16 @@ class ServiceWatchTest {
   }
 
   @Test
+  void soIsAResultWhoseFirstCommitFails() {
+    vm.set(Vm.REFUSES);
+    store.available(false);
+    time.runFor(Duration.ofMinutes(1));
+    store.available(true);
+    time.becomes("offline", this::status);
+    assertEquals(List.of("", "offline"), statuses);
+  }
+
+  @Test
   void soIsThatOfABackEndWithoutAHost() {
     time.becomes("online", this::status);
     statuses.clear();
