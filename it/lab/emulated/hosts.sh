@@ -5,7 +5,6 @@
 
 readonly emulated=$here/../../.run/emulated/${LAB_DEBIAN:-12} # what ./prepare makes
 readonly emulator=qemu-system-x86 # as Linux shortens its name
-readonly boots=3 # attempts to start a host; each failure is reported
 readonly cards=6 # for VMs and wires
 readonly boot_timeout=$((LAB_TIMEOUT * 8))
 
@@ -34,7 +33,7 @@ ask() ( # HOST COMMAND…: runs it on an emulated host, with its output and exit
 )
 
 boot() { # HOST MTU
-  local name=$1 dir=$state/hosts/$1 tries card
+  local name=$1 dir=$state/hosts/$1 card
   touch "$dir/emulated"
   echo 0 >"$dir/cards"
   "$here/emulated/prepare" >&2
@@ -45,14 +44,8 @@ boot() { # HOST MTU
   ip -n "$(namespace net)" link set "m-$name" master management up
   ip -n "$(namespace net)" link set "u-$name" mtu "$2" master underlay up
   for ((card = 0; card < cards; card++)); do ip -n "$(namespace net)" tuntap add dev "$card-$name" mode tap; done
-  for ((tries = boots; tries > 0; tries--)); do
-    start_emulator "$name" "$2"
-    ! await_boot "$name" || return 0
-    printf 'lab: the emulated host %s ended while it started. The end of its log:\n' "$name" >&2
-    printf 'the start of the emulated host %s\t%s\n' "$name" "$(tail -n 1 "$dir/log/console")" >>"${REPEATS:-/dev/null}"
-    tail -n 5 "$dir/log/console" "$dir/log/emulator" >&2
-  done
-  fail "the emulated host $name does not start"
+  start_emulator "$name" "$2"
+  await_boot "$name"
 }
 
 # On a busy machine the kernel would find that no timer works, and panic: hence no_timer_check.
@@ -65,7 +58,6 @@ start_emulator() { # HOST MTU
     more+=(-device "virtio-net-pci,romfile=,netdev=c$card,mac=$mac:01:0$card")
   done
   [ ! -e "$dir/disk" ] || more+=(-drive "file=$emulated/disk,format=raw,if=virtio,snapshot=on")
-  rm -f "$dir/run/$emulator.pid"
   inside net qemu-system-x86_64 -daemonize -pidfile "$dir/run/$emulator.pid" -nodefaults -no-reboot -display none \
     -M pc,accel=tcg -cpu max -m 512 -serial "file:$dir/log/console" \
     -netdev "tap,id=m,ifname=m-$name,script=no,downscript=no" -device "virtio-net-pci,netdev=m,mac=$mac:00:01" \
@@ -77,11 +69,11 @@ start_emulator() { # HOST MTU
   echo "$out_of_memory_score" >"/proc/$(daemon_pid "$name" "$emulator")/oom_score_adj" || true
 }
 
-await_boot() { # HOST: waits until it takes commands; fails if it ends before
-  local end=$((SECONDS + boot_timeout))
+await_boot() { # HOST: waits until it takes commands
+  local end=$((SECONDS + boot_timeout)) log=$state/hosts/$1/log
   until ask "$1" true 2>/dev/null; do
-    [ -n "$(daemon_pid "$1" "$emulator")" ] || return 1
-    [ "$SECONDS" -lt "$end" ] || fail "the emulated host $1 does not start within $boot_timeout s: $(tail -n 5 "$state/hosts/$1/log/console")"
+    [ -n "$(daemon_pid "$1" "$emulator")" ] || fail "the emulated host $1 ended while it started: $(tail -n 40 "$log/console" "$log/emulator")"
+    [ "$SECONDS" -lt "$end" ] || fail "the emulated host $1 does not start within $boot_timeout s: $(tail -n 5 "$log/console")"
     sleep 0.2
   done
 }
