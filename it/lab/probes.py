@@ -3,6 +3,7 @@
 Times are those of the monotonic clock.
 """
 import asyncio
+import contextlib
 import ctypes
 import itertools
 import os
@@ -83,7 +84,16 @@ class Ping:
             await asyncio.sleep(self.seconds)
 
     def receive(self):
-        packet = self.socket.recv(2000)[0 if self.ipv6 else 20 :]
+        """Reads all waiting packets.
+
+        The socket gets all ICMP of its VM. On a busy machine, that is more than one
+        packet for each round of the event loop.
+        """
+        with contextlib.suppress(BlockingIOError):
+            while True:
+                self.record(self.socket.recv(2000)[0 if self.ipv6 else 20 :])
+
+    def record(self, packet):
         if len(packet) == 12:
             kind, _, _, identifier, _, number = struct.unpack("!BBHHHI", packet)
             if kind == (129 if self.ipv6 else 0) and identifier == self.identifier:

@@ -46,6 +46,18 @@ stop_central() {
   ovs-appctl -t "$folder/sb.ctl" exit
 }
 
+# A packet is lost if it passes one controller's cached flow before connection tracking, and finds none after it. Each
+# revalidation deletes those of ICMPv6, so this is not rare. Without the cache, a packet sees one controller's tables.
+disable_cache() { "$lab" exec "$1" ovs-vsctl set Open_vSwitch . other_config:flow-limit=0; }  # HOST
+enable_cache() { "$lab" exec "$1" ovs-vsctl remove Open_vSwitch . other_config flow-limit; } # HOST
+
+# Before 3.1.3, the userspace datapath aborts if a packet matches an entry of ct(commit,nat(src)) that has expired and
+# is not yet deleted (Open vSwitch's commit 1116459b3ba8). OVN uses that action only if the datapath offers it.
+avoid_conntrack_abort() { # HOST
+  [[ $(ovs-vswitchd --version) =~ \)\ 3\.1\.[0-2]($|[^0-9]) ]] || return 0
+  "$lab" exec "$1" ovs-appctl dpif/set-dp-features br-int ct_zero_snat false
+}
+
 start_host() { # NUMBER
   local host=hv$1 type=netdev options=()
   [ "$host" != "$kernel" ] || { type=system && options=(--kernel); }
@@ -66,9 +78,8 @@ start_host() { # NUMBER
       ovs-appctl vlog/set bridge:warn'
   else
     "$lab" steady "$host"
-    # A packet is lost if it passes one controller's cached flow before connection tracking, and finds none after it. Each
-    # revalidation deletes those of ICMPv6, so this is not rare. Without the cache, a packet sees one controller's tables.
-    "$lab" exec "$host" ovs-vsctl set Open_vSwitch . other_config:flow-limit=0
+    disable_cache "$host"
+    avoid_conntrack_abort "$host"
   fi
   on "$host" 'systemctl start ovn-controller'
 }
