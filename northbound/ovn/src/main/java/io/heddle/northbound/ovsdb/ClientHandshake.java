@@ -4,11 +4,9 @@ import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
-import io.grpc.netty.shaded.io.netty.channel.embedded.EmbeddedChannel;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
 import io.heddle.tls.Handshakes;
 import io.heddle.tls.Tls;
-import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,40 +32,6 @@ final class ClientHandshake extends ChannelInboundHandlerAdapter {
     var unused = channel.closeFuture().addListener(closed -> handshake.closed());
     var unusedToo = handler.handshakeFuture().addListener(done -> handshake.completed());
     channel.pipeline().addLast(new ClientHandshake(handshake), handler);
-  }
-
-  /**
-   * Runs a handshake with this member in memory. The first one of a process loads classes and takes
-   * ten times as long as others, but ovn-nbctl gives up after one second.
-   *
-   * @return whether it succeeded; otherwise it has still run all steps that a client waits for
-   */
-  static boolean warmUp(Tls tls) {
-    var accepting = new SslHandler(tls.accepting());
-    var server = new EmbeddedChannel(accepting);
-    var client = new EmbeddedChannel();
-    try {
-      client.pipeline().addLast(new SslHandler(tls.calling("localhost", -1)));
-      while (!client.outboundMessages().isEmpty()) {
-        pass(client, server);
-        pass(server, client);
-      }
-    } catch (Exception refused) {
-      // A member need not trust its own certificate. Netty also throws checked exceptions here.
-      LOG.debug("The TLS warm-up ended early", refused);
-    } finally {
-      for (var end : List.of(server, client)) {
-        var unused = end.pipeline().close();
-        end.releaseOutbound();
-      }
-    }
-    return accepting.handshakeFuture().isSuccess();
-  }
-
-  private static void pass(EmbeddedChannel from, EmbeddedChannel to) {
-    while (!from.outboundMessages().isEmpty()) {
-      to.writeInbound(from.outboundMessages().remove());
-    }
   }
 
   private static void abort(Channel channel, String why) {

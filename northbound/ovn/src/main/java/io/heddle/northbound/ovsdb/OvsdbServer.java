@@ -2,6 +2,7 @@ package io.heddle.northbound.ovsdb;
 
 import io.grpc.netty.shaded.io.netty.bootstrap.ServerBootstrap;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
+import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;
 import io.grpc.netty.shaded.io.netty.channel.ChannelInitializer;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
@@ -26,6 +27,7 @@ import io.heddle.northbound.ovsdb.settings.OvsdbLimits;
 import io.heddle.northbound.ovsdb.settings.OvsdbServerSettings;
 import io.heddle.runtime.BackgroundTasks;
 import io.heddle.tls.Tls;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -118,7 +120,7 @@ public final class OvsdbServer implements AutoCloseable {
             new QueryExecutor(queryThread, limits),
             limits);
     listening.add(self::close);
-    tls.ifPresent(ClientHandshake::warmUp);
+    tls.ifPresent(this::warmUp);
     try {
       this.listener = listen(settings.address());
     } catch (CannotListenException e) {
@@ -142,26 +144,39 @@ public final class OvsdbServer implements AutoCloseable {
     return BackgroundTasks.daemon("ovsdb-io").newThread(task);
   }
 
+  /** Uses a listener of its own, so that no client connects to a server that is still cold. */
+  private void warmUp(Tls keys) {
+    TlsWarmUp.inMemory(keys);
+    var bound = bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+    if (bound.isSuccess()) {
+      TlsWarmUp.overSocket(keys, bound.channel().localAddress());
+      var unused = bound.channel().close().awaitUninterruptibly();
+    }
+  }
+
+  private ChannelFuture bind(InetSocketAddress address) {
+    return new ServerBootstrap()
+        .group(threads)
+        .channel(NioServerSocketChannel.class)
+        .option(ChannelOption.SO_REUSEADDR, true)
+        .childOption(ChannelOption.TCP_NODELAY, true)
+        .childOption(ChannelOption.SO_KEEPALIVE, true)
+        .childOption(
+            ChannelOption.WRITE_BUFFER_WATER_MARK,
+            new WriteBufferWaterMark(limits.outgoingBytes() / 2, limits.outgoingBytes()))
+        .childHandler(
+            new ChannelInitializer<Channel>() {
+              @Override
+              protected void initChannel(Channel channel) {
+                accept(channel);
+              }
+            })
+        .bind(address)
+        .awaitUninterruptibly();
+  }
+
   private Channel listen(InetSocketAddress address) throws CannotListenException {
-    var bound =
-        new ServerBootstrap()
-            .group(threads)
-            .channel(NioServerSocketChannel.class)
-            .option(ChannelOption.SO_REUSEADDR, true)
-            .childOption(ChannelOption.TCP_NODELAY, true)
-            .childOption(ChannelOption.SO_KEEPALIVE, true)
-            .childOption(
-                ChannelOption.WRITE_BUFFER_WATER_MARK,
-                new WriteBufferWaterMark(limits.outgoingBytes() / 2, limits.outgoingBytes()))
-            .childHandler(
-                new ChannelInitializer<Channel>() {
-                  @Override
-                  protected void initChannel(Channel channel) {
-                    accept(channel);
-                  }
-                })
-            .bind(address)
-            .awaitUninterruptibly();
+    var bound = bind(address);
     if (!bound.isSuccess()) {
       var unused = threads.shutdownGracefully(0, CLOSE_SECONDS, TimeUnit.SECONDS);
       queryThread.shutdown();

@@ -107,11 +107,18 @@ class OvsdbTlsTest {
 
   @Test
   void theWarmUpRunsAHandshakeAndToleratesASeparateAuthorityOfClients() throws Exception {
-    assertTrue(ClientHandshake.warmUp(new Tls(pki.files("heddle"))));
+    assertTrue(TlsWarmUp.inMemory(new Tls(pki.files("heddle"))));
     var clients = new Pki(folder, "clients").authority();
     assertFalse(
-        ClientHandshake.warmUp(
+        TlsWarmUp.inMemory(
             new Tls(TlsFiles.of(pki.certificate("heddle"), pki.key("heddle"), clients))));
+  }
+
+  @Test
+  void theWarmUpGetsAnAnswerFromAListenerAndLeavesNoConnection() throws Exception {
+    var stranger = new Pki(folder, "other").issue("fake");
+    assertTrue(TlsWarmUp.overSocket(new Tls(stranger.files("fake")), server.address()));
+    becomes(0, server::connections);
   }
 
   @Test
