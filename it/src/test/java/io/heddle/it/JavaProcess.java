@@ -58,6 +58,8 @@ public final class JavaProcess {
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
             "-Xmx" + System.getProperty("heddle.bench.heap", "512m"),
             "-XX:+UseSerialGC",
+            // Otherwise this collector stops a member three times while it loads its classes.
+            "-XX:MetaspaceSize=256m",
             "-XX:TieredStopAtLevel=1",
             "-XX:+UseTransparentHugePages",
             "-XX:+UnlockDiagnosticVMOptions",

@@ -1,5 +1,6 @@
 package io.heddle.it;
 
+import com.amazon.corretto.crypto.provider.AmazonCorrettoCryptoProvider;
 import io.heddle.compiler.CompileLoop;
 import io.heddle.compiler.wiring.CompilerParts;
 import io.heddle.model.FreePort;
@@ -112,6 +113,9 @@ public final class LabMember implements AutoCloseable {
 
   /** System property: size in bytes of a log file of the store. */
   public static final String LOG_FILE = "heddle.it.log.file";
+
+  /** System property: "true" gives TLS the native cryptography that the distribution has. */
+  public static final String NATIVE_CRYPTOGRAPHY = "heddle.it.native.crypto";
 
   private final Scheduler scheduler = Scheduler.system();
   private final MemberBundles parts = new MemberBundles();
@@ -234,6 +238,9 @@ public final class LabMember implements AutoCloseable {
    * is stopped.
    */
   public static void main(String[] args) throws Exception {
+    if (Boolean.getBoolean(NATIVE_CRYPTOGRAPHY)) {
+      AmazonCorrettoCryptoProvider.install();
+    }
     var more = new ArrayDeque<>(List.of(args).subList(6, args.length));
     var tls = Optional.<Tls>empty();
     if ("tls".equals(more.peek())) {

@@ -9,7 +9,6 @@ import io.grpc.StatusRuntimeException;
 import io.heddle.it.lab.Host;
 import io.heddle.it.lab.Lab;
 import io.heddle.it.lab.Vm;
-import io.heddle.it.oracle.Repeats;
 import io.heddle.tls.Tls;
 import io.heddle.tls.TlsFiles;
 import io.heddle.tls.TlsPeer;
@@ -51,7 +50,9 @@ class TlsIT {
     ovsPki("--unique", "req+sign", "heddle", "controller");
     ovsPki("--unique", "req+sign", "heddle2", "controller");
     var access = Files.writeString(folder.resolve("access"), "write certificate operator\n");
-    controller = ControllerProcess.in(folder, files("heddle", "switchca"), access);
+    controller =
+        ControllerProcess.in(folder, files("heddle", "switchca"), access)
+            .with("-D" + LabMember.NATIVE_CRYPTOGRAPHY + "=true");
     lab = Lab.up(controller.ports().ovsdb());
     controller.start();
     northbound =
@@ -119,11 +120,8 @@ class TlsIT {
     }
   }
 
-  /**
-   * Retries, because ovn-nbctl gives up after a second, and the first handshake on a busy machine
-   * may take longer.
-   */
-  private void nbctl(String... command) {
+  /** ovn-nbctl makes one attempt, and allows one second for the handshake. */
+  private void nbctl(String... command) throws Exception {
     var files = files("operator", "controllerca");
     var line =
         new ArrayList<>(
@@ -135,21 +133,7 @@ class TlsIT {
                 "--certificate=" + files.certificate().file(),
                 "--ca-cert=" + files.authorities().file()));
     line.addAll(List.of(command));
-    var failures = new ArrayList<Exception>();
-    eventually(
-        "ovn-nbctl " + List.of(command),
-        () -> {
-          try {
-            run(line);
-            return true;
-          } catch (Exception e) {
-            failures.add(e);
-            return false;
-          }
-        });
-    if (!failures.isEmpty()) {
-      Repeats.report("TlsIT, ovn-nbctl " + command[0], failures.get(0).toString());
-    }
+    run(line);
   }
 
   @Test
