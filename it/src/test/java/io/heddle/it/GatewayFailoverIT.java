@@ -16,8 +16,14 @@ import org.junit.jupiter.api.Timeout;
 /** Two gateways replace each other, with and without a controller. */
 @Timeout(300)
 class GatewayFailoverIT extends TwoGateways {
-  /** The fewest pings that a failure costs: those of two BFD intervals. */
-  private static final int LOST_IN_FAILOVER = 20;
+  /** The pings of 40 ms, which a handover may cost if all hosts get their flows at once. */
+  private static final int LOST_IN_HANDOVER = 2;
+
+  /**
+   * The same if a busy machine delays one of the hosts. A failover costs at least 20 pings, those
+   * of two BFD intervals.
+   */
+  private static final int LOST_IN_DELAYED_HANDOVER = 9;
 
   /** The VM reaches the host outside soon after this step; GatewayFailoverBench measures when. */
   private void survives(Runnable step) {
@@ -82,7 +88,7 @@ class GatewayFailoverIT extends TwoGateways {
 
   @Test
   void aDrainedGatewayLeavesAndReturnsWithoutLoss() throws InterruptedException {
-    assertHandsOver("drain", " can be switched off.\n", gw2);
+    var inDrain = lostInHandover("drain", " can be switched off.\n", gw2);
     try (var ping = inside.startPing(OUTSIDE, Duration.ofMillis(20))) {
       gw1.unplug(Host.Cable.UNDERLAY);
       TimeUnit.SECONDS.sleep(1);
@@ -90,14 +96,17 @@ class GatewayFailoverIT extends TwoGateways {
       awaitSessions(hv1, gw1, gw2);
       assertEquals(List.of(), ping.stop().missing());
     }
-    assertHandsOver("undrain", " is in service.\n", gw1);
+    var inUndrain = lostInHandover("undrain", " is in service.\n", gw1);
+    var lost = "drain lost " + inDrain + ", undrain " + inUndrain;
+    assertTrue(Math.min(inDrain.size(), inUndrain.size()) <= LOST_IN_HANDOVER, lost);
+    assertTrue(Math.max(inDrain.size(), inUndrain.size()) <= LOST_IN_DELAYED_HANDOVER, lost);
   }
 
   /**
    * The handover itself can lose replies: the next gateway does not know the request's translation,
    * and its provider bridge drops frames for the router until the cached flows are revalidated.
    */
-  private void assertHandsOver(String command, String result, Host next)
+  private List<Integer> lostInHandover(String command, String result, Host next)
       throws InterruptedException {
     var port = "to-" + next.name() + " ";
     assertFalse(learnedPort().contains(port));
@@ -109,8 +118,9 @@ class GatewayFailoverIT extends TwoGateways {
       }
       assertTrue(learnedPort().contains(port));
       TimeUnit.SECONDS.sleep(2);
-      var lost = ping.stop().missing();
-      assertTrue(lost.size() < LOST_IN_FAILOVER, command + " lost " + lost);
+      // Pings after the last reply do not count as lost.
+      inside.assertReaches(OUTSIDE);
+      return ping.stop().missing();
     }
   }
 
