@@ -86,6 +86,7 @@ class GuidesIT {
         site.on("hv1").succeed(NEUTRON_CLIENT + " /etc/neutron/agent.conf.d/heddle.conf"));
   }
 
+  /** Also checks the timers of the created member, which saves the start of another one. */
   @Test
   void incus() throws Exception {
     addControllerAndHost();
@@ -94,6 +95,10 @@ class GuidesIT {
         .succeed(
             invitation("controller", "client incus --role write") + " --folder /etc/ovn/heddle");
     site.follow("incus.md", "incus ");
+    var metrics =
+        "cd /etc/ovn/heddle; curl -fsS --cacert ca.pem --cert certificate.pem --key key.pem"
+            + " https://192.0.2.10:9653/metrics";
+    QuietLoops.await(() -> site.on("hv1").succeed(metrics));
   }
 
   @Test

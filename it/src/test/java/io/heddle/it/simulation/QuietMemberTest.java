@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** Parts without work set no timers. */
+/** Parts without work set no timers. {@code QuietLoops} checks that in the package, with TLS. */
 class QuietMemberTest {
   private static final int SECONDS = 20;
 
