@@ -52,7 +52,7 @@ public record Batch(
   }
 
   /** Whether the batch has the state delta of a transaction from this revision. */
-  boolean hasEffect(int place, long before) {
+  public boolean hasEffect(int place, long before) {
     return revision == before && !effects.isEmpty() && effects.get(place).length > 0;
   }
 
