@@ -58,10 +58,17 @@ class GatewayCostTest {
 
   @Test
   void aRouterWithTenVmsCostsAGatewayAtMost50Flows() {
-    cloud
-        .addGateways(Tenants.GATEWAYS)
-        .addTenants(Presence.KNOWN_ROUTERS + 1)
-        .addHosts(TenantCloud.VMS);
+    assertFlowsOfFurtherRouters(Presence.KNOWN_ROUTERS + 1, 50);
+  }
+
+  /** Up to {@link Presence#KNOWN_ROUTERS}, hosts also have flows for each router's addresses. */
+  @Test
+  void aRouterInASmallProviderNetworkCostsAGatewayAtMost56Flows() {
+    assertFlowsOfFurtherRouters(Presence.KNOWN_ROUTERS - Tenants.GATEWAYS, 56);
+  }
+
+  private void assertFlowsOfFurtherRouters(int existing, int limit) {
+    cloud.addGateways(Tenants.GATEWAYS).addTenants(existing).addHosts(TenantCloud.VMS);
     var hosts = IntStream.range(0, TenantCloud.VMS).mapToObj(h -> "hv" + h).toArray(String[]::new);
     // The gateway has another place in the list of each of these.
     for (int t = 100; t < 100 + Tenants.GATEWAYS; t++) {
@@ -69,7 +76,8 @@ class GatewayCostTest {
       world.commit(Edit.observation(Tenants.tenant(t, false, hosts)));
       var added = Sets.difference(flows("gw0"), before);
       assertTrue(
-          added.size() <= 50, () -> added.stream().map(Flow::table).sorted().toList().toString());
+          added.size() <= limit,
+          () -> added.stream().map(Flow::table).sorted().toList().toString());
     }
   }
 }
