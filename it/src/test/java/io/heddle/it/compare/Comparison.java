@@ -1,5 +1,6 @@
 package io.heddle.it.compare;
 
+import com.google.gson.JsonElement;
 import io.heddle.framework.packet.Packet;
 import io.heddle.it.compare.Difference.Incident;
 import io.heddle.it.oracle.Oracle;
@@ -46,6 +47,9 @@ final class Comparison {
 
   /** {@link Oracle#recirculationDrops} before that attempt. */
   private long recirculated;
+
+  /** The MAC bindings for which all of OVN's hosts have flows. */
+  private Set<JsonElement> installed = Set.of();
 
   private Comparison(Oracle oracle, List<Machine> machines) {
     this.oracle = oracle;
@@ -100,7 +104,7 @@ final class Comparison {
       return Optional.of(
           new Difference(round, first, true, other, course, Set.of(), List.copyOf(hosts.lines())));
     }
-    int known = oracle.learnedAddresses();
+    awaitLearnedAddresses();
     var firstOfOvn = ovn.hold(first);
     if (firstOfOvn.equals(course)) {
       return Optional.empty();
@@ -117,7 +121,7 @@ final class Comparison {
       recirculated = oracle.recirculationDrops();
       expected = ovn.hold(conversation);
       if (expected.equals(course)) {
-        if (oracle.learnedAddresses() == known) {
+        if (oracle.learnedAddresses().equals(installed)) {
           Repeats.report(
               "CompareIT " + first, "OVN had no address to learn, and first had " + firstOfOvn);
         } else {
@@ -129,6 +133,18 @@ final class Comparison {
     return Optional.of(
         new Difference(
             round, conversation, false, expected, course, incidents(), List.copyOf(hosts.lines())));
+  }
+
+  /**
+   * OVN learns in the background, also from conversations that needed no second attempt. The next
+   * one must not meet hosts that lack these flows, or packets that have waited for them.
+   */
+  private void awaitLearnedAddresses() {
+    var learned = oracle.learnedAddresses();
+    if (!learned.equals(installed)) {
+      oracle.learn();
+      installed = learned;
+    }
   }
 
   private Set<Incident> incidents() {

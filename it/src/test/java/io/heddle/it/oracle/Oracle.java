@@ -2,7 +2,9 @@ package io.heddle.it.oracle;
 
 import static io.heddle.it.oracle.Rpc.json;
 
+import com.google.common.collect.ImmutableSet;
 import com.google.common.io.MoreFiles;
+import com.google.gson.JsonElement;
 import io.heddle.analysis.trace.Trace;
 import io.heddle.analysis.trace.TracedNetwork;
 import io.heddle.framework.packet.Packet;
@@ -90,11 +92,11 @@ public final class Oracle implements TestScene.Witness, AutoCloseable {
     return late();
   }
 
-  /** The number of MAC addresses that OVN's routers have learned. */
-  public int learnedAddresses() {
-    return central
-        .southbound(json("{op: select, table: MAC_Binding, where: [], columns: [_uuid]}"))
-        .size();
+  /** The MAC bindings of OVN's routers. Hosts may still lack their flows; see {@link #learn}. */
+  public Set<JsonElement> learnedAddresses() {
+    return ImmutableSet.copyOf(
+        central.southbound(
+            json("{op: select, table: MAC_Binding, where: [], columns: [_uuid, mac]}")));
   }
 
   /** The number of packets that the switches have dropped because they recirculated too often. */
