@@ -15,6 +15,8 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.InstantSource;
 import java.util.List;
+import javax.crypto.spec.IvParameterSpec;
+import javax.crypto.spec.PBEParameterSpec;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
@@ -27,6 +29,18 @@ import javax.net.ssl.TrustManager;
  */
 record TlsIdentity(SSLContext context, List<X509Certificate> chain, Authorities authorities) {
   private static final char[] NO_PASSWORD = {};
+
+  /**
+   * The key store only passes the key to the key manager, and is never written. By default, it
+   * would run 10,000 iterations of PBKDF2 on the empty password, once to store the key and once to
+   * read it.
+   */
+  private static final KeyStore.PasswordProtection IN_MEMORY =
+      new KeyStore.PasswordProtection(
+          NO_PASSWORD,
+          "PBEWithHmacSHA256AndAES_256",
+          new PBEParameterSpec(new byte[16], 1, new IvParameterSpec(new byte[16])));
+
   private static final byte[] PROBE =
       "Does this key belong to that certificate?".getBytes(StandardCharsets.US_ASCII);
 
@@ -146,7 +160,8 @@ record TlsIdentity(SSLContext context, List<X509Certificate> chain, Authorities 
       throws GeneralSecurityException, IOException {
     var keys = KeyStore.getInstance("PKCS12");
     keys.load(null, null);
-    keys.setKeyEntry("own", key, NO_PASSWORD, chain.toArray(X509Certificate[]::new));
+    keys.setEntry(
+        "own", new KeyStore.PrivateKeyEntry(key, chain.toArray(X509Certificate[]::new)), IN_MEMORY);
     // This key manager keeps the decrypted key; "PKIX" would decrypt it for each handshake.
     var own = KeyManagerFactory.getInstance("SunX509");
     own.init(keys, NO_PASSWORD);
