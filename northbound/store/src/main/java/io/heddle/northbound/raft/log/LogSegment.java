@@ -32,6 +32,7 @@ public record LogSegment(Path path, long index, int capacity) {
   private static final int ENTRY_HEAD = 8;
   private static final int VERSION = 1;
   private static final int CHUNK = 1 << 16;
+  private static final ByteBuffer ZEROS = ByteBuffer.allocate(CHUNK);
 
   private static final int TRAILING_ZEROS = 1024;
 
@@ -176,14 +177,14 @@ public record LogSegment(Path path, long index, int capacity) {
   }
 
   /**
-   * The position after the last non-zero byte. Compares eight bytes at a time, because most of a
+   * The position after the last non-zero byte. Tests for an empty chunk first, because most of a
    * file consists of zeros and all of it is read at each start.
    */
   private static int endOfData(ByteBuffer chunk, int limit) {
-    int end = limit;
-    while (end >= Long.BYTES && chunk.getLong(end - Long.BYTES) == 0) {
-      end -= Long.BYTES;
+    if (chunk.slice(0, limit).equals(ZEROS.slice(0, limit))) {
+      return 0;
     }
+    int end = limit;
     while (end > 0 && chunk.get(end - 1) == 0) {
       end--;
     }
