@@ -85,7 +85,14 @@ class DeputyTest {
       Optional.ofNullable(stalled.get(member)).ifPresent(CompletableFuture::join);
       back.inject(new Injection(packet.packet(), Map.of(), Stage.LOOKUP));
       int number = packet.packet().bytes()[11];
-      answers.computeIfAbsent(number, n -> new CopyOnWriteArrayList<>()).add(member);
+      // In one step, so that no reader sees an empty list.
+      answers.compute(
+          number,
+          (same, earlier) -> {
+            var all = earlier == null ? new CopyOnWriteArrayList<String>() : earlier;
+            all.add(member);
+            return all;
+          });
     }
 
     @Override
