@@ -2,6 +2,7 @@ package io.heddle.it;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.heddle.model.Rotation;
 import io.heddle.northbound.ovsdb.comparison.Comparison;
 import org.junit.jupiter.api.Test;
 
@@ -9,9 +10,7 @@ import org.junit.jupiter.api.Test;
 class OvsdbSoak {
   private static final int TRANSACTIONS = 100_000;
   private static final int TRANSACTIONS_PER_DATABASE = 2_000;
-
-  /** Far from the seeds of the regular tests. */
-  private static final long FIRST_SEED = Long.getLong("heddle.random.seed", 1_000_000);
+  private static final long FIRST_SEED = Rotation.seed("OvsdbSoak");
 
   @Test
   void transactionsAreAnsweredAsByOvsdbServer() throws Exception {

@@ -3,15 +3,14 @@ package io.heddle.it;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.analysis.reach.ReachTrial;
+import io.heddle.model.Rotation;
 import org.junit.jupiter.api.Test;
 
 /** Many random networks handle packets as a simple model predicts. */
 class ReachSoak {
   private static final int PACKETS = 100_000;
   private static final int PACKETS_PER_NETWORK = 40;
-
-  /** Far from the seeds of the regular tests. */
-  private static final long FIRST_SEED = Long.getLong("heddle.random.seed", 1_000_000);
+  private static final long FIRST_SEED = Rotation.seed("ReachSoak");
 
   @Test
   void packetsFareAsTheModelSays() {

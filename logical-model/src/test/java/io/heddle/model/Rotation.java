@@ -44,6 +44,11 @@ public final class Rotation {
     return seed;
   }
 
+  /** Returns the seed in a program's argument, which is a number or "fresh". */
+  public static long seed(String program, String argument) {
+    return argument.equals("fresh") ? seed(program) : Long.parseLong(argument);
+  }
+
   static long number() {
     return NUMBER;
   }

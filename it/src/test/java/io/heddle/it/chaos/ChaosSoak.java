@@ -1,5 +1,6 @@
 package io.heddle.it.chaos;
 
+import io.heddle.model.Rotation;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -8,7 +9,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Runs {@link ChaosIT} for half an hour. */
 class ChaosSoak {
-  private static final long SEED = Long.getLong("heddle.random.seed", System.nanoTime() >>> 16);
+  private static final long SEED = Rotation.seed("ChaosSoak");
   private static final int SECONDS = Integer.getInteger("heddle.chaos.seconds", 1_800);
 
   @Test

@@ -4,35 +4,30 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.google.common.collect.Maps;
 import io.heddle.v1.NbGlobal;
-import java.util.Map;
 import java.util.Set;
 import java.util.stream.LongStream;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestFactory;
 
-/** The seeds after those of {@link SimulationTest}, which can repeat any of them. */
+/** Checks the simulation's power to find faults. {@link SimulationTest} can repeat any seed. */
 class SimulationIT {
-  private static final int LAST_SEED = 200;
+  /** A branch that so many seeds miss is not tested reliably. */
+  private static final int SEARCH = 400;
 
-  @TestFactory
-  Stream<DynamicTest> theClusterKeepsItsPromises() {
-    var before = Sweep.branches();
-    var seeds =
-        LongStream.rangeClosed(SimulationTest.SEEDS + 1, LAST_SEED)
-            .mapToObj(seed -> DynamicTest.dynamicTest("seed " + seed, () -> Simulation.run(seed)));
-    var reached =
-        DynamicTest.dynamicTest(
-            "all rare branches",
-            () ->
-                assertEquals(
-                    Map.of(),
-                    Maps.difference(before, Sweep.branches()).entriesInCommon(),
-                    "no seed has reached these"));
-    return Stream.concat(seeds, Stream.of(reached));
+  /** If the kept seeds miss a branch, a search follows. Its seeds are fixed, so it repeats. */
+  @Test
+  void seedsReachAllRareBranches() {
+    var seeds = new RareBranchSeeds();
+    RareBranchSeeds.KEPT.forEach(seeds::run);
+    var missed = seeds.missing();
+    for (long seed = 1; seed <= SEARCH && !seeds.missing().isEmpty(); seed++) {
+      seeds.run(seed);
+    }
+    assertEquals(Set.of(), seeds.missing(), "no seed has reached these");
+    if (!missed.isEmpty()) {
+      System.out.printf(
+          "The kept seeds miss %s. Set RareBranchSeeds.KEPT to %s.%n", missed, seeds.cover());
+    }
   }
 
   /** The option strict_filters can move a floating IP. */

@@ -4,41 +4,51 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
+import com.google.common.collect.Maps;
+import io.heddle.model.Depth;
+import io.heddle.model.Rotation;
+import io.heddle.model.SeedBudget;
+import java.time.Duration;
+import java.util.List;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * {@code -Dsimulation.seed=N} repeats one run, {@code -Dsimulation.seeds=N} runs so many, and
- * {@code -Dsimulation.lines=N} prints more of a failed one.
+ * Runs fresh seeds; {@link SimulationIT} runs the kept ones. {@code -Dheddle.random.seed=N} repeats
+ * one run, and {@code -Dsimulation.lines=N} prints more of a failed one.
  */
+@Order(1)
 class SimulationTest {
-  /** {@link SimulationIT} runs the following seeds. */
-  static final int SEEDS = 40;
+  private static final SeedBudget BUDGET =
+      Depth.choose(
+          new SeedBudget(3, Duration.ZERO),
+          new SeedBudget(20, Duration.ofMinutes(3)),
+          new SeedBudget(1_000, Duration.ZERO));
 
   static LongStream seeds() {
-    long first = Long.getLong("simulation.seed", 1);
-    int usual = System.getProperty("simulation.seed") == null ? SEEDS : 1;
-    return LongStream.range(first, first + Long.getLong("simulation.seeds", usual));
+    return BUDGET.seeds("SimulationTest");
   }
 
   @ParameterizedTest
   @MethodSource("seeds")
-  @Execution(ExecutionMode.CONCURRENT)
   void theClusterKeepsItsPromises(long seed) {
     assertDoesNotThrow(() -> Simulation.run(seed));
   }
 
-  @ParameterizedTest
-  @ValueSource(longs = {1, 5})
-  void oneSeedAlwaysGivesTheSameEvents(long seed) {
-    var first = Simulation.run(seed);
-    assertNotEquals(first.fingerprint(), Simulation.run(seed + 5).fingerprint());
-    var again = Simulation.run(seed);
-    assertEquals(String.join("\n", first.story()), String.join("\n", again.story()));
-    assertEquals(first.fingerprint(), again.fingerprint());
+  /** Seed 1 runs a cloud, and seed 5 a migration from OVN. */
+  @Test
+  void oneSeedAlwaysGivesTheSameEvents() {
+    var traces = Maps.toMap(List.of(1L, 5L), Simulation::run);
+    assertNotEquals(traces.get(1L).fingerprint(), traces.get(5L).fingerprint());
+    for (long seed :
+        Rotation.share("SimulationTest", traces.keySet().asList(), Depth.choose(2, 1))) {
+      var first = traces.get(seed);
+      var again = Simulation.run(seed);
+      assertEquals(String.join("\n", first.story()), String.join("\n", again.story()));
+      assertEquals(first.fingerprint(), again.fingerprint());
+    }
   }
 }

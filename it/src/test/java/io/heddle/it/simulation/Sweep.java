@@ -1,6 +1,7 @@
 package io.heddle.it.simulation;
 
 import com.google.common.collect.Maps;
+import io.heddle.model.Rotation;
 import io.heddle.runtime.RareBranch;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -37,12 +38,16 @@ final class Sweep {
     this.report = report;
   }
 
-  /** Takes the first seed, the number of seeds, the number of threads and the stories' folder. */
+  /**
+   * Takes the first seed or "fresh", the number of seeds, the number of threads and the directory
+   * for stories.
+   */
   public static void main(String[] arguments) {
+    long first = Rotation.seed("Sweep", arguments[0]);
     long count = Long.parseLong(arguments[1]);
     var failed =
         new Sweep(Simulation::run, Path.of(arguments[3]), System.out::println)
-            .run(Long.parseLong(arguments[0]), count, Integer.parseInt(arguments[2]));
+            .run(first, count, Integer.parseInt(arguments[2]));
     System.out.println(
         failed.isEmpty()
             ? "All " + count + " seeds passed."

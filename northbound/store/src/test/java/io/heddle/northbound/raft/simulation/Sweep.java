@@ -3,6 +3,7 @@ package io.heddle.northbound.raft.simulation;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.common.base.Throwables;
+import io.heddle.model.Rotation;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
@@ -10,8 +11,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 
 /**
- * Runs many seeds of {@link RandomFaults}. Arguments: the first seed, their number, and the
- * threads.
+ * Runs many seeds of {@link RandomFaults}. Arguments: the first seed or "fresh", their number, and
+ * the threads.
  */
 public final class Sweep {
   private Sweep() {}
@@ -20,7 +21,7 @@ public final class Sweep {
     InSimulation.invoke(
         Sweep.class,
         "run",
-        Long.parseLong(arguments[0]),
+        Rotation.seed("Sweep", arguments[0]),
         Long.parseLong(arguments[1]),
         Integer.parseInt(arguments[2]));
   }
