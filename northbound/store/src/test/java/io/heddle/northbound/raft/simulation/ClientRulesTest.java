@@ -141,7 +141,7 @@ class ClientRulesTest extends ThreeMembers {
 
   /** The leader is lost at any moment of the commits, in one of four ways. */
   @ParameterizedTest
-  @Seeds(24)
+  @Seeds(value = 24, quick = 4)
   void anElectionIsInvisible(long seed) {
     var prepared = new SimulatedCluster(seed, 3);
     prepared.snapshotPause = Duration.ofSeconds(10);

@@ -21,7 +21,7 @@ class StoreSimulationTest {
   private static final int SEARCH = 1_000;
 
   @ParameterizedTest
-  @Seeds(value = 40, quick = 5, seconds = 20)
+  @Seeds(value = 40, quick = 5, seconds = 15)
   void noFaultBreaksRaftOrLinearizability(long seed) {
     new RandomFaults(seed, Optional.empty()).run();
   }
