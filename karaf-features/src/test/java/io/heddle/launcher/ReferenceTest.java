@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.manual.Sources;
+import io.heddle.model.SourceTree;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.nio.file.Files;
@@ -27,7 +28,8 @@ class ReferenceTest {
   private static final Path SETTINGS = ASSEMBLY.resolve("etc/io.heddle.cfg");
 
   /** The configuration file of the first version, which users may still have after updates. */
-  private static final Path OLDEST = Path.of("src/test/resources/oldest.cfg");
+  private static final Path OLDEST =
+      SourceTree.path("karaf-features/src/test/resources/oldest.cfg");
 
   private static final Path CLIENT =
       TOP.resolve("northbound/heddlectl/src/main/java/io/heddle/northbound/client");

@@ -2,6 +2,7 @@ package io.heddle.manual;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.heddle.model.SourceTree;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -13,7 +14,8 @@ import org.junit.jupiter.api.Test;
  * release-baseline} records those of a new release.
  */
 class CompatibilityTest {
-  private static final Path RELEASED = Path.of("src/test/resources/released-interface.txt");
+  private static final Path RELEASED =
+      SourceTree.path("karaf-features/src/test/resources/released-interface.txt");
 
   @Test
   void nothingOfTheLastReleaseIsBroken() throws Exception {

@@ -1,9 +1,9 @@
 package io.heddle.manual;
 
 import com.tngtech.archunit.core.domain.JavaClass;
+import io.heddle.model.SourceTree;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -22,7 +22,8 @@ final class ExceptedClasses {
   /** Removes the listed classes from a set, and returns the lines that cover none. */
   static List<String> remove(String file, Set<String> classes) throws IOException {
     var needless = new ArrayList<String>();
-    for (var line : Files.readAllLines(Path.of("src/test/resources", file))) {
+    for (var line :
+        Files.readAllLines(SourceTree.path("karaf-features/src/test/resources/" + file))) {
       if (!line.isBlank()
           && !line.startsWith("#")
           && !classes.removeIf(

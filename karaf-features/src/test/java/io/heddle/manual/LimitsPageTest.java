@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.framework.flow.Meter;
 import io.heddle.model.GeneratedPage;
+import io.heddle.model.SourceTree;
+import io.heddle.model.Thorough;
 import io.heddle.model.schema.Schema;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -28,8 +30,10 @@ import org.junit.jupiter.api.Test;
  * docs/limits.md lists every limit with the value that the code has. The wording is in
  * src/test/resources/limits.txt, which also explains how to add a limit.
  */
+@Thorough
 class LimitsPageTest {
-  private static final Path WORDING = Path.of("src/test/resources/limits.txt");
+  private static final Path WORDING =
+      SourceTree.path("karaf-features/src/test/resources/limits.txt");
   private static final Pattern VALUE = Pattern.compile("\\{(?:(bytes) )?([^}]+)}");
   private static final Pattern NAME = Pattern.compile("\\w+(\\.\\w+)+");
   private static final List<String> COLUMNS = List.of("limit", "value", "beyond it", "setting");

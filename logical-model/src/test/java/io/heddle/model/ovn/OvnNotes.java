@@ -2,6 +2,7 @@ package io.heddle.model.ovn;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.heddle.model.SourceTree;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -15,7 +16,8 @@ import java.util.regex.Pattern;
 
 /** The links from OVN's tables and columns to the manual, as ovn-notes.txt lists them. */
 final class OvnNotes {
-  private static final Path FILE = Path.of("src/main/resources/ovn-notes.txt");
+  private static final Path FILE =
+      SourceTree.path("logical-model/src/main/resources/ovn-notes.txt");
   private static final Path DOCS = Path.of("..", "docs");
   private static final Pattern PAGE = Pattern.compile("]\\(([a-z-]+\\.md)");
 

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.heddle.model.GeneratedPage;
+import io.heddle.model.SourceTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,7 +20,8 @@ import org.junit.jupiter.api.Test;
 
 /** docs/rows.md describes each kind of row, with the comments and options of rows.proto. */
 class RowsPageTest {
-  private static final Path PROTO = Path.of("src/main/proto/heddle/v1/rows.proto");
+  private static final Path PROTO =
+      SourceTree.path("logical-model/src/main/proto/heddle/v1/rows.proto");
   private static final Pattern MESSAGE = Pattern.compile("message (\\w+) .*");
   private static final Pattern FIELD = Pattern.compile("  \\w[\\w<>,. ]* (\\w+) = \\d+.*");
 

@@ -9,6 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.model.FreePort;
 import io.heddle.model.Needs;
+import io.heddle.model.SourceTree;
+import io.heddle.model.Thorough;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.progress.Progress;
 import io.heddle.model.schema.FormatVersion;
@@ -134,8 +136,7 @@ class EnrolmentTest {
     call("first", "Commit", "has the role read");
     join(command, "second", "has joined");
     call("second", "Commit", "=200");
-    var example =
-        Path.of("../../distribution/src/main/assembly/examples/api/add_switch").toAbsolutePath();
+    var example = SourceTree.path("distribution/src/main/assembly/examples/api/add_switch");
     shell(
         "no_proxy='*' sh '%s.sh' https://127.0.0.77:%d second".formatted(example, port),
         "\"name\":\"from-curl\"");
@@ -247,6 +248,7 @@ class EnrolmentTest {
   }
 
   @Test
+  @Thorough
   void theAuthorityIsReplacedAsFastAsItsSlowestMachine() throws Exception {
     join(invite("client", "quick", "admin").getCommand(), "quick", "has joined");
     join(invite("client", "slow", "read").getCommand(), "slow", "has joined");

@@ -9,6 +9,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.GenericDescriptor;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import io.grpc.protobuf.ProtoServiceDescriptorSupplier;
+import io.heddle.model.SourceTree;
 import io.heddle.model.schema.Kind;
 import io.heddle.model.schema.Schema;
 import io.heddle.northbound.view.RowJson;
@@ -34,7 +35,8 @@ import org.junit.jupiter.api.Test;
 /** Generates openapi.json from the protos. {@code -Dpages.rewrite=true} writes it. */
 class OpenApiPageTest {
   private static final Path FILE =
-      Path.of("src/main/resources/io/heddle/northbound/grpc/json/openapi.json");
+      SourceTree.path(
+          "northbound/api/src/main/resources/io/heddle/northbound/grpc/json/openapi.json");
   private static final String SCHEMAS = "#/components/schemas/";
   private static final Pattern DECLARATION =
       Pattern.compile("^(?:(?:message|enum|service|rpc) (\\w+)|[\\w.<>, ]+ (\\w+) = \\d)");
@@ -44,8 +46,8 @@ class OpenApiPageTest {
 
   @Test
   void theFileIsUpToDate() throws IOException {
-    for (var module : List.of("../../logical-model", "../common")) {
-      try (var files = Files.list(Path.of(module, "src/main/proto/heddle/v1"))) {
+    for (var module : List.of("logical-model", "northbound/common")) {
+      try (var files = Files.list(SourceTree.path(module + "/src/main/proto/heddle/v1"))) {
         for (var file : files.toList()) {
           readComments(file);
         }

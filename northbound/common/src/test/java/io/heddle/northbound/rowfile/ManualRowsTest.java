@@ -3,6 +3,7 @@ package io.heddle.northbound.rowfile;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.heddle.model.MemoryStore;
+import io.heddle.model.SourceTree;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.store.Edit;
@@ -22,8 +23,8 @@ import org.junit.jupiter.api.TestFactory;
  * "blue" and "green".
  */
 class ManualRowsTest {
-  private static final Path README = Path.of("../..", "README.md");
-  private static final Path PAGES = Path.of("../..", "docs");
+  private static final Path README = SourceTree.path("README.md");
+  private static final Path PAGES = SourceTree.path("docs");
   private static final Pattern BLOCK = Pattern.compile("(?ms)^( *)```\\w*\\n(.*?)^\\1```");
   private static final Pattern HERE_DOCUMENT = Pattern.compile("(?s).*?<<END\\n(.*)END\\n");
   private static final Pattern ROWS = Pattern.compile("(?m)^(- (\\{)?kind: | *\\{\"kind\": )");

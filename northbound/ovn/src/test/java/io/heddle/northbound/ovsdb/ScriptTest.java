@@ -8,6 +8,7 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import io.heddle.model.SourceTree;
 import io.heddle.northbound.ovsdb.database.MemoryDatabase;
 import io.heddle.northbound.ovsdb.json.Json;
 import io.heddle.northbound.ovsdb.settings.OvsdbLimits;
@@ -34,7 +35,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * read. A question mark after the client means that the answer may come after later lines.
  */
 class ScriptTest {
-  private static final Path SCRIPTS = Path.of("src/test/resources/ovsdb");
+  private static final Path SCRIPTS = SourceTree.path("northbound/ovn/src/test/resources/ovsdb");
   private static final Pattern UUID = Pattern.compile("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
   private static final Pattern MILLISECONDS = Pattern.compile("after \\d+ ms");
   private static final Pattern LINE = Pattern.compile("([a-z]+)(\\??) ([a-z_]+) (.*)");
