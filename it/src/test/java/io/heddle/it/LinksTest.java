@@ -4,9 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
@@ -23,6 +25,7 @@ class LinksTest {
   @Test
   void everyLinkHasItsTarget() throws IOException {
     var dead = new ArrayList<String>();
+    var anchors = new HashMap<Path, List<String>>();
     int links = 0;
     var folders = new ArrayList<>(List.of(TOP, DOCS));
     try (var files = Files.list(TOP)) {
@@ -34,7 +37,10 @@ class LinksTest {
           links++;
           var target = link.group(1).isEmpty() ? page : page.resolveSibling(link.group(1));
           if (!Files.exists(target)
-              || (link.group(2) != null && !anchors(target).contains(link.group(2)))) {
+              || (link.group(2) != null
+                  && !anchors
+                      .computeIfAbsent(target, LinksTest::anchors)
+                      .contains(link.group(2)))) {
             dead.add(page.getFileName() + ": " + link.group());
           }
         }
@@ -60,12 +66,16 @@ class LinksTest {
     }
   }
 
-  private static String prose(Path page) throws IOException {
-    return CODE.matcher(Files.readString(page)).replaceAll("");
+  private static String prose(Path page) {
+    try {
+      return CODE.matcher(Files.readString(page)).replaceAll("");
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /** The anchors that GitHub derives from the headings. */
-  private static List<String> anchors(Path page) throws IOException {
+  private static List<String> anchors(Path page) {
     return HEADING
         .matcher(prose(page))
         .results()

@@ -324,7 +324,7 @@ class EveryFieldTest {
     try (var ours = host(1);
         var theirs = host(2)) {
       assertEquals(List.of(), ours.openflow(messages));
-      words.forEach(flow -> theirs.ofctl("add-flow", flow));
+      theirs.addFlows(words);
       assertEquals(String.join("\n", theirs.flows()), String.join("\n", ours.flows()));
       assertEquals(messages.size(), ours.count());
     }

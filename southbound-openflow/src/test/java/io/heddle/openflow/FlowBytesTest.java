@@ -228,7 +228,7 @@ class FlowBytesTest {
         var theirs = OvsSwitch.start(2);
         var controller = new OpenflowSide()) {
       theirs.ofctl("add-tlv-map", "{class=0x102,type=0x80,len=4}->tun_metadata0");
-      samples.forEach(s -> theirs.ofctl("add-flow", complete(s)));
+      theirs.addFlows(samples.stream().map(sample -> complete(sample)).toList());
       ours.connect(controller.port());
       controller.install(
           controller.chassis("hv1", ours),

@@ -172,6 +172,15 @@ final class OvsSwitch implements AutoCloseable {
     return run(all(ofctlCommand(command), arguments));
   }
 
+  /** Adds flows in the syntax of ovs-ofctl, with one process for all. */
+  void addFlows(List<String> flows) {
+    try {
+      ofctl("add-flows", Files.write(folder.resolve("flows"), flows).toString());
+    } catch (IOException e) {
+      throw new AssertionError(e);
+    }
+  }
+
   /**
    * Sends encoded messages to the bridge.
    *

@@ -73,8 +73,10 @@ class PartialTransactionsTest {
     assertEquals(begun, begun.at(10 + RaftLimits.PARTS_ENTRIES));
     assertTrue(begun.at(11 + RaftLimits.PARTS_ENTRIES).isEmpty());
     var many = begun;
+    var bytes = bytes(2 * RaftLimits.PART_BYTES);
     for (int i = 0; i < RaftLimits.PARTS_BYTES / RaftLimits.PART_BYTES; i++) {
-      many = many.with(11, split(new UUID(1, i), 2 * RaftLimits.PART_BYTES).get(0));
+      var parts = TransactionPart.split(new UUID(1, i), 1, bytes, RaftLimits.PART_BYTES);
+      many = many.with(11, parts.get(0));
     }
     assertTrue(many.with(12, ones.get(1)).whole(ones.get(1)).isEmpty(), "the oldest is kept");
     assertEquals(RaftLimits.PARTS_BYTES / RaftLimits.PART_BYTES, many.begun().size());
