@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.engine.Relation.Pair;
+import io.heddle.model.Seeds;
 import io.heddle.model.apply.StateMachine;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Edit;
@@ -21,7 +22,6 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * After any history of links, the incremental partition equals one that is computed from all links.
@@ -153,7 +153,7 @@ class PartitionTest {
   }
 
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3, 4})
+  @Seeds(4)
   void equalsAComputationFromAllLinks(long seed) {
     var random = new Random(seed);
     var engine = engine();

@@ -32,7 +32,6 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Invariants of allocated addresses after any history, checked with the rows alone. */
 class AddressInvariantsTest {
@@ -117,12 +116,10 @@ class AddressInvariantsTest {
   }
 
   /**
-   * The first seed has a port that moved from another switch and took over a MAC address from
-   * there.
+   * The kept seed has a port that moved from another switch and took over a MAC address from there.
    */
   @ParameterizedTest
-  @ValueSource(longs = -11446)
-  @Seeds(6)
+  @Seeds(value = 6, kept = -11446)
   void givenAddressesAreUniqueAllowedAndStable(long seed) throws IOException {
     var random = new Random(seed);
     var rows = new TestRows();

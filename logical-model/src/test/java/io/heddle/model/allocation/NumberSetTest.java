@@ -2,6 +2,7 @@ package io.heddle.model.allocation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.heddle.model.Seeds;
 import java.util.OptionalLong;
 import java.util.Random;
 import java.util.Set;
@@ -9,7 +10,6 @@ import java.util.TreeSet;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 class NumberSetTest {
   private static final int BITS = 7;
@@ -18,13 +18,9 @@ class NumberSetTest {
     return LongStream.rangeClosed(first, last).filter(n -> !set.contains(n)).findFirst();
   }
 
-  static LongStream seeds() {
-    return LongStream.range(0, 300);
-  }
-
   /** After the same operations, the set has the same content as a plain set. */
   @ParameterizedTest
-  @MethodSource("seeds")
+  @Seeds(value = 300, quick = 30, seconds = 0)
   void behavesLikeAPlainSet(long seed) {
     var random = new Random(seed);
     var plain = new TreeSet<Long>();

@@ -218,7 +218,8 @@ class SubnetAllocationTest {
   void subnetsAreUniqueAndStableAfterAnyHistory(long seed) throws IOException {
     var random = new Random(seed);
     int most = 0;
-    for (int i = 0; i < 200; i++) {
+    // A few seeds need a longer history to use many subnets at once.
+    for (int i = 0; i < 200 || (i < 5_000 && most <= 6); i++) {
       var operations = new LinkedHashMap<String, Operation>();
       for (int j = random.nextInt(3); j >= 0; j--) {
         var name = "n" + random.nextInt(8);

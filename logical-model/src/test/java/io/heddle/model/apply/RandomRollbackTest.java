@@ -66,7 +66,8 @@ class RandomRollbackTest {
     var states = new ArrayList<List<Snapshot>>();
     int refused = 0;
     int done = 0;
-    for (int i = 0; i < COMMITS; i++) {
+    // A few seeds need a longer history to reach both outcomes often enough.
+    for (int i = 0; i < COMMITS || (i < 10 * COMMITS && (done <= 5 || refused <= 2)); i++) {
       var before = rows.snapshot;
       if (change()
           && !Rollbacks.configuration(before).equals(Rollbacks.configuration(rows.snapshot))) {

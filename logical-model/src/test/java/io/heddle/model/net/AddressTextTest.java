@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import inet.ipaddr.MACAddressString;
+import io.heddle.model.Depth;
+import io.heddle.model.Rotation;
 import io.heddle.v1.Format;
 import java.util.Optional;
 import java.util.Random;
@@ -14,9 +16,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Common notations have a parser of their own, which must agree with the library's. */
 class AddressTextTest {
-  private static final int ROUNDS = 200_000;
+  private static final int ROUNDS = Depth.choose(20_000, 200_000);
 
-  private final Random random = new Random(1);
+  private final Random random = new Random(Rotation.seed("AddressTextTest"));
 
   @Test
   void parsesIpAddressesLikeTheLibrary() {

@@ -2,24 +2,19 @@ package io.heddle.model.relation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.heddle.model.Seeds;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
-import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 class UuidSetsTest {
-  static LongStream seeds() {
-    return LongStream.range(0, 50);
-  }
-
   /** Later changes to a set do not affect the sets that were built from it before. */
   @ParameterizedTest
-  @MethodSource("seeds")
+  @Seeds(value = 50, quick = 5, seconds = 0)
   void behavesLikeAnImmutableSet(long seed) {
     var random = new Random(seed);
     var some = random.longs(1 + random.nextInt(40)).mapToObj(l -> new UUID(l, l >>> 7)).toList();

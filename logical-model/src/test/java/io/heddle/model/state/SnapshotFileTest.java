@@ -106,7 +106,7 @@ class SnapshotFileTest {
   }
 
   @ParameterizedTest
-  @Seeds(30)
+  @Seeds(value = 30, quick = 4)
   void aLoadedSnapshotBehavesLikeTheSavedOne(long seed) throws IOException {
     var random = new Random(seed);
     var snapshot = random(random, 100);
@@ -130,7 +130,7 @@ class SnapshotFileTest {
 
   /** The indexes and pools, which each commit updates, match the rows. */
   @ParameterizedTest
-  @Seeds(30)
+  @Seeds(value = 30, quick = 4)
   void indexesAndPoolsMatchTheRows(long seed) throws IOException {
     var snapshot = random(new Random(seed), 150);
     for (var entry : snapshot.allIndexes().entrySet()) {

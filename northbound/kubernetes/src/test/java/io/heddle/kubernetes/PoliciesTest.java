@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.common.base.Joiner;
 import io.heddle.kubernetes.RandomPolicies.Connection;
 import io.heddle.kubernetes.RandomPolicies.End;
+import io.heddle.model.Depth;
 import io.heddle.model.Seeds;
 import io.heddle.v1.PortGroup;
 import java.util.HashSet;
@@ -31,6 +32,8 @@ class PoliciesTest {
           .map(ip -> new End("", ip, Map.of(), Map.of(), Map.of(), List.of(ip, "2001:db8::1")))
           .toList();
 
+  private static final int ROUNDS = Depth.choose(2, 8);
+
   private final TracedCluster traced = new TracedCluster();
   private final TestCluster cluster = traced.cluster;
   private final Map<String, Map<String, String>> namespaces = new TreeMap<>();
@@ -46,7 +49,7 @@ class PoliciesTest {
     NAMESPACES.forEach(name -> relabel(name, made));
     IntStream.range(0, 9).forEach(number -> replacePod(number, made));
     var results = new HashSet<Boolean>();
-    for (int round = 0; round < 8; round++) {
+    for (int round = 0; round < ROUNDS || (round < 100 && results.size() < 2); round++) {
       for (int change = 0; change < 5; change++) {
         switch (random.nextInt(5)) {
           case 0 -> relabel(made.any(NAMESPACES), made);

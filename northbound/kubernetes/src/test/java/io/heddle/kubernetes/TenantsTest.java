@@ -20,6 +20,7 @@ import io.heddle.analysis.reach.UntimedAnalysis;
 import io.heddle.kubernetes.object.Namespace;
 import io.heddle.kubernetes.object.OpenPorts;
 import io.heddle.kubernetes.object.Pod;
+import io.heddle.model.Depth;
 import io.heddle.model.Seeds;
 import io.heddle.model.apply.StateMachine;
 import io.heddle.model.store.Edit;
@@ -303,7 +304,7 @@ class TenantsTest {
     }
     cluster.apply(twoNodes());
     var rows = count();
-    for (int round = 1; round <= 300; round++) {
+    for (int round = 1; round <= Depth.choose(90, 300); round++) {
       var choice = choices.get(random.nextInt(choices.size()));
       if (random.nextInt(4) == 0) {
         cluster.delete(choice);

@@ -16,7 +16,9 @@ import io.heddle.framework.flow.Punt;
 import io.heddle.framework.flow.Table;
 import io.heddle.framework.flow.Translation;
 import io.heddle.framework.plan.Unit;
+import io.heddle.model.Depth;
 import io.heddle.model.MemoryStore;
+import io.heddle.model.Rotation;
 import io.heddle.packets.Script;
 import io.heddle.packets.TestScene;
 import java.io.IOException;
@@ -48,14 +50,14 @@ class RoundTripTest {
           .toArray(Field[]::new);
 
   private static final Path FOLDER = Path.of("..", "flow-compiler").resolve(Script.FOLDER);
-  private static final int GENERATED = 2_000;
+  private static final int GENERATED = Depth.choose(500, 2_000);
   private static final int MOST_BITS_LOADED = 64;
 
   private final Set<Unit> checked = Collections.newSetFromMap(new IdentityHashMap<>());
 
   @TestFactory
   Stream<DynamicTest> afterEachLineOfADataFile() throws IOException {
-    return Script.all(FOLDER).stream()
+    return Rotation.share("RoundTripTest", Script.all(FOLDER), Depth.choose(48, 1)).stream()
         .map(file -> DynamicTest.dynamicTest(file.getFileName().toString(), () -> play(file)));
   }
 
@@ -146,8 +148,9 @@ class RoundTripTest {
   @Test
   void randomFlows() {
     var kinds = new HashSet<Class<?>>();
-    for (int seed = 0; seed < GENERATED; seed++) {
-      var flow = new Generator(new Random(seed), kinds).flow();
+    var random = new Random(Rotation.seed("RoundTripTest"));
+    for (int i = 0; i < GENERATED; i++) {
+      var flow = new Generator(random, kinds).flow();
       check(flow);
     }
     assertEquals(kindsOf(Action.class, Action.Spec.class), kinds, "not all were generated");

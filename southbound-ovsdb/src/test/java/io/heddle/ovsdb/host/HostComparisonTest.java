@@ -2,6 +2,7 @@ package io.heddle.ovsdb.host;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.heddle.model.Depth;
 import io.heddle.model.Seeds;
 import io.heddle.model.store.Edit;
 import io.heddle.v1.Chassis;
@@ -52,7 +53,7 @@ class HostComparisonTest {
                 .setFilter("both")
                 .build()),
         Edit.put(port("wire").setType("localnet").putOptions("network_name", "phys").build()));
-    for (int step = 0; step < 400; step++) {
+    for (int step = 0; step < Depth.choose(200, 400); step++) {
       if (random.nextInt(3) == 0) {
         changeHost();
       } else {

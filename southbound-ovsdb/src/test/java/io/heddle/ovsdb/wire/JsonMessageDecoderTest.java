@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.heddle.model.Rotation;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.DecoderException;
@@ -36,7 +37,8 @@ class JsonMessageDecoderTest {
 
   @Test
   void decodesRandomMessagesInRandomChunks() {
-    for (int seed = 0; seed < 300; seed++) {
+    long first = Rotation.seed("JsonMessageDecoderTest");
+    for (long seed = first; seed < first + 300; seed++) {
       var random = new Random(seed);
       var sent = new ArrayList<JsonNode>();
       var bytes = new ByteArrayOutputStream();

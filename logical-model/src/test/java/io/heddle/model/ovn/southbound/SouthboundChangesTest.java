@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Message;
 import io.heddle.model.DeltaReplay;
+import io.heddle.model.Depth;
 import io.heddle.model.Seeds;
 import io.heddle.model.ovn.OvnDatabase;
 import io.heddle.model.relation.OvsdbRow;
@@ -39,8 +40,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 
 /** Random changes of rows, and what clients that monitor the database receive for them. */
 class SouthboundChangesTest extends SouthboundDatabase {
-  private static final int NETWORKS = 20;
+  private static final int NETWORKS = Depth.choose(5, 20);
   private static final int COMMITS = 15;
+
+  /** Reported changes. A seed with fewer continues with further networks. */
+  private static final int ENOUGH = NETWORKS * COMMITS / 4;
 
   private Random random = new Random();
 
@@ -53,13 +57,13 @@ class SouthboundChangesTest extends SouthboundDatabase {
   void reportedChangesEqualTheDifference(long seed) {
     random = new Random(seed);
     int told = 0;
-    for (int i = 0; i < NETWORKS; i++) {
+    for (int i = 0; i < NETWORKS || (i < 100 && told <= ENOUGH); i++) {
       snapshot = Snapshot.empty();
       observe(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build());
       routers();
       told += changeAtRandom();
     }
-    assertTrue(told > NETWORKS * COMMITS / 4, "few changes: " + told);
+    assertTrue(told > ENOUGH, "few changes: " + told);
   }
 
   /** Returns the number of reported changes. */

@@ -10,6 +10,7 @@ import io.atomix.protocols.raft.storage.log.RaftLog;
 import io.atomix.protocols.raft.storage.log.entry.CommandEntry;
 import io.atomix.storage.StorageLevel;
 import io.atomix.utils.serializer.Namespace;
+import io.heddle.model.Seeds;
 import io.heddle.northbound.raft.settings.RaftLimits;
 import io.heddle.northbound.raft.settings.StoreSettings;
 import io.heddle.northbound.raft.state.RowsPrimitive;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
 
 /** Readers see the current log, whether they read from memory or from files. */
 class DurableLogTest {
@@ -148,15 +150,14 @@ class DurableLogTest {
    * Readers at all positions, through every kind of change to a log. The library's own readers
    * cannot serve as the reference: they keep reading replaced entries from their buffers.
    */
-  @Test
-  void readersFollowTruncationAndCompaction() {
-    for (long seed = 1; seed <= 5; seed++) {
-      log.close();
-      var own = folder.resolve("seed" + seed);
-      files = open(own);
-      log = new DurableLog(files, own, new AtOnce(), TAIL);
-      new History(new SplittableRandom(seed), "seed " + seed).run();
-    }
+  @ParameterizedTest
+  @Seeds(5)
+  void readersFollowTruncationAndCompaction(long seed) {
+    log.close();
+    var own = folder.resolve("seed" + seed);
+    files = open(own);
+    log = new DurableLog(files, own, new AtOnce(), TAIL);
+    new History(new SplittableRandom(seed), "seed " + seed).run();
   }
 
   /** The expected log as a map from index to term, and the expected position of each reader. */
@@ -174,7 +175,7 @@ class DurableLogTest {
     }
 
     void run() {
-      for (int step = 0; step < STEPS; step++) {
+      for (int step = 0; step < STEPS || (step < 10 * STEPS && first == 1); step++) {
         int choice = random.nextInt(100);
         if (choice < 40) {
           int bytes = random.nextInt(1, random.nextInt(10) == 0 ? SEGMENT / 3 : 500);
