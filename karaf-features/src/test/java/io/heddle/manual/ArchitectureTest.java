@@ -23,6 +23,7 @@ import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import io.heddle.framework.flow.Bits;
 import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.plan.Layer;
+import io.heddle.model.Thorough;
 import io.heddle.northbound.migration.follower.OvnConnections;
 import io.heddle.northbound.migration.follower.OvnNetwork;
 import java.io.File;
@@ -37,6 +38,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Checks the dependencies that ARCHITECTURE.md allows. */
+@Thorough
 class ArchitectureTest {
   private static final JavaClasses CLASSES =
       new ClassFileImporter()

@@ -10,6 +10,7 @@ import static io.heddle.openflow.FakeSwitch.introduce;
 import static io.heddle.openflow.SwitchUpdateTest.units;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.heddle.model.Depth;
 import io.heddle.model.store.Edit;
 import io.heddle.openflow.message.MessageBuffer;
 import io.heddle.openflow.message.Protocol;
@@ -224,7 +225,8 @@ class MisbehavingSwitchTest {
       controller.install(slowOne, units(0, 1));
       controller.install(otherOne, units(0, 1));
       slow.freeze(true);
-      var many = units(0, 50_000);
+      int flows = Depth.choose(10_000, 50_000);
+      var many = units(0, flows);
       try {
         controller.plans.plan(slowOne, many);
         for (int i = 0; i < 20; i++) {
@@ -238,7 +240,7 @@ class MisbehavingSwitchTest {
         slow.freeze(false);
       }
       eventually("it comes back", () -> controller.current(slowOne));
-      assertEquals(50_000, slow.count());
+      assertEquals(flows, slow.count());
     }
   }
 

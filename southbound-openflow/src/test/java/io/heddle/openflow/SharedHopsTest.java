@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.heddle.framework.packet.Packet;
 import io.heddle.model.Eventually;
 import io.heddle.model.MemoryStore;
+import io.heddle.model.Thorough;
 import io.heddle.packets.Script;
 import io.heddle.packets.TestScene;
 import java.io.IOException;
@@ -47,6 +48,8 @@ class SharedHopsTest {
 
   private static final int CONNECTIONS = 2_000;
   private static final int FIRST_PORT = 20_000;
+  private static final List<String> SYNS =
+      IntStream.range(0, CONNECTIONS).mapToObj(connection -> syn(connection).hex()).toList();
 
   /** Bytes of a capture file's header and, below, of the header of each frame in it. */
   private static final int HEAD = 24;
@@ -119,9 +122,7 @@ class SharedHopsTest {
     int length = RECORD + syn(0).bytes().length;
     long sent = Arrays.stream(before).sum();
     for (int from = 0; from < CONNECTIONS; from += OvsSwitch.PORT_HOLDS) {
-      host.receive(
-          "p1",
-          IntStream.range(from, from + OvsSwitch.PORT_HOLDS).mapToObj(c -> syn(c).hex()).toList());
+      host.receive("p1", SYNS.subList(from, from + OvsSwitch.PORT_HOLDS));
       sent += OvsSwitch.PORT_HOLDS;
       Eventually.becomes(
           sent,
@@ -152,6 +153,7 @@ class SharedHopsTest {
     }
   }
 
+  @Thorough
   @ParameterizedTest
   @EnumSource
   void spreadsConnectionsEvenlyAndMovesFew(By by) throws IOException {

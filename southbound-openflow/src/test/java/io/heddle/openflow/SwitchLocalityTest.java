@@ -7,6 +7,7 @@ import com.google.common.collect.Iterators;
 import io.heddle.compiler.FollowedNetwork;
 import io.heddle.compiler.TestNetwork;
 import io.heddle.framework.plan.Layer;
+import io.heddle.model.Depth;
 import io.heddle.model.Work;
 import io.heddle.model.progress.Progress;
 import io.heddle.openflow.update.FlowDump;
@@ -54,7 +55,7 @@ class SwitchLocalityTest {
 
   @Test
   void aBundleCostsWhatItChanges() {
-    Work.assertLocal("a port", new Host(2)::addPort, new Host(100)::addPort);
+    Work.assertLocal("a port", new Host(2)::addPort, new Host(Depth.choose(30, 100))::addPort);
   }
 
   /** Returns the work to follow a revision that changes one of several switches. */

@@ -16,6 +16,7 @@ import io.heddle.framework.flow.Punt;
 import io.heddle.framework.flow.Stage;
 import io.heddle.framework.flow.Table;
 import io.heddle.framework.plan.Unit;
+import io.heddle.model.Depth;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.Needs;
 import io.heddle.model.cluster.Ownership;
@@ -42,7 +43,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * One switch and three controllers. Only the owner configures the switch, and a takeover loses no
@@ -262,9 +263,15 @@ class SwitchTakeoverTest {
     assertEquals(keys(units(0, FLOWS)), host.born().keySet());
   }
 
+  static List<Long> generations() {
+    return Depth.choose(
+        List.of(Long.MAX_VALUE, -1L),
+        List.of(1_000_000L, Long.MAX_VALUE, Long.MIN_VALUE, -2L, -1L));
+  }
+
   /** Generation IDs are compared by their signed distance, so none is the highest. */
   @ParameterizedTest
-  @ValueSource(longs = {1_000_000, Long.MAX_VALUE, Long.MIN_VALUE, -2, -1})
+  @MethodSource("generations")
   void theClusterContinuesFromTheGenerationOfAnother(long generation) {
     var before = aged();
     obeyOthers(generation);

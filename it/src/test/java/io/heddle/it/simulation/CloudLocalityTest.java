@@ -3,6 +3,7 @@ package io.heddle.it.simulation;
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.heddle.model.Depth;
 import io.heddle.model.Work;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -21,7 +22,7 @@ class CloudLocalityTest {
     cloud.join(6);
     cloud.addTenants(2);
     var small = cost();
-    cloud.addTenants(120);
+    cloud.addTenants(Depth.choose(40, 120));
     var large = cost();
     assertAll(
         () -> assertSimilar("rest", small.quiet(), large.quiet()),

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.it.simulation.GrowingCloud.Counts;
+import io.heddle.model.Depth;
 import io.heddle.model.Work;
 import java.time.Duration;
 import java.util.function.ToLongFunction;
@@ -13,7 +14,7 @@ import org.junit.jupiter.api.Test;
 /** What hosts cost three whole members while they join together, and afterwards. */
 class JoiningHostsTest {
   private static final int FEW = 8;
-  private static final int MANY = 64;
+  private static final int MANY = Depth.choose(24, 64);
   private static final Duration SETTLING = Duration.ofSeconds(10);
 
   private record Cost(Counts join, long work, int flows, Counts rest, Counts oneMore) {}

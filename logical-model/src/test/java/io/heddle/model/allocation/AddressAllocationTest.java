@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.heddle.model.Depth;
 import io.heddle.model.TestRows;
 import io.heddle.model.Work;
 import io.heddle.model.schema.FormatVersion;
@@ -362,24 +363,29 @@ class AddressAllocationTest {
 
   @Test
   void allocationWorkDoesNotGrowWithTheNumberOfPorts() {
-    int ports = 25_000;
+    int ports = Depth.choose(4_000, 25_000);
     rows.commit(giving("s", "subnet", "10.0.0.0/16", "ipv6_prefix", "fd00::"));
     for (int i = 0; i < ports; i += 1_000) {
       int first = i;
       rows.commit(
           IntStream.range(0, 1_000).mapToObj(j -> port("p" + (first + j), "dynamic")).toList());
     }
-    assertEquals("0a:00:00:00:61:a9 10.0.97.169 fd00::800:ff:fe00:61a9", rows.given("p24999"));
+    assertEquals(
+        Depth.choose(
+            "0a:00:00:00:0f:a1 10.0.15.161 fd00::800:ff:fe00:fa1",
+            "0a:00:00:00:61:a9 10.0.97.169 fd00::800:ff:fe00:61a9"),
+        rows.given("p" + (ports - 1)));
     var given = new HashSet<String>();
     rows.snapshot
         .rows(LogicalSwitchPort.class)
         .values()
         .forEach(row -> given.add(row.as(LogicalSwitchPort.class).getDynamicAddresses()));
     assertEquals(ports, given.size());
+    int fewPorts = Depth.choose(200, 500);
     var few = new TestRows();
     few.commit(giving("s", "subnet", "10.0.0.0/16", "ipv6_prefix", "fd00::"));
-    few.commit(IntStream.range(0, 500).mapToObj(i -> port("p" + i, "dynamic")).toList());
-    Work.assertLocal("a port", n -> replace(few, 500 - n), n -> replace(rows, ports - n));
+    few.commit(IntStream.range(0, fewPorts).mapToObj(i -> port("p" + i, "dynamic")).toList());
+    Work.assertLocal("a port", n -> replace(few, fewPorts - n), n -> replace(rows, ports - n));
   }
 
   private static long replace(TestRows rows, int port) {

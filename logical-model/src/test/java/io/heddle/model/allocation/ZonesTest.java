@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.model.TestRows;
+import io.heddle.model.Thorough;
 import io.heddle.model.apply.Restoration;
 import io.heddle.model.problem.RowProblems;
 import io.heddle.model.schema.FormatVersion;
@@ -128,6 +129,7 @@ class ZonesTest {
   }
 
   @Test
+  @Thorough
   void moreThanTwentyThousandRoutersHaveZonesOfTheirOwn() {
     version(FormatVersion.AFTER_0_2);
     int most = 8_192 - 5 + 16_384;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.heddle.model.Depth;
 import io.heddle.model.Rollbacks;
 import io.heddle.model.Work;
 import io.heddle.model.schema.FormatVersion;
@@ -33,6 +34,8 @@ import org.junit.jupiter.api.Test;
  */
 class CommitLocalityTest {
   private static final List<String> GROUPS = List.of("all", "namespace", "policy");
+  private static final int LARGE =
+      Integer.getInteger("locality.ports", Depth.choose(3_000, 10_000));
 
   /** All ports are in all groups, and there are three ACLs for every four ports. */
   private static final class Cluster {
@@ -109,8 +112,8 @@ class CommitLocalityTest {
   @Test
   void historyAndRollbackAreLocal() {
     var small = new Cluster(200);
-    var large = new Cluster(Integer.getInteger("locality.ports", 10_000));
-    for (int i = 0; i < 2_000; i++) {
+    var large = new Cluster(LARGE);
+    for (int i = 0; i < Depth.choose(1_000, 2_000); i++) {
       large.commit(Edit.transaction(Edit.put(PortGroup.newBuilder().setName("g" + i).build())));
     }
     IntFunction<Transaction> add = n -> Edit.transaction(port("new" + n, 0, "dynamic"));
@@ -127,7 +130,7 @@ class CommitLocalityTest {
   @Test
   void portsAndAclsAreLocal() {
     var small = new Cluster(200);
-    var large = new Cluster(Integer.getInteger("locality.ports", 10_000));
+    var large = new Cluster(LARGE);
     var changes = new LinkedHashMap<String, IntFunction<Operation>>();
     changes.put(
         "a port with addresses",

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.Timestamp;
 import io.heddle.model.Rollbacks;
 import io.heddle.model.TestRows;
+import io.heddle.model.Thorough;
 import io.heddle.model.schema.ModelLimits;
 import io.heddle.model.schema.NewerParts;
 import io.heddle.model.state.History;
@@ -82,6 +83,7 @@ class HistoryTest {
   }
 
   @Test
+  @Thorough
   void oldestCommitsAreForgotten() {
     long first = rows.commit(numbered(0)).getRevision();
     for (int i = 1; i < History.COMMITS; i++) {

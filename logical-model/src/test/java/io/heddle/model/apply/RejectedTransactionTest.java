@@ -12,6 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.Any;
 import com.google.protobuf.UnknownFieldSet;
 import io.heddle.model.TestRows;
+import io.heddle.model.Thorough;
 import io.heddle.model.schema.ModelLimits;
 import io.heddle.model.schema.Violation;
 import io.heddle.model.state.Outcome;
@@ -326,6 +327,7 @@ class RejectedTransactionTest {
   }
 
   @Test
+  @Thorough
   void dropsLargeReceiptsSooner() {
     var many = IntStream.range(0, 20_000).mapToObj(i -> Operation.newBuilder().build()).toList();
     assertEquals(

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.google.common.collect.Iterables;
 import io.heddle.compiler.FollowedNetwork;
 import io.heddle.compiler.LargeNetworks;
+import io.heddle.model.Depth;
 import io.heddle.model.store.Edit;
 import io.heddle.v1.LoadBalancer;
 import org.junit.jupiter.api.Test;
@@ -47,8 +48,8 @@ class ChangedServiceTest {
 
   @Test
   void itCostsTheSameBesideManyServices() {
-    var few = ofChange(1_000);
+    var few = ofChange(Depth.choose(100, 1_000));
     assertEquals(1, few.ended());
-    assertEquals(few, ofChange(10_000));
+    assertEquals(few, ofChange(Depth.choose(500, 10_000)));
   }
 }

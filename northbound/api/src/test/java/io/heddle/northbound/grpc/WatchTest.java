@@ -13,6 +13,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.grpc.Context;
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
+import io.heddle.model.Depth;
 import io.heddle.model.store.Edit;
 import io.heddle.northbound.access.CannotListenException;
 import io.heddle.northbound.raft.PatientSettings;
@@ -223,7 +224,7 @@ class WatchTest {
     var random = new Random(7);
     var rows = new TreeMap<String, RowMessage>();
     long from = 0;
-    for (int round = 0; round < 10; round++) {
+    for (int round = 0; round < Depth.choose(3, 10); round++) {
       var events = watch(from);
       for (int i = 0; i < 30; i++) {
         int number = random.nextInt(10);

@@ -13,6 +13,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.heddle.model.LocalMessenger;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.SettableMembership;
+import io.heddle.model.Thorough;
 import io.heddle.model.bgp.Announcements;
 import io.heddle.model.bgp.BgpLimits;
 import io.heddle.model.cluster.MemberMessenger;
@@ -281,6 +282,7 @@ class ClusterRoutesTest {
   }
 
   @Test
+  @Thorough
   void aFullTableArrivesAlthoughMessagesAreLost() throws IOException {
     leader = "m3";
     losing = 40;

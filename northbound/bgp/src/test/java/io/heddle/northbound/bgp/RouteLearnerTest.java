@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.heddle.model.Thorough;
 import io.heddle.model.bgp.Announcement;
 import io.heddle.model.bgp.Attributes;
 import io.heddle.model.bgp.BgpLimits;
@@ -281,6 +282,7 @@ class RouteLearnerTest extends VirtualSpeakerTestBase {
 
   /** All pairs of a router and a route would not fit into the heap. */
   @Test
+  @Thorough
   void manyRoutersGetTheirShortestPrefixesFirst() throws IOException {
     int routers = 1_000;
     commit(

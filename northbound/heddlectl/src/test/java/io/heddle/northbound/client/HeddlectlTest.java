@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.model.Eventually;
 import io.heddle.model.FreePort;
+import io.heddle.model.Thorough;
 import io.heddle.model.counter.CounterReport;
 import io.heddle.model.counter.RowCount;
 import io.heddle.model.problem.Impact;
@@ -289,6 +290,7 @@ class HeddlectlTest {
 
   /** Reading the schema takes a third of the time of a short run. */
   @Test
+  @Thorough
   void commandsWithoutRowsStartWithoutTheSchema() throws Exception {
     var log = folder.resolve("classes");
     var java =

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonPrimitive;
 import io.heddle.model.Eventually;
+import io.heddle.model.Thorough;
 import io.heddle.northbound.ovsdb.settings.OvsdbLimits;
 import java.io.IOException;
 import java.net.SocketException;
@@ -287,6 +288,7 @@ class HostileClientTest {
   }
 
   @Test
+  @Thorough
   void clientThatNeverReadsIsDisconnected() throws Exception {
     try (var slow = peer()) {
       slow.ask("monitor", "[\"OVN_Northbound\",1,{\"Logical_Switch\":{}}]");

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.common.collect.Streams;
 import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
+import io.heddle.model.Depth;
 import io.heddle.model.SettableMembership;
 import io.heddle.model.Work;
 import io.heddle.model.apply.StateDeltas;
@@ -61,8 +62,8 @@ import org.junit.jupiter.api.function.Executable;
  * that monitor both databases, does not grow with the provider switch or the group of all ports.
  */
 class ServerLocalityTest {
-  private static final int FEW = 20;
-  private static final int MANY = 1_000;
+  private static final int FEW = Depth.choose(10, 20);
+  private static final int MANY = Depth.choose(200, 1_000);
 
   /** A server without sockets and threads, whose client monitors all columns of all tables. */
   private static final class Server implements Store {

@@ -2,6 +2,7 @@ package io.heddle.northbound.ovsdb;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.heddle.model.Depth;
 import io.heddle.model.ovn.northbound.OvnSchema;
 import io.heddle.model.relation.Atom;
 import io.heddle.model.relation.Datum;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /** Expensive requests of one client do not block the others. */
 class TransactionQueueTest {
-  private static final int ROWS = 10_000;
+  private static final int ROWS = Depth.choose(1_500, 10_000);
   private static final int MONITORS = 10;
   private static final int FEW = 5;
 

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.model.Rotation;
+import io.heddle.model.Thorough;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.LogicalSwitch;
@@ -37,6 +38,7 @@ class KillTest {
   private final Map<String, Long> acknowledged = new TreeMap<>();
 
   @Test
+  @Thorough
   void acknowledgedCommitsAreAppliedExactlyOnce() throws Exception {
     for (int kill = 0; kill < KILLS; kill++) {
       int before = acknowledged.size();

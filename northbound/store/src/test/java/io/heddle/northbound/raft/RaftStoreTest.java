@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.heddle.model.Depth;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
@@ -288,7 +289,7 @@ public class RaftStoreTest {
 
   @Test
   void storeReopensManyTimesInOneProcess() throws Exception {
-    for (int i = 1; i <= 5; i++) {
+    for (int i = 1; i <= Depth.choose(2, 5); i++) {
       assertEquals(i, committed(store.commit(put("s" + i))).receipt().getRevision());
       reopen();
       assertEquals(i, store.snapshot().revision());

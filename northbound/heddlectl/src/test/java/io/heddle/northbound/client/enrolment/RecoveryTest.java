@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.model.Eventually;
+import io.heddle.model.Thorough;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Outcome;
@@ -93,6 +94,7 @@ class RecoveryTest {
   }
 
   @Test
+  @Thorough
   void oneEncryptedFileSetsUpANewMachine() throws Exception {
     Files.writeString(top.resolve("right"), "correct horse\n");
     Files.writeString(top.resolve("wrong"), "battery staple\n");

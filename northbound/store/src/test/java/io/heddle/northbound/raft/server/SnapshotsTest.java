@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.atomix.protocols.raft.storage.snapshot.Snapshot;
 import io.atomix.utils.time.WallClockTimestamp;
+import io.heddle.model.Depth;
 import io.heddle.northbound.raft.settings.StoreSettings;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class SnapshotsTest {
-  private static final int ENTRIES = 30;
+  private static final int ENTRIES = Depth.choose(2, 30);
 
   /** Numbers in a snapshot received from another member; an own one has {@link #OWN}. */
   private static final int RECEIVED = 5_000;
