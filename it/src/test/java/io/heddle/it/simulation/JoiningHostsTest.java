@@ -57,7 +57,7 @@ class JoiningHostsTest {
   /** Each host sends a short and a long probe every two seconds. */
   private static void assertOnlyHeartbeats(Counts few, Counts many) {
     assertEquals(0, many.commits() + many.bundles() + many.transactions(), many::toString);
-    assertTrue(many.probes() <= 10 * (MANY + 3), many::toString);
+    assertTrue(many.probes() <= 10L * (MANY + 3), many::toString);
     assertTrue(many.messages() <= 1.1 * few.messages(), few + " and " + many);
     assertTrue(many.bytes() <= 16 * many.messages(), many::toString);
   }

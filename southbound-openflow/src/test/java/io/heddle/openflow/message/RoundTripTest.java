@@ -149,11 +149,12 @@ class RoundTripTest {
   void randomFlows() {
     var kinds = new HashSet<Class<?>>();
     var random = new Random(Rotation.seed("RoundTripTest"));
-    for (int i = 0; i < GENERATED; i++) {
+    var all = kindsOf(Action.class, Action.Spec.class);
+    for (int i = 0; i < GENERATED || (i < 5_000 && !kinds.equals(all)); i++) {
       var flow = new Generator(random, kinds).flow();
       check(flow);
     }
-    assertEquals(kindsOf(Action.class, Action.Spec.class), kinds, "not all were generated");
+    assertEquals(all, kinds, "not all were generated");
   }
 
   private static Set<Class<?>> kindsOf(Class<?>... sealed) {
