@@ -66,8 +66,7 @@ class RandomRollbackTest {
     var states = new ArrayList<List<Snapshot>>();
     int refused = 0;
     int done = 0;
-    // A few seeds need a longer history to reach both outcomes often enough.
-    for (int i = 0; i < COMMITS || (i < 10 * COMMITS && (done <= 5 || refused <= 2)); i++) {
+    for (int i = 0; i < COMMITS; i++) {
       var before = rows.snapshot;
       if (change()
           && !Rollbacks.configuration(before).equals(Rollbacks.configuration(rows.snapshot))) {

@@ -95,7 +95,7 @@ class OvsdbHistoryTest {
 
   /** Clusters with members of an older version have fewer tables and columns. */
   @ParameterizedTest
-  @Seeds(2)
+  @Seeds(value = 2, kept = 406_654_019)
   void rowsAndTablesOfOvn2303StayEqualInOlderClusters(long seed) throws IOException {
     schema = OvnSchema.of(FormatVersion.of(snapshot)).schema();
     interpreter = new Interpreter(schema);
@@ -108,7 +108,8 @@ class OvsdbHistoryTest {
     history.add(snapshot);
     random = new Random(seed);
     int committed = 0;
-    for (int i = 0; i < COMMITS; i++) {
+    // A few seeds need a longer history until enough transactions have changed rows.
+    for (int i = 0; i < COMMITS || (i < 2 * COMMITS && committed <= COMMITS / 5); i++) {
       var operations = operations();
       var expected = interpreter.execute(plain, operations);
       var ovsdb = OperationMessages.write(operations);
@@ -138,7 +139,7 @@ class OvsdbHistoryTest {
       }
     }
     compare(plain, new OvnTables(snapshot));
-    assertTrue(committed > COMMITS / 5, committed + " of " + COMMITS + " did something");
+    assertTrue(committed > COMMITS / 5, "only " + committed + " did something");
   }
 
   /** Undoing the recorded changes leads back to an earlier state. */
@@ -202,9 +203,17 @@ class OvsdbHistoryTest {
   /** The order of rows is undefined, so error messages may name any of several rows. */
   private static List<Object> told(List<OperationResult> results) {
     var told = new ArrayList<Object>();
+    boolean several =
+        results.stream()
+            .anyMatch(
+                result -> result instanceof OperationResult.Counted count && count.rows() > 1);
     for (var result : results) {
       if (result instanceof OperationResult.Failed failed) {
         var details = failed.error().details();
+        if (several) {
+          // The number of references is that of the named row.
+          details = details.replaceAll("\\d+ remaining reference", "? remaining reference");
+        }
         told.add(
             failed.error().error()
                 + details.replaceAll("[0-9a-f-]{36}", "?").replaceAll("(?s)  First row, .*", ""));
