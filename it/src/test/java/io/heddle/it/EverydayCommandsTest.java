@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import com.google.protobuf.Message;
+import io.heddle.model.Thorough;
 import io.heddle.model.schema.Kind;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Outcome;
@@ -166,6 +167,7 @@ class EverydayCommandsTest {
   }
 
   @Test
+  @Thorough
   void eachChangeIsOneCommitWithAPlanAndNoRowRemains() {
     var changes =
         """

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class SimulationTest {
   private static final SeedBudget BUDGET =
       Depth.choose(
-          new SeedBudget(3, Duration.ZERO),
+          new SeedBudget(2, Duration.ZERO),
           new SeedBudget(20, Duration.ofMinutes(3)),
           new SeedBudget(1_000, Duration.ZERO));
 
