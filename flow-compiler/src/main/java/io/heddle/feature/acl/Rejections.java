@@ -1,5 +1,6 @@
 package io.heddle.feature.acl;
 
+import io.heddle.framework.pipeline.RejectedPackets;
 import static io.heddle.framework.flow.Action.load;
 
 import io.heddle.engine.Domain;
@@ -35,7 +36,6 @@ import io.heddle.framework.topology.ConnectedDatapaths;
 import io.heddle.framework.topology.Topology.DatapathKey;
 import io.heddle.framework.topology.Uplinks;
 import io.heddle.model.net.PortAddresses;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -174,10 +174,8 @@ public final class Rejections implements Feature {
     int datapath = network.ask(new DatapathKey(logicalSwitch));
     var here = Match.of(Field.DATAPATH, datapath).and(Field.PUNT, Punt.REJECTED.number());
     var layer = ConnectedDatapaths.ofFrames(logicalSwitch, network);
-    var marks = new ArrayList<Action>();
-    if (StrictFilters.in(network) && Need.LEAVING.in(logicalSwitch, network)) {
-      // Other switches have no table that could end the exemption.
-      marks.add(Action.set(Flag.EXEMPT));
+    var marks = RejectedPackets.exemption(logicalSwitch, network);
+    if (!marks.isEmpty()) {
       emitExit(datapath, layer, out);
     }
     for (long part = 0; part <= SHARED_BY.low(); part++) {

@@ -1,5 +1,7 @@
 package io.heddle.feature.limits;
 
+import io.heddle.framework.pipeline.RejectedPackets;
+import java.util.ArrayList;
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
@@ -86,15 +88,19 @@ public final class ProtocolMeters implements Feature {
   private static void emit(UUID datapath, int key, Layer layer, Reads network, Emission.Sink out) {
     var here = Match.of(Field.DATAPATH, key);
     REPLACED.forEach(
-        (protocol, meter) ->
-            new ProtocolLimit(datapath, protocol)
-                .limit(network)
-                .ifPresent(
-                    limit ->
-                        Arrays.stream(Punt.values())
-                            .filter(reason -> reason.meter() == meter)
-                            .filter(reason -> reason != Punt.TRANSIT_QUESTION)
-                            .forEach(reason -> out.flow(layer, limited(here, reason, limit)))));
+        (protocol, meter) -> {
+          var limit = new ProtocolLimit(datapath, protocol).limit(network);
+          if (limit.isEmpty()) {
+            return;
+          }
+          var first =
+              protocol == Protocol.REJECT
+                  ? RejectedPackets.exemption(datapath, network)
+                  : List.<Action>of();
+          Arrays.stream(Punt.values())
+              .filter(reason -> reason.meter() == meter && reason != Punt.TRANSIT_QUESTION)
+              .forEach(reason -> out.flow(layer, limited(here, first, reason, limit.get())));
+        });
   }
 
   /**
@@ -115,17 +121,16 @@ public final class ProtocolMeters implements Feature {
                     var from =
                         Match.of(Field.DATAPATH, segment.datapath())
                             .and(Field.ETH_SRC, segment.mac());
-                    out.flow(segment.layer(), limited(from, reason, limit.get()));
+                    out.flow(segment.layer(), limited(from, List.of(), reason, limit.get()));
                   });
         });
   }
 
-  private static Flow limited(Match packets, Punt reason, Limit limit) {
-    return Flow.of(
-        Table.CONTROL,
-        ControlBands.PROTOCOL_METERS,
-        packets.and(Field.PUNT, reason.number()),
-        new Action.Punt(reason, limit, 0));
+  private static Flow limited(Match packets, List<Action> first, Punt reason, Limit limit) {
+    var actions = new ArrayList<>(first);
+    actions.add(new Action.Punt(reason, limit, 0));
+    var match = packets.and(Field.PUNT, reason.number());
+    return Flow.of(Table.CONTROL, ControlBands.PROTOCOL_METERS, match, actions);
   }
 
   private static void report(UUID uuid, Reads network, Emission.Sink out) {

@@ -1,5 +1,10 @@
 package io.heddle.framework.pipeline;
 
+import java.util.UUID;
+import java.util.List;
+import io.heddle.framework.pipeline.SwitchNeeds.Need;
+import io.heddle.framework.flow.Flag;
+import io.heddle.engine.Reads;
 import static io.heddle.framework.flow.Action.load;
 
 import io.heddle.framework.flow.Action;
@@ -28,5 +33,20 @@ public final class RejectedPackets {
    */
   public static Action copy(boolean leaving) {
     return leaving ? LEAVING : ENTERING;
+  }
+
+  /**
+   * Returns the actions before each packet-in of a rejected packet, whichever meter limits it. They
+   * exempt the answer from the ACLs of the rejecting port.
+   *
+   * @param datapath a switch or a router
+   */
+  public static List<Action> exemption(UUID datapath, Reads network) {
+    // Other datapaths have no table that could end the exemption.
+    return StrictFilters.in(network)
+            && Need.REJECTIONS.in(datapath, network)
+            && Need.LEAVING.in(datapath, network)
+        ? List.of(Action.set(Flag.EXEMPT))
+        : List.of();
   }
 }
