@@ -30,7 +30,6 @@ class PacketOriginsTest {
   @BeforeEach
   void fill() {
     Stream.of(
-            "row ClusterVersion version=7",
             "host member geneve 192.0.2.1",
             "host routed geneve 192.0.2.2",
             "host stranger geneve 192.0.2.3",

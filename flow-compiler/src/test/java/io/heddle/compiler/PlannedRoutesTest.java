@@ -28,7 +28,6 @@ class PlannedRoutesTest {
   void aNetworkIsWithdrawnWithItsLastRoute() {
     var store = new MemoryStore();
     var scene = new TestScene(store, TestScene.Witness.NOBODY);
-    scene.perform("row ClusterVersion version=7");
     scene.perform("row BgpPeer name=spine address=192.0.2.254 local_as=65000");
     scene.perform("row LogicalRouter name=r options.dynamic-routing=true");
     var first =

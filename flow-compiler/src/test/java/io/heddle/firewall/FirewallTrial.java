@@ -80,7 +80,6 @@ public final class FirewallTrial {
   }
 
   private void build() {
-    perform("row ClusterVersion version=7");
     perform("host hv1 geneve,vxlan 192.0.2.1");
     perform("host hv2 geneve,vxlan 192.0.2.2");
     perform("host hv3 vxlan 192.0.2.3");

@@ -13,7 +13,6 @@ import java.util.stream.IntStream;
 final class Restrictions {
   static final List<String> NETWORK =
       List.of(
-          "row ClusterVersion version=7",
           "host hv1 geneve 192.0.2.1",
           "switch s1",
           "switch s2",

@@ -149,7 +149,7 @@ final class ScatteredNetwork {
    * @param together whether all VMs and gateways are on one host
    */
   List<String> commands(boolean together) {
-    var commands = new ArrayList<>(List.of("row ClusterVersion version=7"));
+    var commands = new ArrayList<String>();
     IntStream.range(0, together ? 1 : HOSTS.size())
         .mapToObj(i -> "host %s %s 192.0.2.%d".formatted(HOSTS.get(i), tunnels.get(i), i + 1))
         .forEach(commands::add);

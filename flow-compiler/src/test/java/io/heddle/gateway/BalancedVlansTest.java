@@ -11,7 +11,6 @@ class BalancedVlansTest {
   /** hv1 has the router's address in the VLAN. Only the NAT rule names the IP address of a. */
   private static final String NETWORK =
       """
-      row ClusterVersion version=9
       host hv1 geneve 192.0.2.1
       host hv2 geneve 192.0.2.2
       switch s

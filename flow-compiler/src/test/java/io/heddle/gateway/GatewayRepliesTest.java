@@ -75,7 +75,6 @@ class GatewayRepliesTest {
 
   private void network() {
     List.of(
-            "row ClusterVersion version=7",
             "host gw1 geneve 192.0.2.3",
             "row LogicalRouter name=r options.chassis=gw1",
             "row AddressSet name=inside addresses=10.0.0.0/16",

@@ -49,7 +49,6 @@ final class RandomGateways {
   RandomGateways(Random random, Consumer<String> commands) {
     this.random = random;
     this.commands = commands;
-    perform("row ClusterVersion version=7");
     perform("host hv1 geneve,vxlan 192.0.2.1");
     perform("host gw1 geneve,vxlan 192.0.2.2");
     perform("host gw2 %s 192.0.2.3", one(List.of("geneve", "vxlan")));

@@ -5,12 +5,14 @@ import io.heddle.framework.packet.WordReader;
 import io.heddle.model.host.Mtu;
 import io.heddle.model.host.TunnelPorts;
 import io.heddle.model.net.DatapathCapability;
+import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Kind;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Edit;
 import io.heddle.v1.Chassis;
+import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Encap;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
@@ -27,9 +29,16 @@ import java.util.stream.Stream;
 /** Converts the commands of a data file to transactions. The scene settles between two of them. */
 public final class Edits {
   private final Snapshot snapshot;
+  private final Installation installation;
 
-  private Edits(Snapshot snapshot) {
+  private Edits(Snapshot snapshot, Installation installation) {
     this.snapshot = snapshot;
+    this.installation = installation;
+  }
+
+  /** Returns the transactions of a command in a new installation. */
+  public static List<List<Operation>> read(Snapshot snapshot, String command) {
+    return read(snapshot, Installation.NEW, command);
   }
 
   /**
@@ -37,12 +46,13 @@ public final class Edits {
    *
    * @throws IllegalArgumentException if the command is unknown or cannot be executed
    */
-  public static List<List<Operation>> read(Snapshot snapshot, String command) {
+  static List<List<Operation>> read(Snapshot snapshot, Installation installation, String command) {
     var words = new WordReader(command);
-    var edits = new Edits(snapshot);
+    var edits = new Edits(snapshot, installation);
     var verb = words.word("a command");
     var operations =
         switch (verb) {
+          case "format" -> edits.format(words);
           case "host" -> edits.host(words);
           case "switch" -> edits.logicalSwitch(words);
           case "port" -> edits.port(words);
@@ -76,6 +86,16 @@ public final class Edits {
     return List.of();
   }
 
+  private List<List<Operation>> format(WordReader words) {
+    var version =
+        ClusterVersion.newBuilder()
+            .setVersion(words.number("a format version", Byte.SIZE))
+            .setLenient(words.take("lenient"))
+            .build();
+    var row = snapshot.rows(ClusterVersion.class).keySet().stream().findFirst();
+    return List.of(List.of(row.map(uuid -> Edit.put(uuid, version)).orElse(Edit.put(version))));
+  }
+
   private List<List<Operation>> host(WordReader words) {
     var name = words.word("a name");
     var types = List.of(words.word("encapsulations").split(","));
@@ -88,7 +108,8 @@ public final class Edits {
     while (words.take("without")) {
       lacking.add(words.word("a capability"));
     }
-    if (words.take("shared")) {
+    if (FormatVersion.of(snapshot) >= FormatVersion.SHARED_PORTS
+        && installation.sharedPorts().test(name)) {
       encap.putOptions(TunnelPorts.OPTION, TunnelPorts.SHARED.toString());
     }
     var operations = new ArrayList<Operation>();

@@ -11,7 +11,6 @@ import org.junit.jupiter.api.Test;
 class FragmentedFunctionsTest {
   private static final String NETWORK =
       """
-      row ClusterVersion version=7
       host hv1 geneve 192.0.2.1
       switch s1
       port a on s1 at hv1 addresses "0a:0a 10.0.1.10"

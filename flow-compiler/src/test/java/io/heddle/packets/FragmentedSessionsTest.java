@@ -28,7 +28,6 @@ class FragmentedSessionsTest {
   @BeforeEach
   void begin() {
     List.of(
-            "row ClusterVersion version=7",
             "host hv1 geneve 192.0.2.1",
             "switch s",
             "port a on s at hv1 addresses \"0a:0a 10.0.0.10\"",

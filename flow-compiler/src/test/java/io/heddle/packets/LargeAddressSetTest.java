@@ -76,7 +76,6 @@ class LargeAddressSetTest {
   }
 
   private void network() {
-    scene.perform("row ClusterVersion version=7");
     scene.perform("host hv1 geneve 192.0.2.1");
     scene.perform("switch s1");
     scene.perform("port a on s1 at hv1 addresses \"0a:0a 10.0.0.1 fd00::1\"");

@@ -23,7 +23,6 @@ class LargeProviderSwitchTest {
   @Test
   void everyVmReceivesRequestsOfOthers() {
     List.of(
-            "row ClusterVersion version=7",
             "host hv1 geneve 192.0.2.1",
             "switch pub",
             "port ln on pub at hv1 addresses unknown",

@@ -21,7 +21,6 @@ class ManyExemptionsTest {
   @Test
   void theRowWithTheHighestPriorityDecides() {
     List.of(
-            "row ClusterVersion version=7",
             "host gw1 geneve 192.0.2.3",
             "switch s1",
             "switch s2",

@@ -1,8 +1,11 @@
 package io.heddle.packets;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
+import io.heddle.model.Depth;
 import io.heddle.model.MemoryStore;
+import io.heddle.model.schema.FormatVersion;
 import io.heddle.packets.Script.Entry;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -17,59 +20,66 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.TestFactory;
 
 /**
- * Runs all data files on the tracer. {@code -Dpackets.rewrite=true} replaces the expected output in
- * the files with the current output; read the difference before you keep it. {@code
- * -Dpackets.files=acl,qos} runs only the files whose names start like that.
+ * Plays the packet files on the tracer, in each {@link Variant}. {@code -Dpackets.files=acl,qos}
+ * plays the files whose names start like that, in all variants. {@code -Dpackets.rewrite=true}
+ * replaces the expected output in the files and in {@link OldFormats} with the current output; read
+ * the difference before you keep it.
  */
 @Order(1)
 class PacketsTest {
   private static final boolean REWRITE = Boolean.getBoolean("packets.rewrite");
 
-  private static final String FILES = System.getProperty("packets.files", "");
-
   /**
    * Dynamic tests run one by one, and no other class takes as long. Other modules wait for this
-   * one, so it takes a larger share of the processors.
+   * one, so it takes a larger share of the CPUs. A rewrite must finish each file before its
+   * variants read it.
    */
-  private static final int WORKERS = 4;
+  private static final int WORKERS = REWRITE ? 1 : 4;
 
+  private final OldFormats formats = new OldFormats(Script.FOLDER);
   private final Liveness liveness = new Liveness();
   private final TableWriters writers = new TableWriters();
 
   @TestFactory
   Stream<DynamicTest> files() throws IOException {
+    var all = FileChoice.selected();
+    var withChecks = FileChoice.forSlowChecks("PacketsTest", all);
     var workers = Executors.newFixedThreadPool(WORKERS);
     var tests = new ArrayList<DynamicTest>();
-    for (var file : Script.all(Script.FOLDER)) {
-      if (Stream.of(FILES.split(",", -1)).anyMatch(name(file)::startsWith)) {
-        var played = workers.submit(() -> play(file));
-        tests.add(DynamicTest.dynamicTest(name(file), () -> await(played)));
+    for (var variant : Variant.values()) {
+      for (var file : files(variant, all)) {
+        boolean checks = withChecks.contains(file) && (variant == Variant.NEW || !Depth.isQuick());
+        var played = workers.submit(() -> play(variant, Script.read(file), checks));
+        tests.add(dynamicTest(Script.name(file) + ", " + variant, () -> await(played)));
       }
     }
     workers.shutdown();
-    tests.add(DynamicTest.dynamicTest("bands", this::sharedTablesHaveBands));
-    if (FILES.isEmpty()) {
-      tests.add(DynamicTest.dynamicTest("registers", this::noRegisterIsInVain));
+    tests.add(dynamicTest("bands", this::sharedTablesHaveBands));
+    if (!FileChoice.isExplicit() && !Depth.isQuick() && Variant.NEW.isSelected()) {
+      tests.add(dynamicTest("registers", this::eachRegisterIsWrittenAndRead));
     }
     return tests.stream();
   }
 
-  private static void await(Future<?> played) throws Throwable {
+  private List<Path> files(Variant variant, List<Path> all) {
+    boolean rewritable = variant == Variant.NEW || variant == Variant.OLD_FORMAT;
+    if (!variant.isSelected() || (REWRITE && !rewritable)) {
+      return List.of();
+    }
+    var fitting = all.stream().filter(file -> variant.fits(file, formats)).toList();
+    return REWRITE || FileChoice.isExplicit() ? fitting : variant.sample(fitting);
+  }
+
+  private static void await(Future<List<String>> faults) throws Throwable {
     try {
-      played.get();
+      assertEquals("", String.join("\n", faults.get()));
     } catch (ExecutionException e) {
       throw e.getCause();
     }
   }
 
-  private static String name(Path file) {
-    return file.getFileName().toString();
-  }
-
-  /**
-   * In all files together, every register that is written is also read, and the other way round.
-   */
-  private void noRegisterIsInVain() {
+  /** Needs the {@link Checks} of all files. */
+  private void eachRegisterIsWrittenAndRead() {
     // Flows then clear the upper half of this register, which the check takes for a new value.
     var half = "nobody reads what is written to CHASSIS in LIVE_GATEWAY";
     assertEquals(
@@ -80,24 +90,66 @@ class PacketsTest {
     assertEquals(List.of(), writers.sharedWithoutBands(), "declare bands beside these tables");
   }
 
-  private Void play(Path file) throws IOException {
-    var script = Script.read(file);
-    var scene = new TestScene(new MemoryStore(), new Checks(liveness));
+  /** Returns the faults of a file. Only the two variants with exact results have {@link Checks}. */
+  private List<String> play(Variant variant, Script script, boolean checks) throws IOException {
+    var fresh = Installation.NEW;
+    return switch (variant) {
+      case NEW -> playNew(script, checks);
+      case OLD_FORMAT -> playOld(script, checks);
+      case PREVIOUS_FORMAT -> {
+        var previous = Installation.ofFormat(FormatVersion.VERSION - 1);
+        yield new LaterFormatReplay(script, previous.withSharedPorts(host -> true), formats).play();
+      }
+      case UPGRADED -> new LaterFormatReplay(script, Installation.UPGRADED, formats).play();
+      case PER_HOST_PORTS -> new Replay(script, fresh.withSharedPorts(host -> false)).play();
+      case MIXED_PORTS ->
+          new Replay(script, fresh.withSharedPorts(host -> host.endsWith("1"))).play();
+      case LOWERED_THRESHOLDS -> LoweredThresholdsReplay.faults(script);
+      case OBSERVED -> new ObservedReplay(script).play();
+      case OVN_DIALECT -> new OvnDialectReplay(script).play();
+      case KEPT_NUMBERS -> new KeptNumbersReplay(script).play();
+    };
+  }
+
+  private List<String> playNew(Script script, boolean checks) throws IOException {
+    var actual = script.with(answers(script, Installation.NEW, checks));
+    if (REWRITE) {
+      actual.write();
+    } else {
+      assertEquals(
+          script.text(), actual.text(), script.path() + ": -Dpackets.rewrite=true shows all");
+    }
+    return List.of();
+  }
+
+  private List<String> playOld(Script script, boolean checks) throws IOException {
+    var answers = answers(script, formats.installation(script.path()).orElseThrow(), checks);
+    var differences = new ArrayList<String>();
+    for (int i = 0; i < answers.size(); i++) {
+      differences.addAll(OldFormats.difference(script.entries().get(i), answers.get(i).expected()));
+    }
+    if (REWRITE) {
+      formats.replace(script.path(), differences);
+    }
+    assertEquals(
+        String.join("\n", formats.differences(script.path())),
+        String.join("\n", differences),
+        script.path() + " in its old format: -Dpackets.rewrite=true shows all");
+    return List.of();
+  }
+
+  private List<Entry> answers(Script script, Installation installation, boolean checks) {
+    var witness = checks ? new Checks(liveness) : TestScene.Witness.NOBODY;
+    var scene = new TestScene(new MemoryStore(), witness, installation);
     var answered = new ArrayList<Entry>();
     boolean changed = false;
     for (var entry : script.entries()) {
-      if (changed && entry.asks()) {
+      if (checks && changed && entry.asks()) {
         writers.add(scene.network());
       }
       changed = entry.command().isEmpty() ? changed : !entry.asks();
       answered.add(script.play(entry, scene));
     }
-    var actual = script.with(answered);
-    if (REWRITE) {
-      actual.write();
-    } else {
-      assertEquals(script.text(), actual.text(), file + ": -Dpackets.rewrite=true shows all");
-    }
-    return null;
+    return answered;
   }
 }

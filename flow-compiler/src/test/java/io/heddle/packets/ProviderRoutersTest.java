@@ -84,7 +84,6 @@ class ProviderRoutersTest {
   private final TestScene scene = new TestScene(new MemoryStore(), TestScene.Witness.NOBODY);
 
   ProviderRoutersTest() {
-    scene.perform("row ClusterVersion version=7");
     HOSTS.forEach(
         h -> scene.perform("host %s geneve 192.0.2.%d".formatted(h, 1 + HOSTS.indexOf(h))));
     perform(NETWORK);

@@ -45,6 +45,10 @@ public record Script(Path path, List<Entry> entries) {
       return Script.asks(verb(command));
     }
 
+    public boolean sends() {
+      return command.startsWith("send ");
+    }
+
     Entry answered(List<String> answer) {
       return new Entry(number, line, command, answer);
     }
@@ -54,6 +58,15 @@ public record Script(Path path, List<Entry> entries) {
     try (Stream<Path> files = Files.list(folder)) {
       return files.filter(f -> f.toString().endsWith(".packets")).sorted().toList();
     }
+  }
+
+  public static String name(Path file) {
+    return file.getFileName().toString();
+  }
+
+  /** Returns whether a file's name begins with one of these prefixes, which commas separate. */
+  public static boolean isNamed(Path file, String prefixes) {
+    return Stream.of(prefixes.split(",", -1)).anyMatch(name(file)::startsWith);
   }
 
   public static Script read(Path path) throws IOException {
@@ -103,6 +116,11 @@ public record Script(Path path, List<Entry> entries) {
     } catch (RuntimeException | AssertionError e) {
       throw new AssertionError(path + ":" + entry.number() + ": " + entry.line() + ": " + e, e);
     }
+  }
+
+  /** Executes all commands, and returns the file with the actual output. */
+  public Script play(TestScene scene) {
+    return with(entries.stream().map(entry -> play(entry, scene)).toList());
   }
 
   /** The same file with other output. */

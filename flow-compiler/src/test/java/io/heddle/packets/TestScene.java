@@ -41,13 +41,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The network of one data file. Its commands:
+ * The network of one data file, by default in a new {@link Installation}. Its commands:
  *
  * <pre>
- * host NAME TYPE[,TYPE] IP [mtu MTU] [without CAPABILITY]… [shared]
+ * format VERSION [lenient]            the cluster's format version, where that is the subject
+ * host NAME TYPE[,TYPE] IP [mtu MTU] [without CAPABILITY]…
  *                                     a host with all its encapsulations and the capabilities that
- *                                     its datapath lacks; repeat the command to change them. With
- *                                     "shared", it has one tunnel port for all other hosts
+ *                                     its datapath lacks; repeat the command to change them
  * switch NAME ["KEY=VALUE"…]          a switch with that other_config; repeat it to change these
  * port NAME on SWITCH [at HOST] [disabled] [addresses "ADDRESSES"…]
  * bind PORT at HOST [as INTERFACE]    an interface with that iface-id appears
@@ -86,6 +86,7 @@ import java.util.stream.Stream;
 public final class TestScene {
   static final Set<String> COMMANDS =
       Set.of(
+          "format",
           "host",
           "switch",
           "port",
@@ -142,6 +143,7 @@ public final class TestScene {
   private final Store store;
   private final Network network = new Network(Features.ALL);
   private final Witness witness;
+  private final Installation installation;
 
   /** What does not work, by the name of the host. */
   private final Map<String, String> failed = new HashMap<>();
@@ -159,11 +161,20 @@ public final class TestScene {
    * @param store an empty store that completes commits at once and has no other writers
    */
   public TestScene(Store store, Witness witness) {
+    this(store, witness, Installation.NEW);
+  }
+
+  /** Creates a scene for a test whose subject is another kind of installation. */
+  public TestScene(Store store, Witness witness, Installation installation) {
+    this.installation = installation;
     this.store = store.valid();
     this.witness = witness;
     this.replies = Features.replies(store, StoppableTime.stopped());
     this.store.subscribe((after, changes) -> step(after, changes));
     network.update(snapshot, List.of());
+    if (!installation.firstCommit().isEmpty()) {
+      commit(installation.firstCommit());
+    }
   }
 
   public Snapshot snapshot() {
@@ -246,7 +257,7 @@ public final class TestScene {
   }
 
   private void change(String command) {
-    var operations = Edits.read(snapshot, command);
+    var operations = Edits.read(snapshot, installation, command);
     commit(operations.get(0));
     for (var more : operations.subList(1, operations.size())) {
       settle();

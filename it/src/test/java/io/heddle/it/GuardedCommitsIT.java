@@ -1,5 +1,6 @@
 package io.heddle.it;
 
+import io.heddle.model.schema.FormatVersion;
 import static io.heddle.model.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -126,7 +127,7 @@ class GuardedCommitsIT {
       follower = store;
     }
     follower
-        .commit(Edit.observation(Edit.put(ClusterVersion.newBuilder().setVersion(7).build())))
+        .commit(Edit.observation(Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build())))
         .join();
     var store = members.get(2);
     var history = part(new CommitHistory(store, 100));

@@ -41,7 +41,6 @@ import org.junit.jupiter.api.Test;
 class TraceCommandTest {
   private static final List<String> NETWORK =
       List.of(
-          "row ClusterVersion version=7",
           "host hv1 geneve 192.0.2.1",
           "host hv2 geneve 192.0.2.2",
           "switch blue",

@@ -1,5 +1,6 @@
 package io.heddle.web;
 
+import io.heddle.model.schema.FormatVersion;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -160,7 +161,7 @@ class WebServerTest {
   @Test
   void dataNeedsTheRoleReadAndTheNamesOfClientsTheRoleAdmin() throws Exception {
     store
-        .commit(Edit.observation(Edit.put(ClusterVersion.newBuilder().setVersion(7).build())))
+        .commit(Edit.observation(Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build())))
         .join();
     commit(LogicalSwitch.newBuilder().setName("blue").build());
     var reader = BearerToken.generate("reader");
@@ -180,7 +181,7 @@ class WebServerTest {
   @Test
   void aPortShowsItsDomainNames() throws IOException {
     store
-        .commit(Edit.observation(Edit.put(ClusterVersion.newBuilder().setVersion(8).build())))
+        .commit(Edit.observation(Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build())))
         .join();
     commit(
         LogicalSwitch.newBuilder().setName("s").build(),
@@ -204,7 +205,7 @@ class WebServerTest {
   @Test
   void secretsAreHiddenEvenFromAdmins() throws IOException {
     store
-        .commit(Edit.observation(Edit.put(ClusterVersion.newBuilder().setVersion(7).build())))
+        .commit(Edit.observation(Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build())))
         .join();
     var peer = BgpPeer.newBuilder().setName("leaf").setAddress("192.0.2.254").setLocalAs(65000);
     commit(peer.setPassword("sesame-1").putExternalIds("api-token", "sesame=2").build());

@@ -55,7 +55,6 @@ final class AccessPlan {
     this.six = seed % 2 == 0;
     this.ip = six ? "ip6" : "ip4";
     this.second = random.nextInt(3);
-    add("row ClusterVersion version=7");
     add("host hv1 geneve 192.0.2.1");
     add("host hv2 geneve 192.0.2.2");
     add("row NbGlobal options.default_acl_drop=%s", random.nextInt(12) == 0);

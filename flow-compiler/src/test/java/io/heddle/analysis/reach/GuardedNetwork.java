@@ -1,5 +1,6 @@
 package io.heddle.analysis.reach;
 
+import io.heddle.packets.Installation;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.heddle.analysis.reach.network.Cause;
@@ -25,7 +26,6 @@ import org.junit.jupiter.api.BeforeEach;
 abstract class GuardedNetwork {
   private static final String NETWORK =
       """
-      row ClusterVersion version=7
       host hv1 geneve 192.0.2.1
       host hv2 geneve 192.0.2.2
       row PortGroup name=web
@@ -60,9 +60,17 @@ abstract class GuardedNetwork {
           + " match=outport==@db&&tcp.dst==5432&&(ip4.src==$web_ip4||ip6.src==$web_ip6)";
 
   final MemoryStore store = new MemoryStore();
-  final TestScene scene = new TestScene(store, TestScene.Witness.NOBODY);
+  final TestScene scene;
   volatile UnaryOperator<Duration> time = limit -> Eventually.NEVER;
   final Analyzer analyzer = new Analyzer(limit -> time.apply(limit), Scheduler.system());
+
+  GuardedNetwork() {
+    this(Installation.NEW);
+  }
+
+  GuardedNetwork(Installation installation) {
+    scene = new TestScene(store, TestScene.Witness.NOBODY, installation);
+  }
 
   @BeforeEach
   void build() {

@@ -1,5 +1,7 @@
 package io.heddle.analysis.reach;
 
+import io.heddle.model.schema.FormatVersion;
+import io.heddle.packets.Installation;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -17,6 +19,10 @@ class StrictFiltersTest extends GuardedNetwork {
       "send app1 eth 0a:13 > 0e:01 ip 10.0.1.13 > 10.0.2.21 udp 9 > 53";
   private static final String REPLY =
       "send db1 eth 0a:21 > 0e:02 ip 10.0.2.21 > 10.0.1.13 udp 53 > 9";
+
+  StrictFiltersTest() {
+    super(Installation.ofFormat(FormatVersion.STRICT_FILTERS - 1));
+  }
 
   @Test
   void repliesToAGatewayOnAnotherHost() {
@@ -83,7 +89,7 @@ class StrictFiltersTest extends GuardedNetwork {
 
   private void ends(String send, String receiver) {
     assertTrue(arrives(send, receiver), "before the upgrade");
-    perform("set ClusterVersion version=7 version=8 lenient=true");
+    perform("format " + FormatVersion.VERSION + " lenient");
     assertTrue(arrives(send, receiver), "after the upgrade");
     perform("row NbGlobal options.strict_filters=true");
     assertFalse(arrives(send, receiver), "with the option");

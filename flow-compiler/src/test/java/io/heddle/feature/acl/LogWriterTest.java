@@ -1,5 +1,6 @@
 package io.heddle.feature.acl;
 
+import io.heddle.model.schema.FormatVersion;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
@@ -37,7 +38,7 @@ class LogWriterTest {
 
   @BeforeEach
   void fill() {
-    commit(Edit.put(ClusterVersion.newBuilder().setVersion(6).build()));
+    commit(Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build()));
     commit(Edit.put(LogicalSwitch.newBuilder().setName("s1").build()));
     writer = new LogWriter(store, lines::add);
   }

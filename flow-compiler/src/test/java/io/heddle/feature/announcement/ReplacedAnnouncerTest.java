@@ -15,7 +15,6 @@ import org.junit.jupiter.api.Test;
 class ReplacedAnnouncerTest {
   private static final List<String> NETWORK =
       List.of(
-          "row ClusterVersion version=7",
           "host hv1 geneve 192.0.2.1",
           "host gw1 geneve 192.0.2.3",
           "host gw2 geneve 192.0.2.4",

@@ -26,7 +26,6 @@ class RouteAnnouncementsTest {
   /** The router r has a link on hv1 and one on hv2; the router t is behind it, on hv2. */
   private static final String NETWORK =
       """
-      row ClusterVersion version=7
       row BgpPeer name=spine address=192.0.2.254 local_as=65000
       host hv1 geneve 192.0.2.1
       host hv2 geneve 192.0.2.2

@@ -43,7 +43,6 @@ class DnsQueriesTest {
   @BeforeEach
   void begin() {
     List.of(
-            "row ClusterVersion version=7",
             "host hv1 geneve 192.0.2.1",
             "row Dns records.vm-a.example.org=10.0.0.1 external_ids.id=names",
             "row LogicalSwitch name=s dns_records=external_ids.id=names",

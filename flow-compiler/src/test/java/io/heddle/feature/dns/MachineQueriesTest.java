@@ -53,7 +53,6 @@ class MachineQueriesTest {
   @Test
   void hostsThatReceiveQueriesAnswerThem() {
     List.of(
-            "row ClusterVersion version=7",
             "host hv1 geneve 192.0.2.1",
             "host hv2 geneve 192.0.2.2",
             "host hv3 geneve 192.0.2.3",

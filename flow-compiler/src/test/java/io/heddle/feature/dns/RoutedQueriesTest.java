@@ -42,7 +42,6 @@ class RoutedQueriesTest {
   @BeforeEach
   void begin() {
     List.of(
-            "row ClusterVersion version=7",
             "host hv1 geneve,vxlan 192.0.2.1",
             "host hv2 geneve,vxlan 192.0.2.2",
             "host hv3 vxlan 192.0.2.3",

@@ -24,7 +24,6 @@ import io.heddle.model.cluster.Ownership;
 import io.heddle.model.observation.RowNames;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.progress.Progress;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Change;
 import io.heddle.packets.TestScene;
@@ -181,7 +180,6 @@ class DomainAnswersTest {
   /** RFC 1034 section 5.3.3: a resolver that has cached the alias asks only for its target. */
   @Test
   void theTargetOfAnAcceptedNameCountsWhileItsAliasLasts() throws IOException {
-    scene.perform("set ClusterVersion version=8 version=" + FormatVersion.DNS_ALIASES);
     var alias = answer("exact.test");
     alias.addRecord(
         new CNAMERecord(

@@ -21,7 +21,6 @@ class EvpnAnnouncementsTest {
   void build() {
     perform(
         """
-        row ClusterVersion version=8
         row BgpPeer name=spine address=192.0.2.254 local_as=125441 families=evpn
         host hv1 geneve 192.0.2.1
         host hv2 geneve 192.0.2.2
@@ -139,7 +138,6 @@ class EvpnAnnouncementsTest {
   /** RFC 7432 sections 7.7 and 15.2. */
   @Test
   void aPortDoesNotOutbidAStaticAddress() {
-    perform("set ClusterVersion version=8 version=9");
     perform("switch blue dynamic-routing-vni=100 dynamic-routing-redistribute=fdb");
     var route = scene.network().announcements().stream().findFirst().orElseThrow().attributes();
     assertTrue(

@@ -1,5 +1,9 @@
 package io.heddle.feature.fabric;
 
+import io.heddle.model.host.TunnelPorts;
+import io.heddle.packets.Installation;
+import java.util.HashSet;
+import java.util.Set;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -20,25 +24,29 @@ import java.util.UUID;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Hosts have tunnel flows only for their peers. The hosts h1 to h3 are hubs. */
 class TunnelPeersTest {
   private static final String FRAME = "eth 0a:0a > 0a:0b ip 10.0.0.1 > 10.0.0.2 udp 1 > 2";
 
-  private final TestScene scene = new TestScene(new MemoryStore(), TestScene.Witness.NOBODY);
+  private final Set<String> perHost = new HashSet<>();
+  private final TestScene scene =
+      new TestScene(
+          new MemoryStore(),
+          TestScene.Witness.NOBODY,
+          Installation.NEW.withSharedPorts(host -> !perHost.contains(host)));
   private int hosts;
 
-  private void start(int version, int count, String ports) {
-    scene.perform("row ClusterVersion version=" + version);
-    add(count, ports);
+  private void start(int count) {
+    add(count);
     scene.perform("switch s");
   }
 
-  private void add(int count, String ports) {
+  private void add(int count) {
     for (int i = 0; i < count; i++) {
       hosts++;
-      scene.perform("host h" + hosts + " geneve 192.0.2." + hosts + ports);
+      scene.perform("host h" + hosts + " geneve 192.0.2." + hosts);
     }
   }
 
@@ -49,7 +57,7 @@ class TunnelPeersTest {
   /** The numbers of the hosts whose flows a further host changes. */
   private List<Integer> changedByNewHost() {
     var before = scene.network().hashes().chassis();
-    add(1, " shared");
+    add(1);
     var after = scene.network().hashes().chassis();
     return IntStream.range(1, hosts)
         .filter(h -> !before.get(host(h)).equals(after.get(host(h))))
@@ -76,13 +84,13 @@ class TunnelPeersTest {
 
   @Test
   void aNewHostWithoutPortsChangesOnlyTheHubs() {
-    start(FormatVersion.VERSION, 6, " shared");
+    start(6);
     scene.perform("row LogicalRouter name=r");
     scene.perform(
         "row LogicalRouterPort name=out logical_router=r mac=0e:01 networks=10.0.0.254/24");
     scene.perform("row GatewayChassis name=g router_ports=out chassis_name=h5");
     assertEquals(List.of(1, 2, 3, 5), changedByNewHost());
-    add(30, " shared");
+    add(30);
     IntStream.range(1, hosts).forEach(h -> scene.perform("port p" + h + " on s at h" + h));
     assertEquals(List.of(1, 2, 3, 5), changedByNewHost());
     assertTrue(probe(hosts, 1) && probe(5, hosts));
@@ -90,10 +98,13 @@ class TunnelPeersTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"", " shared"})
-  void hostsArePeersWhileTheyShareANetwork(String ports) {
-    start(FormatVersion.VERSION, 4, ports);
-    add(2, " shared");
+  @EnumSource(TunnelPorts.class)
+  void hostsArePeersWhileTheyShareANetwork(TunnelPorts ports) {
+    if (ports == TunnelPorts.PER_HOST) {
+      perHost.addAll(List.of("h1", "h2", "h3", "h4"));
+    }
+    start(4);
+    add(2);
     scene.perform("port a on s at h4 addresses 0a:0a");
     assertFalse(probe(4, 5));
     scene.perform("port b on s at h5 addresses 0a:0b");
@@ -106,7 +117,7 @@ class TunnelPeersTest {
 
   @Test
   void theHostsOfALargeNetworkShareOneLayer() {
-    start(FormatVersion.VERSION, TunnelPeers.SMALL_DOMAIN + 6, " shared");
+    start(TunnelPeers.SMALL_DOMAIN + 6);
     scene.perform("switch small");
     scene.perform("port a on small at h4");
     scene.perform("port b on small at h6");
@@ -125,7 +136,7 @@ class TunnelPeersTest {
 
   @Test
   void theSinkOfAMirrorGetsCopiesFromOtherNetworks() {
-    start(FormatVersion.VERSION, 5, " shared");
+    start(5);
     scene.perform("switch other");
     scene.perform("port a on s at h4 addresses 0a:0a");
     scene.perform("port sink on other at h5");
@@ -136,7 +147,7 @@ class TunnelPeersTest {
 
   @Test
   void hostsWhoseTunnelsGetTrialsAreHubs() {
-    start(FormatVersion.VERSION, 6, " shared");
+    start(6);
     scene.perform("set Chassis h4 other_config.datapath-type=netdev");
     scene.perform("row SharedTunnel chassis=h5 encapsulation=vxlan:4789 use=prepared");
     assertTrue(probe(4, 6) && probe(5, 6));
@@ -144,7 +155,8 @@ class TunnelPeersTest {
 
   @Test
   void allHostsReturnTheProbesOfOlderMembers() {
-    start(FormatVersion.TUNNEL_PEERS - 1, 5, " shared");
+    scene.perform("format " + (FormatVersion.TUNNEL_PEERS - 1));
+    start(5);
     assertTrue(probe(4, 5));
   }
 }

@@ -39,7 +39,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 class SharedPortsTest {
   private static final List<String> NETWORK =
       List.of(
-          "row ClusterVersion version=7",
           "host hv1 geneve 192.0.2.1",
           "host gw1 geneve 192.0.2.3",
           "host gw2 geneve 192.0.2.4",

@@ -1,5 +1,6 @@
 package io.heddle.feature.health;
 
+import io.heddle.model.schema.FormatVersion;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -90,7 +91,7 @@ class ServiceWatchTest {
   private final Loop answering = scheduler.loop("back ends");
 
   ServiceWatchTest() {
-    host.commit(Edit.put(ClusterVersion.newBuilder().setVersion(6).build()));
+    host.commit(Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build()));
     store.subscribe(
         (after, changes) ->
             changes.stream()

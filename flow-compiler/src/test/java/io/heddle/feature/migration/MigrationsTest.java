@@ -23,7 +23,6 @@ class MigrationsTest {
   @Test
   void newHostHasTheNetworksBeforeTheVmArrives() {
     List.of(
-            "row ClusterVersion version=7",
             "host hv1 geneve 192.0.2.1",
             "host hv2 geneve 192.0.2.2",
             "switch s1",

@@ -1,5 +1,6 @@
 package io.heddle.feature.multicast;
 
+import io.heddle.model.schema.FormatVersion;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.Message;
@@ -57,7 +58,7 @@ class MembershipWatchTest {
   private PacketInDispatcher member;
 
   MembershipWatchTest() {
-    host.commit(Edit.put(ClusterVersion.newBuilder().setVersion(6).build()));
+    host.commit(Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build()));
     configure("mcast_snoop", "true");
     start();
   }

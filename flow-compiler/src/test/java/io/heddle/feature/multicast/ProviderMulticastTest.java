@@ -107,7 +107,6 @@ class ProviderMulticastTest {
   @Test
   void theGatewayOfARouterLearnsTheGroupsOfMachines() {
     List.of(
-            "row ClusterVersion version=7",
             "host hv1 geneve 192.0.2.1",
             "host hv2 geneve 192.0.2.2",
             "switch s \"mcast_snoop=true\" \"mcast_query_interval=1\"",
@@ -134,7 +133,6 @@ class ProviderMulticastTest {
   @Test
   void theNetworkGetsAGroupOnceAMachineHasJoinedIt() {
     List.of(
-            "row ClusterVersion version=8",
             "host hv1 geneve 192.0.2.1",
             "switch s mcast_snoop=true",
             "port ln on s at hv1 addresses unknown",
@@ -153,7 +151,6 @@ class ProviderMulticastTest {
   @Test
   void theNetworkGetsReportsOnceAMachineHasAskedForThem() {
     List.of(
-            "row ClusterVersion version=8",
             "host hv1 geneve 192.0.2.1",
             "switch s mcast_snoop=true",
             "port ln on s at hv1 addresses unknown",
@@ -174,7 +171,6 @@ class ProviderMulticastTest {
   @Test
   void aLinkGetsAGroupWhileAVmBehindItReports() {
     List.of(
-            "row ClusterVersion version=8",
             "host hv1 geneve 192.0.2.1",
             "switch s mcast_snoop=true mcast_idle_timeout=15",
             "switch t",
@@ -216,7 +212,7 @@ class ProviderMulticastTest {
   @Test
   void groupsThatOlderMembersDoNotLearnStillArriveDuringAnUpdate() {
     List.of(
-            "row ClusterVersion version=7",
+            "format 7",
             "host hv1 geneve 192.0.2.1",
             "switch s mcast_snoop=true",
             "port ln on s at hv1 addresses unknown",
@@ -272,7 +268,6 @@ class ProviderMulticastTest {
   @ValueSource(booleans = {false, true})
   void membersStayMembersWithAnotherLeader(boolean reports) {
     List.of(
-            "row ClusterVersion version=7",
             "host hv1 geneve 192.0.2.1",
             "row LogicalSwitch name=s1 other_config.mcast_snoop=true other_config.mcast_querier=true"
                 + " other_config.mcast_eth_src=00:00:5e:00:53:f1 other_config.mcast_ip4_src=192.0.2.1",

@@ -40,7 +40,6 @@ class RouterMacsTest {
 
   @BeforeAll
   void build() {
-    scene.perform("row ClusterVersion version=7");
     scene.perform("switch pub");
     for (int router = 1; router <= Presence.KNOWN_ROUTERS + 1; router++) {
       ROUTER.formatted(router).lines().forEach(scene::perform);

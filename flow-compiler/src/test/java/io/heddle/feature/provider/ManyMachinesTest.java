@@ -22,7 +22,6 @@ class ManyMachinesTest {
   @Test
   void aQuestionReachesAllVmsOfAHost() {
     List.of(
-            "row ClusterVersion version=7",
             "host hv1 geneve 192.0.2.1",
             "host gw1 geneve 192.0.2.3",
             "switch pub",

@@ -15,7 +15,6 @@ class PortQueuesTest {
 
   PortQueuesTest() {
     List.of(
-            "row ClusterVersion version=7",
             "host hv1 geneve 192.0.2.1",
             "switch s",
             "switch t",

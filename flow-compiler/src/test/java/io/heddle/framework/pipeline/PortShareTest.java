@@ -15,7 +15,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 class PortShareTest {
   private static final List<String> NETWORK =
       List.of(
-          "row ClusterVersion version=7",
           "host hv1 geneve 192.0.2.1",
           "switch s1",
           "switch s2",

@@ -87,12 +87,10 @@ final class Comparison {
     return new Result(differences, commands, refused);
   }
 
-  /** The format version stays first. Other commands keep their order if some are left out. */
+  /** Commands keep their order if some are left out. */
   private static List<String> shuffle(List<String> commands) {
     var others = new ArrayList<>(commands);
-    others.sort(
-        Comparator.comparing((String command) -> !command.contains("ClusterVersion"))
-            .thenComparing(command -> new Random(command.hashCode()).nextLong()));
+    others.sort(Comparator.comparing(command -> new Random(command.hashCode()).nextLong()));
     return others;
   }
 

@@ -51,7 +51,7 @@ final class GuestLab implements AutoCloseable {
 
   /** Commands about facts, which real hosts report themselves. VMs stay on their hosts. */
   private static final Pattern FACT =
-      Pattern.compile("(host|bind|move|set Chassis|row ClusterVersion) .*");
+      Pattern.compile("(host|bind|move|set Chassis) .*");
 
   private static final Duration PATIENCE = Duration.ofSeconds(120);
 

@@ -4,7 +4,6 @@ import io.heddle.framework.flow.IpAddress.Family;
 import io.heddle.it.compare.Draft.ProviderNetwork;
 import io.heddle.it.compare.Draft.Segment;
 import io.heddle.it.compare.Draft.Vm;
-import io.heddle.model.schema.FormatVersion;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
@@ -32,7 +31,6 @@ final class RandomTopology {
   }
 
   private void add() {
-    draft.add("row ClusterVersion version=%d", FormatVersion.VERSION);
     for (int i = 0; i < Draft.HOSTS.size(); i++) {
       draft.add("host %s geneve 192.0.2.%d", Draft.HOSTS.get(i), i + 1);
     }

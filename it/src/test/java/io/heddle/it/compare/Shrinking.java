@@ -48,9 +48,7 @@ final class Shrinking {
           end > 0;
           end = Math.min(end - size, rounds.get(round).size())) {
         var fewer = new ArrayList<>(rounds.get(round));
-        fewer
-            .subList(Math.max(0, end - size), end)
-            .removeIf(command -> !command.contains("ClusterVersion"));
+        fewer.subList(Math.max(0, end - size), end).clear();
         var candidate = new ArrayList<>(rounds);
         candidate.set(round, fewer);
         attempt(candidate);

@@ -1,5 +1,6 @@
 package io.heddle.model.observation;
 
+import io.heddle.model.schema.FormatVersion;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -43,7 +44,7 @@ class ObservationsTest {
   ObservationsTest() {
     store.subscribe(names::committed);
     store
-        .commit(Edit.observation(Edit.put(ClusterVersion.newBuilder().setVersion(7).build())))
+        .commit(Edit.observation(Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build())))
         .join();
     commit(Edit.put(HOST, Chassis.newBuilder().setName("hv1").build()));
     for (var tenant : List.of("a", "b")) {

@@ -1,0 +1,55 @@
+package io.heddle.packets;
+
+import io.heddle.packets.Script.Entry;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.regex.Pattern;
+
+/** Plays a file with OVN's dialect in the tunnels between all hosts. */
+final class OvnDialectReplay extends Replay {
+  private static final Pattern ROUTER_PORT =
+      Pattern.compile(
+          "row LogicalRouterPort name=(\\S+) .*|set LogicalRouterPort (\\S+) .*options\\..*");
+
+  private final Map<String, Integer> keys = new HashMap<>();
+
+  OvnDialectReplay(Script script) {
+    super(script, Installation.NEW);
+  }
+
+  @Override
+  boolean compares(Entry question) {
+    return question.sends();
+  }
+
+  @Override
+  void change(Entry entry) {
+    var command = entry.command();
+    var port = ROUTER_PORT.matcher(command);
+    if (port.matches()) {
+      var name = Objects.requireNonNullElse(port.group(1), port.group(2));
+      keys.putIfAbsent(name, 1000 + keys.size());
+      scene.perform(command + " options.redirect-tnl-key=" + keys.get(name));
+    } else if (command.startsWith("host ")) {
+      var words = command.split(" ", 4);
+      scene.perform("host %s geneve %s".formatted(words[1], words[3]));
+      scene.perform("set Chassis " + words[1] + " external_ids.tunnel-dialect=ovn");
+    } else {
+      super.change(entry);
+    }
+  }
+
+  @Override
+  boolean agrees(Entry question, List<String> actual) {
+    return deliveries(question.expected()).equals(deliveries(actual));
+  }
+
+  /** Packets may end on another host, or go to the controller from there. */
+  private static List<String> deliveries(List<String> lines) {
+    return lines.stream()
+        .filter(line -> !line.startsWith("dropped") && !line.contains(" to controller "))
+        .toList();
+  }
+}

@@ -1,0 +1,100 @@
+package io.heddle.packets;
+
+import io.heddle.model.Depth;
+import io.heddle.model.Rotation;
+import io.heddle.model.schema.FormatVersion;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * The configurations in which {@link PacketsTest} plays the packet files. A thorough run has the
+ * usual files of a variant and a rotating sample of the others, and a quick run only a smaller
+ * sample. A complete run has all files. {@code -Dpackets.variants=new,observed} selects variants.
+ */
+public enum Variant {
+  /** A new {@link Installation}. The files have its results, and OVN confirms them. */
+  NEW(1, 1, ""),
+
+  /** The format version that {@link OldFormats} has for the file, and per-host tunnel ports. */
+  OLD_FORMAT(24, 1, ""),
+
+  /** The format version during a rolling upgrade to this build. */
+  PREVIOUS_FORMAT(96, 16, ""),
+
+  /** The newest format version without strict filters and shared tunnel ports. */
+  UPGRADED(96, 16, ""),
+
+  /** All hosts have a tunnel port for each other host. */
+  PER_HOST_PORTS(96, 32, Variant.TUNNELS),
+
+  /** Only some hosts have a shared tunnel port. */
+  MIXED_PORTS(96, 32, Variant.TUNNELS),
+
+  /** Small networks take the code paths of large ones. */
+  LOWERED_THRESHOLDS(24, 4, ""),
+
+  /** Observation samples all connections and drops. */
+  OBSERVED(64, 32, "observation,drop-samples,evpn.,explanations-causes,ovn-dialect"),
+
+  /** All tunnels use OVN's dialect. */
+  OVN_DIALECT(96, 32, "nat.,gateway-routers."),
+
+  /** Hosts have kept the tunnel ports and conntrack zones of OVN. */
+  KEPT_NUMBERS(
+      96,
+      32,
+      "nat.,nat-errors,nat-floating.,nat-floating-services,nat-forced,nat-gateway-replies,"
+          + "nat-gateway-routers,balancer-outside.,balancer-routers.,balancer-routers-options,"
+          + "mirrors.,gateway-failover,ovn-dialect");
+
+  private static final String TUNNELS =
+      "encapsulation,evpn.,gateway-failover.,ipsec,mirrors.,mixed,mtu.,ovn-dialect.";
+
+  private final int quick;
+  private final int thorough;
+  private final String usual;
+
+  /**
+   * @param quick the sample has one of so many files
+   * @param thorough the same for a thorough run
+   * @param usual prefixes of file names, separated by commas
+   */
+  Variant(int quick, int thorough, String usual) {
+    this.quick = quick;
+    this.thorough = thorough;
+    this.usual = usual;
+  }
+
+  /** Returns whether {@code -Dpackets.variants} is missing or names this variant. */
+  public boolean isSelected() {
+    var names = System.getProperty("packets.variants", name()).toUpperCase(Locale.ROOT);
+    return Arrays.stream(names.split(",", -1)).map(Variant::valueOf).toList().contains(this);
+  }
+
+  /** Returns whether the results of a file hold in this variant. */
+  boolean fits(Path file, OldFormats formats) {
+    int old = formats.installation(file).map(Installation::formatVersion).orElse(Integer.MAX_VALUE);
+    return switch (this) {
+      case OLD_FORMAT -> old <= FormatVersion.VERSION;
+      case PREVIOUS_FORMAT -> old < FormatVersion.VERSION;
+      case UPGRADED -> old < FormatVersion.STRICT_FILTERS;
+      default -> true;
+    };
+  }
+
+  /** Returns the files for the current {@link Depth}. */
+  List<Path> sample(List<Path> files) {
+    var sample = Rotation.share("PacketsTest " + this, files, Depth.choose(quick, thorough));
+    boolean withUsual = !Depth.isQuick() && !usual.isEmpty();
+    return files.stream()
+        .filter(file -> sample.contains(file) || (withUsual && Script.isNamed(file, usual)))
+        .toList();
+  }
+
+  @Override
+  public String toString() {
+    return name().toLowerCase(Locale.ROOT);
+  }
+}
