@@ -1,5 +1,6 @@
 package io.heddle.feature.remote;
 
+import io.heddle.framework.topology.Underlay;
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.feature.fabric.Tunnels;
@@ -37,13 +38,23 @@ public final class KeptTunnels implements Feature {
 
   private static void emit(UUID uuid, Reads network, Emission.Sink out) {
     var row = network.get(KeptNumbers.class, uuid).orElseThrow();
-    var layer = new Layer.Host(UUID.fromString(row.getChassis()));
+    var chassis = UUID.fromString(row.getChassis());
+    if (!mayUseTunnels(chassis, network)) {
+      return;
+    }
+    var layer = new Layer.Host(chassis);
     new TreeMap<>(row.getTunnelPortsMap())
         .forEach(
             (name, port) ->
                 network.index(Chassis.class, "name", name).stream()
+                    .filter(other -> mayUseTunnels(other, network))
                     .flatMap(other -> flows(other, port, network).stream())
                     .forEach(flow -> out.flow(layer, flow)));
+  }
+
+  /** With IPsec, a host that cannot encrypt exchanges no packets with others. */
+  private static boolean mayUseTunnels(UUID chassis, Reads network) {
+    return network.ask(new Underlay.ClearText(chassis)).isEmpty();
   }
 
   private static List<Flow> flows(UUID other, int port, Reads network) {
