@@ -1,5 +1,9 @@
 package io.heddle.analysis.trace;
 
+import com.google.common.base.Suppliers;
+import java.util.function.Supplier;
+import java.util.Collections;
+import java.util.HashSet;
 import static io.heddle.framework.flow.Field.CONJUNCTION;
 import static java.util.stream.Collectors.groupingBy;
 
@@ -22,7 +26,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The flows of one host by table, highest priority first. */
@@ -42,6 +45,12 @@ final class FlowTables {
 
   /** The tables that packets have reached. Packets of a large network pass few tables of a host. */
   private final Map<Table, List<Rule>> sorted = new ConcurrentHashMap<>();
+
+  // Each change of the network compares these with those of the former tables.
+  private final Supplier<Set<Action.ZoneOwner>> zones =
+      Suppliers.memoize(() -> declared(Action.ZoneOwner.class));
+  private final Supplier<Set<Action.BackendUse>> backends =
+      Suppliers.memoize(() -> declared(Action.BackendUse.class));
 
   FlowTables(Collection<Unit> units) {
     this.units = List.copyOf(units);
@@ -164,20 +173,26 @@ final class FlowTables {
 
   /** The connection tracking zones that the flows use, with their owners. */
   Set<Action.ZoneOwner> zones() {
-    return declared(Action.ZoneOwner.class);
+    return zones.get();
   }
 
   /** The back ends whose connections end with the flows. */
   Set<Action.BackendUse> backends() {
-    return declared(Action.BackendUse.class);
+    return backends.get();
   }
 
   private <T extends Action> Set<T> declared(Class<T> type) {
-    return flows()
-        .flatMap(flow -> flow.actions().stream())
-        .filter(type::isInstance)
-        .map(type::cast)
-        .collect(Collectors.toSet());
+    var found = new HashSet<T>();
+    for (var unit : units) {
+      for (var flow : unit.flows()) {
+        for (var action : flow.actions()) {
+          if (type.isInstance(action)) {
+            found.add(type.cast(action));
+          }
+        }
+      }
+    }
+    return Collections.unmodifiableSet(found);
   }
 
   /** Adds the zones that connections to back ends can be in. */

@@ -65,7 +65,9 @@ final class HostWires {
     for (var port : snapshot.values(MirrorPort.class, "chassis", chassis.toString()).toList()) {
       wires.putIfAbsent(port.getOfport(), new Wire.Interface(port.getInterface(), ""));
     }
-    for (var type : types(chassis)) {
+    // A flood visits all hosts, and each would otherwise look at all others.
+    var separate = plan.sharesAllPorts(chassis) ? Set.<TunnelType>of() : types(chassis);
+    for (var type : separate) {
       for (var remote : snapshot.rows(Chassis.class).values()) {
         if (hasPortTo(chassis, remote.uuid(), type) && !isDown(row, remote.as(Chassis.class))) {
           wires.put(

@@ -191,6 +191,11 @@ public final class TunnelPlan {
         : Separate.KEPT;
   }
 
+  /** Whether {@link #separate} is {@code REPLACED} for a host and all others, by its own settings. */
+  public boolean sharesAllPorts(UUID chassis) {
+    return !own(chassis).isEmpty() && !RemoteChassis.anySpeaksOvn(snapshot);
+  }
+
   /** Whether {@link #separate} may be {@code NEEDED} for a host and any other. */
   public boolean mayNeedSeparate(UUID chassis) {
     return (own(chassis).isEmpty() && (wanted.isEmpty() || snapshot.derived(ANY_UNSHARED)))
