@@ -19,7 +19,7 @@ record Exchange(Packet sent, List<String> heddle, List<String> ovn) {
 
   /**
    * Frames that ovn-controller sends by the clock: gratuitous ARP, RARP, periodic advertisements,
-   * IGMP and MLD queries, BFD and health checks. The tracer has no clock.
+   * IGMP and MLD queries, BFD, health checks and requests for IPv6 prefixes. The tracer has no clock.
    */
   private static final Pattern PERIODIC =
       Pattern.compile(
@@ -34,6 +34,7 @@ record Exchange(Packet sent, List<String> heddle, List<String> ovn) {
               "^hex 01005e000001",
               "^hex 333300000001\\p{XDigit}{12}86dd\\p{XDigit}{12}0001",
               "udp \\d+ > 3784",
+              "> ff02::1:2 hops 255 udp 546 > 547 data 01",
               "^eth " + NorthboundCopy.MONITOR_MAC + " .* (tcp|udp) ",
               "^hex .{12}" + NorthboundCopy.MONITOR_MAC.replace(":", "")));
 

@@ -41,26 +41,20 @@ class OraclePacketsIT {
   @TestFactory
   Stream<DynamicTest> files() throws IOException {
     var files = PacketFiles.named("");
-    boolean all = Boolean.getBoolean("oracle.all") || System.getProperty("packets.files") != null;
     return PacketFiles.tests(
-        all ? files : PlayedFiles.ON_OVN.due("OraclePacketsIT", files, SAMPLE),
+        PacketFiles.areChosen() ? files : PlayedFiles.ON_OVN.due("OraclePacketsIT", files, SAMPLE),
         OraclePacketsIT::play);
   }
 
-  /** Heddle's results never vary, but OVN's timers run on while a busy machine stalls. */
   private static void play(Script script) throws Exception {
-    var first = faults(script);
-    if (!first.isEmpty()) {
-      assertEquals("", String.join("\n", faults(script)));
-      Repeats.report("OraclePacketsIT " + script.path().getFileName(), first.get(0));
-    }
+    assertEquals("", String.join("\n", faults(script)));
   }
 
   private static List<String> faults(Script script) throws Exception {
     var reasons = new Reasons(script.path().getFileName().toString());
     int lastSend =
         script.entries().stream()
-            .filter(OraclePacketsIT::sends)
+            .filter(Script.Entry::sends)
             .mapToInt(Script.Entry::number)
             .max()
             .orElse(0);
@@ -108,7 +102,7 @@ class OraclePacketsIT {
       reasons.stops(entry, "OVN's hosts cannot be made to fail");
       return false;
     }
-    if (sends(entry)) {
+    if (entry.sends()) {
       var exchange = replay.repeat(script.play(entry, oracle.scene()).expected());
       var lacking = oracle.newer().isEmpty() ? "" : "\n  OVN lacks " + oracle.newer();
       exchange.difference().ifPresent(difference -> reasons.differs(entry, difference + lacking));
@@ -118,7 +112,4 @@ class OraclePacketsIT {
     return true;
   }
 
-  private static boolean sends(Script.Entry entry) {
-    return entry.command().startsWith("send ");
-  }
 }
