@@ -28,14 +28,14 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Follows docs/encryption.md on two hosts with a real Linux kernel, strongSwan and WireGuard, and
  * looks at the packets between them. Each step builds on the one before.
  */
-@EnabledIfSystemProperty(named = "kernel.all", matches = "true", disabledReason = "make kernel")
+@EnabledIf(value = "io.heddle.model.Depth#isComplete", disabledReason = "make kernel")
 class KernelEncryptionIT {
   private static final Duration PATIENCE = Duration.ofSeconds(240);
   private static final Pattern BLOCK = Pattern.compile("```sh\n(.*?)```", Pattern.DOTALL);

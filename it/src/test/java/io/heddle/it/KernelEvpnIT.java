@@ -12,13 +12,13 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.condition.EnabledIf;
 
 /**
  * Follows the second part of docs/evpn.md: VMs and a server in a VRF of FRR, by routes of type 5.
  * The leaf is an emulated machine, because VRFs need a whole Linux kernel.
  */
-@EnabledIfSystemProperty(named = "kernel.all", matches = "true", disabledReason = "make kernel")
+@EnabledIf(value = "io.heddle.model.Depth#isComplete", disabledReason = "make kernel")
 @Timeout(1200)
 class KernelEvpnIT extends LabTest {
   private static final String SERVER = "172.16.0.5";

@@ -11,14 +11,14 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * An emulated Linux guest at a vhost-user port of Open vSwitch with DPDK and userspace TSO. It
  * sends frames of many segments through a security group and a tunnel.
  */
-@EnabledIfSystemProperty(named = "kernel.all", matches = "true", disabledReason = "make kernel")
+@EnabledIf(value = "io.heddle.model.Depth#isComplete", disabledReason = "make kernel")
 @Timeout(1200)
 class KernelGuestOnDpdkIT extends LabTest {
   private static final int BYTES = 3_000_000;

@@ -18,13 +18,13 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.condition.EnabledIf;
 
 /**
  * With hw-offload, the packets of established connections pass TC on both hosts, also with
  * conntrack and NAT.
  */
-@EnabledIfSystemProperty(named = "kernel.all", matches = "true", disabledReason = "make kernel")
+@EnabledIf(value = "io.heddle.model.Depth#isComplete", disabledReason = "make kernel")
 @Timeout(3600)
 class KernelOffloadIT extends LabTest {
   private static final int DATAGRAMS = 100;

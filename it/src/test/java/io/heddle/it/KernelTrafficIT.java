@@ -1,5 +1,6 @@
 package io.heddle.it;
 
+import io.heddle.model.Depth;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
@@ -20,12 +21,12 @@ import org.junit.jupiter.api.function.Executable;
 
 /**
  * TCP and UDP between two hosts with the datapath of a real Linux kernel, on emulated machines with
- * offloads on. {@code -Dkernel.all=true} tries each path with each narrow link and each tunnel;
+ * offloads on. The complete {@link Depth} tries each path with each narrow link and each tunnel;
  * otherwise each path gets one of the narrow links, and VXLAN and GRE get one path each. {@code
  * -Dtraffic.only=REGEX} selects tests by a part of their name.
  */
 class KernelTrafficIT extends LabTest {
-  private static final boolean ALL = Boolean.getBoolean("kernel.all");
+  private static final boolean ALL = Depth.isComplete();
   private static final Pattern ONLY = Pattern.compile(System.getProperty("traffic.only", ""));
 
   private static final int DOWNLOAD = ALL ? 10_000_000 : 2_000_000;

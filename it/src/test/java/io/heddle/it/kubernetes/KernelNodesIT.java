@@ -32,14 +32,14 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The paths through two nodes of Kubernetes on the datapath of a real Linux kernel, with the
  * watcher's rows and heddle-cni. There, Linux and Open vSwitch share one conntrack.
  */
-@EnabledIfSystemProperty(named = "kernel.all", matches = "true", disabledReason = "make kernel")
+@EnabledIf(value = "io.heddle.model.Depth#isComplete", disabledReason = "make kernel")
 class KernelNodesIT {
   /**
    * Each path is tried with TCP and UDP, over IPv4 and IPv6. The pods "client" and "web1" are on

@@ -1,11 +1,10 @@
 package io.heddle.it.oracle;
 
-import com.google.common.hash.Hashing;
+import io.heddle.packets.FileChoice;
 import com.google.common.io.Resources;
 import io.heddle.model.Rotation;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,8 +33,7 @@ public enum PlayedFiles {
         Set.copyOf(Resources.readLines(Resources.getResource(list), StandardCharsets.UTF_8));
     var played = new ArrayList<Path>();
     for (var file : files) {
-      if (lines.contains(
-          Hashing.sha256().hashBytes(Files.readAllBytes(file)) + "  " + name(file))) {
+      if (lines.contains(FileChoice.checksumLine(file))) {
         played.add(file);
       }
     }
@@ -47,9 +45,5 @@ public enum PlayedFiles {
     var played = among(files);
     var sample = Rotation.share(test, played, oneOf);
     return files.stream().filter(file -> !played.contains(file) || sample.contains(file)).toList();
-  }
-
-  private static String name(Path file) {
-    return file.getFileName().toString();
   }
 }

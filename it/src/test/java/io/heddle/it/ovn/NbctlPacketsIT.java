@@ -1,5 +1,7 @@
 package io.heddle.it.ovn;
 
+import io.heddle.model.Depth;
+import io.heddle.packets.Installation;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
@@ -126,7 +128,7 @@ class NbctlPacketsIT {
 
   @TestFactory
   Stream<DynamicTest> files() throws IOException {
-    var candidates = PlayedFiles.WITH_NBCTL.among(possible());
+    var candidates = Depth.isComplete() ? possible() : PlayedFiles.WITH_NBCTL.among(possible());
     return tests(PacketFiles.withSample("NbctlPacketsIT", USUAL, candidates, SAMPLE));
   }
 
@@ -170,6 +172,7 @@ class NbctlPacketsIT {
 
     ByRows() {
       store.valid().subscribe(network::update);
+      store.commit(Edit.observation(Installation.NEW.firstCommit())).join();
     }
 
     void perform(String command) {

@@ -1,5 +1,8 @@
 package io.heddle.it.packets;
 
+import io.heddle.model.Rotation;
+import io.heddle.model.Depth;
+import io.heddle.packets.Installation;
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -15,14 +18,14 @@ import org.junit.jupiter.api.TestFactory;
 
 /**
  * Runs the data files of the packet tests on the datapath of a real Linux kernel. A test also fails
- * if the kernel refuses a flow, or if steady traffic would keep passing ovs-vswitchd. {@code make
- * kernel} runs all files, and {@code make test-hosts} a few.
+ * if the kernel refuses a flow, or if steady traffic would keep passing ovs-vswitchd. The complete {@link
+ * Depth} plays all files, in a new installation and in their old formats. Others play a few.
  */
 class KernelPacketsIT {
   private static final String FEW =
       "port-security-ipv6,neighbour-discovery-kernel,encapsulation-gateways,gateway-mtu,balancer-errors,learning.,qos.,qos-solicitations";
 
-  /** One of so many other files is played too. */
+  /** One of so many other files is played too, and as many in their old formats. */
   private static final int SAMPLE = 128;
 
   private static final Pattern EMPTY_FRAME =
@@ -42,18 +45,20 @@ class KernelPacketsIT {
 
   @TestFactory
   Stream<DynamicTest> files() throws IOException {
-    var files = PacketFiles.named("");
-    if (!Boolean.getBoolean("kernel.all")) {
-      files =
-          PacketFiles.withSample(
-              "KernelPacketsIT", FEW, PlayedFiles.ON_KERNELS.among(files), SAMPLE);
+    var all = PacketFiles.named("");
+    if (Depth.isComplete() || PacketFiles.areChosen()) {
+      return PacketFiles.inBothFormats(all, all, KernelPacketsIT::play);
     }
-    return PacketFiles.tests(files, KernelPacketsIT::play);
+    var passed = PlayedFiles.ON_KERNELS.among(all);
+    return PacketFiles.inBothFormats(
+        PacketFiles.withSample("KernelPacketsIT", FEW, passed, SAMPLE),
+        Rotation.share("KernelPacketsIT old_format", passed, SAMPLE),
+        KernelPacketsIT::play);
   }
 
-  private static void play(Script script) {
+  private static void play(Script script, Installation installation) {
     assertAll(
-        () -> RealHosts.play(onKernel(script), pool, last -> {}),
+        () -> RealHosts.play(onKernel(script), installation, pool, last -> {}),
         () -> assertEquals("", String.join("\n", pool.faults())));
   }
 

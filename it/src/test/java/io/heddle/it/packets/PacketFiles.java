@@ -1,5 +1,10 @@
 package io.heddle.it.packets;
 
+import java.util.ArrayList;
+import io.heddle.packets.Variant;
+import io.heddle.packets.OldFormats;
+import io.heddle.packets.Installation;
+import static io.heddle.packets.Script.name;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.heddle.model.Rotation;
@@ -46,7 +51,7 @@ public final class PacketFiles {
   public static List<Path> withSample(String test, String usual, List<Path> candidates, int oneOf)
       throws IOException {
     var files = named(usual);
-    if (System.getProperty("packets.files") != null) {
+    if (areChosen()) {
       return files;
     }
     var others = candidates.stream().filter(file -> !files.contains(file)).toList();
@@ -59,7 +64,37 @@ public final class PacketFiles {
         .map(file -> DynamicTest.dynamicTest(name(file), () -> test.accept(Script.read(file))));
   }
 
-  private static String name(Path file) {
-    return file.getFileName().toString();
+  /** Plays a file in an installation. */
+  interface Player {
+    void play(Script script, Installation installation) throws Exception;
+  }
+
+  /**
+   * Makes a test of each file in a new installation, and of some in their {@link OldFormats}.
+   *
+   * @param old the files for the old formats
+   */
+  static Stream<DynamicTest> inBothFormats(List<Path> files, List<Path> old, Player player) {
+    var tests = new ArrayList<DynamicTest>();
+    if (Variant.NEW.isSelected()) {
+      tests(files, script -> player.play(script, Installation.NEW)).forEach(tests::add);
+    }
+    var formats = new OldFormats(FOLDER);
+    for (var file : Variant.OLD_FORMAT.isSelected() ? old : List.<Path>of()) {
+      formats
+          .installation(file)
+          .ifPresent(
+              installation ->
+                  tests.add(
+                      DynamicTest.dynamicTest(
+                          name(file) + ", " + Variant.OLD_FORMAT,
+                          () -> player.play(Script.read(file), installation))));
+    }
+    return tests.stream();
+  }
+
+  /** Returns whether {@code -Dpackets.files} chooses the files. */
+  public static boolean areChosen() {
+    return System.getProperty("packets.files") != null;
   }
 }

@@ -1,11 +1,13 @@
 package io.heddle.it.packets;
 
+import io.heddle.openflow.wire.ListenException;
+import io.heddle.model.Rotation;
+import io.heddle.packets.Script;
+import io.heddle.packets.Installation;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.heddle.it.oracle.PlayedFiles;
 import java.io.IOException;
-import java.nio.file.Path;
-import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -17,13 +19,16 @@ import org.junit.jupiter.api.TestFactory;
  * differently from the tracer, and so from the file.
  *
  * <p>It runs the new and the changed files and a sample of the others, or those that {@code
- * -Dpackets.files} names. {@link PacketsSoak} runs all.
+ * -Dpackets.files} names. It also runs a sample in old formats. {@link PacketsSoak} runs all in both.
  */
 class PacketsIT {
   private static final int USUAL_HOSTS = 4;
 
   /** One of so many files is run. They are sorted by name, so each topic gets its share. */
   private static final int SAMPLE = 8;
+
+  /** The same for the old formats of the files. */
+  private static final int OLD_SAMPLE = 24;
 
   private static SwitchPool pool;
 
@@ -39,18 +44,25 @@ class PacketsIT {
 
   @TestFactory
   Stream<DynamicTest> files() throws IOException {
-    return PacketFiles.tests(
-        chosen(PacketFiles.named("")),
-        script ->
-            assertEquals(
-                script.text(),
-                RealHosts.play(script, pool, DummySwitch::requireRestorable).text()));
+    var all = PacketFiles.named("");
+    if (playsAll()) {
+      return PacketFiles.inBothFormats(all, all, PacketsIT::play);
+    }
+    return PacketFiles.inBothFormats(
+        PlayedFiles.ON_OVN.due("PacketsIT", all, SAMPLE),
+        Rotation.share("PacketsIT old_format", all, OLD_SAMPLE),
+        PacketsIT::play);
   }
 
-  List<Path> chosen(List<Path> files) throws IOException {
-    if (System.getProperty("packets.files") != null) {
-      return files;
+  boolean playsAll() {
+    return PacketFiles.areChosen();
+  }
+
+  /** PacketsTest checks the tracer's results in old formats. */
+  private static void play(Script script, Installation installation) throws ListenException {
+    var played = RealHosts.play(script, installation, pool, DummySwitch::requireRestorable);
+    if (installation.equals(Installation.NEW)) {
+      assertEquals(script.text(), played.text());
     }
-    return PlayedFiles.ON_OVN.due("PacketsIT", files, SAMPLE);
   }
 }

@@ -1,5 +1,6 @@
 package io.heddle.it.packets;
 
+import io.heddle.packets.Installation;
 import io.heddle.analysis.trace.Failures;
 import io.heddle.analysis.trace.LearnedState;
 import io.heddle.analysis.trace.Trace;
@@ -98,11 +99,10 @@ final class RealHosts implements TestScene.Witness, AutoCloseable {
    * @param atEnd gets each switch after the last line
    */
   static <S extends TestSwitch> Script play(
-      Script script, TestSwitch.Pool<S> pool, Consumer<S> atEnd) throws ListenException {
+      Script script, Installation installation, TestSwitch.Pool<S> pool, Consumer<S> atEnd) throws ListenException {
     var switches = new ConnectedSwitches<>(pool);
     try (var hosts = new RealHosts(switches)) {
-      var scene = new TestScene(hosts.store(), hosts);
-      var played = script.with(script.entries().stream().map(e -> script.play(e, scene)).toList());
+      var played = script.play(new TestScene(hosts.store(), hosts, installation));
       switches.all().forEach(atEnd);
       return played;
     }
