@@ -1,5 +1,6 @@
 package io.heddle.compiler;
 
+import io.heddle.model.Depth;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Test;
  */
 class AclLocalityTest {
   private static final int PORTS_PER_CHASSIS = 20;
+  private static final int LARGE = Depth.choose(200, 1_000);
 
   private static Operation acl(String direction, int priority, String match, String action) {
     return Edit.put(
@@ -74,7 +76,7 @@ class AclLocalityTest {
   @Test
   void aPortCostsNoMoreInALargeGroup() {
     int small = joining(100);
-    int large = joining(1_000);
+    int large = joining(LARGE);
     assertTrue(large <= small, () -> small + " queries, and " + large + " in a large group");
   }
 
@@ -89,7 +91,7 @@ class AclLocalityTest {
 
   @Test
   void aRuleCostsTheSameInASmallAndInALargeGroup() {
-    assertEquals(ruling(100), ruling(1_000));
+    assertEquals(ruling(100), ruling(LARGE));
   }
 
   private static int ruling(int ports) {

@@ -1,5 +1,6 @@
 package io.heddle.compiler;
 
+import io.heddle.model.Depth;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -31,7 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
  * registers are written before they are read.
  */
 class IncrementalTest {
-  private static final int COMMITS = Integer.getInteger("heddle.random.commits", 150);
+  private static final int COMMITS = Integer.getInteger("heddle.random.commits", Depth.choose(40, 150));
 
   @ParameterizedTest
   @Seeds(3)
@@ -43,7 +44,8 @@ class IncrementalTest {
     var followed = new Followed();
     followed.take(network.update(snapshot, List.of()));
     var before = state(network);
-    for (int i = 0; i < COMMITS; i++) {
+    for (int i = 0; i < COMMITS || snapshot.revision() <= COMMITS / 3; i++) {
+      assertTrue(i < 10 * COMMITS, "too few transactions were committed");
       var transaction = Edit.observation(i == 0 ? history.beginning() : history.next(snapshot));
       var applied = DeltaReplay.apply(snapshot, transaction);
       if (applied.outcome() instanceof Outcome.Refused) {
@@ -72,7 +74,6 @@ class IncrementalTest {
       snapshot = applied.snapshot();
       before = after;
     }
-    assertTrue(snapshot.revision() > COMMITS / 3, "too few transactions were committed");
   }
 
   /** Everything that a network exposes, in a form that can be compared. */

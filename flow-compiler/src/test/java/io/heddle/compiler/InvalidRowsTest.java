@@ -1,5 +1,6 @@
 package io.heddle.compiler;
 
+import io.heddle.model.Depth;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -44,7 +45,7 @@ import org.junit.jupiter.params.ParameterizedTest;
  * result is still that of a new compilation.
  */
 class InvalidRowsTest {
-  private static final int STEPS = 120;
+  private static final int STEPS = Depth.choose(60, 120);
   private static final String LONG = "x".repeat(300);
 
   private static final List<String> NAMES = List.of("p0", "p1", "p2", "r0", "r1", "", LONG);
@@ -89,7 +90,8 @@ class InvalidRowsTest {
       apply(Edit.observation(TestNetwork.bind("p" + i, "hv1", i + 1)));
     }
     boolean faulty = false;
-    for (int step = 0; step < STEPS; step++) {
+    for (int step = 0; step < STEPS || !faulty || executed <= STEPS / 4; step++) {
+      assertTrue(step < 10 * STEPS, executed + " steps had an effect; invalid rows: " + faulty);
       var ovsdb = OperationMessages.write(operations());
       apply(Transaction.newBuilder().setOvsdb(ovsdb).build());
       faulty |= snapshot.valid() != snapshot;
@@ -98,8 +100,6 @@ class InvalidRowsTest {
       }
     }
     compare();
-    assertTrue(faulty, "all was sound");
-    assertTrue(executed > STEPS / 4, executed + " of " + STEPS + " did something");
   }
 
   private void apply(Transaction transaction) {

@@ -1,5 +1,6 @@
 package io.heddle.compiler;
 
+import io.heddle.model.Depth;
 import static io.heddle.compiler.TestNetwork.bind;
 import static io.heddle.compiler.TestNetwork.port;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -44,8 +45,8 @@ class LocalityTest {
 
   @Test
   void theCostOfAPortDoesNotGrowWithTheNetwork() {
-    var small = addPort(TestNetwork.of(20, 50, 10));
-    var large = addPort(TestNetwork.of(100, 50, 10));
+    var small = addPort(TestNetwork.of(Depth.choose(4, 20), 50, 10));
+    var large = addPort(TestNetwork.of(Depth.choose(12, 100), 50, 10));
     assertEquals(small.size(), large.size());
     assertTrue(small.size() < 30, () -> "one port ran " + small.size() + " queries: " + small);
   }
@@ -273,7 +274,7 @@ class LocalityTest {
   @Test
   void aLinkRunsNoQueryOfThePortsOfItsSwitches() {
     int few = besides(TestNetwork.of(4, 5, 2), link("s0", "s1"));
-    int many = besides(TestNetwork.of(20, 50, 2), link("s0", "s1"));
+    int many = besides(TestNetwork.of(Depth.choose(5, 20), 50, 2), link("s0", "s1"));
     assertEquals(few, many);
   }
 

@@ -1,5 +1,6 @@
 package io.heddle.compiler;
 
+import io.heddle.model.Depth;
 import static java.util.stream.Collectors.toMap;
 import static java.util.stream.Collectors.toSet;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -40,7 +41,7 @@ public class ManyRoutersTest {
   }
 
   protected int routers() {
-    return 600;
+    return Depth.choose(150, 600);
   }
 
   private void commit(List<Operation> rows) {

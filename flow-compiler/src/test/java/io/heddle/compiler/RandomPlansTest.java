@@ -1,5 +1,6 @@
 package io.heddle.compiler;
 
+import io.heddle.model.Depth;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertSame;
@@ -53,7 +54,10 @@ import org.junit.jupiter.params.ParameterizedTest;
  * The expected flows are compiled from scratch, and the problems are those of a running compiler.
  */
 class RandomPlansTest {
-  private static final int COMMITS = 40;
+  private static final int COMMITS = Depth.choose(8, 40);
+
+  /** The number of commits that build the network first. */
+  private static final int UNCHECKED = Depth.choose(50, 100);
 
   private final MemoryStore store = new MemoryStore();
   private final Progress progress = new Progress();
@@ -91,20 +95,20 @@ class RandomPlansTest {
             Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build())));
     commit(Edit.observation(history.beginning()));
     int withFlows = 0;
-    for (int i = 0; i < 100 + COMMITS; i++) {
+    for (int i = 0; i < UNCHECKED + COMMITS || withFlows <= COMMITS / 8; i++) {
+      assertTrue(i < UNCHECKED + COMMITS + 200, withFlows + " plans had flows");
       var operations = new ArrayList<>(history.next(store.snapshot()));
       if (random.nextInt(4) == 0) {
         operations.add(acl(random));
       }
       var ofClient = operations.stream().filter(operation -> !isFact(operation)).toList();
       commit(Edit.observation(operations.stream().filter(RandomPlansTest::isFact).toList()));
-      if (i < 100) {
+      if (i < UNCHECKED) {
         commit(Edit.transaction(ofClient));
       } else if (check(Edit.transaction(ofClient), random.nextBoolean())) {
         withFlows++;
       }
     }
-    assertTrue(withFlows > COMMITS / 8, withFlows + " plans had flows");
   }
 
   /** A deleted chassis takes facts with it, which only its host can report again. */

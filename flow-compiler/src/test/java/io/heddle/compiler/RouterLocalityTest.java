@@ -1,5 +1,6 @@
 package io.heddle.compiler;
 
+import io.heddle.model.Depth;
 import static io.heddle.compiler.TestNetwork.bind;
 import static io.heddle.compiler.TestNetwork.logicalSwitch;
 import static io.heddle.compiler.TestNetwork.port;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.Test;
  */
 class RouterLocalityTest {
   private static final int PORTS = 2;
+  private static final int LARGE = Depth.choose(100, 500);
 
   /** Router r with the switches s0…, each at its own chassis, and router q with t0 and t1. */
   private static TestNetwork cluster(int switches) {
@@ -225,8 +227,8 @@ class RouterLocalityTest {
   }
 
   @Test
-  void oneMoreSwitchCostsTheSameOnARouterOf50AndOneOf500() {
-    assertEquals(newSwitch(50), newSwitch(500));
+  void oneMoreSwitchCostsTheSameOnASmallAndALargeRouter() {
+    assertEquals(newSwitch(50), newSwitch(LARGE));
   }
 
   private static int newRouter(int switches) {
@@ -237,7 +239,7 @@ class RouterLocalityTest {
   }
 
   @Test
-  void oneMoreRouterCostsTheSameBesideARouterOf50AndOneOf500() {
-    assertEquals(newRouter(50), newRouter(500));
+  void oneMoreRouterCostsTheSameBesideASmallAndALargeRouter() {
+    assertEquals(newRouter(50), newRouter(LARGE));
   }
 }

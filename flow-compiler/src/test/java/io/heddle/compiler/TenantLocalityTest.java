@@ -1,5 +1,6 @@
 package io.heddle.compiler;
 
+import io.heddle.model.Depth;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -18,7 +19,7 @@ class TenantLocalityTest {
   /** Enough tenants to use most batches of a gateway's announcements, which one flow lists. */
   private static final int FEW = 100;
 
-  private static final int MANY = 280;
+  private static final int MANY = Depth.choose(170, 280);
 
   /** The flow of one such batch grows by one frame for every 64 tenants. */
   private static final int BYTES_PER_OTHER_TENANT = 1_500;

@@ -1,5 +1,8 @@
 package io.heddle.firewall;
 
+import io.heddle.model.Thorough;
+import org.junit.jupiter.params.ParameterizedTest;
+import io.heddle.model.Seeds;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.model.MemoryStore;
@@ -11,8 +14,16 @@ class FirewallTest {
   private static final int NETWORKS = 4;
   private static final int PACKETS = 100;
 
+  @ParameterizedTest
+  @Seeds(value = 4, quick = 2)
+  void packetsPassAsInTheModel(long seed) {
+    FirewallTrial.run(seed, PACKETS, new MemoryStore(), TestScene.Witness.NOBODY);
+  }
+
+  /** Shares vary between networks, so this test has fixed seeds. */
   @Test
-  void packetsPassAsInTheModel() {
+  @Thorough
+  void manyPacketsPassAndManyAreDropped() {
     var tally = FirewallTrial.Tally.NOTHING;
     for (long seed = 0; seed < NETWORKS; seed++) {
       tally =

@@ -1,5 +1,6 @@
 package io.heddle.firewall;
 
+import io.heddle.packets.Installation;
 import io.heddle.model.problem.Impact;
 import io.heddle.model.store.Store;
 import io.heddle.packets.TestScene;
@@ -47,7 +48,7 @@ public final class FirewallTrial {
   private FirewallTrial(long seed, Store store, TestScene.Witness witness) {
     this.seed = seed;
     this.random = new Random(seed);
-    this.scene = new TestScene(store, witness);
+    this.scene = new TestScene(store, witness, Installation.forSeed(seed));
     this.firewall = new Firewall(RandomTraffic.vms(random, HOSTS));
     this.rules = new RandomRules(random, firewall);
     this.verdicts = new Verdicts(firewall);

@@ -1,5 +1,8 @@
 package io.heddle.firewall;
 
+import io.heddle.model.Thorough;
+import org.junit.jupiter.params.ParameterizedTest;
+import io.heddle.model.Seeds;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.firewall.FirewallTrial.Tally;
@@ -10,8 +13,16 @@ import org.junit.jupiter.api.Test;
 class PlacesTest {
   private static final int NETWORKS = 12;
 
+  @ParameterizedTest
+  @Seeds(value = 4, quick = 2)
+  void verdictsDoNotDependOnPlaces(long seed) {
+    PlacesTrial.run(seed);
+  }
+
+  /** Shares vary between networks, so this test has fixed seeds. */
   @Test
-  void verdictsDoNotDependOnPlaces() {
+  @Thorough
+  void manyPacketsPassAndManyAreDropped() {
     var tally =
         LongStream.range(0, NETWORKS).mapToObj(PlacesTrial::run).reduce(Tally.NOTHING, Tally::plus);
     assertTrue(tally.delivered() > tally.packets() / 4, () -> "few packets passed: " + tally);

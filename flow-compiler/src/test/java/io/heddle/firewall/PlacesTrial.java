@@ -1,5 +1,6 @@
 package io.heddle.firewall;
 
+import io.heddle.packets.Installation;
 import io.heddle.firewall.FirewallTrial.Tally;
 import io.heddle.model.MemoryStore;
 import io.heddle.packets.TestScene;
@@ -40,8 +41,8 @@ public final class PlacesTrial {
 
   /** One of the two networks, and the commands that it has executed. */
   private record Scene(TestScene scene, List<String> commands) {
-    Scene(List<String> commands) {
-      this(new TestScene(new MemoryStore(), TestScene.Witness.NOBODY), new ArrayList<>());
+    Scene(long seed, List<String> commands) {
+      this(new TestScene(new MemoryStore(), TestScene.Witness.NOBODY, Installation.forSeed(seed)), new ArrayList<>());
       commands.forEach(this::perform);
     }
 
@@ -89,8 +90,8 @@ public final class PlacesTrial {
     this.rules = new PortRules(random, network);
     this.conversations =
         IntStream.range(0, CONVERSATIONS).mapToObj(i -> conversation(4_000 + i)).toList();
-    this.together = new Scene(network.commands(true));
-    this.apart = new Scene(network.commands(false));
+    this.together = new Scene(seed, network.commands(true));
+    this.apart = new Scene(seed, network.commands(false));
   }
 
   private Conversation conversation(int clientPort) {

@@ -189,13 +189,13 @@ class GatewayRepliesTest {
     var destinations = new ArrayList<>(EXTERNAL);
     destinations.addAll(List.of(FLOATING_IP, FLOATING_IP, OUTSIDE.ip(), OUTSIDE.ip()));
     OTHERS.forEach(host -> destinations.addAll(List.of(host.ip(), host.ip())));
-    for (int i = 0; i < CONNECTIONS; i++) {
+    for (int i = 0; i < CONNECTIONS || replies <= CONNECTIONS / 4; i++) {
+      assertTrue(i < 10 * CONNECTIONS, () -> "few packets arrived: " + history);
       var from = any(hosts);
       var to = any(destinations);
       if (!to.equals(from.ip())) {
         connect(from, to, any(List.of("tcp", "udp", "icmp")), 2000 + i);
       }
     }
-    assertTrue(replies > CONNECTIONS / 4, () -> "few packets arrived: " + history);
   }
 }

@@ -1,5 +1,6 @@
 package io.heddle.gateway;
 
+import io.heddle.packets.Installation;
 import io.heddle.model.store.Store;
 import io.heddle.packets.TestScene;
 import java.util.ArrayList;
@@ -60,7 +61,7 @@ public final class GatewayTrial {
   private GatewayTrial(long seed, Store store, TestScene.Witness witness) {
     this.seed = seed;
     this.random = new Random(seed);
-    this.scene = new TestScene(store, witness);
+    this.scene = new TestScene(store, witness, Installation.forSeed(seed));
     this.network = new RandomGateways(random, this::perform);
   }
 

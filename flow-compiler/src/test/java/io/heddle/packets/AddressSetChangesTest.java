@@ -1,5 +1,7 @@
 package io.heddle.packets;
 
+import io.heddle.model.Seeds;
+import io.heddle.model.Depth;
 import static java.util.stream.Collectors.toSet;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -19,7 +21,6 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** After any changes to address sets, the flows and problems are those of a new compilation. */
 class AddressSetChangesTest {
@@ -75,15 +76,15 @@ class AddressSetChangesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {1, 2})
-  void incrementalEqualsFromScratch(int seed) {
+  @Seeds(2)
+  void incrementalEqualsFromScratch(long seed) {
     world.observe(Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build()));
     for (int i = 0; i < MATCHES.size(); i++) {
       var rule = Acl.newBuilder().addSwitches("s0").setDirection("to-lport").setAction("drop");
       world.commit(Edit.put(rule.setPriority(i).setMatch(MATCHES.get(i)).build()));
     }
     var random = new Random(seed);
-    for (int step = 0; step < 80; step++) {
+    for (int step = 0; step < Depth.choose(20, 80); step++) {
       world.commit(change(random.nextBoolean() ? "x" : "y", random));
       var fresh = Network.of(Features.ALL, world.snapshot());
       assertEquals(flows(fresh), flows(world.network()), "step " + step);

@@ -20,7 +20,7 @@ public final class FileChoice {
   private static final Path CONFIRMED = Path.of("../it/src/test/resources/oracle/played.sha256");
 
   /** A quick run has slow checks for one of so many unchanged files. */
-  private static final int QUICK_SAMPLE = 8;
+  private static final int QUICK_SAMPLE = 16;
 
   private FileChoice() {}
 

@@ -28,6 +28,18 @@ public record Installation(int formatVersion, boolean lenient, Predicate<String>
     return new Installation(formatVersion, /* lenient= */ false, host -> false);
   }
 
+  /**
+   * Returns the installation for a random test. Half of all seeds get a new one, and the others an
+   * upgraded one or the last format without strict filters.
+   */
+  public static Installation forSeed(long seed) {
+    return switch (Math.floorMod(seed, 4)) {
+      case 1 -> UPGRADED;
+      case 3 -> ofFormat(FormatVersion.STRICT_FILTERS - 1);
+      default -> NEW;
+    };
+  }
+
   public Installation withSharedPorts(Predicate<String> hosts) {
     return new Installation(formatVersion, lenient, hosts);
   }

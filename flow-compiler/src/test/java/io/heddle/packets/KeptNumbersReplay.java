@@ -1,5 +1,6 @@
 package io.heddle.packets;
 
+import java.nio.file.Path;
 import io.heddle.model.migration.KeptZones;
 import io.heddle.model.schema.Row;
 import io.heddle.packets.Script.Entry;
@@ -22,8 +23,16 @@ final class KeptNumbersReplay extends Replay {
    */
   private static final Map<String, List<Integer>> KNOWN = Map.of("nat-errors.packets", List.of(52));
 
+  /** Files with other results in two zones, which have not been compared with OVN. */
+  private static final String UNCONFIRMED =
+      "balancer-distributed.,balancer-outside-rerouted.,balancer-paths.,nat-matches-stateless.";
+
   KeptNumbersReplay(Script script) {
     super(script, Installation.NEW.withSharedPorts(host -> false));
+  }
+
+  static boolean fits(Path file) {
+    return !Script.isNamed(file, UNCONFIRMED);
   }
 
   @Override

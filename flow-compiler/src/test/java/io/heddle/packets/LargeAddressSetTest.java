@@ -1,5 +1,6 @@
 package io.heddle.packets;
 
+import io.heddle.model.Depth;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /** Rules over ten thousand prefixes. */
 class LargeAddressSetTest {
-  private static final int MEMBERS = 10_000;
+  private static final int MEMBERS = Depth.choose(1_000, 10_000);
   private static final int PACKETS = 100;
 
   /** Remembers the changes of the last step. */

@@ -1,5 +1,6 @@
 package io.heddle.packets;
 
+import io.heddle.model.Depth;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -11,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class LargeProviderSwitchTest {
   private static final int VMS = 300;
 
-  private final TestScene scene = new TestScene(new MemoryStore(), new Checks(new Liveness()));
+  private final TestScene scene = new TestScene(new MemoryStore(), Depth.choose(TestScene.Witness.NOBODY, new Checks(new Liveness())));
 
   private List<String> ask(String address) {
     return scene.perform(

@@ -1,5 +1,6 @@
 package io.heddle.packets;
 
+import io.heddle.model.Depth;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -13,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /** Hundreds of Qos rules with the same priority, which can match the same packets. */
 class ManyQosRulesTest {
-  private static final int RULES = 300;
+  private static final int RULES = Depth.choose(120, 300);
 
   /** More than a new rule needs, but fewer than there are rules. */
   private static final int QUERIES = 100;
@@ -50,7 +51,8 @@ class ManyQosRulesTest {
     assertTrue(queries.last < QUERIES, "a new rule runs " + queries.last + " queries");
     assertEquals(List.of(), scene.perform("problems"));
     scene.perform(RULE + "match=ip4.src==10.1.0.7 action.dscp=2");
-    scene.perform(RULE + "match=ip4.src==10.1.2.99 action.dscp=2");
+    int last = RULES - 1;
+    scene.perform(RULE + "match=ip4.src==10.1.%d.%d action.dscp=2".formatted(last / 100, last % 100));
     assertEquals(
         2, scene.perform("problems").size(), "equal matches are found among any number of rules");
   }

@@ -1,5 +1,6 @@
 package io.heddle.packets;
 
+import io.heddle.model.Thorough;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -86,6 +87,7 @@ class NewFlagsTest {
   }
 
   @Test
+  @Thorough
   void allFreeFlagsCanBeDeclared(@TempDir Path folder) throws Exception {
     var added =
         IntStream.range(Flag.values().length, FLAGS)

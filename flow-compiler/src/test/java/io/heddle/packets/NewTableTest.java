@@ -1,5 +1,6 @@
 package io.heddle.packets;
 
+import io.heddle.model.Thorough;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
@@ -41,6 +42,7 @@ class NewTableTest {
   }
 
   @Test
+  @Thorough
   void aNewTableChangesNoOtherFlow(@TempDir Path folder) throws Exception {
     try (var changed = new ChangedSource(LookupTables.class, PLACE, ADDED, folder)) {
       var tables = (List<?>) changed.load(Table.class).getMethod("all").invoke(null);

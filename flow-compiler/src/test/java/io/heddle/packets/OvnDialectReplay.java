@@ -1,5 +1,6 @@
 package io.heddle.packets;
 
+import java.nio.file.Path;
 import io.heddle.packets.Script.Entry;
 import java.util.HashMap;
 import java.util.List;
@@ -13,10 +14,25 @@ final class OvnDialectReplay extends Replay {
       Pattern.compile(
           "row LogicalRouterPort name=(\\S+) .*|set LogicalRouterPort (\\S+) .*options\\..*");
 
+  /** Files about properties of tunnels that the dialect replaces: type, MTU, BFD, direct routing. */
+  private static final String ABOUT_TUNNELS =
+      "acl-routers-vxlan.,direct.,disabled.,encapsulation-direct.,encapsulation-ipv6.,"
+          + "gateway-failover.,gateway-quarrels.,gateway-returning.,gateway-separated.,isolation.,"
+          + "mixed.,mtu.,multicast.,switch-links-vxlan.";
+
+  /** Files with other results in the dialect, which have not been compared with OVN. */
+  private static final String UNCONFIRMED =
+      "balancer-outside-sources.,balancer-outside.,functions-networks.,multicast-gateways.,"
+          + "nat-bridged-hairpin.,nat-former-gateway.,nat-outlying.,switch-links.,vlan-ports.";
+
   private final Map<String, Integer> keys = new HashMap<>();
 
   OvnDialectReplay(Script script) {
     super(script, Installation.NEW);
+  }
+
+  static boolean fits(Path file) {
+    return !Script.isNamed(file, ABOUT_TUNNELS) && !Script.isNamed(file, UNCONFIRMED);
   }
 
   @Override

@@ -1,5 +1,7 @@
 package io.heddle.packets;
 
+import io.heddle.model.Rotation;
+import io.heddle.model.Depth;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -14,7 +16,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Hosts that find the routers of a provider network in the physical network deliver the same
@@ -172,15 +174,18 @@ class ProviderRoutersTest {
     assertEquals(known, delivered(packet));
   }
 
-  @ParameterizedTest
-  @ValueSource(
-      strings = {
+  static List<String> reasonsToKnowAllRouters() {
+    var all = List.of(
         "port u on pub at hv1 addresses unknown",
         "set LogicalSwitchPort ln addresses=0c:00:00:00:00:01",
         "row NbGlobal options.always_tunnel=true",
         "set LogicalSwitchPort to-x2 options.router-port=x2 options.arp_proxy=198.51.100.0/24",
-        "row Acl switches=pub direction=to-lport priority=1 action=drop \"match=outport == @g && tcp\""
-      })
+        "row Acl switches=pub direction=to-lport priority=1 action=drop \"match=outport == @g && tcp\"");
+    return Rotation.share("ProviderRoutersTest", all, Depth.choose(all.size(), 1));
+  }
+
+  @ParameterizedTest
+  @MethodSource("reasonsToKnowAllRouters")
   void someHostsNeedToKnowAllRouters(String command) {
     scene.perform(command);
     var known = delivered();

@@ -1,5 +1,6 @@
 package io.heddle.packets;
 
+import io.heddle.model.Depth;
 import io.heddle.model.schema.FormatVersion;
 import java.util.List;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -26,13 +27,17 @@ class RemoteChassisTest {
 
   private static void play(Path file) throws IOException {
     var script = Script.read(file);
-    var actual = script.play(new TestScene(new MemoryStore(), new Checks(new Liveness())));
+    var actual = script.play(new TestScene(new MemoryStore(), checks()));
     if (Boolean.getBoolean("packets.rewrite")) {
       actual.write();
       return;
     }
     assertEquals(script.text(), actual.text());
     var old = Installation.ofFormat(FormatVersion.REMOTE_CHASSIS);
-    assertEquals(List.of(), new Replay(script, old, new Checks(new Liveness())).play());
+    assertEquals(List.of(), new Replay(script, old, checks()).play());
+  }
+
+  private static TestScene.Witness checks() {
+    return Depth.isQuick() ? TestScene.Witness.NOBODY : new Checks(new Liveness());
   }
 }

@@ -30,6 +30,9 @@ class Replay {
       if (entry.asks()) {
         if (compares(entry)) {
           ask(entry);
+        } else {
+          // Hosts forget learned flows and connections when they get the changes so far.
+          scene.settle();
         }
       } else if (!entry.command().isEmpty()) {
         change(entry);

@@ -266,7 +266,7 @@ public final class TestScene {
   }
 
   /** Completes all effects of the changes so far. */
-  private void settle() {
+  void settle() {
     learned = learned.in(fabric());
     witness.settled(this);
   }

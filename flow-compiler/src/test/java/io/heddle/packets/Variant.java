@@ -18,36 +18,36 @@ public enum Variant {
   NEW(1, 1, ""),
 
   /** The format version that {@link OldFormats} has for the file, and per-host tunnel ports. */
-  OLD_FORMAT(24, 1, ""),
+  OLD_FORMAT(48, 1, ""),
 
   /** The format version during a rolling upgrade to this build. */
-  PREVIOUS_FORMAT(96, 16, ""),
+  PREVIOUS_FORMAT(144, 16, ""),
 
   /** The newest format version without strict filters and shared tunnel ports. */
-  UPGRADED(96, 16, ""),
+  UPGRADED(144, 16, ""),
 
   /** All hosts have a tunnel port for each other host. */
-  PER_HOST_PORTS(96, 32, Variant.TUNNELS),
+  PER_HOST_PORTS(144, 32, Variant.TUNNELS),
 
   /** Only some hosts have a shared tunnel port. */
-  MIXED_PORTS(96, 32, Variant.TUNNELS),
+  MIXED_PORTS(144, 32, Variant.TUNNELS),
 
   /** Small networks take the code paths of large ones. */
-  LOWERED_THRESHOLDS(24, 4, ""),
+  LOWERED_THRESHOLDS(48, 4, ""),
 
   /** Observation samples all connections and drops. */
-  OBSERVED(64, 32, "observation,drop-samples,evpn.,explanations-causes,ovn-dialect"),
+  OBSERVED(96, 32, "observation,drop-samples,evpn.,explanations-causes,ovn-dialect"),
 
   /** All tunnels use OVN's dialect. */
-  OVN_DIALECT(96, 32, "nat.,gateway-routers."),
+  OVN_DIALECT(144, 32, "nat.,gateway-routers."),
 
   /** Hosts have kept the tunnel ports and conntrack zones of OVN. */
   KEPT_NUMBERS(
-      96,
+      144,
       32,
       "nat.,nat-errors,nat-floating.,nat-floating-services,nat-forced,nat-gateway-replies,"
           + "nat-gateway-routers,balancer-outside.,balancer-routers.,balancer-routers-options,"
-          + "mirrors.,gateway-failover,ovn-dialect");
+          + "mirrors.,gateway-failover,ovn-dialect,ipsec");
 
   private static final String TUNNELS =
       "encapsulation,evpn.,gateway-failover.,ipsec,mirrors.,mixed,mtu.,ovn-dialect.";
@@ -80,6 +80,8 @@ public enum Variant {
       case OLD_FORMAT -> old <= FormatVersion.VERSION;
       case PREVIOUS_FORMAT -> old < FormatVersion.VERSION;
       case UPGRADED -> old < FormatVersion.STRICT_FILTERS;
+      case OVN_DIALECT -> OvnDialectReplay.fits(file);
+      case KEPT_NUMBERS -> KeptNumbersReplay.fits(file);
       default -> true;
     };
   }

@@ -1,5 +1,6 @@
 package io.heddle.analysis.reach;
 
+import io.heddle.packets.Installation;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -47,12 +48,13 @@ final class AccessTrial {
       "((tcp.src==4000&&tcp.dst==80)||(udp.src==4000&&udp.dst==53)||(%s&&%s.code==0))";
 
   final AccessPlan plan;
-  final TestScene scene = new TestScene(new MemoryStore(), TestScene.Witness.NOBODY);
+  final TestScene scene;
   final AccessModel model = UntimedAnalysis.model();
   final Multiset<Verdict> verdicts = HashMultiset.create();
 
   AccessTrial(long seed) {
     plan = new AccessPlan(seed);
+    scene = new TestScene(new MemoryStore(), TestScene.Witness.NOBODY, Installation.forSeed(seed));
     plan.commands.forEach(scene::perform);
   }
 

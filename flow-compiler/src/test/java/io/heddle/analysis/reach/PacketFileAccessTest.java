@@ -1,5 +1,13 @@
 package io.heddle.analysis.reach;
 
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
+import java.nio.file.Path;
+import io.heddle.packets.FileChoice;
+import io.heddle.packets.OldFormats;
+import io.heddle.model.Thorough;
+import io.heddle.packets.Installation;
+import io.heddle.model.Depth;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -31,7 +39,6 @@ import java.util.List;
 import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
@@ -43,38 +50,75 @@ import org.junit.jupiter.api.Test;
 @Order(1)
 class PacketFileAccessTest {
 
-  private static final String FILES = System.getProperty("packets.files", "");
-
   /** The headers of a packet without VLAN tags and fragments, in the words of the data files. */
   private static final Pattern HEADERS =
       Pattern.compile(
           "eth \\S+ > (\\p{XDigit}{2}):\\S+ (ip6?) (\\S+) > (\\S+)(?: (?:ttl|hops) \\d+)? (?:(tcp|udp|sctp) (\\d+) > (\\d+)|icmp echo).*");
 
+  /** A guard can be undecided, for example where a hash chooses a back end. */
+  private static final double DECIDED_SHARE = 0.5;
+
+  /** Shares vary between files, so a quick run always has this one. */
+  private static final Path DECIDED_FILE = Script.FOLDER.resolve("acl-groups.packets");
+
+  private final List<String> faults = new ArrayList<>();
+
   @Test
   void noGuardHoldsAgainstAPacketThatArrives() throws IOException {
-    var faults = new ArrayList<String>();
-    int checked = 0;
-    for (var file : Script.all(Script.FOLDER)) {
-      var name = file.getFileName().toString();
-      if (Stream.of(FILES.split(",", -1)).anyMatch(name::startsWith)) {
-        var witness = new Contradictions(name, faults);
-        var scene = new TestScene(new MemoryStore(), witness);
-        var script = Script.read(file);
-        script.entries().stream()
-            .filter(entry -> !entry.asks() || entry.command().startsWith("send"))
-            .forEach(entry -> script.play(entry, scene));
-        checked += witness.checked;
+    var files = FileChoice.forSlowChecks("PacketFileAccessTest", FileChoice.selected());
+    var verdicts = HashMultiset.<Verdict>create();
+    for (var file : files) {
+      verdicts.addAll(play(file, Installation.NEW));
+    }
+    assertEquals("", String.join("\n", faults));
+    if (!Depth.isQuick() && !FileChoice.isExplicit()) {
+      assertDecided(verdicts);
+    }
+  }
+
+  /** Without strict filters, the analysis has other rules. */
+  @Test
+  @Thorough
+  void theSameHoldsInOldFormats() throws IOException {
+    var formats = new OldFormats(Script.FOLDER);
+    for (var file : FileChoice.selected()) {
+      var old = formats.installation(file);
+      if (old.isPresent()) {
+        play(file, old.get());
       }
     }
     assertEquals("", String.join("\n", faults));
-    assertTrue(checked > 0, "no packet arrived");
+  }
+
+  @Test
+  void theGuardsOfASimpleFileAreDecided() throws IOException {
+    assertDecided(play(DECIDED_FILE, Installation.NEW));
+  }
+
+  /** Otherwise an analysis that decides nothing would pass. */
+  private static void assertDecided(Multiset<Verdict> verdicts) {
+    System.out.println(verdicts);
+    assertTrue(
+        verdicts.count(Verdict.BROKEN) > DECIDED_SHARE * verdicts.size(), verdicts::toString);
+  }
+
+  /** Returns the verdicts of the guards. */
+  private Multiset<Verdict> play(Path file, Installation installation) throws IOException {
+    var place = Script.name(file) + " at format " + installation.formatVersion();
+    var witness = new Contradictions(place, faults);
+    var scene = new TestScene(new MemoryStore(), witness, installation);
+    var script = Script.read(file);
+    script.entries().stream()
+        .filter(entry -> !entry.asks() || entry.sends())
+        .forEach(entry -> script.play(entry, scene));
+    return witness.verdicts;
   }
 
   private static final class Contradictions implements TestScene.Witness {
     private final AccessModel model = UntimedAnalysis.model();
     private final String file;
     private final List<String> faults;
-    private int checked;
+    private final Multiset<Verdict> verdicts = HashMultiset.create();
 
     Contradictions(String file, List<String> faults) {
       this.file = file;
@@ -94,9 +138,9 @@ class PacketFileAccessTest {
       for (var arrival : first.arrivals()) {
         var receiver = arrival.to().logicalPort();
         if (!receiver.equals(sender) && isFor(receiver, arrival.packet(), packet, scene)) {
-          checked++;
-          var guard = guard(sender, receiver, sent);
-          if (verdict(guard, scene) == Verdict.HOLDS) {
+          var verdict = verdict(guard(sender, receiver, sent), scene);
+          verdicts.add(verdict);
+          if (verdict == Verdict.HOLDS) {
             faults.add(file + ": " + sender + " reaches " + receiver + " with " + packet);
           }
         }

@@ -1,5 +1,7 @@
 package io.heddle.analysis.reach;
 
+import io.heddle.model.Thorough;
+import io.heddle.model.Depth;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -25,7 +27,7 @@ class RandomAccessTest {
     var all = Tried.all(trial.plan, trial.scene, true);
     trial.checkBounds(all);
     trial.checkGuards(guards, all);
-    for (int i = 0; i < 2; i++) {
+    for (int i = 0; i < Depth.choose(1, 2); i++) {
       trial.checkChange();
     }
     var fresh = UntimedAnalysis.model();
@@ -40,6 +42,7 @@ class RandomAccessTest {
 
   /** Otherwise an analysis that decides nothing would pass. */
   @Test
+  @Thorough
   void mostGuardsAreDecided() {
     var verdicts = HashMultiset.<Verdict>create();
     for (long seed = 101; seed <= 104; seed++) {

@@ -1,5 +1,8 @@
 package io.heddle.analysis.reach;
 
+import io.heddle.model.Thorough;
+import org.junit.jupiter.params.ParameterizedTest;
+import io.heddle.model.Seeds;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
@@ -9,8 +12,16 @@ class ReachTest {
   private static final int NETWORKS = 50;
   private static final int PACKETS = 40;
 
+  @ParameterizedTest
+  @Seeds(value = 8, quick = 8)
+  void packetsArriveAsInTheModel(long seed) {
+    ReachTrial.run(seed, PACKETS);
+  }
+
+  /** Shares vary between networks, so this test has fixed seeds. */
   @Test
-  void packetsArriveAsInTheModel() {
+  @Thorough
+  void manyPacketsAreDeliveredAndRouted() {
     var tally = ReachTrial.Tally.NOTHING;
     for (long seed = 0; seed < NETWORKS; seed++) {
       tally = tally.plus(ReachTrial.run(seed, PACKETS));

@@ -1,5 +1,6 @@
 package io.heddle.analysis.reach;
 
+import io.heddle.packets.Installation;
 import io.heddle.analysis.reach.NetworkPlan.Vm;
 import io.heddle.analysis.trace.LearnedState;
 import io.heddle.analysis.trace.Trace;
@@ -37,7 +38,7 @@ public final class ReachTrial {
   private ReachTrial(long seed, NetworkPlan plan) {
     this.seed = seed;
     this.plan = plan;
-    this.fabric = fabric(plan.lines());
+    this.fabric = fabric(Installation.forSeed(seed), plan.lines());
   }
 
   /**
@@ -78,10 +79,11 @@ public final class ReachTrial {
     return tally;
   }
 
-  private static TracedNetwork fabric(List<String> lines) {
-    var snapshot = Snapshot.empty();
+  private static TracedNetwork fabric(Installation installation, List<String> lines) {
+    var first = Edit.observation(installation.firstCommit());
+    var snapshot = StateMachine.apply(Snapshot.empty(), first).snapshot();
     for (var line : lines) {
-      for (var operations : Edits.read(snapshot, line)) {
+      for (var operations : Edits.read(snapshot, installation, line)) {
         var applied = StateMachine.apply(snapshot, Edit.observation(operations));
         if (applied.outcome() instanceof Outcome.Refused refused) {
           throw new IllegalArgumentException(line + ": " + refused);

@@ -1,5 +1,6 @@
 package io.heddle.feature.bfd;
 
+import io.heddle.model.Seeds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -262,10 +263,12 @@ class BfdSessionTest {
    * After packets were lost, delayed and reordered, two ends come up and stay up. When one of them
    * falls silent, the other detects it.
    */
-  @Test
-  void bothEndsAgreeAfterRandomFaults() {
-    for (int seed = 1; seed <= 300; seed++) {
-      new Trial(new SplittableRandom(seed)).run("seed " + seed);
+  @ParameterizedTest
+  @Seeds(value = 6, seconds = 1)
+  void bothEndsAgreeAfterRandomFaults(long seed) {
+    var random = new SplittableRandom(seed);
+    for (int round = 0; round < 50; round++) {
+      new Trial(random.split()).run("round " + round);
     }
   }
 

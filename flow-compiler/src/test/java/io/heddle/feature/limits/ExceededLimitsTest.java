@@ -1,5 +1,6 @@
 package io.heddle.feature.limits;
 
+import io.heddle.model.Depth;
 import static io.heddle.compiler.TestNetwork.bind;
 import static io.heddle.compiler.TestNetwork.port;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -44,6 +45,9 @@ class ExceededLimitsTest {
 
   /** The hosts besides hv0 that deliver the frames which they receive. */
   private static final int RECEIVERS = 2;
+
+  /** A quick run has just enough hosts for several batches of copies. */
+  private static final int MANY_HOSTS = Depth.choose(2 * Floods.TUNNEL_BATCH + 1, 1_000);
 
   /** By snapshot: a large network takes long to prepare. */
   private final IdentityHashMap<Snapshot, TracedNetwork> fabrics = new IdentityHashMap<>();
@@ -127,9 +131,10 @@ class ExceededLimitsTest {
   /** Whether a port wants the frame or not costs no further look-up. */
   @Test
   void aFloodCostsTheSameToPortsWithPortSecurity() {
-    var world = world(LargeNetworks.crowd(1, Floods.PORTS));
+    int ports = Depth.choose(100, Floods.PORTS);
+    var world = world(LargeNetworks.crowd(1, ports));
     var secured = new ArrayList<Operation>();
-    for (int p = 1; p < Floods.PORTS; p++) {
+    for (int p = 1; p < ports; p++) {
       var security = LogicalSwitchPort.newBuilder().addPortSecurity(TestNetwork.address(p)).build();
       var port = world.uuid(LogicalSwitchPort.class, "p" + p);
       secured.add(Edit.update(port, security, "port_security"));
@@ -137,17 +142,18 @@ class ExceededLimitsTest {
     world.commit(secured.toArray(Operation[]::new));
     var unknown = Packet.parse("eth 0a:77 > 0a:88 ip 10.0.0.1 > 10.0.0.2 udp 1 > 2");
     assertEquals(List.of(), send(world, 1, unknown).deliveries());
-    assertEquals(Floods.PORTS - 1, send(world, 1, BROADCAST).deliveries().size());
+    assertEquals(ports - 1, send(world, 1, BROADCAST).deliveries().size());
     for (var packet : List.of(unknown, BROADCAST)) {
       int cost = send(world, 1, packet).hops().get(0).effort().lookUps();
-      assertTrue(cost <= Floods.PORTS + Floods.SWITCH_LOOKUPS, "costs " + cost);
+      assertTrue(cost <= ports + Floods.SWITCH_LOOKUPS, "costs " + cost);
     }
   }
 
   /** Each port costs more look-ups, so the copies are made in batches. */
   @Test
-  void aFloodThroughRulesReachesAllPortsOfAThousandHosts() {
-    var world = world(LargeNetworks.crowd(1_000, Floods.PORTS));
+  void aFloodThroughRulesReachesAllPortsOfManyHosts() {
+    int ports = Depth.choose(2 * Floods.FILTER_BATCH + 1, Floods.PORTS);
+    var world = world(LargeNetworks.crowd(MANY_HOSTS, ports));
     world.observe(Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build()));
     world.commit(
         Edit.put(
@@ -159,7 +165,7 @@ class ExceededLimitsTest {
                 .setAction("allow-related")
                 .build()));
     var trace = send(world, 1, BROADCAST);
-    assertReached(Floods.PORTS - 1, 999, trace);
+    assertReached(ports - 1, MANY_HOSTS - 1, trace);
     assertEquals(List.of(), problems(world));
 
     world.observe(port("known", "s", "0a:00:00:00:00:09 10.0.0.9"), bind("known", "hv7", 2));
@@ -168,7 +174,7 @@ class ExceededLimitsTest {
     assertEquals(1, answered.hops().size(), "the request for a known address stays on its host");
     assertEquals(List.of(1), answered.deliveries().stream().map(Trace.Delivery::ofport).toList());
     var unknown = send(world, 1, Packet.parse(request.formatted("10.0.0.8")));
-    assertReached(Floods.PORTS - 1, 999, unknown);
+    assertReached(ports - 1, MANY_HOSTS - 1, unknown);
   }
 
   @Test
@@ -201,8 +207,9 @@ class ExceededLimitsTest {
             "has ports on 1025 chassis; flooded frames reach only the first 1024, by"
                 + " chassis_key; split the switch"),
         problem);
-
-    assertReached(0, Floods.CHASSIS - 1, send(world, 1, BROADCAST));
+    if (!Depth.isQuick()) {
+      assertReached(0, Floods.CHASSIS - 1, send(world, 1, BROADCAST));
+    }
   }
 
   @Test
@@ -225,13 +232,14 @@ class ExceededLimitsTest {
 
   @Test
   void routersDoNotAddToTheCostOfAFlood() {
-    var rows = LargeNetworks.crowd(2, 500);
+    int ports = Depth.choose(50, 500);
+    var rows = LargeNetworks.crowd(2, ports);
     var without = send(world(rows), 1, BROADCAST).hops().get(0).effort();
-    rows.addAll(LargeNetworks.routersIn("s", 300));
+    rows.addAll(LargeNetworks.routersIn("s", Depth.choose(70, 300)));
     var world = world(rows);
     assertEquals(List.of(), problems(world));
     var trace = send(world, 1, BROADCAST);
-    assertEquals(500, trace.deliveries().size());
+    assertEquals(ports, trace.deliveries().size());
     assertEquals(without, trace.hops().get(0).effort());
   }
 
@@ -297,7 +305,8 @@ class ExceededLimitsTest {
                 .setIp("10.2.0.99")
                 .setMac("0a:00:00:00:00:99")
                 .build()));
-    for (int c = 1; c < Floods.CHASSIS; c++) {
+    int hosts = Depth.choose(MANY_HOSTS, Floods.CHASSIS);
+    for (int c = 1; c < hosts; c++) {
       rows.addAll(TestNetwork.chassis("hv" + c, c, "geneve"));
       rows.add(port("u" + c, "last", "unknown"));
       rows.add(bind("u" + c, "hv" + c, 1));
@@ -305,7 +314,7 @@ class ExceededLimitsTest {
     var world = world(rows);
     assertEquals(List.of(), problems(world));
     var trace = send(world, 1, Packet.parse(TO_B.replace("10.2.0.10", "10.2.0.99")));
-    assertReached(1, Floods.CHASSIS - 1, trace);
+    assertReached(1, hosts - 1, trace);
     int cost = trace.hops().get(0).effort().lookUps();
     int most = Floods.lookUps(RouterPaths.STEPS) - Floods.PORTS;
     assertTrue(cost <= most, "costs " + cost + ", not up to " + most);

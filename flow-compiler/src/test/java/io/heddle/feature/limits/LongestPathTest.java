@@ -1,5 +1,7 @@
 package io.heddle.feature.limits;
 
+import org.junit.jupiter.params.ParameterizedTest;
+import io.heddle.model.Seeds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -116,23 +118,24 @@ class LongestPathTest {
     return further + (from.isSwitch() ? 0 : 1);
   }
 
-  @Test
-  void neverUnderestimatesAndIsExactInTrees() {
-    for (int seed = 0; seed < 2_000; seed++) {
-      var random = new Random(seed);
+  @ParameterizedTest
+  @Seeds(value = 10, seconds = 1)
+  void neverUnderestimatesAndIsExactInTrees(long seed) {
+    var random = new Random(seed);
+    for (int round = 0; round < 200; round++) {
       graph.clear();
       graph.put(FIRST, new HashSet<>());
       int routers = 2 + random.nextInt(5);
       for (int r = 1; r < routers; r++) {
         join(random, router(r), random.nextInt(r), r);
       }
-      assertEquals(exact(), longest(), "tree " + seed);
+      assertEquals(exact(), longest(), "tree " + round);
       for (int more = random.nextInt(4); more > 0; more--) {
         join(random, router(random.nextInt(routers)), random.nextInt(routers), 10 + more);
       }
       int exact = exact();
-      assertTrue(longest() >= exact, "seed " + seed + ": " + longest() + " < " + exact);
-      assertTrue(longest() <= routers, "seed " + seed + ": more than there are");
+      assertTrue(longest() >= exact, "round " + round + ": " + longest() + " < " + exact);
+      assertTrue(longest() <= routers, "round " + round + ": more than there are");
     }
   }
 

@@ -222,6 +222,8 @@ class ProviderMulticastTest {
         .forEach(scene::perform);
     var stream = "send v eth 0c:01 > " + GROUP.formatted("192.0.2.200") + "udp 5000 > 5000";
     assertTrue(scene.perform(stream).get(0).startsWith("hv1 ln:"));
+    var report = "send v eth 0c:01 > " + GROUP.formatted("192.0.2.200") + JOIN;
+    assertTrue(scene.perform(report).get(0).startsWith("hv1 ln:"), "without a known querier");
     var mdns = "send v eth 0c:01 > 33:33:00:00:00:fb ip6 fd00::1 > ff02::fb udp 5353 > 5353";
     assertTrue(scene.perform(mdns).stream().anyMatch(line -> line.startsWith("hv1 w:")));
   }
@@ -272,7 +274,8 @@ class ProviderMulticastTest {
             "row LogicalSwitch name=s1 other_config.mcast_snoop=true other_config.mcast_querier=true"
                 + " other_config.mcast_eth_src=00:00:5e:00:53:f1 other_config.mcast_ip4_src=192.0.2.1",
             "port ln on s1 at hv1 addresses unknown",
-            "set LogicalSwitchPort ln type=localnet options.network_name=phys")
+            "set LogicalSwitchPort ln type=localnet options.network_name=phys"
+                + " options.mcast_flood_reports=true")
         .forEach(scene::perform);
     for (int i = 0; i < VMS; i++) {
       scene.perform("port v%d on s1 at hv1 addresses \"%s %s\"".formatted(i, mac(i), ip(i)));

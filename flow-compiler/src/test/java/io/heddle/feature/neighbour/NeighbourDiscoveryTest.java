@@ -1,5 +1,6 @@
 package io.heddle.feature.neighbour;
 
+import io.heddle.model.Depth;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -314,7 +315,7 @@ class NeighbourDiscoveryTest {
   @Test
   void repeatedRepliesCauseNoCommits() throws Exception {
     long before = store.snapshot().revision();
-    for (int i = 0; i < 50_000; i++) {
+    for (int i = 0; i < Depth.choose(5_000, 50_000); i++) {
       answer("10.0.0." + (1 + i % 250), "0c:99");
     }
     want("10.0.0.99");

@@ -1,5 +1,6 @@
 package io.heddle.feature.security;
 
+import io.heddle.model.Depth;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.Test;
  * of the rules, which considers each element by itself.
  */
 class RandomSecurityTest {
-  private static final int ROUNDS = 80;
+  private static final int ROUNDS = Depth.choose(20, 80);
   private static final int FRAMES = 25;
 
   private static final String OTHER = "0a:00:00:00:00:02";
@@ -140,7 +141,8 @@ class RandomSecurityTest {
         }
       }
     }
-    assertTrue(accepted > 300 && refused > 300, accepted + " accepted, " + refused + " refused");
+    int few = ROUNDS * FRAMES * 3 / 20;
+    assertTrue(accepted > few && refused > few, accepted + " accepted, " + refused + " refused");
   }
 
   private void check(

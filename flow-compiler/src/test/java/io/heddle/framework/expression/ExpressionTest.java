@@ -1,5 +1,6 @@
 package io.heddle.framework.expression;
 
+import io.heddle.model.Depth;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
@@ -201,7 +202,7 @@ class ExpressionTest {
 
   @Test
   void longTextsTakeOneMatchPerAddress() throws BadExpression {
-    int count = 65_000;
+    int count = Depth.choose(10_000, 65_000);
     // Odd ones, so that no two of them are one prefix.
     var addresses =
         bits(count)

@@ -1,5 +1,6 @@
 package io.heddle.framework.expression;
 
+import io.heddle.model.Depth;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -20,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** For every packet, the matches agree with the expression. */
 class NormalFormTest {
-  private static final int EXPRESSIONS = 500;
+  private static final int EXPRESSIONS = Depth.choose(100, 500);
   private static final int PACKETS = 40;
 
   private static final List<String> ADDRESSES =
@@ -150,7 +151,7 @@ class NormalFormTest {
     var text = new RandomText(new Random(4));
     var scraps =
         List.of("(", ")", "!", "&&", "||", "{", "}", "..", "\"", "/", "$", "@", "\\", "é", "0x");
-    for (int i = 0; i < 5_000; i++) {
+    for (int i = 0; i < Depth.choose(1_000, 5_000); i++) {
       var mangled = new StringBuilder(text.expression(2));
       for (int j = text.random().nextInt(4); j >= 0; j--) {
         int at = text.random().nextInt(mangled.length());

@@ -1,5 +1,6 @@
 package io.heddle.framework.flow;
 
+import io.heddle.model.Thorough;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -63,6 +64,7 @@ class TableTest {
 
   /** A cycle would leave constants null, depending on the class that a program uses first. */
   @Test
+  @Thorough
   void anyClassCanBeInitialisedFirst() throws Exception {
     var urls = new ArrayList<URL>();
     for (var entry : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {

@@ -1,5 +1,6 @@
 package io.heddle.framework.packet;
 
+import io.heddle.model.Depth;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
@@ -192,7 +193,7 @@ class PacketTest {
   void anyPacketParsesBackFromItsText() {
     var random = new Random(1);
     var heads = new String[] {"0806", "0800" + "45", "86dd" + "6", "8100", "88b5", "0010"};
-    for (int i = 0; i < 20_000; i++) {
+    for (int i = 0; i < Depth.choose(4_000, 20_000); i++) {
       var tail = new byte[random.nextInt(90)];
       random.nextBytes(tail);
       var head = "02".repeat(12) + heads[i % heads.length];

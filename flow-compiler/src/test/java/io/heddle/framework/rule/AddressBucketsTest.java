@@ -1,5 +1,6 @@
 package io.heddle.framework.rule;
 
+import io.heddle.model.Seeds;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toMap;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -16,7 +17,6 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class AddressBucketsTest {
   private static final String INVALID = "wrong";
@@ -74,8 +74,8 @@ class AddressBucketsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {1, 2, 3})
-  void followsEditsAndKeepsUnchangedBuckets(int seed) {
+  @Seeds(value = 3, seconds = 1)
+  void followsEditsAndKeepsUnchangedBuckets(long seed) {
     var random = new Random(seed);
     var row = new ArrayList<String>();
     var buckets = AddressBuckets.EMPTY;

@@ -1,5 +1,7 @@
 package io.heddle.framework.topology;
 
+import org.junit.jupiter.params.ParameterizedTest;
+import io.heddle.model.Seeds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -46,10 +48,11 @@ class SpanningTreeTest {
     assertEquals(1, tree.diameter());
   }
 
-  @Test
-  void anyLinksFormATree() {
-    for (int seed = 0; seed < 200; seed++) {
-      var random = new Random(seed);
+  @ParameterizedTest
+  @Seeds(value = 2, seconds = 1)
+  void anyLinksFormATree(long seed) {
+    var random = new Random(seed);
+    for (int round = 0; round < 100; round++) {
       var links = new ArrayList<Branch>();
       int switches = 1 + random.nextInt(9);
       for (int i = random.nextInt(14); i > 0; i--) {
@@ -72,13 +75,13 @@ class SpanningTreeTest {
                                   b.created())))
                   .toList());
       Collections.shuffle(bothWays, random);
-      assertEquals(tree, SpanningTree.of(bothWays), "seed " + seed);
+      assertEquals(tree, SpanningTree.of(bothWays), "round " + round);
       for (var link : links) {
         if (tree.carries(link.port())) {
           var there = tree.beyond(link.port());
           var here = tree.beyond(link.peer());
-          assertTrue(there.contains(link.there()) && here.contains(link.here()), "seed " + seed);
-          assertTrue(Collections.disjoint(there, here), "two ways, seed " + seed);
+          assertTrue(there.contains(link.there()) && here.contains(link.here()), "round " + round);
+          assertTrue(Collections.disjoint(there, here), "two ways, round " + round);
         }
       }
     }

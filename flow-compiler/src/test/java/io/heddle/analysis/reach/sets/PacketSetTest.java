@@ -1,5 +1,6 @@
 package io.heddle.analysis.reach.sets;
 
+import io.heddle.model.Depth;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertSame;
@@ -39,7 +40,8 @@ class PacketSetTest {
     for (int i = 0; i < 40; i++) {
       sets.add(any(random));
     }
-    for (int round = 0; round < 12_000; round++) {
+    int rounds = Depth.choose(1_500, 12_000);
+    for (int round = 0; round < rounds; round++) {
       var one = sets.get(random.nextInt(sets.size()));
       var other = round % 2 == 0 ? any(random) : sets.get(random.nextInt(sets.size()));
       var bits = (BitSet) one.bits().clone();
@@ -53,7 +55,7 @@ class PacketSetTest {
               .get(operation)
               .apply(other.set());
       sets.set(random.nextInt(sets.size()), new Both(set, bits));
-      if (round % 4_000 == 0) {
+      if (round % (rounds / 3) == 0) {
         System.gc();
       }
     }
