@@ -1,6 +1,5 @@
 package io.heddle.compiler;
 
-import io.heddle.model.Depth;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -12,6 +11,7 @@ import io.heddle.framework.plan.Layer;
 import io.heddle.framework.plan.Unit;
 import io.heddle.framework.plan.UnitKey;
 import io.heddle.model.DeltaReplay;
+import io.heddle.model.Depth;
 import io.heddle.model.Seeds;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.state.Outcome;
@@ -32,7 +32,8 @@ import org.junit.jupiter.params.ParameterizedTest;
  * registers are written before they are read.
  */
 class IncrementalTest {
-  private static final int COMMITS = Integer.getInteger("heddle.random.commits", Depth.choose(40, 150));
+  private static final int COMMITS =
+      Integer.getInteger("heddle.random.commits", Depth.choose(40, 150));
 
   @ParameterizedTest
   @Seeds(3)

@@ -1,6 +1,5 @@
 package io.heddle.compiler;
 
-import io.heddle.model.Depth;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -8,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.heddle.feature.Features;
 import io.heddle.framework.flow.Flow;
 import io.heddle.model.DeltaReplay;
+import io.heddle.model.Depth;
 import io.heddle.model.Seeds;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.RowProblems;

@@ -1,6 +1,5 @@
 package io.heddle.compiler;
 
-import io.heddle.model.Depth;
 import static io.heddle.compiler.TestNetwork.bind;
 import static io.heddle.compiler.TestNetwork.port;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -14,6 +13,7 @@ import io.heddle.framework.topology.Remotes.SpeaksOvn;
 import io.heddle.framework.topology.Topology.AbilitiesOf;
 import io.heddle.framework.topology.Topology.ChassisKey;
 import io.heddle.framework.topology.Topology.ChassisName;
+import io.heddle.model.Depth;
 import io.heddle.model.store.Edit;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.ChassisPrivate;

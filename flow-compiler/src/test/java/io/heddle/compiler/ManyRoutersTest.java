@@ -1,6 +1,5 @@
 package io.heddle.compiler;
 
-import io.heddle.model.Depth;
 import static java.util.stream.Collectors.toMap;
 import static java.util.stream.Collectors.toSet;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -16,6 +15,7 @@ import io.heddle.framework.flow.Flow;
 import io.heddle.framework.flow.Stage;
 import io.heddle.framework.flow.Table;
 import io.heddle.framework.packet.Packet;
+import io.heddle.model.Depth;
 import io.heddle.model.gateway.WatchTimers;
 import io.heddle.model.net.WatchPort;
 import io.heddle.model.store.Edit;

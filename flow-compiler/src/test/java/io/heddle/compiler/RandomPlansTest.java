@@ -1,6 +1,5 @@
 package io.heddle.compiler;
 
-import io.heddle.model.Depth;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertSame;
@@ -12,6 +11,7 @@ import io.heddle.analysis.reach.Analyzer;
 import io.heddle.analysis.reach.UntimedAnalysis;
 import io.heddle.feature.Features;
 import io.heddle.framework.flow.Flow;
+import io.heddle.model.Depth;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.Rollbacks;
 import io.heddle.model.Seeds;

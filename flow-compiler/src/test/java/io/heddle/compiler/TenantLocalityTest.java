@@ -1,10 +1,10 @@
 package io.heddle.compiler;
 
-import io.heddle.model.Depth;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.collect.Lists;
+import io.heddle.model.Depth;
 import io.heddle.model.Work;
 import io.heddle.model.apply.StateMachine;
 import io.heddle.model.state.Change;

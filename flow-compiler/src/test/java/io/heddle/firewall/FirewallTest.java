@@ -1,13 +1,13 @@
 package io.heddle.firewall;
 
-import io.heddle.model.Thorough;
-import org.junit.jupiter.params.ParameterizedTest;
-import io.heddle.model.Seeds;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.model.MemoryStore;
+import io.heddle.model.Seeds;
+import io.heddle.model.Thorough;
 import io.heddle.packets.TestScene;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
 
 /** Random access rules treat packets as a simple model predicts. */
 class FirewallTest {

@@ -1,8 +1,8 @@
 package io.heddle.firewall;
 
-import io.heddle.packets.Installation;
 import io.heddle.model.problem.Impact;
 import io.heddle.model.store.Store;
+import io.heddle.packets.Installation;
 import io.heddle.packets.TestScene;
 import java.util.ArrayList;
 import java.util.List;

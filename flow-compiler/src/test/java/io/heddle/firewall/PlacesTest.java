@@ -1,13 +1,13 @@
 package io.heddle.firewall;
 
-import io.heddle.model.Thorough;
-import org.junit.jupiter.params.ParameterizedTest;
-import io.heddle.model.Seeds;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.firewall.FirewallTrial.Tally;
+import io.heddle.model.Seeds;
+import io.heddle.model.Thorough;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
 
 /** Access rules treat packets alike, wherever the ports are. */
 class PlacesTest {

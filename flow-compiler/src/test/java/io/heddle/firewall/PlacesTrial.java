@@ -1,8 +1,8 @@
 package io.heddle.firewall;
 
-import io.heddle.packets.Installation;
 import io.heddle.firewall.FirewallTrial.Tally;
 import io.heddle.model.MemoryStore;
+import io.heddle.packets.Installation;
 import io.heddle.packets.TestScene;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -42,7 +42,9 @@ public final class PlacesTrial {
   /** One of the two networks, and the commands that it has executed. */
   private record Scene(TestScene scene, List<String> commands) {
     Scene(long seed, List<String> commands) {
-      this(new TestScene(new MemoryStore(), TestScene.Witness.NOBODY, Installation.forSeed(seed)), new ArrayList<>());
+      this(
+          new TestScene(new MemoryStore(), TestScene.Witness.NOBODY, Installation.forSeed(seed)),
+          new ArrayList<>());
       commands.forEach(this::perform);
     }
 

@@ -1,7 +1,7 @@
 package io.heddle.gateway;
 
-import io.heddle.packets.Installation;
 import io.heddle.model.store.Store;
+import io.heddle.packets.Installation;
 import io.heddle.packets.TestScene;
 import java.util.ArrayList;
 import java.util.List;

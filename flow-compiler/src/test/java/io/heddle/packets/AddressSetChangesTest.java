@@ -1,7 +1,5 @@
 package io.heddle.packets;
 
-import io.heddle.model.Seeds;
-import io.heddle.model.Depth;
 import static java.util.stream.Collectors.toSet;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -9,6 +7,8 @@ import io.heddle.compiler.Network;
 import io.heddle.compiler.TestNetwork;
 import io.heddle.feature.Features;
 import io.heddle.framework.flow.Flow;
+import io.heddle.model.Depth;
+import io.heddle.model.Seeds;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.store.Edit;
 import io.heddle.v1.Acl;

@@ -46,7 +46,8 @@ public final class Edits {
    *
    * @throws IllegalArgumentException if the command is unknown or cannot be executed
    */
-  public static List<List<Operation>> read(Snapshot snapshot, Installation installation, String command) {
+  public static List<List<Operation>> read(
+      Snapshot snapshot, Installation installation, String command) {
     var words = new WordReader(command);
     var edits = new Edits(snapshot, installation);
     var verb = words.word("a command");

@@ -12,7 +12,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/** Chooses the packet files for this module's tests. {@code -Dpackets.files=acl,qos} selects some. */
+/**
+ * Chooses the packet files for this module's tests. {@code -Dpackets.files=acl,qos} selects some.
+ */
 public final class FileChoice {
   private static final String PREFIXES = System.getProperty("packets.files", "");
 
@@ -30,7 +32,8 @@ public final class FileChoice {
 
   /** Returns the selected files, or else all. */
   public static List<Path> selected() throws IOException {
-    var files = Script.all(Script.FOLDER).stream().filter(f -> Script.isNamed(f, PREFIXES)).toList();
+    var files =
+        Script.all(Script.FOLDER).stream().filter(f -> Script.isNamed(f, PREFIXES)).toList();
     assertFalse(files.isEmpty(), "no packet file begins with " + PREFIXES);
     return files;
   }

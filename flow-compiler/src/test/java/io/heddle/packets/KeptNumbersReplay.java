@@ -1,6 +1,5 @@
 package io.heddle.packets;
 
-import java.nio.file.Path;
 import io.heddle.model.migration.KeptZones;
 import io.heddle.model.schema.Row;
 import io.heddle.packets.Script.Entry;
@@ -9,6 +8,7 @@ import io.heddle.v1.Encap;
 import io.heddle.v1.KeptNumbers;
 import io.heddle.v1.KeptZone;
 import io.heddle.v1.LogicalRouter;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 

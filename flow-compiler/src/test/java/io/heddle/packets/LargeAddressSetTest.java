@@ -1,12 +1,12 @@
 package io.heddle.packets;
 
-import io.heddle.model.Depth;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.compiler.Network;
 import io.heddle.framework.flow.Bits;
 import io.heddle.framework.flow.IpAddress;
+import io.heddle.model.Depth;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;

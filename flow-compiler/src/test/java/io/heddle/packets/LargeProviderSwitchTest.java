@@ -1,9 +1,9 @@
 package io.heddle.packets;
 
-import io.heddle.model.Depth;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.heddle.model.Depth;
 import io.heddle.model.MemoryStore;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -12,7 +12,9 @@ import org.junit.jupiter.api.Test;
 class LargeProviderSwitchTest {
   private static final int VMS = 300;
 
-  private final TestScene scene = new TestScene(new MemoryStore(), Depth.choose(TestScene.Witness.NOBODY, new Checks(new Liveness())));
+  private final TestScene scene =
+      new TestScene(
+          new MemoryStore(), Depth.choose(TestScene.Witness.NOBODY, new Checks(new Liveness())));
 
   private List<String> ask(String address) {
     return scene.perform(

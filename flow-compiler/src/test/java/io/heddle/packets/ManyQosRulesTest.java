@@ -1,10 +1,10 @@
 package io.heddle.packets;
 
-import io.heddle.model.Depth;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.compiler.Network;
+import io.heddle.model.Depth;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
@@ -52,7 +52,8 @@ class ManyQosRulesTest {
     assertEquals(List.of(), scene.perform("problems"));
     scene.perform(RULE + "match=ip4.src==10.1.0.7 action.dscp=2");
     int last = RULES - 1;
-    scene.perform(RULE + "match=ip4.src==10.1.%d.%d action.dscp=2".formatted(last / 100, last % 100));
+    scene.perform(
+        RULE + "match=ip4.src==10.1.%d.%d action.dscp=2".formatted(last / 100, last % 100));
     assertEquals(
         2, scene.perform("problems").size(), "equal matches are found among any number of rules");
   }

@@ -1,6 +1,5 @@
 package io.heddle.packets;
 
-import io.heddle.model.Thorough;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -14,6 +13,7 @@ import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.Register;
 import io.heddle.framework.flow.Table;
 import io.heddle.model.MemoryStore;
+import io.heddle.model.Thorough;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

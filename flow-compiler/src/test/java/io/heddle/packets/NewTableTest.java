@@ -1,6 +1,5 @@
 package io.heddle.packets;
 
-import io.heddle.model.Thorough;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
@@ -8,6 +7,7 @@ import io.heddle.framework.flow.Flow;
 import io.heddle.framework.flow.LookupTables;
 import io.heddle.framework.flow.Table;
 import io.heddle.model.MemoryStore;
+import io.heddle.model.Thorough;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

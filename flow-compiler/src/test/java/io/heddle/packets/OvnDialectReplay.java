@@ -1,7 +1,7 @@
 package io.heddle.packets;
 
-import java.nio.file.Path;
 import io.heddle.packets.Script.Entry;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,7 +14,9 @@ final class OvnDialectReplay extends Replay {
       Pattern.compile(
           "row LogicalRouterPort name=(\\S+) .*|set LogicalRouterPort (\\S+) .*options\\..*");
 
-  /** Files about properties of tunnels that the dialect replaces: type, MTU, BFD, direct routing. */
+  /**
+   * Files about properties of tunnels that the dialect replaces: type, MTU, BFD, direct routing.
+   */
   private static final String ABOUT_TUNNELS =
       "acl-routers-vxlan.,direct.,disabled.,encapsulation-direct.,encapsulation-ipv6.,"
           + "gateway-failover.,gateway-quarrels.,gateway-returning.,gateway-separated.,isolation.,"

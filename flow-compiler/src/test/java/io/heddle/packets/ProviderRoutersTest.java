@@ -1,7 +1,5 @@
 package io.heddle.packets;
 
-import io.heddle.model.Rotation;
-import io.heddle.model.Depth;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -9,7 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.heddle.compiler.Network;
 import io.heddle.feature.Features;
 import io.heddle.framework.topology.Presence;
+import io.heddle.model.Depth;
 import io.heddle.model.MemoryStore;
+import io.heddle.model.Rotation;
 import io.heddle.v1.Chassis;
 import java.util.ArrayList;
 import java.util.List;
@@ -175,12 +175,13 @@ class ProviderRoutersTest {
   }
 
   static List<String> reasonsToKnowAllRouters() {
-    var all = List.of(
-        "port u on pub at hv1 addresses unknown",
-        "set LogicalSwitchPort ln addresses=0c:00:00:00:00:01",
-        "row NbGlobal options.always_tunnel=true",
-        "set LogicalSwitchPort to-x2 options.router-port=x2 options.arp_proxy=198.51.100.0/24",
-        "row Acl switches=pub direction=to-lport priority=1 action=drop \"match=outport == @g && tcp\"");
+    var all =
+        List.of(
+            "port u on pub at hv1 addresses unknown",
+            "set LogicalSwitchPort ln addresses=0c:00:00:00:00:01",
+            "row NbGlobal options.always_tunnel=true",
+            "set LogicalSwitchPort to-x2 options.router-port=x2 options.arp_proxy=198.51.100.0/24",
+            "row Acl switches=pub direction=to-lport priority=1 action=drop \"match=outport == @g && tcp\"");
     return Rotation.share("ProviderRoutersTest", all, Depth.choose(all.size(), 1));
   }
 

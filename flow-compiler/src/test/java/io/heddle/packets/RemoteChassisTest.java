@@ -1,13 +1,13 @@
 package io.heddle.packets;
 
-import io.heddle.model.Depth;
-import io.heddle.model.schema.FormatVersion;
-import java.util.List;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.heddle.model.Depth;
 import io.heddle.model.MemoryStore;
+import io.heddle.model.schema.FormatVersion;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;

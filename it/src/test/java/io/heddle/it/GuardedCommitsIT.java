@@ -1,6 +1,5 @@
 package io.heddle.it;
 
-import io.heddle.model.schema.FormatVersion;
 import static io.heddle.model.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -24,6 +23,7 @@ import io.heddle.model.problem.MatchCheck;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.progress.Progress;
+import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Outcome.Reason;
 import io.heddle.model.store.Edit;
@@ -127,7 +127,9 @@ class GuardedCommitsIT {
       follower = store;
     }
     follower
-        .commit(Edit.observation(Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build())))
+        .commit(
+            Edit.observation(
+                Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build())))
         .join();
     var store = members.get(2);
     var history = part(new CommitHistory(store, 100));

@@ -1,6 +1,5 @@
 package io.heddle.it;
 
-import io.heddle.model.Depth;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
@@ -8,6 +7,7 @@ import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 import io.heddle.it.TrafficNetwork.Narrow;
 import io.heddle.it.lab.Host;
 import io.heddle.it.packets.Megaflow;
+import io.heddle.model.Depth;
 import io.heddle.v1.Chassis;
 import java.util.ArrayList;
 import java.util.List;

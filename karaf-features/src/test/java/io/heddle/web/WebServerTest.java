@@ -1,6 +1,5 @@
 package io.heddle.web;
 
-import io.heddle.model.schema.FormatVersion;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -17,6 +16,7 @@ import io.heddle.model.counter.CounterReader;
 import io.heddle.model.observation.ConnectionReader;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.progress.Progress;
+import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.store.Edit;
 import io.heddle.northbound.access.AccessControl;
@@ -161,7 +161,9 @@ class WebServerTest {
   @Test
   void dataNeedsTheRoleReadAndTheNamesOfClientsTheRoleAdmin() throws Exception {
     store
-        .commit(Edit.observation(Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build())))
+        .commit(
+            Edit.observation(
+                Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build())))
         .join();
     commit(LogicalSwitch.newBuilder().setName("blue").build());
     var reader = BearerToken.generate("reader");
@@ -181,7 +183,9 @@ class WebServerTest {
   @Test
   void aPortShowsItsDomainNames() throws IOException {
     store
-        .commit(Edit.observation(Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build())))
+        .commit(
+            Edit.observation(
+                Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build())))
         .join();
     commit(
         LogicalSwitch.newBuilder().setName("s").build(),
@@ -205,7 +209,9 @@ class WebServerTest {
   @Test
   void secretsAreHiddenEvenFromAdmins() throws IOException {
     store
-        .commit(Edit.observation(Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build())))
+        .commit(
+            Edit.observation(
+                Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build())))
         .join();
     var peer = BgpPeer.newBuilder().setName("leaf").setAddress("192.0.2.254").setLocalAs(65000);
     commit(peer.setPassword("sesame-1").putExternalIds("api-token", "sesame=2").build());

@@ -1,12 +1,9 @@
 package io.heddle.analysis.trace;
 
-import com.google.common.base.Suppliers;
-import java.util.function.Supplier;
-import java.util.Collections;
-import java.util.HashSet;
 import static io.heddle.framework.flow.Field.CONJUNCTION;
 import static java.util.stream.Collectors.groupingBy;
 
+import com.google.common.base.Suppliers;
 import io.heddle.framework.flow.Action;
 import io.heddle.framework.flow.Bits;
 import io.heddle.framework.flow.ConnectionState;
@@ -19,6 +16,8 @@ import io.heddle.framework.plan.Unit;
 import io.heddle.framework.plan.UnitKey;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,6 +25,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** The flows of one host by table, highest priority first. */

@@ -1,6 +1,5 @@
 package io.heddle.feature.acl;
 
-import io.heddle.framework.pipeline.RejectedPackets;
 import static io.heddle.framework.flow.Action.load;
 
 import io.heddle.engine.Domain;
@@ -22,6 +21,7 @@ import io.heddle.framework.flow.SwitchInTables.AdmissionBands;
 import io.heddle.framework.flow.Table;
 import io.heddle.framework.flow.TransmissionTables.TransmitBands;
 import io.heddle.framework.flow.TransmissionTables.UplinkBands;
+import io.heddle.framework.pipeline.RejectedPackets;
 import io.heddle.framework.pipeline.StrictFilters;
 import io.heddle.framework.pipeline.SwitchNeeds;
 import io.heddle.framework.pipeline.SwitchNeeds.Need;

@@ -1,7 +1,5 @@
 package io.heddle.feature.limits;
 
-import io.heddle.framework.pipeline.RejectedPackets;
-import java.util.ArrayList;
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
@@ -18,6 +16,7 @@ import io.heddle.framework.flow.Table;
 import io.heddle.framework.pipeline.MeterRows;
 import io.heddle.framework.pipeline.ProtocolLimit;
 import io.heddle.framework.pipeline.ProtocolLimit.Protocol;
+import io.heddle.framework.pipeline.RejectedPackets;
 import io.heddle.framework.plan.Coverage;
 import io.heddle.framework.plan.Emission;
 import io.heddle.framework.plan.Feature;
@@ -29,6 +28,7 @@ import io.heddle.framework.topology.Routing.RouterPort;
 import io.heddle.framework.topology.Topology.DatapathKey;
 import io.heddle.model.problem.Impact;
 import io.heddle.v1.Copp;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;

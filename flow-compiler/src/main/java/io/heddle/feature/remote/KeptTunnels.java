@@ -1,6 +1,5 @@
 package io.heddle.feature.remote;
 
-import io.heddle.framework.topology.Underlay;
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.feature.fabric.Tunnels;
@@ -13,6 +12,7 @@ import io.heddle.framework.plan.Feature.Rule;
 import io.heddle.framework.plan.Layer;
 import io.heddle.framework.topology.Remotes;
 import io.heddle.framework.topology.Topology.ChassisKey;
+import io.heddle.framework.topology.Underlay;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.KeptNumbers;
 import java.util.ArrayList;

@@ -1,16 +1,16 @@
 package io.heddle.framework.pipeline;
 
-import java.util.UUID;
-import java.util.List;
-import io.heddle.framework.pipeline.SwitchNeeds.Need;
-import io.heddle.framework.flow.Flag;
-import io.heddle.engine.Reads;
 import static io.heddle.framework.flow.Action.load;
 
+import io.heddle.engine.Reads;
 import io.heddle.framework.flow.Action;
 import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.Flag;
 import io.heddle.framework.flow.Punt;
 import io.heddle.framework.flow.Stage;
+import io.heddle.framework.pipeline.SwitchNeeds.Need;
+import java.util.List;
+import java.util.UUID;
 
 /**
  * Copies of packets that are refused with an answer to the sender. The controller answers them.

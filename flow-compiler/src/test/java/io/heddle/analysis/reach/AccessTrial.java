@@ -1,6 +1,5 @@
 package io.heddle.analysis.reach;
 
-import io.heddle.packets.Installation;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -22,6 +21,7 @@ import io.heddle.engine.Reads;
 import io.heddle.framework.packet.Packet;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.state.Snapshot;
+import io.heddle.packets.Installation;
 import io.heddle.packets.TestScene;
 import io.heddle.v1.AccessChange;
 import io.heddle.v1.ExamplePacket;

@@ -1,12 +1,12 @@
 package io.heddle.analysis.reach;
 
-import io.heddle.packets.Installation;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.heddle.analysis.reach.network.Cause;
 import io.heddle.model.Eventually;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.schema.Schema;
+import io.heddle.packets.Installation;
 import io.heddle.packets.TestScene;
 import io.heddle.runtime.Scheduler;
 import io.heddle.v1.AccessChange;

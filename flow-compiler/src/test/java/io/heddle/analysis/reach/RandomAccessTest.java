@@ -1,13 +1,13 @@
 package io.heddle.analysis.reach;
 
-import io.heddle.model.Thorough;
-import io.heddle.model.Depth;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.collect.HashMultiset;
 import io.heddle.analysis.reach.network.AccessModel.Purpose;
+import io.heddle.model.Depth;
 import io.heddle.model.Seeds;
+import io.heddle.model.Thorough;
 import io.heddle.v1.GuardResult.Verdict;
 import java.util.List;
 import org.junit.jupiter.api.Test;

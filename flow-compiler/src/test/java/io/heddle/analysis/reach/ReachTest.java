@@ -1,11 +1,11 @@
 package io.heddle.analysis.reach;
 
-import io.heddle.model.Thorough;
-import org.junit.jupiter.params.ParameterizedTest;
-import io.heddle.model.Seeds;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.heddle.model.Seeds;
+import io.heddle.model.Thorough;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
 
 /** The flows of random networks treat packets as a simple model predicts. */
 class ReachTest {

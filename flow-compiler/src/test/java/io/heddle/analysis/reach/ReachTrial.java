@@ -1,6 +1,5 @@
 package io.heddle.analysis.reach;
 
-import io.heddle.packets.Installation;
 import io.heddle.analysis.reach.NetworkPlan.Vm;
 import io.heddle.analysis.trace.LearnedState;
 import io.heddle.analysis.trace.Trace;
@@ -16,6 +15,7 @@ import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Edit;
 import io.heddle.packets.Edits;
+import io.heddle.packets.Installation;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;

@@ -1,11 +1,11 @@
 package io.heddle.analysis.reach;
 
-import io.heddle.model.schema.FormatVersion;
-import io.heddle.packets.Installation;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.heddle.model.schema.FormatVersion;
+import io.heddle.packets.Installation;
 import io.heddle.v1.GuardResult.Verdict;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;

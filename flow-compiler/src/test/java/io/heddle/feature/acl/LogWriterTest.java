@@ -1,6 +1,5 @@
 package io.heddle.feature.acl;
 
-import io.heddle.model.schema.FormatVersion;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
@@ -12,6 +11,7 @@ import io.heddle.framework.flow.Punt;
 import io.heddle.framework.packet.Packet;
 import io.heddle.framework.punt.PuntedPacket;
 import io.heddle.model.MemoryStore;
+import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.store.Edit;
 import io.heddle.v1.Acl;

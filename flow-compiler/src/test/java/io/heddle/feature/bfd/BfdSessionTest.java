@@ -1,10 +1,10 @@
 package io.heddle.feature.bfd;
 
-import io.heddle.model.Seeds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.heddle.model.Seeds;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -1,9 +1,5 @@
 package io.heddle.feature.fabric;
 
-import io.heddle.model.host.TunnelPorts;
-import io.heddle.packets.Installation;
-import java.util.HashSet;
-import java.util.Set;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -16,10 +12,14 @@ import io.heddle.framework.flow.Table;
 import io.heddle.framework.pipeline.TunnelPeers;
 import io.heddle.framework.plan.Layer;
 import io.heddle.model.MemoryStore;
+import io.heddle.model.host.TunnelPorts;
 import io.heddle.model.schema.FormatVersion;
+import io.heddle.packets.Installation;
 import io.heddle.packets.TestScene;
 import io.heddle.v1.Chassis;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;

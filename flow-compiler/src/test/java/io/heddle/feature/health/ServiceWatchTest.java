@@ -1,6 +1,5 @@
 package io.heddle.feature.health;
 
-import io.heddle.model.schema.FormatVersion;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -25,6 +24,7 @@ import io.heddle.model.activity.LossyTunnels;
 import io.heddle.model.cluster.Ownership;
 import io.heddle.model.migration.HostController;
 import io.heddle.model.problem.Problems;
+import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.store.Edit;
 import io.heddle.runtime.Loop;
 import io.heddle.runtime.Scheduler;

@@ -1,11 +1,10 @@
 package io.heddle.feature.limits;
 
-import org.junit.jupiter.params.ParameterizedTest;
-import io.heddle.model.Seeds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.framework.topology.Nodes.Node;
+import io.heddle.model.Seeds;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -13,6 +12,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
 
 class LongestPathTest {
   private static final Node FIRST = router(0);

@@ -1,6 +1,5 @@
 package io.heddle.feature.neighbour;
 
-import io.heddle.model.Depth;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -17,6 +16,7 @@ import io.heddle.framework.punt.PacketInDispatcher;
 import io.heddle.framework.punt.PuntedPacket;
 import io.heddle.framework.punt.RoutedHost;
 import io.heddle.framework.topology.Presence;
+import io.heddle.model.Depth;
 import io.heddle.model.LocalMessenger;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.activity.LossyTunnels;

@@ -1,9 +1,9 @@
 package io.heddle.feature.security;
 
-import io.heddle.model.Depth;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.heddle.model.Depth;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;

@@ -1,12 +1,12 @@
 package io.heddle.framework.expression;
 
-import io.heddle.model.Depth;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import io.heddle.framework.flow.Bits;
 import io.heddle.framework.flow.IpAddress;
+import io.heddle.model.Depth;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

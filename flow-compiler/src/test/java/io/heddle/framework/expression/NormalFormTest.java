@@ -1,6 +1,5 @@
 package io.heddle.framework.expression;
 
-import io.heddle.model.Depth;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -9,6 +8,7 @@ import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.Prerequisites;
 import io.heddle.framework.packet.Packet;
+import io.heddle.model.Depth;
 import io.heddle.model.Seeds;
 import java.util.ArrayList;
 import java.util.HashSet;

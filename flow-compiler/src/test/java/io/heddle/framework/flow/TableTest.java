@@ -1,10 +1,10 @@
 package io.heddle.framework.flow;
 
-import io.heddle.model.Thorough;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.heddle.model.Thorough;
 import java.io.File;
 import java.net.URL;
 import java.net.URLClassLoader;

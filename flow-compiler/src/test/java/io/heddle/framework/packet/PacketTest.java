@@ -1,11 +1,11 @@
 package io.heddle.framework.packet;
 
-import io.heddle.model.Depth;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.heddle.framework.flow.Bits;
 import io.heddle.framework.flow.Field;
+import io.heddle.model.Depth;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.Random;

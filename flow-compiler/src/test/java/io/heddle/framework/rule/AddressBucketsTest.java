@@ -1,6 +1,5 @@
 package io.heddle.framework.rule;
 
-import io.heddle.model.Seeds;
 import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.toMap;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -8,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 
 import io.heddle.framework.expression.Member;
 import io.heddle.framework.rule.AddressBuckets.Filled;
+import io.heddle.model.Seeds;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;

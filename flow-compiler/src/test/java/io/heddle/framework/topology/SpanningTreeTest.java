@@ -1,12 +1,11 @@
 package io.heddle.framework.topology;
 
-import org.junit.jupiter.params.ParameterizedTest;
-import io.heddle.model.Seeds;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.framework.topology.SpanningTree.Branch;
+import io.heddle.model.Seeds;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -15,6 +14,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
 
 class SpanningTreeTest {
   private static UUID uuid(int number) {

@@ -50,8 +50,7 @@ final class GuestLab implements AutoCloseable {
   private static final Pattern MAPPING = Pattern.compile("set Chassis (\\S+) \\S+?=(\\S+)");
 
   /** Commands about facts, which real hosts report themselves. VMs stay on their hosts. */
-  private static final Pattern FACT =
-      Pattern.compile("(host|bind|move|set Chassis) .*");
+  private static final Pattern FACT = Pattern.compile("(host|bind|move|set Chassis) .*");
 
   private static final Duration PATIENCE = Duration.ofSeconds(120);
 

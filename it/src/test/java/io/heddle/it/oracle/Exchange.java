@@ -19,7 +19,8 @@ record Exchange(Packet sent, List<String> heddle, List<String> ovn) {
 
   /**
    * Frames that ovn-controller sends by the clock: gratuitous ARP, RARP, periodic advertisements,
-   * IGMP and MLD queries, BFD, health checks and requests for IPv6 prefixes. The tracer has no clock.
+   * IGMP and MLD queries, BFD, health checks and requests for IPv6 prefixes. The tracer has no
+   * clock.
    */
   private static final Pattern PERIODIC =
       Pattern.compile(

@@ -111,5 +111,4 @@ class OraclePacketsIT {
     }
     return true;
   }
-
 }

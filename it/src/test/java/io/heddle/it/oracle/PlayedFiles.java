@@ -1,8 +1,8 @@
 package io.heddle.it.oracle;
 
-import io.heddle.packets.FileChoice;
 import com.google.common.io.Resources;
 import io.heddle.model.Rotation;
+import io.heddle.packets.FileChoice;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -1,7 +1,5 @@
 package io.heddle.it.ovn;
 
-import io.heddle.model.Depth;
-import io.heddle.packets.Installation;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
@@ -11,6 +9,7 @@ import io.heddle.feature.Features;
 import io.heddle.framework.flow.Flow;
 import io.heddle.it.oracle.PlayedFiles;
 import io.heddle.it.packets.PacketFiles;
+import io.heddle.model.Depth;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
@@ -18,6 +17,7 @@ import io.heddle.model.schema.Schema;
 import io.heddle.model.store.Edit;
 import io.heddle.northbound.access.CannotListenException;
 import io.heddle.packets.Edits;
+import io.heddle.packets.Installation;
 import io.heddle.packets.Script;
 import io.heddle.packets.TestScene;
 import io.heddle.v1.Chassis;

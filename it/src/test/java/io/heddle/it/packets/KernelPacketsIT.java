@@ -1,12 +1,12 @@
 package io.heddle.it.packets;
 
-import io.heddle.model.Rotation;
-import io.heddle.model.Depth;
-import io.heddle.packets.Installation;
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.heddle.it.oracle.PlayedFiles;
+import io.heddle.model.Depth;
+import io.heddle.model.Rotation;
+import io.heddle.packets.Installation;
 import io.heddle.packets.Script;
 import java.io.IOException;
 import java.util.regex.Pattern;
@@ -18,8 +18,8 @@ import org.junit.jupiter.api.TestFactory;
 
 /**
  * Runs the data files of the packet tests on the datapath of a real Linux kernel. A test also fails
- * if the kernel refuses a flow, or if steady traffic would keep passing ovs-vswitchd. The complete {@link
- * Depth} plays all files, in a new installation and in their old formats. Others play a few.
+ * if the kernel refuses a flow, or if steady traffic would keep passing ovs-vswitchd. The complete
+ * {@link Depth} plays all files, in a new installation and in their old formats. Others play a few.
  */
 class KernelPacketsIT {
   private static final String FEW =

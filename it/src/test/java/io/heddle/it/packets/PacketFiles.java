@@ -1,16 +1,16 @@
 package io.heddle.it.packets;
 
-import java.util.ArrayList;
-import io.heddle.packets.Variant;
-import io.heddle.packets.OldFormats;
-import io.heddle.packets.Installation;
 import static io.heddle.packets.Script.name;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.heddle.model.Rotation;
+import io.heddle.packets.Installation;
+import io.heddle.packets.OldFormats;
 import io.heddle.packets.Script;
+import io.heddle.packets.Variant;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;

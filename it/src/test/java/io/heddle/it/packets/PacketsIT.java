@@ -1,12 +1,12 @@
 package io.heddle.it.packets;
 
-import io.heddle.openflow.wire.ListenException;
-import io.heddle.model.Rotation;
-import io.heddle.packets.Script;
-import io.heddle.packets.Installation;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.heddle.it.oracle.PlayedFiles;
+import io.heddle.model.Rotation;
+import io.heddle.openflow.wire.ListenException;
+import io.heddle.packets.Installation;
+import io.heddle.packets.Script;
 import java.io.IOException;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -19,7 +19,8 @@ import org.junit.jupiter.api.TestFactory;
  * differently from the tracer, and so from the file.
  *
  * <p>It runs the new and the changed files and a sample of the others, or those that {@code
- * -Dpackets.files} names. It also runs a sample in old formats. {@link PacketsSoak} runs all in both.
+ * -Dpackets.files} names. It also runs a sample in old formats. {@link PacketsSoak} runs all in
+ * both.
  */
 class PacketsIT {
   private static final int USUAL_HOSTS = 4;

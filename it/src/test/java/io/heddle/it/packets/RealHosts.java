@@ -1,6 +1,5 @@
 package io.heddle.it.packets;
 
-import io.heddle.packets.Installation;
 import io.heddle.analysis.trace.Failures;
 import io.heddle.analysis.trace.LearnedState;
 import io.heddle.analysis.trace.Trace;
@@ -25,6 +24,7 @@ import io.heddle.openflow.OpenflowSettings;
 import io.heddle.openflow.OpenflowSouthbound;
 import io.heddle.openflow.wire.ListenException;
 import io.heddle.openflow.wire.SwitchSockets;
+import io.heddle.packets.Installation;
 import io.heddle.packets.Script;
 import io.heddle.packets.TestScene;
 import io.heddle.runtime.Scheduler;
@@ -99,7 +99,8 @@ final class RealHosts implements TestScene.Witness, AutoCloseable {
    * @param atEnd gets each switch after the last line
    */
   static <S extends TestSwitch> Script play(
-      Script script, Installation installation, TestSwitch.Pool<S> pool, Consumer<S> atEnd) throws ListenException {
+      Script script, Installation installation, TestSwitch.Pool<S> pool, Consumer<S> atEnd)
+      throws ListenException {
     var switches = new ConnectedSwitches<>(pool);
     try (var hosts = new RealHosts(switches)) {
       var played = script.play(new TestScene(hosts.store(), hosts, installation));

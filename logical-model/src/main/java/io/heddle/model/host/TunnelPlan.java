@@ -191,7 +191,9 @@ public final class TunnelPlan {
         : Separate.KEPT;
   }
 
-  /** Whether {@link #separate} is {@code REPLACED} for a host and all others, by its own settings. */
+  /**
+   * Whether {@link #separate} is {@code REPLACED} for a host and all others, by its own settings.
+   */
   public boolean sharesAllPorts(UUID chassis) {
     return !own(chassis).isEmpty() && !RemoteChassis.anySpeaksOvn(snapshot);
   }

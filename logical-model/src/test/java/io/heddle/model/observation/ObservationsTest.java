@@ -1,6 +1,5 @@
 package io.heddle.model.observation;
 
-import io.heddle.model.schema.FormatVersion;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -9,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.Timestamp;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.net.AddressText;
+import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.store.Edit;
 import io.heddle.v1.Acl;
@@ -44,7 +44,9 @@ class ObservationsTest {
   ObservationsTest() {
     store.subscribe(names::committed);
     store
-        .commit(Edit.observation(Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build())))
+        .commit(
+            Edit.observation(
+                Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build())))
         .join();
     commit(Edit.put(HOST, Chassis.newBuilder().setName("hv1").build()));
     for (var tenant : List.of("a", "b")) {

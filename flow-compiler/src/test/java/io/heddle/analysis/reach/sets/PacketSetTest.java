@@ -1,6 +1,5 @@
 package io.heddle.analysis.reach.sets;
 
-import io.heddle.model.Depth;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertSame;
@@ -12,6 +11,7 @@ import io.heddle.analysis.reach.sets.PacketSpace.Subnet;
 import io.heddle.framework.flow.Bits;
 import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.flow.IpAddress.Family;
+import io.heddle.model.Depth;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
