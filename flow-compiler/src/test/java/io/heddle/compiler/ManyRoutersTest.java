@@ -41,7 +41,7 @@ public class ManyRoutersTest {
   }
 
   protected int routers() {
-    return Depth.choose(150, 600);
+    return Depth.choose(320, 600);
   }
 
   private void commit(List<Operation> rows) {

@@ -97,7 +97,7 @@ class PacketFileAccessTest {
 
   /** Otherwise an analysis that decides nothing would pass. */
   private static void assertDecided(Multiset<Verdict> verdicts) {
-    System.out.println(verdicts);
+    System.out.println("Verdicts of the guards: " + verdicts);
     assertTrue(
         verdicts.count(Verdict.BROKEN) > DECIDED_SHARE * verdicts.size(), verdicts::toString);
   }

@@ -24,7 +24,7 @@ class RandomAccessTest {
   void theAnalysisAgreesWithTheTracer(long seed) {
     var trial = new AccessTrial(seed);
     var guards = trial.guards();
-    var all = Tried.all(trial.plan, trial.scene, true);
+    var all = Tried.all(trial.plan, trial.scene, /* forged= */ !Depth.isQuick());
     trial.checkBounds(all);
     trial.checkGuards(guards, all);
     for (int i = 0; i < Depth.choose(1, 2); i++) {
