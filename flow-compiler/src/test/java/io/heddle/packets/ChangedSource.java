@@ -3,6 +3,7 @@ package io.heddle.packets;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.heddle.model.SourceTree;
 import java.io.File;
 import java.io.IOException;
 import java.net.URL;
@@ -15,7 +16,7 @@ import javax.tools.ToolProvider;
 
 /** The compiler with an addition to one source file, in a class loader of its own. */
 final class ChangedSource implements AutoCloseable {
-  private static final Path SOURCES = Path.of("src/main/java");
+  private static final Path SOURCES = SourceTree.path("flow-compiler/src/main/java");
 
   private final URLClassLoader loader;
 

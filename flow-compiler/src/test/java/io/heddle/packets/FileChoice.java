@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import com.google.common.hash.Hashing;
 import io.heddle.model.Depth;
 import io.heddle.model.Rotation;
+import io.heddle.model.SourceTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,7 +20,8 @@ public final class FileChoice {
   private static final String PREFIXES = System.getProperty("packets.files", "");
 
   /** The checksums of the files as OVN has last confirmed them. */
-  private static final Path CONFIRMED = Path.of("../it/src/test/resources/oracle/played.sha256");
+  private static final Path CONFIRMED =
+      SourceTree.path("it/src/test/resources/oracle/played.sha256");
 
   /** A quick run has slow checks for one of so many unchanged files. */
   private static final int QUICK_SAMPLE = 16;

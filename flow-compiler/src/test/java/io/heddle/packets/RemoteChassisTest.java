@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.heddle.model.Depth;
 import io.heddle.model.MemoryStore;
+import io.heddle.model.SourceTree;
 import io.heddle.model.schema.FormatVersion;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.TestFactory;
  */
 class RemoteChassisTest {
   /** Packet files with such chassis are apart, because the tests on real switches have none. */
-  private static final Path FOLDER = Path.of("src/test/resources/remote");
+  private static final Path FOLDER = SourceTree.path("flow-compiler/src/test/resources/remote");
 
   @TestFactory
   Stream<DynamicTest> packetsLeaveAsOvnExpects() throws IOException {

@@ -1,5 +1,6 @@
 package io.heddle.packets;
 
+import io.heddle.model.SourceTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,7 +23,7 @@ public record Script(Path path, List<Entry> entries) {
       Set.of("send", "trace", "recirculations", "decide", "problems", "learned", "explain");
 
   /** The data files, from this module's folder. */
-  public static final Path FOLDER = Path.of("src/test/resources/packets");
+  public static final Path FOLDER = SourceTree.path("flow-compiler/src/test/resources/packets");
 
   public Script {
     entries = List.copyOf(entries);

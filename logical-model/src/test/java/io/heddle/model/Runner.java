@@ -9,6 +9,7 @@ import java.nio.charset.Charset;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -26,14 +27,15 @@ import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
 import org.junit.platform.reporting.legacy.xml.LegacyXmlReportGeneratingListener;
 
 /**
- * Runs built tests for {@code it/tools/junit}, in the directory of their module.
+ * Runs built tests for {@code it/tools/junit}.
  *
  * <p>With {@code -Drunner.shared=true} it runs one class at a time, and only the classes that no
  * other process has claimed in the same directory of reports. Several processes then share the work
  * however long each class takes.
  */
 final class Runner {
-  private static final Path CLASSES = Path.of("target", "test-classes");
+  /** The directories that are searched for tests, in the form of a class path. */
+  private static final String ROOTS = System.getProperty("runner.roots", "target/test-classes");
 
   private final Launcher launcher = LauncherFactory.create();
   private final Pattern classes;
@@ -58,7 +60,10 @@ final class Runner {
   public static void main(String... arguments) throws IOException {
     var runner = new Runner(arguments[0], arguments[1]);
     var reports = Files.createDirectories(Path.of(arguments[2]));
-    var names = runner.classNames();
+    var names = new ArrayList<String>();
+    for (var root : ROOTS.split(File.pathSeparator, -1)) {
+      names.addAll(runner.classNames(Path.of(root)));
+    }
     boolean shared = Boolean.getBoolean("runner.shared");
     if (shared) {
       for (var name : names) {
@@ -77,10 +82,10 @@ final class Runner {
     System.exit(empty || runner.failures > 0 ? 1 : 0);
   }
 
-  private List<String> classNames() throws IOException {
-    try (var files = Files.walk(CLASSES)) {
+  private List<String> classNames(Path root) throws IOException {
+    try (var files = Files.walk(root)) {
       return files
-          .map(file -> CLASSES.relativize(file).toString())
+          .map(file -> root.relativize(file).toString())
           .filter(file -> file.endsWith(".class") && !file.contains("$"))
           .map(file -> file.replaceFirst("\\.class$", "").replace(File.separatorChar, '.'))
           .filter(name -> classes.matcher(name.substring(name.lastIndexOf('.') + 1)).matches())

@@ -18,6 +18,7 @@ import io.heddle.framework.punt.Injector;
 import io.heddle.framework.punt.PacketInDispatcher;
 import io.heddle.framework.punt.PuntedPacket;
 import io.heddle.model.MemoryStore;
+import io.heddle.model.SourceTree;
 import io.heddle.model.activity.LossyTunnels;
 import io.heddle.model.cluster.MemberMessenger;
 import io.heddle.model.cluster.Ownership;
@@ -60,7 +61,8 @@ import org.xbill.DNS.Type;
 
 /** Answers pass the traced flows and the controller. Names match as in Kubernetes' NPEP-133. */
 class DomainAnswersTest {
-  private static final Path NETWORK = Path.of("src/test/resources/packets/domain-sets.packets");
+  private static final Path NETWORK =
+      SourceTree.path("flow-compiler/src/test/resources/packets/domain-sets.packets");
   private static final String TRUSTED = "10.0.0.53";
   private static final String WEB = "10.0.0.80";
   private static final Duration MOMENT = Duration.ofMillis(20);

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import io.heddle.framework.flow.Bits;
 import io.heddle.framework.flow.IpAddress;
 import io.heddle.model.Depth;
+import io.heddle.model.SourceTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,7 +23,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
 class ExpressionTest {
-  private static final Path TABLE = Path.of("src/test/resources/expressions/normal-forms.txt");
+  private static final Path TABLE =
+      SourceTree.path("flow-compiler/src/test/resources/expressions/normal-forms.txt");
 
   private static String fault(String text) {
     return assertThrows(

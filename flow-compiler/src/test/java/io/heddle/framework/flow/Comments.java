@@ -7,6 +7,7 @@ import com.sun.source.tree.VariableTree;
 import com.sun.source.util.DocTrees;
 import com.sun.source.util.JavacTask;
 import com.sun.source.util.TreePathScanner;
+import io.heddle.model.SourceTree;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -18,7 +19,7 @@ import javax.tools.ToolProvider;
 
 /** The Javadoc comments of the constants of some classes, as Markdown. */
 final class Comments {
-  private static final Path SOURCES = Path.of("src/main/java");
+  private static final Path SOURCES = SourceTree.path("flow-compiler/src/main/java");
 
   private final Map<String, String> texts = new LinkedHashMap<>();
 

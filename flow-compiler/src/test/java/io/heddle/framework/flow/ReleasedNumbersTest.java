@@ -3,6 +3,7 @@ package io.heddle.framework.flow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.heddle.model.SourceTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,7 +17,8 @@ import org.junit.jupiter.api.Test;
 
 /** Numbers that switches have from a released version keep their meaning. */
 class ReleasedNumbersTest {
-  private static final Path NUMBERS = Path.of("src/test/resources/released-numbers.txt");
+  private static final Path NUMBERS =
+      SourceTree.path("flow-compiler/src/test/resources/released-numbers.txt");
 
   @Test
   void noNumberChanges() throws IOException {
