@@ -60,6 +60,7 @@ import io.heddle.feature.l3.SilentGateways;
 import io.heddle.feature.l3.StaticRoutes;
 import io.heddle.feature.l3.SymmetricReplies;
 import io.heddle.feature.limits.ExceededLimits;
+import io.heddle.feature.limits.MeteredPackets;
 import io.heddle.feature.limits.PacketInMeters;
 import io.heddle.feature.limits.ProtocolMeters;
 import io.heddle.feature.migration.Migrations;
@@ -192,6 +193,7 @@ public final class Features {
           new PathMtu(),
           new PromisedMtus(),
           new Observation(),
+          new MeteredPackets(),
           new PacketInMeters(),
           new ProtocolMeters(),
           new ExceededLimits());

@@ -407,6 +407,11 @@ record FlowShape(
     }
 
     @Override
+    public List<Step> flushMeter(Action.FlushMeter flush) {
+      return List.of();
+    }
+
+    @Override
     public List<Step> isolate(Action.Isolate isolate) {
       return List.of();
     }

@@ -36,7 +36,13 @@ class WithoutMetersTest {
           unit("mute", flow(0)),
           unit(
               "limited",
-              Flow.of(Table.SWITCH_IN_QOS, 1, Match.ALL, new Action.Police(RATE)).proceed()),
+              Flow.of(
+                      Table.SWITCH_IN_QOS,
+                      1,
+                      Match.ALL,
+                      new Action.Police(RATE),
+                      Action.afterMeter())
+                  .proceed()),
           unit("ear", Flow.of(Table.SWITCH_IN_NEIGHBOURS, 1, Match.ALL, PUNT)));
 
   private OvsSwitch host;

@@ -220,7 +220,7 @@ final class PacketResults {
   /** Whether packets go on if they match no flow of the table. */
   private static boolean searched(Table table) {
     return table.learned()
-        || table == Table.SWITCH_IN_LIMITED
+        || table == Table.METERED
         || table.stage() == Stage.SERVICE_LOOKUP
         || table.stage() == Stage.TUNNEL_SESSIONS;
   }

@@ -380,6 +380,12 @@ final class PipelineRun implements Action.Visitor<Boolean> {
   }
 
   @Override
+  public Boolean flushMeter(Action.FlushMeter flush) {
+    steps.add(new Changed(flush));
+    return true;
+  }
+
+  @Override
   public Boolean isolate(Action.Isolate isolate) {
     return true;
   }

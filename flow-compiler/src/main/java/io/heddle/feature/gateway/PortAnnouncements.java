@@ -157,6 +157,7 @@ public final class PortAnnouncements implements Feature {
     var actions = new ArrayList<Action>();
     if (many) {
       actions.add(new Action.Police(PACE));
+      actions.add(Action.afterMeter());
     }
     actions.addAll(GatewayPeers.reached(gateway, Field.CHASSIS, network));
     sizes.keySet().stream()

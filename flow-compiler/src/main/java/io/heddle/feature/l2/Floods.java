@@ -47,7 +47,7 @@ public final class Floods {
   public static final int FILTER_BATCH = 192;
 
   /** Look-ups of a frame that leaves by one filtered port. */
-  public static final int FILTER_LOOKUPS = 11;
+  public static final int FILTER_LOOKUPS = 12;
 
   /** Size of one copy in the flow that makes all copies, which must fit into one message. */
   public static final int COPY_BYTES = 56;

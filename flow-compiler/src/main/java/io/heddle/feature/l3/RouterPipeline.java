@@ -3,6 +3,8 @@ package io.heddle.feature.l3;
 import static io.heddle.framework.flow.Action.load;
 import static io.heddle.framework.flow.Action.move;
 
+import io.heddle.engine.Domain;
+import io.heddle.engine.Relation;
 import io.heddle.feature.fabric.NextHopMacs;
 import io.heddle.framework.flow.Action;
 import io.heddle.framework.flow.ArrivalTables.TunnelInBands;
@@ -32,8 +34,10 @@ import io.heddle.framework.plan.Feature;
 import io.heddle.framework.plan.Layer;
 import io.heddle.framework.punt.ErrorReplies;
 import io.heddle.framework.punt.PacketIns;
+import io.heddle.v1.Qos;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 
 /**
  * Flows that every router needs, whatever its ports. A router answers echo requests (RFC 1122
@@ -53,6 +57,15 @@ public final class RouterPipeline implements Feature {
   /** The TTL of the router's own packets (RFC 1700); routing decrements it once. */
   private static final int OWN_TTL = 255;
 
+  /** The QoS rules with a rate. Without any, hosts need no group to answer pings. */
+  private static final Relation<Domain.Once, UUID> LIMITS =
+      Relation.listing("RATE_LIMITS", Domain.rows(Qos.class, row -> row.containsBandwidth("rate")));
+
+  @Override
+  public List<Relation<?, ?>> relations() {
+    return List.of(LIMITS);
+  }
+
   @Override
   public Coverage coverage() {
     return Coverage.MODELLED;
@@ -60,7 +73,9 @@ public final class RouterPipeline implements Feature {
 
   @Override
   public List<Rule<?>> rules() {
-    return List.of(Rule.fixed(RouterPipeline::emit));
+    return List.of(
+        Rule.fixed(RouterPipeline::emit),
+        Rule.forEach(Domain.keys(LIMITS), (once, network, out) -> emitMetered(out)));
   }
 
   /** The replies to all packet-ins that ask for an ICMP error or a TCP reset, of any feature. */
@@ -72,12 +87,8 @@ public final class RouterPipeline implements Feature {
 
   private static void emit(Emission.Sink out) {
     var layer = new Layer.Pipeline();
-    var echoes =
-        List.of(
-            echo(Family.IPV4, ICMP, Field.ICMPV4_TYPE, ECHO_REQUEST, ECHO_REPLY),
-            echo(Family.IPV6, ICMPV6, Field.ICMPV6_TYPE, ECHO_REQUEST_IPV6, ECHO_REPLY_IPV6));
     // Other packets for a shared address go to the gateway, which tracks the connections.
-    for (var echo : echoes) {
+    for (var echo : echoes()) {
       out.flow(layer, echo);
       out.flow(layer, Flow.of(Table.ROUTER_IN_SHARED, 10, echo.match()).then(Table.ROUTER_IN_OWN));
     }
@@ -222,6 +233,28 @@ public final class RouterPipeline implements Feature {
             marked.and(Field.OUTPORT, ReservedPorts.NEXTHOP),
             actions)
         .then(Stage.NEXT_HOP);
+  }
+
+  /**
+   * The kernel leaves the pass that makes a reply to ovs-vswitchd, where meters drop nothing. So
+   * the pass with the request's meters ends first.
+   */
+  private static void emitMetered(Emission.Sink out) {
+    for (var echo : echoes()) {
+      var actions = new ArrayList<Action>(List.of(new Action.Recirculate()));
+      actions.addAll(echo.actions());
+      var metered = echo.match().and(Flag.METERED, true);
+      out.flow(
+          new Layer.Pipeline(),
+          Flow.of(Table.ROUTER_IN_OWN, RouterOwnBands.METERED_PINGS, metered, actions)
+              .then(Stage.ROUTING));
+    }
+  }
+
+  private static List<Flow> echoes() {
+    return List.of(
+        echo(Family.IPV4, ICMP, Field.ICMPV4_TYPE, ECHO_REQUEST, ECHO_REPLY),
+        echo(Family.IPV6, ICMPV6, Field.ICMPV6_TYPE, ECHO_REQUEST_IPV6, ECHO_REPLY_IPV6));
   }
 
   /** Turns an echo request into the reply, which is routed like any other packet. */

@@ -33,7 +33,7 @@ final class SampleFlows {
   static final int PRIORITY = 100;
   static final Bits GROUP_BIT = Bits.of(0x0100_0000_0000L);
 
-  private static final int ALL_PACKETS = 0xffff;
+  private static final int ALL_PACKETS = Action.Sample.ALL_PACKETS;
   private static final Bits TRACKED = Bits.of(ConnectionState.TRACKED.bit());
   private static final Bits NEW = TRACKED.or(Bits.of(ConnectionState.NEW.bit()));
   private static final Bits SYN = Bits.of(0x02);
@@ -119,9 +119,14 @@ final class SampleFlows {
     var actions = new ArrayList<Action>();
     actions.add(new Action.Police(new Limit(meter, Limit.Unit.PACKETS, rate, rate)));
     actions.addAll(MARKS);
-    actions.add(
+    var sample =
         new Action.Sample(
-            probability, ObservationOptions.COLLECTOR_SET, 0, ALL_PACKETS / probability));
+            probability, ObservationOptions.COLLECTOR_SET, 0, ALL_PACKETS / probability);
+    // Where ovs-vswitchd executes the actions, the meter limits only the first of these two.
+    actions.addAll(
+        sample.isRandom()
+            ? List.of(Action.afterMeter(), sample)
+            : List.of(sample, Action.afterMeter()));
     return actions;
   }
 }

@@ -74,9 +74,7 @@ public final class QosPackets {
         long burst = number(row.getBandwidthOrDefault("burst", (int) rate));
         int meter = Meter.ofQos(row.getQosKey());
         actions.add(new Action.Police(new Limit(meter, Limit.Unit.KILOBITS, rate, burst)));
-        if (!leaving) {
-          actions.add(LimitedSolicitations.AFTER_LIMIT);
-        }
+        actions.add(Action.afterMeter());
       }
       boolean marks = dscp(row).filter(value -> value <= HIGHEST_DSCP).isPresent();
       if (marks) {

@@ -46,8 +46,7 @@ public final class QosRules implements Feature {
   @Override
   public List<Relation<?, ?>> relations() {
     return Stream.concat(
-            Stream.of(QosPackets.APPLIED, Precedence.RIVALS, LimitedSolicitations.LIMITS),
-            CLAUSES.relations().stream())
+            Stream.of(QosPackets.APPLIED, Precedence.RIVALS), CLAUSES.relations().stream())
         .toList();
   }
 
@@ -66,7 +65,6 @@ public final class QosRules implements Feature {
     return List.of(
         Rule.forEach(Domain.rows(Qos.class), QosRules::report),
         Rule.forEach(Domain.keys(QosPackets.APPLIED), QosRules::emit),
-        LimitedSolicitations.RULE,
         CLAUSES.rule());
   }
 

@@ -26,6 +26,7 @@ public sealed interface Action extends GroupActions, PacketActions, StatefulActi
         StatefulActions.BackendUse,
         PacketActions.Sample,
         PacketActions.Police,
+        PacketActions.FlushMeter,
         Action.Isolate,
         PacketActions.Queue {
   <R> R accept(Visitor<R> visitor);
@@ -77,6 +78,8 @@ public sealed interface Action extends GroupActions, PacketActions, StatefulActi
     R sample(Sample sample);
 
     R police(Police police);
+
+    R flushMeter(FlushMeter flush);
 
     R isolate(Isolate isolate);
 
@@ -291,6 +294,11 @@ public sealed interface Action extends GroupActions, PacketActions, StatefulActi
 
   static Action resubmit(Stage stage) {
     return resubmit(Table.first(stage));
+  }
+
+  /** Follows each {@link Police}, before any action that may be nested in the datapath. */
+  static Action afterMeter() {
+    return resubmit(Table.METERED);
   }
 
   static Action decTtl() {

@@ -2,6 +2,7 @@ package io.heddle.framework.flow;
 
 import io.heddle.framework.flow.Translation.Kind;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -64,6 +65,21 @@ final class DatapathCheck {
         && table.stage().compareTo(Stage.SWITCH_ADMISSION) >= 0
         && table.stage() != Stage.ROUTER_ERRORS
         && GENERAL.containsAll(match.fields().keySet());
+  }
+
+  /** Whether {@link Action#afterMeter} comes before all actions that may lead to a nested one. */
+  static boolean flushesMeter(List<Action> actions) {
+    return actions.stream()
+        .dropWhile(DatapathCheck::isFlat)
+        .findFirst()
+        .equals(Optional.of(Action.afterMeter()));
+  }
+
+  private static boolean isFlat(Action action) {
+    return action instanceof Action.Police
+        || action instanceof Action.Load
+        || action instanceof Action.Move
+        || (action instanceof Action.Sample sample && !sample.isRandom());
   }
 
   /** Returns the fault of an action for the packets of a match; empty if it has none. */

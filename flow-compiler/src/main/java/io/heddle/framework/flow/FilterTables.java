@@ -164,10 +164,6 @@ public sealed interface FilterTables permits Table {
           .banded(QosBands.class)
           .dropping(DropCause.NONE);
 
-  /** Keeps a neighbour solicitation that has passed a rate limit from hanging ovs-vswitchd. */
-  Table SWITCH_IN_LIMITED =
-      Table.at(Stage.QOS, 1).matching(Field.HEADERS, DATAPATH).branch().dropping(DropCause.NONE);
-
   /**
    * The priorities of {@link Table#SWITCH_IN_QOS} and {@link Table#SWITCH_OUT_QOS}, from the
    * highest.

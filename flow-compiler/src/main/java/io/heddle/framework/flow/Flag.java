@@ -81,7 +81,9 @@ public enum Flag {
   /** The packet is too long for its tunnel, and has left the megaflow of shorter ones. */
   OWN_PASS(28, Table.TUNNEL_OUT, Table.TUNNEL_OUT),
   /** The packet is the ICMP error with which Linux has answered such a packet. */
-  KERNEL_ERROR(29, Table.TUNNEL_EXEMPT, Table.ROUTER_ERROR);
+  KERNEL_ERROR(29, Table.TUNNEL_EXEMPT, Table.ROUTER_ERROR),
+  /** The ICMP packet has passed a meter on a host with the kernel's datapath. */
+  METERED(30, Table.PHYSICAL_IN, Table.METERED);
 
   private final int number;
   private final Lifetime lifetime;

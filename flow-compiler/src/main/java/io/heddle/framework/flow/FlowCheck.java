@@ -32,6 +32,10 @@ final class FlowCheck {
     require(punts(flow.actions()) <= 1, flow, "punts twice");
     boolean first = polices(flow.actions()) == (flow.police().isPresent() ? 1 : 0);
     require(first, flow, "limits packets after another action");
+    require(
+        flow.police().isEmpty() || DatapathCheck.flushesMeter(flow.actions()),
+        flow,
+        "does not flush its meter, which can hang ovs-vswitchd");
     checkConjunctions(flow);
   }
 
@@ -379,6 +383,11 @@ final class FlowCheck {
     public Void sample(Action.Sample sample) {
       boolean some = sample.probability() > 0 && sample.probability() <= 0xffff;
       require(some, flow, "samples with an invalid probability");
+      return null;
+    }
+
+    @Override
+    public Void flushMeter(Action.FlushMeter flush) {
       return null;
     }
 

@@ -109,6 +109,13 @@ public interface PacketActions {
    * @param point observation point ID, 32 bits
    */
   record Sample(int probability, long collectors, long domain, long point) implements Action {
+    public static final int ALL_PACKETS = 0xffff;
+
+    /** Whether it takes only some packets, which makes it a nested action in the datapath. */
+    public boolean isRandom() {
+      return probability < ALL_PACKETS;
+    }
+
     @Override
     public <R> R accept(Visitor<R> visitor) {
       return visitor.sample(this);
@@ -124,6 +131,7 @@ public interface PacketActions {
   /**
    * Drops the packet and ends the flow if the limit is exceeded. It must be the first action of a
    * flow, because OpenFlow 1.3 has it as an instruction. Switches without meters leave it out.
+   * {@link Action#afterMeter} must follow it.
    */
   record Police(Limit limit) implements Action {
     @Override
@@ -135,6 +143,24 @@ public interface PacketActions {
     @Override
     public String toString() {
       return "police(" + limit.text() + ",meter=" + limit.id() + ")";
+    }
+  }
+
+  /**
+   * Makes ovs-vswitchd hand the preceding meter to the datapath, if it executes the packet's
+   * actions. Only an action that needs the datapath does that, and an output is the only such
+   * action that suits all frames and keeps their state. So this one sends the Ethernet header alone
+   * to the bridge's own interface, which discards it.
+   */
+  record FlushMeter() implements Action {
+    @Override
+    public <R> R accept(Visitor<R> visitor) {
+      return visitor.flushMeter(this);
+    }
+
+    @Override
+    public String toString() {
+      return "flush_meter";
     }
   }
 

@@ -114,7 +114,7 @@ public record Register(String name, Field field, Bits bits, Lifetime lifetime) {
               Lifetime.of(Table.ROUTER_IN_SERVICES, Table.SWITCH_IN_HAIRPIN)
                   .certainFrom(Table.SWITCH_IN_TRANSLATE)
                   .without(Table.ROUTER_IN_NAT, Table.SWITCH_IN_STATELESS)
-                  .without(Table.SWITCH_IN_REPLIES, Table.SWITCH_IN_LIMITED));
+                  .without(Table.SWITCH_IN_REPLIES, Table.SWITCH_IN_QOS));
       case CLASS -> life(Table.SWITCH_IN_CLASSIFY, Table.SWITCH_OUT_QOS, Table.SWITCH_IN_STATELESS);
       case RULE -> life(Table.SWITCH_IN_CLASSIFY, Table.SWITCH_IN_SESSION, Table.SWITCH_IN_FILTER);
       case RULE_OUT -> life(Table.PHYSICAL_OUT, Table.SWITCH_OUT_SESSION, Table.SWITCH_OUT_FILTER);
@@ -160,7 +160,7 @@ public record Register(String name, Field field, Bits bits, Lifetime lifetime) {
           case SERVICE_SOURCE, BACKEND ->
               Lifetime.of(Table.ROUTER_IN_SERVICES, Table.AFFINITY)
                   .without(Table.ROUTER_IN_NAT, Table.SWITCH_IN_STATELESS)
-                  .without(Table.SWITCH_IN_TRANSLATE, Table.SWITCH_IN_LIMITED);
+                  .without(Table.SWITCH_IN_TRANSLATE, Table.SWITCH_IN_QOS);
           case SERVICE_ADDRESS, SERVICE_PORT ->
               Lifetime.of(Table.SWITCH_IN_TRANSLATE, Table.SWITCH_IN_TRANSLATE);
           case NEIGHBOUR_KEY -> Lifetime.of(Table.NEIGHBOUR, Table.MOVED_NEIGHBOUR);

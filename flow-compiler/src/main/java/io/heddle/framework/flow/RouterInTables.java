@@ -345,6 +345,9 @@ public sealed interface RouterInTables permits Table {
     /** DHCP messages for a relay; above the refusal of UDP. */
     Band DHCP_RELAY = Band.of(110, 111);
 
+    /** Pings that have passed a meter; above the other pings. */
+    Band METERED_PINGS = Band.at(101);
+
     /** Pings, BFD packets of a watched neighbour, and delegated prefixes. */
     Band ANSWERED = Band.at(100);
 

@@ -132,7 +132,10 @@ public enum Stage {
   /** The same for a copy of a packet that a port receives. */
   RECEIVED_COPIES(2),
   /** Copies go where their mirror sends them. */
-  MIRRORS(4);
+  MIRRORS(3),
+
+  /** Packets that have passed a meter are made safe for ovs-vswitchd. */
+  METERS(1);
 
   private final int size;
 

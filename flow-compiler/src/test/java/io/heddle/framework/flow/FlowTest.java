@@ -56,6 +56,20 @@ class FlowTest {
   }
 
   @Test
+  void aMeterIsFlushedBeforeAnyNestedAction() {
+    var meter = new Action.Police(new Limit(1, Limit.Unit.PACKETS, 1, 1));
+    var all = new Action.Sample(Action.Sample.ALL_PACKETS, 1, 0, 0);
+    var some = new Action.Sample(1, 1, 0, 0);
+    var flush = Action.afterMeter();
+    Flow.of(Table.OBSERVE, 1, Match.ALL, meter, flush, some);
+    Flow.of(Table.OBSERVE, 1, Match.ALL, meter, all, flush);
+    refused(() -> Flow.of(Table.OBSERVE, 1, Match.ALL, meter, some, flush));
+    refused(() -> Flow.of(Table.OBSERVE, 1, Match.ALL, meter, all));
+    refused(() -> Flow.of(Table.SWITCH_IN_QOS, 1, Match.ALL, meter).proceed());
+    refused(() -> Flow.of(Table.SWITCH_IN_QOS, 1, Match.ALL, meter, Action.clone(flush)));
+  }
+
+  @Test
   void theLearnedTableIsNotWritten() {
     refused(() -> Flow.of(Table.LEARNED, 1, TO_PORT));
     var elsewhere = new Action.Learn(Table.LOCATE, 1, 1, 1, List.of());

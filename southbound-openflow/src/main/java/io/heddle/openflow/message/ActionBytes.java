@@ -319,6 +319,11 @@ final class ActionBytes implements Action.Visitor<MessageBuffer> {
   }
 
   @Override
+  public MessageBuffer flushMeter(Action.FlushMeter flush) {
+    return nicira(Protocol.NX_OUTPUT_TRUNC, NX_HEADER).u16(Protocol.NX_LOCAL).u32(SHORTEST_FRAME);
+  }
+
+  @Override
   public MessageBuffer queue(Action.Queue queue) {
     return out.u16(Protocol.ACTION_SET_QUEUE).u16(8).u32(queue.id());
   }

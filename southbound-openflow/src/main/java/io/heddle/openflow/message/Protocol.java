@@ -68,6 +68,9 @@ public final class Protocol {
   /** OFPP_IN_PORT as the port of a resubmit, which then keeps the packet's ingress port. */
   public static final int NX_IN_PORT = 0xfff8;
 
+  /** OFPP_LOCAL: the bridge's own interface. */
+  public static final int NX_LOCAL = 0xfffe;
+
   /** Ingress port of packet-outs that came by no port. */
   public static final long PORT_CONTROLLER = 0xffff_fffdL;
 

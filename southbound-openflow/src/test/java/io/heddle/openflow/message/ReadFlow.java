@@ -149,7 +149,8 @@ record ReadFlow(Flow.Key key, long cookie, List<Action> actions, Optional<Table>
         continue;
       }
       if (type == Protocol.ACTION_EXPERIMENTER
-          && action.getShort(action.position() + 4) == Protocol.NX_OUTPUT_TRUNC) {
+          && action.getShort(action.position() + 4) == Protocol.NX_OUTPUT_TRUNC
+          && action.getShort(action.position() + 6) != (short) Protocol.NX_LOCAL) {
         var ingress = actions.remove(actions.size() - 1);
         if (!ingress.equals(Action.load(Field.IN_PORT_REGISTER, Protocol.NX_LAST_PORT))) {
           throw new IllegalArgumentException("a shortened packet is sent after " + ingress);
@@ -278,8 +279,9 @@ record ReadFlow(Flow.Key key, long cookie, List<Action> actions, Optional<Table>
               Integer.toUnsignedLong(in.getInt()),
               Integer.toUnsignedLong(in.getInt()));
       case Protocol.NX_OUTPUT_TRUNC -> {
-        expect("port and length", in, 2, Protocol.NX_LAST_PORT, 4, 14);
-        yield new Action.Isolate();
+        boolean local = in.getShort(in.position()) == (short) Protocol.NX_LOCAL;
+        expect("port and length", in, 2, local ? Protocol.NX_LOCAL : Protocol.NX_LAST_PORT, 4, 14);
+        yield local ? new Action.FlushMeter() : new Action.Isolate();
       }
       case Protocol.NX_LEARN2 -> learn(in, cookie);
       case Protocol.NX_CONTROLLER2 -> punt(in);

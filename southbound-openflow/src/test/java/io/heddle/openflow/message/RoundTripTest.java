@@ -232,7 +232,7 @@ class RoundTripTest {
                 new Action.Sample(
                     1 + random.nextInt(0xffff), bits(32).low(), bits(32).low(), bits(32).low());
             case 15 -> backendUse();
-            case 17 -> new Action.Isolate();
+            case 17 -> random.nextBoolean() ? new Action.Isolate() : new Action.FlushMeter();
             case 18 -> new Action.Queue(1 + random.nextInt(0xffff));
             case 20 -> new Action.Stacked(random.nextBoolean(), field);
             case 19 -> any(Action.Vlan.values());
