@@ -174,6 +174,17 @@ class ProviderRoutersTest {
     assertEquals(known, delivered(packet));
   }
 
+  @Test
+  void aHostFollowsNoClaimToTheFloatingIpOfAnotherRouter() {
+    var packet = "a1 eth 0a:0a > 0e:f1 ip 10.0.0.10 > 198.51.100.102 udp 1 > 2";
+    var known = delivered(packet);
+    addRouter();
+    scene.perform("row MacBinding logical_port=x1 ip=198.51.100.102 mac=0e:a2");
+    scene.perform(
+        "send q eth 0a:f2 > broadcast arp reply 198.51.100.102 is-at 0a:f2 to 198.51.100.102");
+    assertEquals(known, delivered(packet));
+  }
+
   static List<String> reasonsToKnowAllRouters() {
     var all =
         List.of(

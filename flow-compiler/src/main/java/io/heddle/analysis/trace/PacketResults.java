@@ -199,6 +199,9 @@ final class PacketResults {
   }
 
   private static boolean ended(Looked last, Optional<Table> resubmitted) {
+    if (last.table() == Table.ANNOUNCED_NEIGHBOUR) {
+      return false;
+    }
     return resubmitted.isEmpty()
         || enforces(last)
         || last.hit()

@@ -10,38 +10,56 @@ import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flow;
 import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.flow.IpAddress.Family;
+import io.heddle.framework.flow.LookupTables.QuestionBands;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.Meter;
-import io.heddle.framework.flow.Priority;
 import io.heddle.framework.flow.Punt;
-import io.heddle.framework.flow.SwitchInTables.AdmissionBands;
+import io.heddle.framework.flow.Stage;
 import io.heddle.framework.flow.Table;
 import io.heddle.framework.pipeline.ProtocolLimit;
 import io.heddle.framework.pipeline.ProtocolLimit.Protocol;
 import io.heddle.framework.plan.Emission;
 import io.heddle.framework.plan.Layer;
+import io.heddle.framework.topology.Addressing;
 import io.heddle.framework.topology.Addressing.Address;
 import io.heddle.framework.topology.Routing.RouterPortNamed;
 import io.heddle.framework.topology.Routing.RouterPortOf;
+import io.heddle.framework.topology.Topology;
 import io.heddle.framework.topology.Topology.DatapathKey;
 import io.heddle.framework.topology.Uplinks;
 import io.heddle.model.net.PortAddresses;
+import io.heddle.model.schema.DerivedIndexes;
+import io.heddle.v1.Nat;
 import java.util.List;
 import java.util.UUID;
 
 /**
  * Reports to the controller when an address that a router has learned moves to another MAC address,
  * as keepalived moves one. The frame that shows this is a gratuitous ARP, an unsolicited neighbour
- * advertisement, or any request of the new holder. The chassis where it enters the switch sends a
+ * advertisement, or a request of the new holder. The chassis where it enters the switch sends a
  * packet-in, and the frame goes on as usual. Broadcasts do not reach routers otherwise.
  *
- * <p>Frames with the known MAC address are not reported, and neither are addresses that no router
- * has learned: a router asks for those itself.
+ * <p>A frame counts only if a router would receive it on a real link: the rules for its sender have
+ * accepted it, and it is flooded or asks for a router. So refused frames, frames to another machine
+ * and requests that the host answers for a VM change no router. Frames with the known MAC address
+ * are not reported, and neither are addresses that no router has learned.
  *
  * <p>In a physical network all hosts see these frames, so each also learns the new address by
- * itself and follows it without a controller. The learned flow goes when the row changes.
+ * itself and follows it without a controller. The learned flow goes when the row changes. Hosts do
+ * not follow the addresses of other routers, because the controller may refuse that move ({@link
+ * RouterMacs}).
  */
 final class Announcements {
+  /** Lets routers learn from a frame that has not been rewritten yet. */
+  static final Action HEARD = Action.resubmit(Stage.ANNOUNCED_NEIGHBOURS);
+
+  private static final int KNOWN = 60;
+  private static final int WITHOUT_MAC = 52;
+  private static final int FOLLOWED = 51;
+  private static final int REPORTED = 50;
+
+  /** Tagged frames belong to a network within the VM. */
+  private static final Match UNTAGGED = Match.ALL.and(Field.VLAN_TCI, Bits.ZERO, Bits.of(0x1000));
 
   private static final int ICMPV6 = 58;
   private static final int SOLICITATION = 135;
@@ -71,7 +89,23 @@ final class Announcements {
         : List.of();
   }
 
-  private static boolean isPhysical(UUID logicalSwitch, Reads network) {
+  /** Emits the flows for frames that the switch floods. */
+  static void emitFlooded(Emission.Sink out) {
+    var group = Bits.of(PortAddresses.GROUP);
+    var flooded = UNTAGGED.and(Field.ETH_DST, group, group);
+    for (var frames :
+        List.of(
+            flooded.and(Match.arp()),
+            discovery(flooded, SOLICITATION),
+            discovery(flooded, ADVERTISEMENT))) {
+      out.flow(
+          new Layer.Pipeline(),
+          Flow.of(Table.SWITCH_IN_QUESTIONS, QuestionBands.NEIGHBOURS.top(), frames, HEARD)
+              .proceed());
+    }
+  }
+
+  static boolean isPhysical(UUID logicalSwitch, Reads network) {
     return !network.related(Uplinks.NETWORK_PORTS, logicalSwitch).isEmpty();
   }
 
@@ -122,31 +156,51 @@ final class Announcements {
             .distinct()
             .toList();
     var layer = new Layer.Datapath(address.logicalSwitch());
+    // If routers know different MAC addresses, all announcements are reported.
+    boolean agreed = macs.size() == 1;
+    boolean follows =
+        agreed
+            && isPhysical(address.logicalSwitch(), network)
+            && !isOfRouter(address, macs.get(0), network);
     for (var from : announcements(address.ip(), Match.of(Field.DATAPATH, datapath))) {
       int share = Meter.share(datapath, address.ip().bits().low() & SHARES - 1);
       var report = new ProtocolLimit(router, from.protocol()).punt(from.reason(), share, network);
-      out.flow(layer, admitted(AdmissionBands.NEW_NEIGHBOURS, from.match(), report));
-      // If routers know different MAC addresses, all announcements are reported.
-      if (macs.size() > 1) {
-        continue;
-      }
       var unchanged = from.match().and(from.mac(), macs.get(0));
-      if (!isPhysical(address.logicalSwitch(), network)) {
-        out.flow(layer, admitted(AdmissionBands.KNOWN_NEIGHBOURS, unchanged));
-        continue;
+      out.flow(layer, heard(REPORTED, from.match(), report));
+      if (follows) {
+        var learn = learn(address.ip(), macs.get(0), from.mac());
+        out.flow(layer, heard(FOLLOWED, from.valid(), learn, report));
+        out.flow(layer, heard(WITHOUT_MAC, from.match().and(from.mac(), 0), report));
+        // The address may also move back. The replies to the controller's checks show that too.
+        out.flow(layer, heard(KNOWN, unchanged, learn));
+        if (from.protocol() != Protocol.ND_NS) {
+          var replies = unchanged.and(UNTAGGED);
+          out.flow(
+              layer,
+              Flow.of(Table.SWITCH_IN_QUESTIONS, QuestionBands.NEIGHBOURS, replies, learn)
+                  .proceed());
+        }
+      } else if (agreed) {
+        out.flow(layer, heard(KNOWN, unchanged));
       }
-      // The address may also move back.
-      var learn = learn(address.ip(), macs.get(0), from.mac());
-      out.flow(layer, admitted(AdmissionBands.KNOWN_NEIGHBOURS, unchanged, learn));
-      out.flow(
-          layer,
-          admitted(AdmissionBands.NEW_NEIGHBOURS.top(), from.match().and(from.mac(), 0), report));
-      out.flow(layer, admitted(AdmissionBands.NEW_NEIGHBOURS.plus(1), from.valid(), learn, report));
     }
   }
 
-  private static Flow admitted(Priority priority, Match frames, Action... actions) {
-    return Flow.of(Table.SWITCH_IN_ADMISSION, priority, frames, actions).proceed();
+  /** Whether a router of the switch answers for the address with this MAC address. */
+  private static boolean isOfRouter(Address address, long mac, Reads network) {
+    var owner = new Addressing.Mac(address.logicalSwitch(), mac);
+    return Addressing.owner(network, Addressing.PORTS_WITH_MAC, owner)
+            .filter(Topology.Port::router)
+            .isPresent()
+        || network
+            .values(
+                Nat.class, DerivedIndexes.ADDRESS, Links.address(address.ip()).toCanonicalString())
+            .map(Nat::getExternalMac)
+            .anyMatch(external -> !external.isEmpty() && PortAddresses.macBits(external) == mac);
+  }
+
+  private static Flow heard(int priority, Match frames, Action... actions) {
+    return Flow.of(Table.ANNOUNCED_NEIGHBOUR, priority, frames, actions);
   }
 
   /**
@@ -171,13 +225,20 @@ final class Announcements {
       var arp = here.and(Field.ETH_TYPE, 0x0806).and(Field.ARP_SPA, ip.bits());
       return List.of(new Announcement(arp, Field.ARP_SHA, Protocol.ARP));
     }
-    var discovery = Family.IPV6.of(here).and(Field.IP_PROTO, ICMPV6).and(Field.ICMPV6_CODE, 0);
-    var advertisement = discovery.and(Field.ICMPV6_TYPE, ADVERTISEMENT);
-    var solicitation = discovery.and(Field.ICMPV6_TYPE, SOLICITATION);
+    var advertisement = discovery(here, ADVERTISEMENT);
+    var solicitation = discovery(here, SOLICITATION);
     return List.of(
         new Announcement(
             advertisement.and(Field.ND_TARGET, ip.bits()), Field.ND_TLL, Protocol.ND_NA),
         new Announcement(
             solicitation.and(Field.IPV6_SRC, ip.bits()), Field.ND_SLL, Protocol.ND_NS));
+  }
+
+  private static Match discovery(Match frames, int type) {
+    return Family.IPV6
+        .of(frames)
+        .and(Field.IP_PROTO, ICMPV6)
+        .and(Field.ICMPV6_TYPE, type)
+        .and(Field.ICMPV6_CODE, 0);
   }
 }

@@ -81,6 +81,7 @@ public final class MacBindings implements Feature {
   public List<Rule<?>> rules() {
     return List.of(
         Rule.fixed(MacBindings::emitEnd),
+        Rule.fixed(Announcements::emitFlooded),
         Rule.forEach(Domain.rows(LogicalRouterPort.class), MacBindings::emitLearning),
         Rule.forEach(Domain.keys(NeighbourMacs.STATIC_BINDINGS), MacBindings::emitStatic),
         Rule.forEach(Domain.rows(MacBinding.class), MacBindings::emitLearned));

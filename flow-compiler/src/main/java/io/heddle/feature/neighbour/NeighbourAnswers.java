@@ -92,7 +92,7 @@ public final class NeighbourAnswers implements Feature {
         layer,
         isAbsent(owner, network)
             ? unanswered(ReplyBands.PORT_ADDRESSES, question)
-            : answer(question, owner, reply, ip));
+            : answer(question, owner, reply, ip, network));
     if (ip.family() == IpAddress.Family.IPV6) {
       var advertisement =
           Match.of(Field.DATAPATH, owner.datapath())
@@ -136,10 +136,14 @@ public final class NeighbourAnswers implements Feature {
     }
   }
 
-  private static Flow answer(Match question, Port owner, NeighbourReply reply, IpAddress ip) {
+  private static Flow answer(
+      Match question, Port owner, NeighbourReply reply, IpAddress ip, Reads network) {
     int length = ip.family().width();
     if (owner.router()) {
-      return reply.flow(ReplyBands.PORT_ADDRESSES, question, ip, length);
+      // The real holder of the sender's address cannot defend it against a request that ends here.
+      return Announcements.isPhysical(owner.logicalSwitch(), network)
+          ? reply.flow(ReplyBands.PORT_ADDRESSES, question, ip, length)
+          : reply.learning(ReplyBands.PORT_ADDRESSES, question, ip);
     }
     return owner.silent()
         ? unanswered(ReplyBands.PORT_ADDRESSES, question)

@@ -136,7 +136,12 @@ public record NeighbourReply(int datapath, int port, long mac, boolean router) {
 
   /** Flow that replies to some requests from a physical network for the addresses in a network. */
   public Flow toNetwork(Priority priority, Match questions, IpAddress ip, int length) {
-    return flow(priority, questions, ip, length, List.of(WHETHER_ASKED_ALL));
+    return flow(priority, questions, ip, length, List.of(Announcements.HEARD, WHETHER_ASKED_ALL));
+  }
+
+  /** Flow that replies to requests for one address, and lets routers learn their sender. */
+  Flow learning(Priority priority, Match questions, IpAddress ip) {
+    return flow(priority, questions, ip, ip.family().width(), List.of(Announcements.HEARD));
   }
 
   private Flow flow(

@@ -145,7 +145,11 @@ public sealed interface LookupTables permits Table {
               DATAPATH,
               INPORT,
               ETH_SRC,
+              ETH_DST,
               ETH_TYPE,
+              VLAN_TCI,
+              ARP_SPA,
+              Field.ARP_SHA,
               IP_PROTO,
               IP_TTL,
               IPV4_DST,
@@ -153,7 +157,9 @@ public sealed interface LookupTables permits Table {
               UDP_SRC,
               UDP_DST,
               ICMPV6_TYPE,
-              ICMPV6_CODE)
+              ICMPV6_CODE,
+              ND_TARGET,
+              Field.ND_TLL)
           .otherwise(Stage.LOOKUP)
           .banded(QuestionBands.class)
           .dropping(DropCause.NONE);
@@ -174,6 +180,12 @@ public sealed interface LookupTables permits Table {
 
     /** Router solicitations from a physical network. Those of VMs come first, and pass. */
     Band ROUTER_SOLICITATIONS = Band.of(80, 81);
+
+    /**
+     * ARP and neighbour discovery that routers learn from. Frames to all machines come first, then
+     * other frames that confirm a known address.
+     */
+    Band NEIGHBOURS = Band.of(70, 71);
   }
 
   /**
@@ -211,6 +223,24 @@ public sealed interface LookupTables permits Table {
     /** All other heartbeats. */
     Band PLAIN = Band.at(1);
   }
+
+  /** Reports and follows the new MAC address of a neighbour that routers know. */
+  Table ANNOUNCED_NEIGHBOUR =
+      Table.at(Stage.ANNOUNCED_NEIGHBOURS, 0)
+          .matching(
+              DATAPATH,
+              ETH_TYPE,
+              ARP_SPA,
+              Field.ARP_SHA,
+              IP_PROTO,
+              IP_TTL,
+              IPV6_SRC,
+              ICMPV6_TYPE,
+              ICMPV6_CODE,
+              ND_TARGET,
+              ND_SLL,
+              Field.ND_TLL)
+          .dropping(DropCause.NONE);
 
   /**
    * Finds the output port or group, by destination MAC address. Neighbour advertisements from the

@@ -66,7 +66,9 @@ public enum Stage {
   /** Questions of VMs about the network go to the controller. */
   QUESTIONS(6),
   /** The controller shows that it is there. */
-  PRESENCE(2),
+  PRESENCE(1),
+  /** Routers notice that a neighbour has another MAC address. */
+  ANNOUNCED_NEIGHBOURS(1),
   /** Frames get an output port or group. */
   LOOKUP(8),
   /** Finds the hosts that sent frames to a network function. */

@@ -100,10 +100,7 @@ public sealed interface SwitchInTables permits Table {
   Table FUNCTION_RETURN =
       Table.at(Stage.FUNCTIONS, 3).matching(DATAPATH, CHASSIS).dropping(DropCause.NONE);
 
-  /**
-   * Drops frames that no port may send, and reports new neighbours of routers and the answers to
-   * health checks.
-   */
+  /** Drops frames that no port may send, and reports the answers to health checks. */
   Table SWITCH_IN_ADMISSION =
       Table.at(Stage.SWITCH_ADMISSION, 0)
           .matching(
@@ -184,15 +181,6 @@ public sealed interface SwitchInTables permits Table {
 
     /** All other tagged frames, which are dropped. */
     Band TAGGED = Band.at(80);
-
-    /** Announcements of addresses that routers know already; below the flows that drop frames. */
-    Band KNOWN_NEIGHBOURS = Band.at(60);
-
-    /**
-     * All other announcements, which are reported. Those without an address come first, then those
-     * that the switch believes.
-     */
-    Band NEW_NEIGHBOURS = Band.of(50, 52);
 
     /**
      * Packets from a VLAN whose replies have to return to a gateway; last, because they are only
