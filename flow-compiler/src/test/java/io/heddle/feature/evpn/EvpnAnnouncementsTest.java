@@ -115,7 +115,7 @@ class EvpnAnnouncementsTest {
         row GatewayChassis name=second router_ports=r-red chassis_name=hv7 priority=1
         """);
     assertEquals(List.of(networkAt(2)), routes("type 5"));
-    perform("row LostGateway chassis=hv7 gateway=hv2");
+    perform("row LostGateway chassis=hv7 gateway=hv2\nrow LostGateway chassis=hv1 gateway=hv2");
     assertEquals(List.of(networkAt(7)), routes("type 5"));
     assertEquals(1, routes("type 2 0e:00:00:00:00:02").size());
   }

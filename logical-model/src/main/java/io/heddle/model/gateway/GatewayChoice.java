@@ -184,7 +184,7 @@ public record GatewayChoice(Origin origin, List<String> candidates) {
    * Returns the chassis that is the gateway now: the preferred one of those that exist, unless it
    * has failed. Empty if none exists.
    */
-  public Optional<UUID> active(RowSource rows) {
+  public Optional<UUID> active(AllRows rows) {
     return choose(rows, pair -> replaces(pair, rows));
   }
 
@@ -210,30 +210,34 @@ public record GatewayChoice(Origin origin, List<String> candidates) {
   }
 
   /**
-   * Whether a candidate has taken over from a preferred one: it does not reach that one, and more
-   * chassis miss that one than miss the candidate. So the last reports of a failed chassis, and a
+   * Whether a candidate has taken over from a preferred one: it does not reach that one, and that
+   * one {@linkplain #isWorse is missed more}. So the last reports of a failed chassis, and a
    * failure between these two alone, change nothing. A remote candidate reports nothing itself.
    */
-  private static boolean replaces(Takeover pair, RowSource rows) {
+  private static boolean replaces(Takeover pair, AllRows rows) {
     var candidate = pair.candidate();
     var preferred = pair.preferred();
     return (!rows.index(LostGateway.class, "chassis,gateway", candidate + "," + preferred).isEmpty()
             || RemoteChassis.is(candidate, rows))
-        && reports(preferred, rows) > reports(candidate, rows);
+        && isWorse(preferred, candidate, rows);
   }
 
   /**
    * Whether a gateway has failed, so that routes avoid it: another gateway does not reach it, and
-   * more chassis miss it than miss that one. So a host that is cut off itself condemns no other.
+   * it {@linkplain #isWorse is missed more} than that one. So a host that is cut off itself
+   * condemns no other.
    *
    * @param watched tests whether hosts watch a chassis
    */
-  public static boolean hasFailed(UUID chassis, Predicate<UUID> watched, RowSource rows) {
-    var reports = rows.index(LostGateway.class, "gateway", chassis.toString());
-    return reports.stream()
-        .flatMap(uuid -> rows.row(LostGateway.class, uuid).stream())
-        .map(report -> UUID.fromString(report.as(LostGateway.class).getChassis()))
-        .anyMatch(other -> watched.test(other) && reports(other, rows) < reports.size());
+  public static boolean hasFailed(UUID chassis, Predicate<UUID> watched, AllRows rows) {
+    return GatewayReports.reporters(chassis, rows)
+        .anyMatch(other -> watched.test(other) && isWorse(chassis, other, rows));
+  }
+
+  /** Whether more hosts miss a chassis than miss another one, by confirmed reports. */
+  private static boolean isWorse(UUID chassis, UUID other, AllRows rows) {
+    return GatewayReports.about(chassis, rows) > GatewayReports.about(other, rows)
+        && GatewayReports.areConfirmed(chassis, rows);
   }
 
   /** Whether rows name the chassis as one of the gateways of a port. */
@@ -242,16 +246,15 @@ public record GatewayChoice(Origin origin, List<String> candidates) {
         || !rows.index(HaChassis.class, "chassis_name", chassis).isEmpty();
   }
 
-  private static int reports(UUID lost, RowSource rows) {
-    return rows.index(LostGateway.class, "gateway", lost.toString()).size();
-  }
-
   /**
    * Returns the router ports whose gateway may have changed.
    *
    * @param after the snapshot after the change
    */
   public static Set<UUID> affected(Snapshot after, Change change) {
+    if (GatewayReports.areAffected(after, change)) {
+      return all(after);
+    }
     var type = change.kind().type();
     Stream<UUID> ports = Stream.of();
     if (type == LogicalRouterPort.class) {
@@ -270,8 +273,7 @@ public record GatewayChoice(Origin origin, List<String> candidates) {
               .sides()
               .flatMap(row -> row.as(HaChassis.class).getGroupsList().stream())
               .flatMap(group -> ports(after, GROUP, group));
-    } else if (type == LostGateway.class
-        || Drain.isToggledBy(change)
+    } else if (Drain.isToggledBy(change)
         || (type == Chassis.class
             && change.changesName()
             && change.sides().anyMatch(row -> isNamed(row.name(), after)))) {

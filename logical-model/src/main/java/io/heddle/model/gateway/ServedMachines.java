@@ -1,12 +1,11 @@
 package io.heddle.model.gateway;
 
-import io.heddle.model.schema.RowSource;
+import io.heddle.model.schema.AllRows;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.HaChassis;
 import io.heddle.v1.LogicalSwitchPort;
-import io.heddle.v1.LostGateway;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -27,7 +26,7 @@ public final class ServedMachines {
   }
 
   /** Returns the chassis that serves a machine, if one does. */
-  public static Optional<UUID> chassis(LogicalSwitchPort port, RowSource rows) {
+  public static Optional<UUID> chassis(LogicalSwitchPort port, AllRows rows) {
     return port.hasHaChassisGroup()
         ? GatewayChoice.ofGroup(port.getHaChassisGroup(), rows).active(rows)
         : Optional.empty();
@@ -39,6 +38,9 @@ public final class ServedMachines {
    * @param after the snapshot after the change
    */
   public static Set<UUID> affected(Snapshot after, Change change) {
+    if (GatewayReports.areAffected(after, change)) {
+      return all(after);
+    }
     var type = change.kind().type();
     if (type == HaChassis.class) {
       return change
@@ -48,10 +50,7 @@ public final class ServedMachines {
               group -> after.index(LogicalSwitchPort.class, "ha_chassis_group", group).stream())
           .collect(Collectors.toSet());
     }
-    boolean any =
-        type == LostGateway.class
-            || Drain.isToggledBy(change)
-            || (type == Chassis.class && change.changesName());
+    boolean any = Drain.isToggledBy(change) || (type == Chassis.class && change.changesName());
     return any ? all(after) : Set.of();
   }
 

@@ -206,6 +206,64 @@ class GatewayChoiceTest {
   }
 
   @Test
+  void aStandbyThatIsCutOffCondemnsNoOtherInAnyOrderOfReports() {
+    hosts("a", "b", "vm1");
+    gateway("a", 30);
+    gateway("b", 20);
+    var reports =
+        List.of(List.of("b", "a"), List.of("b", "vm1"), List.of("a", "b"), List.of("vm1", "b"));
+    for (var order : orders(reports)) {
+      for (var report : order) {
+        lost(report.get(0), report.get(1));
+        assertFalse(hasFailed("a"), order::toString);
+        assertEquals("a", active(), order::toString);
+      }
+      assertTrue(hasFailed("b"));
+      for (var report : order) {
+        found(report.get(0), report.get(1));
+        assertFalse(hasFailed("a"), order::toString);
+        assertEquals("a", active(), order::toString);
+      }
+    }
+  }
+
+  @Test
+  void oneReportSufficesIfNoWorkingHostCanConfirmIt() {
+    hosts("a", "b", "vm1");
+    gateway("a", 30);
+    gateway("b", 20);
+    lost("a", "vm1");
+    lost("b", "vm1", "a");
+    assertEquals("b", active());
+    assertTrue(hasFailed("a"));
+    rows.observe(Edit.delete(Chassis.class, "vm1"));
+    assertEquals("b", active());
+    assertEquals(Set.of(rows.uuid(LogicalRouterPort.class, "p")), affectedByNew("vm2"));
+    assertEquals("a", active());
+  }
+
+  private static <T> List<List<T>> orders(List<T> items) {
+    if (items.isEmpty()) {
+      return List.of(List.of());
+    }
+    var all = new ArrayList<List<T>>();
+    for (var rest : orders(items.subList(1, items.size()))) {
+      for (int place = 0; place <= rest.size(); place++) {
+        var order = new ArrayList<>(rest);
+        order.add(place, items.get(0));
+        all.add(order);
+      }
+    }
+    return all;
+  }
+
+  private boolean hasFailed(String gateway) {
+    var gateways = Set.of(rows.uuid(Chassis.class, "a"), rows.uuid(Chassis.class, "b"));
+    return GatewayChoice.hasFailed(
+        rows.uuid(Chassis.class, gateway), gateways::contains, rows.snapshot);
+  }
+
+  @Test
   void aFailureBetweenTwoGatewaysMovesNothing() {
     hosts("a", "b");
     gateway("a", 30);
