@@ -223,7 +223,7 @@ public final class Acls {
     private RulePackets expand(Reads network) {
       var meaning = network.ask(new MeaningOf(applied.acl()));
       var terms = new PortTerms(meaning.set(), applied.scope(), network);
-      var names = new SwitchNames(applied.scope(), applied.chassis(), network);
+      var names = new SwitchNames(applied.scope(), meaning.set(), applied.chassis(), network);
       return RulePackets.of(
           written(network).dropping(meaning.verdict() == Verdict.DROP, network),
           meaning.restricts(),

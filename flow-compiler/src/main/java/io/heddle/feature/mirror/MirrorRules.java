@@ -12,6 +12,7 @@ import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.Table;
 import io.heddle.framework.plan.Emission;
 import io.heddle.framework.plan.Layer;
+import io.heddle.framework.rule.RuleSet;
 import io.heddle.framework.rule.SwitchNames;
 import io.heddle.framework.rule.WrittenMatch;
 import io.heddle.framework.topology.ConnectedDatapaths.DomainOf;
@@ -58,7 +59,9 @@ final class MirrorRules {
       if (written.expression().isEmpty()) {
         return new Selected(List.of(), written.faults());
       }
-      var names = new CopyNames(new SwitchNames(new Scope.Switch(logicalSwitch), chassis, network));
+      var names =
+          new CopyNames(
+              new SwitchNames(new Scope.Switch(logicalSwitch), RuleSet.ENTERING, chassis, network));
       try {
         return new Selected(written.expression().get().matches(names), List.of());
       } catch (BadExpression e) {

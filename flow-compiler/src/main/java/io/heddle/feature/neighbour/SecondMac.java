@@ -4,6 +4,7 @@ import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.framework.topology.Addressing;
 import io.heddle.framework.topology.Addressing.Mac;
+import io.heddle.model.net.PortAddresses;
 
 /**
  * The second MAC address of a router's port. The port accepts frames for both addresses and sends
@@ -16,7 +17,7 @@ public final class SecondMac {
    * The bit in which both addresses differ: 0x80 of the second byte. It is neither the group bit
    * nor the local bit.
    */
-  public static final int BIT = 39;
+  public static final int BIT = PortAddresses.SECOND_MAC_BIT;
 
   private SecondMac() {}
 

@@ -150,7 +150,7 @@ public final class QosPackets {
       var written = WrittenMatch.of(match(applied.qos(), network), applied.chassis(), network);
       var scope = new Scope.Switch(applied.logicalSwitch());
       var terms = new PortTerms(effect.set(), scope, network);
-      var names = new SwitchNames(scope, applied.chassis(), network);
+      var names = new SwitchNames(scope, effect.set(), applied.chassis(), network);
       return RulePackets.of(
           written,
           effect.limits(),

@@ -1,6 +1,7 @@
 package io.heddle.framework.expression;
 
 import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.Match;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -46,6 +47,11 @@ public interface Names {
   /** Whether the chassis that the expression is converted for has a port. */
   default boolean resident(String port) {
     return false;
+  }
+
+  /** The packets for which the chassis counts as having a port, although it is not resident. */
+  default List<Match> passing(String port) {
+    return List.of();
   }
 
   /** Why packets never have a value in the field here; empty if they may have one. */

@@ -60,7 +60,11 @@ final class Normalizer {
       return constant.value() != negated ? List.of(Clause.ALL) : List.of();
     }
     if (expression instanceof Resident resident) {
-      return names.resident(resident.port().text()) != negated ? List.of(Clause.ALL) : List.of();
+      var port = resident.port().text();
+      if (names.resident(port) != negated) {
+        return List.of(Clause.ALL);
+      }
+      return negated ? List.of() : clauses(names.passing(port));
     }
     if (expression instanceof Not not) {
       return clauses(not.operand(), !negated, reading);
@@ -108,6 +112,19 @@ final class Normalizer {
       return both;
     }
     return clauses.any(List.of(clauses(numeric.prerequisite(), true, Reading.DEFINED), both));
+  }
+
+  private List<Clause> clauses(List<Match> matches) throws BadExpression {
+    var all = new ArrayList<Clause>();
+    for (var match : matches) {
+      var clause = Clause.ALL;
+      for (var field : match.fields().entrySet()) {
+        var masked = field.getValue();
+        clause = clause.with(field.getKey(), values.of(masked.value(), masked.mask()));
+      }
+      all.add(clause);
+    }
+    return all;
   }
 
   private static List<Clause> clauses(Field field, List<Integer> sets) {

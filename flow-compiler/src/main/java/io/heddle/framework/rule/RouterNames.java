@@ -3,8 +3,10 @@ package io.heddle.framework.rule;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.Match;
 import io.heddle.framework.topology.Routing.RouterPortNamed;
 import io.heddle.v1.LogicalRouterPort;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -40,6 +42,11 @@ public record RouterNames(
       unknown.add(name);
     }
     return key;
+  }
+
+  @Override
+  public List<Match> passing(String port) {
+    return PassingPackets.inRouter(port, chassis, router, network);
   }
 
   @Override

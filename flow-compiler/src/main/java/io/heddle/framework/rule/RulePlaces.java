@@ -6,13 +6,16 @@ import io.heddle.framework.plan.Layer;
 import io.heddle.framework.topology.Presence;
 import io.heddle.framework.topology.Residence.ChassisWith;
 import io.heddle.framework.topology.Residence.Exists;
+import io.heddle.framework.topology.Residence.GatewaysFor;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /**
  * The chassis on which a rule has flows. If its match asks for ports with {@code
- * is_chassis_resident}, these are only the chassis where packets can match.
+ * is_chassis_resident}, these are only the chassis where packets can match. They include standby
+ * gateways ({@link PassingPackets}).
  */
 public final class RulePlaces {
   private RulePlaces() {}
@@ -54,10 +57,14 @@ public final class RulePlaces {
       return Presence.with(layer, network).map(Optional::of).toList();
     }
     return ports.stream()
-        .map(port -> network.ask(new ChassisWith(port)))
-        .filter(Optional::isPresent)
+        .flatMap(
+            port ->
+                Stream.concat(
+                    network.ask(new ChassisWith(port)).stream(),
+                    network.ask(new GatewaysFor(port)).stream()))
         .distinct()
-        .sorted((one, other) -> one.get().compareTo(other.get()))
+        .sorted()
+        .map(Optional::of)
         .toList();
   }
 

@@ -7,6 +7,7 @@ import io.heddle.framework.expression.Expression;
 import io.heddle.framework.expression.Names;
 import io.heddle.framework.expression.Product;
 import io.heddle.framework.expression.Value;
+import io.heddle.framework.flow.Match;
 import io.heddle.framework.topology.PortGroups.Scope;
 import io.heddle.framework.topology.Topology.PortOf;
 import io.heddle.v1.LogicalSwitchPort;
@@ -18,9 +19,11 @@ import java.util.UUID;
 /**
  * The names in an expression about the frames of a scope's ports.
  *
+ * @param set the rules that the expression belongs to
  * @param chassis the only chassis where the frames are; empty for all
  */
-public record SwitchNames(Scope scope, Optional<UUID> chassis, Reads network) implements RuleNames {
+public record SwitchNames(Scope scope, RuleSet set, Optional<UUID> chassis, Reads network)
+    implements RuleNames {
   /** The products of an expression without names; empty if it is too large. */
   private record Nameless(Expression expression) implements Query<Optional<List<Product>>> {
     @Override
@@ -43,6 +46,11 @@ public record SwitchNames(Scope scope, Optional<UUID> chassis, Reads network) im
             || expression.hasValue(value -> !(value instanceof Value.Number));
     var shared = named ? Optional.<List<Product>>empty() : network.ask(new Nameless(expression));
     return shared.isPresent() ? shared.get() : expression.products(this);
+  }
+
+  @Override
+  public List<Match> passing(String port) {
+    return PassingPackets.inSwitch(port, chassis, scope, set, network);
   }
 
   @Override

@@ -15,6 +15,7 @@ import io.heddle.v1.Chassis;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.PortBinding;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 
@@ -38,11 +39,7 @@ public final class Residence {
         return ofSwitch(found.get(), network);
       }
       return ofRouter(port, network)
-          .or(
-              () ->
-                  port.startsWith(ON_GATEWAY)
-                      ? ofGateway(port.substring(ON_GATEWAY.length()), network)
-                      : Optional.empty());
+          .or(() -> choice(port, network).flatMap(choice -> choice.active(network)));
     }
 
     private static Optional<UUID> ofSwitch(UUID uuid, Reads network) {
@@ -66,18 +63,40 @@ public final class Residence {
           .flatMap(router -> GatewayChoice.ofRouter(router, network))
           .flatMap(name -> network.index(Chassis.class, "name", name).stream().findFirst());
     }
+  }
 
-    private static Optional<UUID> ofGateway(String port, Reads network) {
-      return network
-          .ask(new RouterPortNamed(port))
-          .map(
-              uuid -> {
-                var row = network.get(LogicalRouterPort.class, uuid).orElseThrow();
-                return GatewayChoice.of(uuid, row, network);
-              })
-          .filter(GatewayChoice::isOfPort)
-          .flatMap(choice -> choice.active(network));
+  /** The router's port that "cr-PORT" stands for; empty for other names. */
+  public record OnGateway(String port) implements Query.Inline<Optional<UUID>> {
+    @Override
+    public Optional<UUID> answer(Reads network) {
+      return port.startsWith(ON_GATEWAY)
+              && network.index(LogicalSwitchPort.class, "name", port).isEmpty()
+          ? network.ask(new RouterPortNamed(port.substring(ON_GATEWAY.length())))
+          : Optional.empty();
     }
+  }
+
+  /** All gateways of "cr-PORT", whichever is active; none for other names. */
+  public record GatewaysFor(String port) implements Query<List<UUID>> {
+    @Override
+    public List<UUID> answer(Reads network) {
+      return choice(port, network).stream()
+          .flatMap(choice -> choice.candidates().stream())
+          .flatMap(name -> network.index(Chassis.class, "name", name).stream())
+          .sorted()
+          .toList();
+    }
+  }
+
+  private static Optional<GatewayChoice> choice(String port, Reads network) {
+    return network
+        .ask(new OnGateway(port))
+        .map(
+            uuid -> {
+              var row = network.get(LogicalRouterPort.class, uuid).orElseThrow();
+              return GatewayChoice.of(uuid, row, network);
+            })
+        .filter(GatewayChoice::isOfPort);
   }
 
   /**

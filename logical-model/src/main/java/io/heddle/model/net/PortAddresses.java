@@ -22,6 +22,9 @@ public sealed interface PortAddresses {
   /** The bit that marks group addresses (IEEE 802, section 8.2.2). */
   long GROUP = 0x0100_0000_0000L;
 
+  /** The bit in which the two MAC addresses of a router's port differ. */
+  int SECOND_MAC_BIT = 39;
+
   /** The port receives frames for unknown addresses. */
   record Unknown() implements PortAddresses {}
 
