@@ -1,5 +1,7 @@
 package io.heddle.feature.limits;
 
+import io.heddle.framework.pipeline.RejectedPackets;
+import java.util.ArrayList;
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
