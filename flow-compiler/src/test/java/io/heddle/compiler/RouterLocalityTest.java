@@ -1,5 +1,6 @@
 package io.heddle.compiler;
 
+import io.heddle.model.Thorough;
 import static io.heddle.compiler.TestNetwork.bind;
 import static io.heddle.compiler.TestNetwork.logicalSwitch;
 import static io.heddle.compiler.TestNetwork.port;
@@ -32,7 +33,7 @@ import org.junit.jupiter.api.Test;
  */
 class RouterLocalityTest {
   private static final int PORTS = 2;
-  private static final int LARGE = Depth.choose(100, 500);
+  private static final int LARGE = Depth.choose(70, 500);
 
   /** Router r with the switches s0…, each at its own chassis, and router q with t0 and t1. */
   private static TestNetwork cluster(int switches) {
@@ -239,6 +240,7 @@ class RouterLocalityTest {
   }
 
   @Test
+  @Thorough
   void oneMoreRouterCostsTheSameBesideASmallAndALargeRouter() {
     assertEquals(newRouter(50), newRouter(LARGE));
   }

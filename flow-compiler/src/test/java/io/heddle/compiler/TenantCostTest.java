@@ -1,5 +1,6 @@
 package io.heddle.compiler;
 
+import io.heddle.model.Thorough;
 import static java.util.stream.Collectors.toSet;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -87,6 +88,7 @@ class TenantCostTest {
   }
 
   @Test
+  @Thorough
   void inALargeProviderNetworkOtherTenantsChangeNoFlowOfItsHosts() {
     commit(List.of(Tenants.connect("hv0"), Tenants.connect("hv1")));
     commit(Tenants.tenant(0, true, "hv0"));

@@ -15,7 +15,7 @@ class FirewallTest {
   private static final int PACKETS = 100;
 
   @ParameterizedTest
-  @Seeds(value = 4, quick = 2)
+  @Seeds(4)
   void packetsPassAsInTheModel(long seed) {
     FirewallTrial.run(seed, PACKETS, new MemoryStore(), TestScene.Witness.NOBODY);
   }

@@ -14,7 +14,7 @@ class PlacesTest {
   private static final int NETWORKS = 12;
 
   @ParameterizedTest
-  @Seeds(value = 4, quick = 2)
+  @Seeds(4)
   void verdictsDoNotDependOnPlaces(long seed) {
     PlacesTrial.run(seed);
   }

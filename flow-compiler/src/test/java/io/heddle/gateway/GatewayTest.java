@@ -15,7 +15,7 @@ class GatewayTest {
   private static final int PACKETS = 60;
 
   @ParameterizedTest
-  @Seeds(value = 4, quick = 2)
+  @Seeds(4)
   void packetsArriveAsInTheModel(long seed) {
     GatewayTrial.run(seed, PACKETS, new MemoryStore(), TestScene.Witness.NOBODY);
   }

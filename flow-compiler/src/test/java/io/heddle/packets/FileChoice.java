@@ -24,7 +24,7 @@ public final class FileChoice {
       SourceTree.path("it/src/test/resources/oracle/played.sha256");
 
   /** A quick run has slow checks for one of so many unchanged files. */
-  private static final int QUICK_SAMPLE = 16;
+  private static final int QUICK_SAMPLE = 32;
 
   private FileChoice() {}
 

@@ -1,5 +1,6 @@
 package io.heddle.packets;
 
+import io.heddle.model.Thorough;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -160,6 +161,7 @@ class ProviderRoutersTest {
   }
 
   @Test
+  @Thorough
   void aHostThatTranslatesAsksForTheAddressesOfOtherRouters() {
     var packet = "a1 eth 0a:0a > 0e:f1 ip 10.0.0.10 > 198.51.100.102 udp 1 > 2";
     var known = delivered(packet);

@@ -18,32 +18,32 @@ public enum Variant {
   NEW(1, 1, ""),
 
   /** The format version that {@link OldFormats} has for the file, and per-host tunnel ports. */
-  OLD_FORMAT(48, 1, ""),
+  OLD_FORMAT(72, 1, ""),
 
   /** The format version during a rolling upgrade to this build. */
-  PREVIOUS_FORMAT(144, 16, ""),
+  PREVIOUS_FORMAT(288, 16, ""),
 
   /** The newest format version without strict filters and shared tunnel ports. */
-  UPGRADED(144, 16, ""),
+  UPGRADED(288, 16, ""),
 
   /** All hosts have a tunnel port for each other host. */
-  PER_HOST_PORTS(144, 32, Variant.TUNNELS),
+  PER_HOST_PORTS(288, 32, Variant.TUNNELS),
 
   /** Only some hosts have a shared tunnel port. */
-  MIXED_PORTS(144, 32, Variant.TUNNELS),
+  MIXED_PORTS(288, 32, Variant.TUNNELS),
 
   /** Small networks take the code paths of large ones. */
-  LOWERED_THRESHOLDS(48, 4, ""),
+  LOWERED_THRESHOLDS(72, 4, ""),
 
   /** Observation samples all connections and drops. */
-  OBSERVED(96, 32, "observation,drop-samples,evpn.,explanations-causes,ovn-dialect"),
+  OBSERVED(144, 32, "observation,drop-samples,evpn.,explanations-causes,ovn-dialect"),
 
   /** All tunnels use OVN's dialect. */
-  OVN_DIALECT(144, 32, "nat.,gateway-routers."),
+  OVN_DIALECT(288, 32, "nat.,gateway-routers."),
 
   /** Hosts have kept the tunnel ports and conntrack zones of OVN. */
   KEPT_NUMBERS(
-      144,
+      288,
       32,
       "nat.,nat-errors,nat-floating.,nat-floating-services,nat-forced,nat-gateway-replies,"
           + "nat-gateway-routers,balancer-outside.,balancer-routers.,balancer-routers-options,"

@@ -56,7 +56,7 @@ class PacketFileAccessTest {
           "eth \\S+ > (\\p{XDigit}{2}):\\S+ (ip6?) (\\S+) > (\\S+)(?: (?:ttl|hops) \\d+)? (?:(tcp|udp|sctp) (\\d+) > (\\d+)|icmp echo).*");
 
   /** A guard can be undecided, for example where a hash chooses a back end. */
-  private static final double DECIDED_SHARE = 0.5;
+  private static final double DECIDED_SHARE = 0.7;
 
   /** Shares vary between files, so a quick run always has this one. */
   private static final Path DECIDED_FILE = Script.FOLDER.resolve("acl-groups.packets");

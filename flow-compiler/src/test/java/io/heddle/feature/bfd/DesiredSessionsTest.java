@@ -1,5 +1,6 @@
 package io.heddle.feature.bfd;
 
+import io.heddle.model.Depth;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -216,7 +217,8 @@ class DesiredSessionsTest {
     var kinds = new HashSet<Class<?>>();
     int watched = 0;
     int done = 0;
-    for (int step = 0; step < 3_000; step++) {
+    int steps = Depth.choose(1_200, 3_000);
+    for (int step = 0; step < steps; step++) {
       done += commit(operation()) ? 1 : 0;
       if (random.nextInt(3) > 0) {
         continue;
@@ -230,14 +232,14 @@ class DesiredSessionsTest {
         watched += wish instanceof DesiredSession.Watch ? 1 : 0;
       }
     }
-    assertTrue(done > 500, "few were committed: " + done);
+    assertTrue(done > steps / 6, "few were committed: " + done);
     assertEquals(
         Set.of(
             DesiredSession.Unused.class,
             DesiredSession.Impossible.class,
             DesiredSession.Watch.class),
         kinds);
-    assertTrue(watched > 250, "few could be watched: " + watched);
+    assertTrue(watched > Depth.choose(0, 250), "few could be watched: " + watched);
   }
 
   private UUID watched(String neighbour) {

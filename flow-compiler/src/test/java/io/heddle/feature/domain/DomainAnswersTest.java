@@ -1,5 +1,6 @@
 package io.heddle.feature.domain;
 
+import io.heddle.model.Thorough;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -335,6 +336,7 @@ class DomainAnswersTest {
   }
 
   @Test
+  @Thorough
   void aFullSetTakesNoFurtherAddress() throws IOException {
     var fifty = IntStream.range(0, 50).mapToObj(i -> "10.1.0." + i).toArray(String[]::new);
     for (int i = 0; i <= DomainLimits.ADDRESSES / fifty.length; i++) {

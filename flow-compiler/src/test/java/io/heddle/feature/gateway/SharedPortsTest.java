@@ -1,5 +1,6 @@
 package io.heddle.feature.gateway;
 
+import io.heddle.model.Thorough;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -244,6 +245,7 @@ class SharedPortsTest {
   }
 
   @Test
+  @Thorough
   void aGatewayAnnouncesManyPortsAtOneTick() {
     ports(PortAnnouncements.AT_ONCE * 3);
     assertEquals(PortAnnouncements.AT_ONCE * 3, Set.copyOf(tick("gw1")).size());

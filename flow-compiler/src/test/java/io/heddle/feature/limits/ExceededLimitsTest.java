@@ -1,5 +1,6 @@
 package io.heddle.feature.limits;
 
+import io.heddle.model.Thorough;
 import static io.heddle.compiler.TestNetwork.bind;
 import static io.heddle.compiler.TestNetwork.port;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -189,6 +190,7 @@ class ExceededLimitsTest {
   }
 
   @Test
+  @Thorough
   void aSwitchOnTooManyChassisHasAProblem() {
     var world = world(LargeNetworks.crowd(Floods.CHASSIS, 1));
     assertEquals(List.of(), problems(world));
@@ -207,9 +209,8 @@ class ExceededLimitsTest {
             "has ports on 1025 chassis; flooded frames reach only the first 1024, by"
                 + " chassis_key; split the switch"),
         problem);
-    if (!Depth.isQuick()) {
-      assertReached(0, Floods.CHASSIS - 1, send(world, 1, BROADCAST));
-    }
+
+    assertReached(0, Floods.CHASSIS - 1, send(world, 1, BROADCAST));
   }
 
   @Test
@@ -355,6 +356,7 @@ class ExceededLimitsTest {
   }
 
   @Test
+  @Thorough
   void linkedSwitchesShareWhatAFloodMayCost() {
     int each = Floods.PORTS / 3;
     assertEquals(List.of(), problems(world(LargeNetworks.linked(2, each))));

@@ -1,5 +1,6 @@
 package io.heddle.feature.multicast;
 
+import io.heddle.model.Depth;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -41,7 +42,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  * minutes.
  */
 class ProviderMulticastTest {
-  private static final int VMS = 300;
+  private static final int VMS = Depth.choose(20, 300);
+  private static final int LATE = VMS - 10;
   private static final String GROUP = "01:00:5e:7c:00:05 ip %s > 233.252.0.5 ";
   private static final String JOIN = "ttl 1 proto 2 data 16000000e9fc0005";
   private static final String LEAVE =
@@ -287,15 +289,15 @@ class ProviderMulticastTest {
     assertEquals(Set.of("at"), hearSource(), "no VM hears the source");
     try (var member = member()) {
       report(7, join(7), others, member);
-      report(290, join(290), others, member);
+      report(LATE, join(LATE), others, member);
       time.becomes(2, () -> store.snapshot().rows(IgmpGroup.class).size());
-      time.becomes(Set.of("v290", "v7"), this::hearSource);
+      time.becomes(Set.of("v" + LATE, "v7"), this::hearSource);
       time.becomes(true, () -> !queries.isEmpty());
     }
     queries.clear();
     try (var other = member()) {
       report(7, join(7), others, other);
-      time.becomes(Set.of("v290", "v7"), this::hearSource);
+      time.becomes(Set.of("v" + LATE, "v7"), this::hearSource);
       time.becomes(true, () -> !queries.isEmpty());
       var query = queries.get(0);
       var asked =
@@ -308,7 +310,7 @@ class ProviderMulticastTest {
               query.packet());
       assertEquals(VMS, receivers(asked).stream().distinct().count());
       assertEquals(VMS, receivers(asked).size());
-      report(290, leave(290), others, other);
+      report(LATE, leave(LATE), others, other);
       time.becomes(Set.of("v7"), this::hearSource);
     }
   }

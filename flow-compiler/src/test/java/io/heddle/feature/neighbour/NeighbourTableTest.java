@@ -1,5 +1,6 @@
 package io.heddle.feature.neighbour;
 
+import io.heddle.model.Thorough;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -212,6 +213,7 @@ class NeighbourTableTest {
   }
 
   @Test
+  @Thorough
   void aScanningRouterDoesNotAffectOthers() {
     for (int i = 0; i < 100; i++) {
       table.wanted(OTHER_ROUTER, neighbour("other", i), packet(i), now);
