@@ -161,9 +161,13 @@ class RandomPlansTest {
     assertEquals(flowsAfter, compiler.read(RandomPlansTest::flows).join());
     assertEquals(hosts(flowsBefore, flowsAfter), plan.getHostsList());
     assertEquals(rows(before, after), rows(plan));
-    assertEquals(Sets.difference(problems(), problemsBefore), texts(plan.getNewProblemsList()));
+    boolean capped = Sets.union(problemsBefore, problems()).stream().anyMatch(text -> text.contains(" more interfaces "));
     assertEquals(
-        Sets.difference(problemsBefore, problems()), texts(plan.getResolvedProblemsList()));
+        comparable(Sets.difference(problems(), problemsBefore), capped),
+        comparable(texts(plan.getNewProblemsList()), capped));
+    assertEquals(
+        comparable(Sets.difference(problemsBefore, problems()), capped),
+        comparable(texts(plan.getResolvedProblemsList()), capped));
     if (plan.getDifference().getRowsCount() == 0) {
       return false;
     }
@@ -221,6 +225,14 @@ class RandomPlansTest {
     return plan.getDifference().getRowsList().stream()
         .map(row -> row.getType() + " " + row.getUuid())
         .collect(Collectors.toSet());
+  }
+
+  /**
+   * A running compiler lists only a host's first unmatched interfaces, and counts the others. A plan
+   * sees only those that it changes.
+   */
+  private static Set<String> comparable(Set<String> problems, boolean capped) {
+    return Sets.filter(problems, text -> !capped || !text.contains("iface-id"));
   }
 
   private Set<String> problems() {

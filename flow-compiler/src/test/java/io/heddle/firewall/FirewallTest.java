@@ -15,7 +15,7 @@ class FirewallTest {
   private static final int PACKETS = 100;
 
   @ParameterizedTest
-  @Seeds(4)
+  @Seeds(value = 4, kept = 953665952)
   void packetsPassAsInTheModel(long seed) {
     FirewallTrial.run(seed, PACKETS, new MemoryStore(), TestScene.Witness.NOBODY);
   }

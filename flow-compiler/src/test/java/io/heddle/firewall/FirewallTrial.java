@@ -1,5 +1,6 @@
 package io.heddle.firewall;
 
+import io.heddle.model.schema.Strictness;
 import io.heddle.model.problem.Impact;
 import io.heddle.model.store.Store;
 import io.heddle.packets.Installation;
@@ -51,7 +52,7 @@ public final class FirewallTrial {
     this.scene = new TestScene(store, witness, Installation.forSeed(seed));
     this.firewall = new Firewall(RandomTraffic.vms(random, HOSTS));
     this.rules = new RandomRules(random, firewall);
-    this.verdicts = new Verdicts(firewall);
+    this.verdicts = new Verdicts(firewall, Strictness.of(scene.snapshot()));
     this.traffic = new RandomTraffic(random, firewall.vms);
   }
 
@@ -226,10 +227,15 @@ public final class FirewallTrial {
             .map(line -> line.group(1))
             .sorted()
             .toList();
-    if (!expected.equals(actual)) {
+    boolean rejected = expected.contains(sent.from().name());
+    // With strict filters, rules apply to the answer too. acl-reject-answers.packets checks that.
+    boolean answerFiltered =
+        Strictness.of(scene.snapshot())
+            && result.stream().anyMatch(line -> line.contains(" to controller REJECTED"))
+            && expected.stream().filter(vm -> !vm.equals(sent.from().name())).toList().equals(actual);
+    if (!expected.equals(actual) && !(rejected && answerFiltered)) {
       throw new AssertionError(report("expected at " + expected + ", but was " + result));
     }
-    boolean rejected = actual.contains(sent.from().name());
     if (rejected) {
       sent.frame().conversation().ifPresent(traffic::end);
     }

@@ -41,9 +41,9 @@ public final class PlacesTrial {
 
   /** One of the two networks, and the commands that it has executed. */
   private record Scene(TestScene scene, List<String> commands) {
-    Scene(long seed, List<String> commands) {
+    Scene(Installation installation, List<String> commands) {
       this(
-          new TestScene(new MemoryStore(), TestScene.Witness.NOBODY, Installation.forSeed(seed)),
+          new TestScene(new MemoryStore(), TestScene.Witness.NOBODY, installation),
           new ArrayList<>());
       commands.forEach(this::perform);
     }
@@ -92,8 +92,11 @@ public final class PlacesTrial {
     this.rules = new PortRules(random, network);
     this.conversations =
         IntStream.range(0, CONVERSATIONS).mapToObj(i -> conversation(4_000 + i)).toList();
-    this.together = new Scene(seed, network.commands(true));
-    this.apart = new Scene(seed, network.commands(false));
+    var drawn = Installation.forSeed(seed);
+    boolean lenient = drawn.lenient() || network.needsLenientFilters();
+    var installation = new Installation(drawn.formatVersion(), lenient, drawn.sharedPorts());
+    this.together = new Scene(installation, network.commands(true));
+    this.apart = new Scene(installation, network.commands(false));
   }
 
   private Conversation conversation(int clientPort) {

@@ -100,6 +100,14 @@ final class ScatteredNetwork {
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
+  /**
+   * Whether verdicts depend on places with strict filters. As in OVN, rules then apply to the
+   * replies for a gateway on another host, and to frames between hosts at a VLAN's port.
+   */
+  boolean needsLenientFilters() {
+    return routing != Routing.ALL_HOSTS || !vlans.isEmpty();
+  }
+
   /** Whether a switch tracks the connections that pass its VLAN. */
   boolean tracksVlans() {
     return balancing && vlans.containsKey("vlan-s1");

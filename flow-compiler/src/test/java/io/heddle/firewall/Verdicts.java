@@ -33,12 +33,14 @@ final class Verdicts {
   private record AtPort(String port, Conversation conversation) {}
 
   private final Firewall firewall;
+  private final boolean strictFilters;
   private final Map<AtPort, Connection> connections = new HashMap<>();
 
   /** Whether a rule has rejected the current frame. */
   private boolean rejected;
 
-  Verdicts(Firewall firewall) {
+  Verdicts(Firewall firewall, boolean strictFilters) {
+    this.strictFilters = strictFilters;
     this.firewall = firewall;
   }
 
@@ -152,7 +154,7 @@ final class Verdicts {
     var key = new AtPort(passage.end().name(), frame.conversation().orElseThrow());
     var known = connections.get(key);
     if (known == null && frame.kind() != Kind.OPENING) {
-      return !firewall.dropsInvalid && decide(rules, passage, frame).isPresent();
+      return !firewall.dropsInvalid && decide(forInvalid(rules), passage, frame).isPresent();
     }
     if (frame.kind() == Kind.ERROR) {
       return !known.rule().equals(REFUSED);
@@ -169,6 +171,13 @@ final class Verdicts {
       connections.put(key, new Connection(frame.byClient(), answered, rule));
     }
     return decision.isPresent();
+  }
+
+  /** With strict filters, stateful rules accept no invalid packets. */
+  private List<Rule> forInvalid(List<Rule> rules) {
+    return rules.stream()
+        .filter(rule -> !strictFilters || !rule.action().matches("allow|allow-related"))
+        .toList();
   }
 
   /** Whether the other side of a connection may still answer. */
