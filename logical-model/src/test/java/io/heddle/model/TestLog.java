@@ -1,5 +1,6 @@
 package io.heddle.model;
 
+import java.lang.management.ManagementFactory;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
@@ -19,7 +20,15 @@ final class TestLog implements TestExecutionListener {
   private static final int LINE_LENGTH = 400;
   private static final int FRAMES = 4;
 
-  private final Map<TestIdentifier, Long> started = new ConcurrentHashMap<>();
+  /** The CPU time is that of the thread which runs a class, without its helpers and children. */
+  private record Times(double elapsed, double cpu) {
+    static Times now() {
+      long cpu = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
+      return new Times(System.nanoTime() / 1e9, cpu / 1e9);
+    }
+  }
+
+  private final Map<TestIdentifier, Times> started = new ConcurrentHashMap<>();
   private TestPlan plan;
 
   static void print(String text) {
@@ -39,7 +48,7 @@ final class TestLog implements TestExecutionListener {
   @Override
   public void executionStarted(TestIdentifier test) {
     if (test.getSource().orElse(null) instanceof ClassSource) {
-      started.put(test, System.nanoTime());
+      started.put(test, Times.now());
     }
   }
 
@@ -52,7 +61,10 @@ final class TestLog implements TestExecutionListener {
     }
     var start = started.remove(test);
     if (start != null) {
-      print("%6.1f s  %s".formatted((System.nanoTime() - start) / 1e9, name(test)));
+      var end = Times.now();
+      print(
+          "%6.1f s, own thread %5.1f s  %s"
+              .formatted(end.elapsed() - start.elapsed(), end.cpu() - start.cpu(), name(test)));
     }
   }
 
