@@ -161,7 +161,9 @@ class RandomPlansTest {
     assertEquals(flowsAfter, compiler.read(RandomPlansTest::flows).join());
     assertEquals(hosts(flowsBefore, flowsAfter), plan.getHostsList());
     assertEquals(rows(before, after), rows(plan));
-    boolean capped = Sets.union(problemsBefore, problems()).stream().anyMatch(text -> text.contains(" more interfaces "));
+    boolean capped =
+        Sets.union(problemsBefore, problems()).stream()
+            .anyMatch(text -> text.contains(" more interfaces "));
     assertEquals(
         comparable(Sets.difference(problems(), problemsBefore), capped),
         comparable(texts(plan.getNewProblemsList()), capped));
@@ -228,8 +230,8 @@ class RandomPlansTest {
   }
 
   /**
-   * A running compiler lists only a host's first unmatched interfaces, and counts the others. A plan
-   * sees only those that it changes.
+   * A running compiler lists only a host's first unmatched interfaces, and counts the others. A
+   * plan sees only those that it changes.
    */
   private static Set<String> comparable(Set<String> problems, boolean capped) {
     return Sets.filter(problems, text -> !capped || !text.contains("iface-id"));

@@ -1,6 +1,5 @@
 package io.heddle.compiler;
 
-import io.heddle.model.Thorough;
 import static io.heddle.compiler.TestNetwork.bind;
 import static io.heddle.compiler.TestNetwork.logicalSwitch;
 import static io.heddle.compiler.TestNetwork.port;
@@ -10,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.Message;
 import io.heddle.engine.Query;
 import io.heddle.model.Depth;
+import io.heddle.model.Thorough;
 import io.heddle.model.schema.Row;
 import io.heddle.model.store.Edit;
 import io.heddle.v1.Bfd;

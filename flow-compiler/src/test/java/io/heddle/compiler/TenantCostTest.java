@@ -1,6 +1,5 @@
 package io.heddle.compiler;
 
-import io.heddle.model.Thorough;
 import static java.util.stream.Collectors.toSet;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -9,6 +8,7 @@ import com.google.common.collect.Sets;
 import io.heddle.framework.flow.Flow;
 import io.heddle.framework.plan.Layer;
 import io.heddle.framework.topology.Presence;
+import io.heddle.model.Thorough;
 import io.heddle.model.store.Edit;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.LogicalSwitchPort;

@@ -1,7 +1,7 @@
 package io.heddle.firewall;
 
-import io.heddle.model.schema.Strictness;
 import io.heddle.model.problem.Impact;
+import io.heddle.model.schema.Strictness;
 import io.heddle.model.store.Store;
 import io.heddle.packets.Installation;
 import io.heddle.packets.TestScene;
@@ -232,7 +232,10 @@ public final class FirewallTrial {
     boolean answerFiltered =
         Strictness.of(scene.snapshot())
             && result.stream().anyMatch(line -> line.contains(" to controller REJECTED"))
-            && expected.stream().filter(vm -> !vm.equals(sent.from().name())).toList().equals(actual);
+            && expected.stream()
+                .filter(vm -> !vm.equals(sent.from().name()))
+                .toList()
+                .equals(actual);
     if (!expected.equals(actual) && !(rejected && answerFiltered)) {
       throw new AssertionError(report("expected at " + expected + ", but was " + result));
     }

@@ -1,6 +1,5 @@
 package io.heddle.packets;
 
-import io.heddle.model.Thorough;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -11,6 +10,7 @@ import io.heddle.framework.topology.Presence;
 import io.heddle.model.Depth;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.Rotation;
+import io.heddle.model.Thorough;
 import io.heddle.v1.Chassis;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.heddle.feature.acl;
 
-import io.heddle.framework.pipeline.RejectedPackets;
 import static io.heddle.framework.flow.Action.load;
 
 import io.heddle.engine.Domain;

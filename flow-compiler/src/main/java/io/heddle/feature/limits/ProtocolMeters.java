@@ -1,7 +1,5 @@
 package io.heddle.feature.limits;
 
-import io.heddle.framework.pipeline.RejectedPackets;
-import java.util.ArrayList;
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;

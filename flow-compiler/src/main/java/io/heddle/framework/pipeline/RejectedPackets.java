@@ -1,10 +1,5 @@
 package io.heddle.framework.pipeline;
 
-import java.util.UUID;
-import java.util.List;
-import io.heddle.framework.pipeline.SwitchNeeds.Need;
-import io.heddle.framework.flow.Flag;
-import io.heddle.engine.Reads;
 import static io.heddle.framework.flow.Action.load;
 
 import io.heddle.engine.Reads;

@@ -1,6 +1,5 @@
 package io.heddle.feature.bfd;
 
-import io.heddle.model.Depth;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -9,6 +8,7 @@ import com.google.common.collect.Maps;
 import com.google.protobuf.Message;
 import io.heddle.engine.LiveQuery;
 import io.heddle.framework.punt.RoutedHost;
+import io.heddle.model.Depth;
 import io.heddle.model.Work;
 import io.heddle.model.gateway.Drain;
 import io.heddle.model.schema.FormatVersion;

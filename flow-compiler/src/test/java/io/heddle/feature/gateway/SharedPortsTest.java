@@ -1,6 +1,5 @@
 package io.heddle.feature.gateway;
 
-import io.heddle.model.Thorough;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -12,6 +11,7 @@ import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Table;
 import io.heddle.framework.packet.Packet;
 import io.heddle.model.MemoryStore;
+import io.heddle.model.Thorough;
 import io.heddle.model.net.WatchPort;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.store.Edit;

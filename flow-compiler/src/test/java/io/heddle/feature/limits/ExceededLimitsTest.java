@@ -1,6 +1,5 @@
 package io.heddle.feature.limits;
 
-import io.heddle.model.Thorough;
 import static io.heddle.compiler.TestNetwork.bind;
 import static io.heddle.compiler.TestNetwork.port;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -17,6 +16,7 @@ import io.heddle.framework.flow.Table;
 import io.heddle.framework.packet.Packet;
 import io.heddle.framework.pipeline.Bounds;
 import io.heddle.model.Depth;
+import io.heddle.model.Thorough;
 import io.heddle.model.problem.Impact;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.schema.FormatVersion;

@@ -1,6 +1,5 @@
 package io.heddle.feature.multicast;
 
-import io.heddle.model.Depth;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -14,6 +13,7 @@ import io.heddle.framework.packet.Packet;
 import io.heddle.framework.punt.Injection;
 import io.heddle.framework.punt.PacketInDispatcher;
 import io.heddle.framework.punt.PuntedPacket;
+import io.heddle.model.Depth;
 import io.heddle.model.Eventually;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.activity.LossyTunnels;

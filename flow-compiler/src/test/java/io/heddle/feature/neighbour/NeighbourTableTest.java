@@ -1,6 +1,5 @@
 package io.heddle.feature.neighbour;
 
-import io.heddle.model.Thorough;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -15,6 +14,7 @@ import io.heddle.framework.flow.Action;
 import io.heddle.framework.flow.Punt;
 import io.heddle.framework.packet.Packet;
 import io.heddle.framework.punt.PuntedPacket;
+import io.heddle.model.Thorough;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
