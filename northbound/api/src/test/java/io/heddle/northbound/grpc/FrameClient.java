@@ -17,6 +17,7 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -114,6 +115,12 @@ final class FrameClient implements AutoCloseable {
   /** The status with which the server ended the call. */
   Code end(int stream) {
     return ends.get(stream).orTimeout(120, TimeUnit.SECONDS).join();
+  }
+
+  /** The status of the call that the server ends first. */
+  Code firstEnd(List<Integer> streams) {
+    var all = streams.stream().map(ends::get).toArray(CompletableFuture<?>[]::new);
+    return (Code) CompletableFuture.anyOf(all).orTimeout(120, TimeUnit.SECONDS).join();
   }
 
   private void read() {

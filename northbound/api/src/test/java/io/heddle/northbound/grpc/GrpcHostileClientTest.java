@@ -179,7 +179,9 @@ class GrpcHostileClientTest {
         client.part(stream, 50_000, 40_000, 10_000);
         streams.add(stream);
       }
-      assertEquals(Code.RESOURCE_EXHAUSTED, client.end(streams.get(2)));
+      // gRPC counts the bytes of a stream only once the service has asked for its next message.
+      // Any stream can therefore be the last one.
+      assertEquals(Code.RESOURCE_EXHAUSTED, client.firstEnd(streams));
       serves(served);
     }
   }
