@@ -54,6 +54,19 @@ class NodeTrafficTest {
   }
 
   @Test
+  void anExceptionForOneAddressOfANodeExcludesTheNode() {
+    cluster.apply(
+        policy(
+            "shop/hook",
+            "podSelector: {}, ingress: [{from: [{ipBlock: {cidr: 198.51.100.0/24, except: [198.51.100.4/32]}}]}]"));
+    var second = "addresses: [{type: ExternalIP, address: 198.51.100.104}, ";
+    cluster.apply(node(3, "") + node(4, "").replace("addresses: [", second));
+
+    traced.assertPasses("k8s.node/n3 shop/w tcp 443", "shop/w");
+    traced.assertFails("k8s.node/n4 shop/w tcp 443", "shop/hook");
+  }
+
+  @Test
   void hiddenClientsHaveSeveralPortsForTheirAffinity() {
     cluster.apply(service("shop/web", WEB + "sessionAffinity: ClientIP"));
     var notes =
