@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import com.google.common.collect.Maps;
 import io.heddle.model.Depth;
-import io.heddle.model.Rotation;
 import io.heddle.model.SeedBudget;
+import io.heddle.model.Thorough;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.LongStream;
@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class SimulationTest {
   private static final SeedBudget BUDGET =
       Depth.choose(
-          new SeedBudget(2, Duration.ZERO),
+          new SeedBudget(3, Duration.ZERO),
           new SeedBudget(20, Duration.ofMinutes(3)),
           new SeedBudget(1_000, Duration.ZERO));
 
@@ -40,11 +40,11 @@ class SimulationTest {
 
   /** Seed 1 runs a cloud, and seed 5 a migration from OVN. */
   @Test
+  @Thorough
   void oneSeedAlwaysGivesTheSameEvents() {
     var traces = Maps.toMap(List.of(1L, 5L), Simulation::run);
     assertNotEquals(traces.get(1L).fingerprint(), traces.get(5L).fingerprint());
-    for (long seed :
-        Rotation.share("SimulationTest", traces.keySet().asList(), Depth.choose(2, 1))) {
+    for (long seed : traces.keySet()) {
       var first = traces.get(seed);
       var again = Simulation.run(seed);
       assertEquals(String.join("\n", first.story()), String.join("\n", again.story()));
