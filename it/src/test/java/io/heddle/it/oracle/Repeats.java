@@ -7,8 +7,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * Reports what a test has repeated by itself. {@code it/tools/test} names a file in {@code
- * REPEATS}, and lists its lines with the tests that Surefire has repeated.
+ * Reports what a test has repeated by itself. {@code it/tools/steps} names a file in {@code
+ * REPEATS}, and lists its lines with the result of the step.
  */
 public final class Repeats {
   private Repeats() {}
