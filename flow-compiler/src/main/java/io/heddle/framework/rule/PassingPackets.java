@@ -40,7 +40,7 @@ final class PassingPackets {
     var peer =
         port.flatMap(found -> network.ask(new Attachment(found.name())))
             .flatMap(uuid -> network.ask(new PortOf(uuid)))
-            .filter(found -> scope.equals(new Scope.Switch(found.logicalSwitch())));
+            .filter(found -> isIn(scope, found.logicalSwitch()));
     if (peer.isEmpty()) {
       return List.of();
     }
@@ -64,6 +64,12 @@ final class PassingPackets {
         .map(port -> to(port).and(Field.INPORT, port.key()))
         .stream()
         .toList();
+  }
+
+  /** A port group has the scope of links if it contains a router's end or a localnet port. */
+  private static boolean isIn(Scope scope, UUID logicalSwitch) {
+    return scope.equals(new Scope.Switch(logicalSwitch))
+        || (scope instanceof Scope.Links links && links.logicalSwitch().equals(logicalSwitch));
   }
 
   /** Packets for distributed floating IPs have other addresses, and need no gateway. */
