@@ -91,8 +91,12 @@ public record HeldAddress(IpAddress ip, long mac, UUID router, Port at, Reason r
     }
     var reply = new NeighbourReply(at.datapath(), at.key(), mac, true);
     var priority = ReplyBands.HELD_ADDRESSES.top().plus(-reason.ordinal());
+    int length = ip.family().width();
+    var answer =
+        reply.learning(
+            priority, reply.questions(ip, length), ip, length, at.logicalSwitch(), network);
     for (var layer : Presence.about(at, new Layer.Datapath(at.logicalSwitch()), network)) {
-      out.flow(layer, reply.flow(priority, ip, ip.family().width()));
+      out.flow(layer, answer);
     }
     int below = 1 + reason.ordinal();
     if (host.isPresent()) {

@@ -214,7 +214,13 @@ public final class ArpProxy implements Feature {
     var priority = NeighbourReply.network(length);
     proxy
         .requests()
-        .forEach(match -> out.flow(layer, proxy.reply().flow(priority, match, ip, length)));
+        .forEach(
+            match ->
+                out.flow(
+                    layer,
+                    proxy
+                        .reply()
+                        .learning(priority, match, ip, length, proxied.logicalSwitch(), network)));
   }
 
   /** The proxy of a key of {@link #NETWORKS}. */

@@ -140,10 +140,8 @@ public final class NeighbourAnswers implements Feature {
       Match question, Port owner, NeighbourReply reply, IpAddress ip, Reads network) {
     int length = ip.family().width();
     if (owner.router()) {
-      // The real holder of the sender's address cannot defend it against a request that ends here.
-      return Announcements.isPhysical(owner.logicalSwitch(), network)
-          ? reply.flow(ReplyBands.PORT_ADDRESSES, question, ip, length)
-          : reply.learning(ReplyBands.PORT_ADDRESSES, question, ip);
+      return reply.learning(
+          ReplyBands.PORT_ADDRESSES, question, ip, length, owner.logicalSwitch(), network);
     }
     return owner.silent()
         ? unanswered(ReplyBands.PORT_ADDRESSES, question)

@@ -4,6 +4,7 @@ import static io.heddle.framework.flow.Action.clear;
 import static io.heddle.framework.flow.Action.load;
 import static io.heddle.framework.flow.Action.move;
 
+import io.heddle.engine.Reads;
 import io.heddle.framework.flow.Action;
 import io.heddle.framework.flow.Bits;
 import io.heddle.framework.flow.Field;
@@ -18,6 +19,7 @@ import io.heddle.framework.flow.Stage;
 import io.heddle.framework.flow.Table;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
@@ -139,9 +141,21 @@ public record NeighbourReply(int datapath, int port, long mac, boolean router) {
     return flow(priority, questions, ip, length, List.of(Announcements.HEARD, WHETHER_ASKED_ALL));
   }
 
-  /** Flow that replies to requests for one address, and lets routers learn their sender. */
-  Flow learning(Priority priority, Match questions, IpAddress ip) {
-    return flow(priority, questions, ip, ip.family().width(), List.of(Announcements.HEARD));
+  /**
+   * Flow that replies for a router, and lets routers learn the sender of the request. They do not
+   * in a physical network, where the real holder of the sender's address could not defend it
+   * against a request that ends here.
+   */
+  public Flow learning(
+      Priority priority,
+      Match questions,
+      IpAddress ip,
+      int length,
+      UUID logicalSwitch,
+      Reads network) {
+    boolean physical = Announcements.isPhysical(logicalSwitch, network);
+    return flow(
+        priority, questions, ip, length, physical ? List.of() : List.of(Announcements.HEARD));
   }
 
   private Flow flow(
