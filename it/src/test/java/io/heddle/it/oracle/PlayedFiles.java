@@ -15,7 +15,7 @@ public enum PlayedFiles {
   /** {@code make oracle} writes the list. */
   ON_OVN("oracle/played.sha256"),
 
-  /** {@code make kernel} writes the list. */
+  /** {@code make kernel} writes the list, and so does the release check after Debian 12. */
   ON_KERNELS("played/kernel.sha256"),
 
   /** {@code make soak} writes the list. */

@@ -25,7 +25,7 @@ class SimulationTest {
   private static final SeedBudget BUDGET =
       Depth.choose(
           new SeedBudget(3, Duration.ZERO),
-          new SeedBudget(20, Duration.ofMinutes(3)),
+          new SeedBudget(60, Duration.ofMinutes(3)),
           new SeedBudget(1_000, Duration.ZERO));
 
   static LongStream seeds() {
