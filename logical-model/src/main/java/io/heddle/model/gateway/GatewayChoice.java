@@ -252,10 +252,10 @@ public record GatewayChoice(Origin origin, List<String> candidates) {
    * @param after the snapshot after the change
    */
   public static Set<UUID> affected(Snapshot after, Change change) {
-    if (GatewayReports.areAffected(after, change)) {
+    var type = change.kind().type();
+    if (GatewayReports.dependOn(type, after)) {
       return all(after);
     }
-    var type = change.kind().type();
     Stream<UUID> ports = Stream.of();
     if (type == LogicalRouterPort.class) {
       ports = Stream.of(change.uuid());

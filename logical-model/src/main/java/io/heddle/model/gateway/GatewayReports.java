@@ -4,7 +4,6 @@ import io.heddle.model.host.RemoteChassis;
 import io.heddle.model.schema.AllRows;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.RowSource;
-import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.GatewayChassis;
@@ -72,12 +71,11 @@ final class GatewayReports {
   }
 
   /**
-   * Whether a change may alter a verdict about any gateway.
+   * Whether a change of such a row may alter a verdict about any gateway.
    *
    * @param after the snapshot after the change
    */
-  static boolean areAffected(Snapshot after, Change change) {
-    var type = change.kind().type();
+  static boolean dependOn(Class<?> type, Snapshot after) {
     return type == LostGateway.class
         || (OF_WATCHED_HOSTS.contains(type)
             && after

@@ -38,10 +38,10 @@ public final class ServedMachines {
    * @param after the snapshot after the change
    */
   public static Set<UUID> affected(Snapshot after, Change change) {
-    if (GatewayReports.areAffected(after, change)) {
+    var type = change.kind().type();
+    if (GatewayReports.dependOn(type, after)) {
       return all(after);
     }
-    var type = change.kind().type();
     if (type == HaChassis.class) {
       return change
           .sides()
