@@ -38,10 +38,11 @@ class SchedulerTest {
       long begun = scheduler.nanos();
       loop.execute(
           () -> {
-            loop.after(SOON.multipliedBy(2), () -> done.complete(null));
             loop.after(Duration.ZERO, () -> ran.add("cancelled")).cancel();
             loop.execute(() -> ran.add("first"));
             loop.execute(() -> ran.add("second"));
+            // Last, or a delay of this thread would make it due before the others are queued.
+            loop.after(SOON.multipliedBy(2), () -> done.complete(null));
           });
       assertTrue(scheduler.await(done, LONG));
       assertTrue(scheduler.nanos() - begun >= 2 * SOON.toNanos());
