@@ -39,6 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The commands of docs/everyday.md with a whole controller. Traces judge their rows. */
+@Thorough
 class EverydayCommandsTest {
   @TempDir Path folder;
   private final LabMember.Ports ports = LabMember.Ports.free();
@@ -167,7 +168,6 @@ class EverydayCommandsTest {
   }
 
   @Test
-  @Thorough
   void eachChangeIsOneCommitWithAPlanAndNoRowRemains() {
     var changes =
         """

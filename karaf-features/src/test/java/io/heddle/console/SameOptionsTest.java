@@ -3,6 +3,7 @@ package io.heddle.console;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.tngtech.archunit.core.importer.ClassFileImporter;
+import io.heddle.model.Thorough;
 import io.heddle.northbound.client.Heddlectl;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Karaf and picocli each need their own declarations of options. */
+@Thorough
 class SameOptionsTest {
   /** heddlectl has these as options of cluster and log. */
   private static final Set<String> OTHER_FORM = Set.of("cluster-remove", "log-level");

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.support.ParameterDeclarations;
 
 /**
  * Runs a test with its kept seeds, and then with fresh ones from a {@link SeedBudget}. The budget
- * grows with the {@link Depth}: a tenth of {@link #seconds}, all of them, or ten times as many.
+ * grows with the {@link Depth}: a thirtieth of {@link #seconds}, all of them, or ten times as many.
  */
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.METHOD)
@@ -48,7 +48,7 @@ public @interface Seeds {
       var time = Duration.ofSeconds(seeds.seconds());
       var budget =
           Depth.choose(
-              new SeedBudget(seeds.quick(), time.dividedBy(10)),
+              new SeedBudget(seeds.quick(), time.dividedBy(30)),
               new SeedBudget(seeds.value(), time),
               new SeedBudget(Math.max(COMPLETE_MINIMUM, seeds.value()), time.multipliedBy(10)));
       return budget.seeds(test, seeds.kept()).mapToObj(Arguments::of);

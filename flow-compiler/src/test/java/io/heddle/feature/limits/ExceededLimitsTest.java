@@ -39,6 +39,7 @@ import org.junit.jupiter.api.Test;
 
 /** Networks that exceed the limits of Open vSwitch have a problem, and others do not. */
 @Order(1)
+@Thorough
 class ExceededLimitsTest {
   private static final Packet BROADCAST = Packet.parse("eth 0a:77 > broadcast");
   private static final String TO_B =
@@ -190,7 +191,6 @@ class ExceededLimitsTest {
   }
 
   @Test
-  @Thorough
   void aSwitchOnTooManyChassisHasAProblem() {
     var world = world(LargeNetworks.crowd(Floods.CHASSIS, 1));
     assertEquals(List.of(), problems(world));
@@ -356,7 +356,6 @@ class ExceededLimitsTest {
   }
 
   @Test
-  @Thorough
   void linkedSwitchesShareWhatAFloodMayCost() {
     int each = Floods.PORTS / 3;
     assertEquals(List.of(), problems(world(LargeNetworks.linked(2, each))));

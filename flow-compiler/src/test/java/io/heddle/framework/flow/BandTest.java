@@ -9,6 +9,7 @@ import io.heddle.framework.flow.TransmissionTables.LocateBands;
 import io.heddle.framework.flow.TransmissionTables.UplinkBands;
 import io.heddle.framework.plan.Emission;
 import io.heddle.framework.plan.Layer;
+import io.heddle.model.Thorough;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
 /** Flows in tables that several topics write name their band. */
+@Thorough
 class BandTest {
   @Test
   void aFlowStaysWithinItsBand() {

@@ -2,6 +2,7 @@ package io.heddle.framework.flow;
 
 import com.google.common.collect.ImmutableBiMap;
 import io.heddle.model.GeneratedPage;
+import io.heddle.model.Thorough;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -17,6 +18,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** docs/tables.md lists all tables, registers and packet-in reasons that the code defines. */
+@Thorough
 class TablesPageTest {
   private final GeneratedPage page =
       new GeneratedPage("Tables and registers", "flow-compiler, TablesPageTest");

@@ -4,11 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.model.Depth;
+import io.heddle.model.Thorough;
 import io.heddle.model.Work;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 /** The {@link Work} of three whole members and their hosts does not grow with the tenants. */
+@Thorough
 class CloudLocalityTest {
   /** The time until new addresses are announced for the last time. */
   private static final Duration SETTLING = Duration.ofSeconds(40);

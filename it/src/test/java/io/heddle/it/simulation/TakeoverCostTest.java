@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.compiler.Network;
 import io.heddle.compiler.Tenants;
+import io.heddle.model.Thorough;
 import io.heddle.model.Work;
 import io.heddle.model.cluster.Ownership;
 import io.heddle.model.schema.Row;
@@ -17,6 +18,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /** A new owner of a correct host runs no query and changes nothing there. */
+@Thorough
 class TakeoverCostTest {
   private final GrowingCloud cloud = new GrowingCloud();
   private final SimulatedCluster cluster = cloud.cluster();
