@@ -22,7 +22,7 @@ import java.util.Optional;
  */
 public record FormatVersion(int version, String schema) {
   /** The format version of this build. */
-  public static final int VERSION = 9;
+  public static final int VERSION = 10;
 
   /** From this version on, {@code starts_false} fields of new rows are explicitly false. */
   static final int STARTING_FALSE = 2;
