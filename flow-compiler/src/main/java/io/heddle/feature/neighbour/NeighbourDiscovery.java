@@ -66,9 +66,10 @@ public final class NeighbourDiscovery implements PacketInHandler {
   private final Function<Snapshot, Ownership> ownership;
   private final MacBindingWriter macBindingWriter;
 
-  // The next three are guarded by this.
+  // The next four are guarded by this.
   private final NeighbourTable table = new NeighbourTable(this::age);
   private final ReconnectedChassis reconnected = new ReconnectedChassis();
+  private final NewBindings newBindings;
 
   /** The time of the last search for monitored next hops. */
   private long searched;
@@ -84,6 +85,7 @@ public final class NeighbourDiscovery implements PacketInHandler {
     this.scheduler = services.scheduler();
     this.loop = services.loop(SOURCE);
     this.alarm = new Alarm(loop, scheduler::nanos, NeighbourLimits.TICK, this::tick);
+    this.newBindings = new NewBindings(services.progress(), alarm::soon);
     this.searched = scheduler.nanos();
     this.problems = services.problems();
     this.memberMessenger = services.memberMessenger();
@@ -191,6 +193,7 @@ public final class NeighbourDiscovery implements PacketInHandler {
   private synchronized void tick() {
     long now = scheduler.nanos();
     reconnected.take(store.snapshot()).forEach(neighbour -> table.verify(neighbour, now));
+    newBindings.take().forEach(neighbour -> table.verify(neighbour, now));
     if (now - searched >= NeighbourLimits.MONITORING.toNanos()) {
       searched = now;
       monitored
@@ -234,12 +237,17 @@ public final class NeighbourDiscovery implements PacketInHandler {
   }
 
   private synchronized void deleted(MacBinding row) {
-    table.deleted(Neighbour.of(row.getLogicalPort(), row.getIp()));
+    var neighbour = Neighbour.of(row.getLogicalPort(), row.getIp());
+    table.deleted(neighbour);
+    newBindings.remove(neighbour);
   }
 
   private synchronized void written(MacBinding row, Snapshot rows) {
     var neighbour = Neighbour.of(row.getLogicalPort(), row.getIp());
     long mac = PortAddresses.macBits(row.getMac());
+    if (table.isAt(neighbour, mac)) {
+      newBindings.add(neighbour, rows.revision());
+    }
     Links.router(rows, neighbour)
         .ifPresent(router -> perform(table.written(router, neighbour, mac, scheduler.nanos())));
     alarm.soon();
@@ -393,6 +401,9 @@ public final class NeighbourDiscovery implements PacketInHandler {
     loop.close();
     listening.close();
     subscriptions.close();
+    synchronized (this) {
+      newBindings.close();
+    }
     problems.replace(SOURCE, List.of());
   }
 }

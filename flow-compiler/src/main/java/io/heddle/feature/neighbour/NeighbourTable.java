@@ -148,6 +148,11 @@ final class NeighbourTable {
     return states.containsKey(neighbour);
   }
 
+  /** Whether a neighbour is known with this MAC address. */
+  boolean isAt(Neighbour neighbour, long mac) {
+    return states.get(neighbour) instanceof Bound bound && bound.mac() == mac;
+  }
+
   /** Handles the announcement of a MAC address. */
   List<NeighbourAction> heard(Neighbour neighbour, long mac, long now) {
     var state = states.get(neighbour);
@@ -205,7 +210,7 @@ final class NeighbourTable {
 
   /** Takes over an address from a row that existed at the start or that another member wrote. */
   List<NeighbourAction> written(UUID router, Neighbour neighbour, long mac, long now) {
-    if (states.get(neighbour) instanceof Bound bound && bound.mac() == mac) {
+    if (isAt(neighbour, mac)) {
       return List.of();
     }
     var effects = answered(neighbour, mac);
@@ -223,7 +228,9 @@ final class NeighbourTable {
   /** Soon asks for an address that may have moved without an announcement, whatever its age. */
   void verify(Neighbour neighbour, long now) {
     if (states.get(neighbour) instanceof Bound bound && bound.isSettled()) {
-      deadlines.set(neighbour, now);
+      // An open request would let the next announcement change the address at once.
+      long held = bound.changed() + NeighbourLimits.MAC_HOLDS.toNanos();
+      deadlines.set(neighbour, bound.holds(now) ? held : now);
     }
   }
 

@@ -24,6 +24,7 @@ import io.heddle.model.cluster.MemberMessenger;
 import io.heddle.model.cluster.Ownership;
 import io.heddle.model.host.RemoteChassis;
 import io.heddle.model.problem.Problems;
+import io.heddle.model.progress.Progress;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.store.Edit;
 import io.heddle.runtime.Scheduler;
@@ -43,6 +44,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -59,6 +61,7 @@ class NeighbourDiscoveryTest {
   private final MemoryStore store = host.store();
   private final UUID chassis = host.chassis();
   private final Problems problems = new Problems();
+  private final Progress progress = new Progress();
   private final BlockingQueue<Injection> injected = new LinkedBlockingQueue<>();
   private Ownership ownership = Ownership.sole("m1", 1);
   private PacketInDispatcher neighbours;
@@ -371,6 +374,25 @@ class NeighbourDiscoveryTest {
   }
 
   @Test
+  void findsAnAddressThatMovedBeforeItsFlowsWereInstalled() throws Exception {
+    progress.divided(1, Set.of(), Set.of(chassis), Set.of());
+    want("10.0.0.99");
+    answer("10.0.0.99", "0c:99");
+    time.runFor(Duration.ofSeconds(8));
+    assertEquals(2, injected.size(), "the request and the waiting packet");
+    injected.clear();
+
+    progress.compiled(store.snapshot().revision());
+    progress.installed(chassis, store.snapshot().revision());
+    for (int i = 1; i < NeighbourLimits.QUESTIONS; i++) {
+      assertEquals(text(Table.SWITCH_IN_LOOKUP, AGAIN), next());
+    }
+    assertEquals(text(Table.SWITCH_IN_LOOKUP, QUESTION), next());
+    answer("10.0.0.99", "0c:98");
+    time.eventually("the new MAC", () -> rows().get(0).getMac().equals("0c:00:00:00:00:98"));
+  }
+
+  @Test
   void onlyTheGatewayVerifiesNeighbours() throws Exception {
     neighbours.close();
     var gateway = UUID.randomUUID();
@@ -449,6 +471,8 @@ class NeighbourDiscoveryTest {
         new LossyTunnels(),
         memberMessenger,
         s -> ownership,
+        progress,
+        (one, other) -> true,
         scheduler);
   }
 
