@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * The commits after one that is rolled back. They are read only if a row is not as that commit left
@@ -93,10 +94,11 @@ final class LaterCommits {
     var found =
         blame(change -> obstacles.contains(Rollback.place(change)) || needs.areDeniedBy(change));
     if (found.isEmpty()) {
-      // A switch may have got another subnet, for instance.
+      // A switch may have got another subnet, or a port another switch.
+      var written = undone.stream().map(Rollback::place).collect(Collectors.toSet());
       found.addAll(
           isComplete()
-              ? blame(needs::dependOn)
+              ? blame(change -> needs.dependOn(change) || written.contains(Rollback.place(change)))
               : List.of(reason("the history lacks some later commits")));
       violations.forEach(violation -> found.add(reason(violation.toString())));
       obstacles.forEach(place -> found.add(reason(describe(place) + " has changed since then")));

@@ -37,9 +37,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 /**
  * Rollbacks in random histories that compete for few names, keys, tags, subnets and addresses.
  *
- * <p>Only the complete form draws fresh seeds, because about one in a hundred meets a known fault.
- * A router port that waited for its network keeps one after the rollback (seeds 880870107 and
- * 880870111), and a refusal about a taken key names no later revision (880870124).
+ * <p>Only the complete form draws fresh seeds for the rollback of the last commit, because about
+ * one in a hundred meets a known fault. A router port that waited for its network has one after the
+ * rollback (seeds 880870107 and 40797707), since no port is woken when an address becomes free.
  */
 class RandomRollbackTest {
   private static final int COMMITS = 150;
@@ -71,10 +71,8 @@ class RandomRollbackTest {
 
   @ParameterizedTest
   @Seeds(
-      value = 0,
-      quick = 0,
-      seconds = 0,
-      kept = {1, 2, 3, 4, 5, 6})
+      value = 6,
+      kept = {880870124, 40797920})
   void olderCommitIsUndoneExactlyOrLaterOnesAreNamed(long seed) throws IOException {
     random = new Random(seed);
     var states = new ArrayList<List<Snapshot>>();
