@@ -18,6 +18,7 @@ final class OvnDifferences {
   private static final Path PACKETS = Path.of("../flow-compiler/src/test/resources/packets");
   private static final Path GENERAL = Path.of("../it/src/test/resources/oracle/general-rules.txt");
   private static final Path RANDOM = Path.of("../it/src/test/resources/compare/differences.txt");
+  private static final Path FAULTS = Path.of("src/test/resources/known-faults.txt");
 
   /** The places of each reason, in the order of their first appearance. */
   private final Map<OvnReason, Set<String>> places = new LinkedHashMap<>();
@@ -43,7 +44,7 @@ final class OvnDifferences {
     }
   }
 
-  void write(GeneratedPage page) {
+  void write(GeneratedPage page) throws IOException {
     page.heading("Deliberate differences");
     page.paragraph(
         """
@@ -54,12 +55,15 @@ final class OvnDifferences {
         """);
     writeDeliberate(page);
     page.heading("Known faults");
-    if (places.keySet().stream().noneMatch(reason -> reason.kind() == OvnReason.Kind.OPEN)) {
-      page.paragraph("None is known.");
-      return;
+    page.paragraph("These are not repaired yet, and no packet file can show them.");
+    page.columns("fault", "in OVN");
+    Files.readAllLines(FAULTS).stream()
+        .filter(line -> !line.startsWith("#"))
+        .forEach(line -> page.row(line.split(" \\| ", -1)));
+    if (places.keySet().stream().anyMatch(reason -> reason.kind() == OvnReason.Kind.OPEN)) {
+      page.paragraph("In these cases OVN is right, and Heddle is not repaired yet.");
+      table(page, OvnReason.Kind.OPEN);
     }
-    page.paragraph("In these cases OVN is right, and Heddle is not repaired yet.");
-    table(page, OvnReason.Kind.OPEN);
   }
 
   private void writeDeliberate(GeneratedPage page) {
