@@ -71,7 +71,15 @@ public record Script(Path path, List<Entry> entries) {
   }
 
   public static Script read(Path path) throws IOException {
-    var lines = Files.readAllLines(path);
+    return parse(path, Files.readAllLines(path));
+  }
+
+  /**
+   * Returns the file that has these lines.
+   *
+   * @param path names it in messages, and need not exist
+   */
+  public static Script parse(Path path, List<String> lines) {
     var entries = new ArrayList<Entry>();
     int i = 0;
     while (i < lines.size()) {

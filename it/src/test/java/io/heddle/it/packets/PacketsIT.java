@@ -23,24 +23,22 @@ import org.junit.jupiter.api.TestFactory;
  * both.
  */
 class PacketsIT {
-  private static final int USUAL_HOSTS = 4;
-
   /** One of so many files is run. They are sorted by name, so each topic gets its share. */
   private static final int SAMPLE = 8;
 
   /** The same for the old formats of the files. */
   private static final int OLD_SAMPLE = 24;
 
-  private static SwitchPool pool;
+  private static PacketPlayer player;
 
   @BeforeAll
   static void start() throws IOException {
-    pool = new SwitchPool(USUAL_HOSTS);
+    player = PacketPlayer.inUserspace();
   }
 
   @AfterAll
   static void stop() throws IOException {
-    pool.close();
+    player.close();
   }
 
   @TestFactory
@@ -61,7 +59,7 @@ class PacketsIT {
 
   /** PacketsTest checks the tracer's results in old formats. */
   private static void play(Script script, Installation installation) throws ListenException {
-    var played = RealHosts.play(script, installation, pool, DummySwitch::requireRestorable);
+    var played = player.play(script, installation);
     if (installation.equals(Installation.NEW)) {
       assertEquals(script.text(), played.text());
     }
