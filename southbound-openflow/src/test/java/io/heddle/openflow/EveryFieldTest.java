@@ -56,10 +56,11 @@ class EveryFieldTest {
         new Action.Move(field, 0, Field.FLAGS, 3, 2));
     if (field.writable()) {
       int top = field.width() - 1;
+      // Two bits are the whole of this field.
+      var load = field == Field.IP_ECN ? "set_field:3->nw_ecn" : "load:3->" + name + "[0..1]";
       flow(
           match,
-          "%s,actions=move:NXM_NX_REG10[3]->%s[%d],load:3->%s[0..1]"
-              .formatted(matchWords, name, top, name),
+          "%s,actions=move:NXM_NX_REG10[3]->%s[%d],%s".formatted(matchWords, name, top, load),
           new Action.Move(Field.FLAGS, 3, field, top, 1),
           Action.load(field, 0, 2, 3));
     }
@@ -235,6 +236,7 @@ class EveryFieldTest {
   private void ipHeaders() {
     field(Field.VLAN_TCI, "NXM_OF_VLAN_TCI", Match.of(Field.VLAN_TCI, 0x1005), "vlan_tci=0x1005");
     field(Field.IP_DSCP, "OXM_OF_IP_DSCP", IPV4.and(Field.IP_DSCP, 46), "ip,ip_dscp=46");
+    flow(IPV4, "ip,actions=set_field:46->ip_dscp", Action.load(Field.IP_DSCP, 46));
     field(Field.IP_ECN, "OXM_OF_IP_ECN", IPV6.and(Field.IP_ECN, 2), "ipv6,nw_ecn=2");
     field(Field.IP_TTL, "NXM_NX_IP_TTL", IPV4.and(Field.IP_TTL, 64), "ip,nw_ttl=64");
     field(Field.IP_FRAG, "NXM_NX_IP_FRAG", IPV4.and(Field.IP_FRAG, 3), "ip,ip_frag=later");

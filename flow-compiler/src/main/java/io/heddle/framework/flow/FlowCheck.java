@@ -179,6 +179,8 @@ final class FlowCheck {
       checkWidth(flow, load.field(), load.offset(), load.width());
       boolean whole = load.value().within(Bits.ones(load.width())) && load.width() <= 64;
       require(whole, flow, "loads a value that is too wide");
+      boolean readable = load.field().maskable() || load.width() == load.field().width();
+      require(readable, flow, "loads a part of ", load.field(), ", which ovs-save cannot restore");
       boolean known = load.field() != Field.IN_PORT_REGISTER || load.equals(Action.mayReturn());
       require(known, flow, "invents an ingress port");
       writes(load.field(), load.offset(), load.width());

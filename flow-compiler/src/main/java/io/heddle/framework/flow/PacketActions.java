@@ -9,8 +9,20 @@ public interface PacketActions {
       return visitor.load(this);
     }
 
+    /**
+     * Whether it must be encoded as a set-field action. For OpenFlow 1.5, ovs-ofctl prints a load
+     * of less than whole bytes with a mask, but cannot read it if the field takes none.
+     */
+    public boolean setsField() {
+      return !field.maskable() && width == field.width() && width % Byte.SIZE != 0;
+    }
+
+    /** The encoding is part of the text, because the text decides the flow's cookie. */
     @Override
     public String toString() {
+      if (setsField()) {
+        return "set_field:" + value + "->" + field;
+      }
       return "load:" + value + "->" + field + "[" + offset + ".." + (offset + width - 1) + "]";
     }
   }

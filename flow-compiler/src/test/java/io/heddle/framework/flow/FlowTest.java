@@ -56,6 +56,13 @@ class FlowTest {
   }
 
   @Test
+  void aFieldWithoutMasksIsLoadedWhole() {
+    var ip = IpAddress.Family.IPV4.packets();
+    Flow.of(Table.SWITCH_IN_QOS, 1, ip, Action.load(Field.IP_DSCP, 46));
+    refused(() -> Flow.of(Table.SWITCH_IN_QOS, 1, ip, Action.load(Field.IP_DSCP, 0, 3, 1)));
+  }
+
+  @Test
   void aMeterIsFlushedBeforeAnyNestedAction() {
     var meter = new Action.Police(new Limit(1, Limit.Unit.PACKETS, 1, 1));
     var all = new Action.Sample(Action.Sample.ALL_PACKETS, 1, 0, 0);

@@ -47,6 +47,12 @@ final class ActionBytes implements Action.Visitor<MessageBuffer> {
 
   @Override
   public MessageBuffer load(Action.Load load) {
+    if (load.setsField()) {
+      int start = out.size();
+      out.u16(Protocol.ACTION_SET_FIELD).u16(0).u32(load.field().header());
+      out.raw(load.value().bytes(load.field().length()));
+      return end(start);
+    }
     return nicira(Protocol.NX_REG_LOAD, 24)
         .u16(load.offset() << 6 | load.width() - 1)
         .u32(load.field().header())

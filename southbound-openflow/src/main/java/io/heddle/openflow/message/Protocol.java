@@ -57,6 +57,7 @@ public final class Protocol {
   public static final int ACTION_SET_QUEUE = 21;
   public static final int ACTION_GROUP = 22;
   public static final int ACTION_DEC_NW_TTL = 24;
+  public static final int ACTION_SET_FIELD = 25;
   public static final int ACTION_EXPERIMENTER = 0xffff;
 
   /** OFPP_MAX: no port of a switch has this number or a higher one. */

@@ -159,6 +159,7 @@ record ReadFlow(Flow.Key key, long cookie, List<Action> actions, Optional<Table>
       actions.add(
           switch (type) {
             case Protocol.ACTION_OUTPUT -> output(action);
+            case Protocol.ACTION_SET_FIELD -> setField(action);
             case Protocol.ACTION_DEC_NW_TTL -> decTtl(action);
             case Protocol.ACTION_PUSH_VLAN -> vlan(Action.Vlan.PUSH, 0x8100, action);
             case Protocol.ACTION_POP_VLAN -> vlan(Action.Vlan.POP, 0, action);
@@ -175,6 +176,13 @@ record ReadFlow(Flow.Key key, long cookie, List<Action> actions, Optional<Table>
     var output = Action.output(in.getInt());
     expect("nothing for controllers, and padding", in, 2, 0, 2, 0, 4, 0);
     return output;
+  }
+
+  private static Action setField(ByteBuffer in) {
+    var field = whole(in.getInt());
+    var value = bits(in, field.length());
+    padding(in, 7);
+    return new Action.Load(field, 0, field.width(), value);
   }
 
   private static Action select(int group) {
