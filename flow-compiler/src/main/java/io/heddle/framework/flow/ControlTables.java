@@ -111,7 +111,9 @@ public sealed interface ControlTables permits Table {
   /** Sends copies to the interface, tunnel or port of their mirror. */
   Table MIRROR_OUT = Table.at(Stage.MIRRORS, 2).matching(MIRROR).dropping(DropCause.NONE);
 
-  /** Keeps ARP and ICMP packets that have passed a meter from hanging ovs-vswitchd. */
+  /** Keeps packets that have passed a meter from hanging ovs-vswitchd. */
   Table METERED =
-      Table.at(Stage.METERS, 0).matching(Field.ETH_TYPE, Field.IP_PROTO).dropping(DropCause.NONE);
+      Table.at(Stage.METERS, 0)
+          .matching(Field.ETH_DST, Field.ETH_TYPE, Field.IP_PROTO)
+          .dropping(DropCause.NONE);
 }
