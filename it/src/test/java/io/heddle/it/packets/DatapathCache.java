@@ -2,8 +2,11 @@ package io.heddle.it.packets;
 
 import io.heddle.framework.packet.Packet;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
 /**
@@ -11,6 +14,7 @@ import java.util.regex.Pattern;
  * flow there, and if that flow does not send its packets to ovs-vswitchd again.
  */
 final class DatapathCache {
+  private static final String DATAPATH = "system@ovs-system";
   private static final Pattern COUNTERS =
       Pattern.compile("missed:(\\d+) lost:\\d+\\s+flows: (\\d+)");
 
@@ -20,6 +24,11 @@ final class DatapathCache {
   private final Unixctl control;
   private final List<String> faults = new ArrayList<>();
   private final AtomicBoolean packetOuts = new AtomicBoolean();
+
+  /** The IDs of the cached flows that the watcher has got. */
+  private final Set<String> watched = new HashSet<>();
+
+  private Consumer<DatapathFlow> watcher = flow -> {};
   private boolean used;
 
   DatapathCache(Unixctl control) {
@@ -35,6 +44,16 @@ final class DatapathCache {
     if (uncached() > before && !disturbed && !packetOuts.get()) {
       faults.add("an upcall left no flow: " + packet + "\n" + control.call("dpctl/dump-flows"));
     }
+    for (var line : DatapathFlow.dump(control, DATAPATH)) {
+      if (watched.add(line.substring(0, line.indexOf(',')))) {
+        watcher.accept(DatapathFlow.read(line, control));
+      }
+    }
+  }
+
+  /** Reports each new flow from now on. */
+  void watch(Consumer<DatapathFlow> watcher) {
+    this.watcher = watcher;
   }
 
   /** Open vSwitch caches no flows for the controller's packets, so their upcalls are no fault. */
@@ -51,6 +70,7 @@ final class DatapathCache {
           .filter(flow -> flow.contains("slow_path(") && !ANSWERED.matcher(flow).find())
           .forEach(flow -> faults.add("each packet passes ovs-vswitchd: " + flow));
       control.call("revalidator/purge");
+      watched.clear();
       used = false;
     }
   }

@@ -10,7 +10,6 @@ import io.heddle.framework.packet.Packet;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,6 +17,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -61,6 +61,8 @@ public final class DummySwitch implements TestSwitch, AutoCloseable {
   private final Map<String, Uplink> uplinks = new HashMap<>();
   private final Set<String> bridges = new HashSet<>();
   private List<String> addresses = List.of();
+  private Optional<Consumer<DatapathFlow>> watcher = Optional.empty();
+  private Consumer<String> dumps = dump -> {};
   private int files;
   private boolean caches;
 
@@ -92,7 +94,7 @@ public final class DummySwitch implements TestSwitch, AutoCloseable {
                 + " -- add-br br-phys -- set Bridge br-phys datapath_type=dummy other-config:hwaddr="
                 + hardwareAddress()
                 + " -- add-br br-int -- set Bridge br-int datapath_type=dummy fail_mode=secure"
-                + (" protocols=OpenFlow13 other-config:datapath-id=" + datapathId)
+                + (" protocols=OpenFlow13,OpenFlow15 other-config:datapath-id=" + datapathId)
                 + (" -- set-controller br-int tcp:127.0.0.1:" + controller)
                 + " -- add-port br-phys nic -- set Interface nic type=dummy "
                 + JUMBO
@@ -107,6 +109,7 @@ public final class DummySwitch implements TestSwitch, AutoCloseable {
 
   /** Removes all bridges, ports, routes and neighbours. */
   void end() {
+    watcher = Optional.empty();
     routed.forEach(ip -> control.call("ovs/route/del", prefix(ip)));
     routed.clear();
     control.call("tnl/neigh/flush");
@@ -259,21 +262,22 @@ public final class DummySwitch implements TestSwitch, AutoCloseable {
     new InstalledFlows(this).require(plan);
   }
 
-  /** Asserts that the flows, as ovs-save writes them, can be read back. */
-  void requireRestorable() {
-    var bridge = folder.path("br-int.mgmt");
-    var saved =
-        folder.run("ovs-ofctl", "-OOpenFlow13", "--no-names", "--no-stats", "dump-flows", bridge);
-    try {
-      Files.writeString(folder.path().resolve("saved"), saved);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-    folder.run("ovs-ofctl", "-OOpenFlow13", "parse-flows", folder.path("saved"));
+  /** From now on, reports each result of {@link #flows}. */
+  void watchDumps(Consumer<String> dumps) {
+    this.dumps = dumps;
+  }
+
+  @Override
+  public void watch(Consumer<DatapathFlow> watcher) {
+    this.watcher = Optional.of(watcher);
   }
 
   @Override
   public void purge() {
+    watcher.ifPresent(
+        each ->
+            DatapathFlow.dump(control, DATAPATH)
+                .forEach(line -> each.accept(DatapathFlow.read(line, control))));
     control.call("revalidator/purge");
   }
 
@@ -340,7 +344,9 @@ public final class DummySwitch implements TestSwitch, AutoCloseable {
 
   @Override
   public String flows() {
-    return folder.run("ovs-ofctl", "-OOpenFlow13", "dump-flows", folder.path("br-int.mgmt"));
+    var dump = folder.run("ovs-ofctl", "-OOpenFlow13", "dump-flows", folder.path("br-int.mgmt"));
+    dumps.accept(dump);
+    return dump;
   }
 
   /** Passes these flows on one by one, because a text cannot hold millions of them. */

@@ -27,7 +27,10 @@ final class KernelPlayer implements PacketPlayer {
   public Script play(Script script, Installation installation) {
     var played = new AtomicReference<Script>();
     assertAll(
-        () -> played.set(RealHosts.play(onKernel(script), installation, pool, last -> {})),
+        () ->
+            played.set(
+                RealHosts.play(
+                    onKernel(script), installation, pool, KernelSwitch::requireRestorable)),
         () -> assertEquals("", String.join("\n", pool.faults())));
     return played.get();
   }

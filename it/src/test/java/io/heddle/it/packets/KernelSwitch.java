@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
 /**
@@ -76,7 +77,7 @@ final class KernelSwitch implements TestSwitch {
     }
     this.folder.vsctl(
         words(
-            "add-br br-int -- set Bridge br-int fail_mode=secure protocols=OpenFlow13 other-config:disable-in-band=true"));
+            "add-br br-int -- set Bridge br-int fail_mode=secure protocols=OpenFlow13,OpenFlow15 other-config:disable-in-band=true"));
     // Learned flows never expire in the tracer, and emulation is slow enough for them to do so.
     control.call("time/stop");
     this.cache = new DatapathCache(control);
@@ -104,6 +105,7 @@ final class KernelSwitch implements TestSwitch {
    * @return what went wrong between ovs-vswitchd and the kernel since the switch was taken
    */
   List<String> end() {
+    cache.watch(flow -> {});
     purge();
     var faults = new ArrayList<>(cache.faults());
     if (!lacking.isEmpty()) {
@@ -240,6 +242,18 @@ final class KernelSwitch implements TestSwitch {
           .forEach(group -> machine.run(ofctl("mod-group") + " '" + group + "'"));
     }
     purge();
+  }
+
+  @Override
+  public void watch(Consumer<DatapathFlow> watcher) {
+    cache.watch(watcher);
+  }
+
+  /** Asserts that ovs-ofctl can parse its flows. Emulation is too slow for {@link PrintedFlows}. */
+  void requireRestorable() {
+    machine.run(
+        "o='ovs-ofctl -OOpenFlow15 --no-names'; $o --no-stats dump-flows /run/N/br-int.mgmt >/run/N/saved && $o parse-flows /run/N/saved >/dev/null"
+            .replace("/N/", "/" + number + "/"));
   }
 
   @Override

@@ -22,7 +22,8 @@ public interface PacketPlayer extends Closeable {
   }
 
   /**
-   * Plays a file, and fails if a switch differs from the tracer or its flows do not suit it.
+   * Plays a file, and fails if a switch differs from the tracer. It also fails if a packet gets
+   * actions with {@link Hazards}, or if ovs-ofctl cannot read its own {@link PrintedFlows}.
    *
    * @return the file with the actual results, which the caller compares with the expected ones
    */

@@ -13,6 +13,7 @@ import io.heddle.framework.packet.Packet;
 import io.heddle.framework.punt.Injector;
 import io.heddle.framework.punt.PacketInReceiver;
 import io.heddle.framework.punt.PuntedPacket;
+import io.heddle.framework.topology.UserspaceDatapath;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.bgp.Announcements;
 import io.heddle.model.bgp.EvpnHost;
@@ -50,7 +51,7 @@ import java.util.stream.Stream;
  * The hosts of one scene on real switches, which get their flows in the usual way: from the store
  * through the compiler and OpenFlow. Each packet that the tracer has followed is also sent to the
  * switches: the same packets must leave by the same ports, and the switches must learn the same
- * flows.
+ * flows. No packet may get actions with {@link Hazards}.
  */
 final class RealHosts implements TestScene.Witness, AutoCloseable {
   private static final Duration PATIENCE = Duration.ofSeconds(120);
@@ -211,6 +212,15 @@ final class RealHosts implements TestScene.Witness, AutoCloseable {
     var row = scene.snapshot().get(Chassis.class, chassis).orElseThrow();
     switches.at(chassis).begin(row.getDatapathId(), openflow.port());
     row.getDatapathCapabilitiesMap().forEach(switches.at(chassis)::capable);
+    switches.at(chassis).watch(flow -> requireHarmless(scene, chassis, flow));
+  }
+
+  private static void requireHarmless(TestScene scene, UUID chassis, DatapathFlow flow) {
+    var row = scene.snapshot().get(Chassis.class, chassis);
+    var hazards = Hazards.of(flow, row.filter(UserspaceDatapath::isUsedBy).isPresent());
+    if (!hazards.isEmpty()) {
+      throw new AssertionError(String.join("; ", hazards) + ":\n" + flow);
+    }
   }
 
   private void awaitInstalled(TracedNetwork.Host host, long revision) {

@@ -4,6 +4,7 @@ import io.heddle.framework.flow.Flow;
 import io.heddle.framework.packet.Packet;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /**
  * The real ovs-vswitchd of one host in a packet test. Its tunnels leave by the port {@link #NIC}.
@@ -45,6 +46,9 @@ public interface TestSwitch {
 
   /** Checks and prepares the switch after it has confirmed these flows. */
   void installed(List<Flow> plan);
+
+  /** Reports each pass of a packet through the datapath, until the switch returns to its pool. */
+  void watch(Consumer<DatapathFlow> watcher);
 
   /** Announces that the controller may send packets. Any thread may call this. */
   default void expectPacketOuts() {}
