@@ -125,10 +125,13 @@ record ClusterChecks(Evidence evidence) {
         }
       }
     }
+    var risks = new SwitchRisks(evidence);
+    findings.addAll(risks.findings());
     return new Result(
         "Heddle "
             + newest
-            + (switches.isEmpty() ? "" : ", Open vSwitch " + String.join(", ", switches)),
+            + (switches.isEmpty() ? "" : ", Open vSwitch " + String.join(", ", switches))
+            + risks.remarks(),
         findings);
   }
 

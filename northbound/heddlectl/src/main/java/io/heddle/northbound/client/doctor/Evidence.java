@@ -1,6 +1,7 @@
 package io.heddle.northbound.client.doctor;
 
 import io.heddle.northbound.client.connection.HeddleClient;
+import io.heddle.v1.Chassis;
 import io.heddle.v1.DhcpOptions;
 import io.heddle.v1.HostActivity;
 import io.heddle.v1.Installation;
@@ -34,6 +35,7 @@ record Evidence(
     Activity activity,
     List<ProblemMessage> problems,
     Optional<List<DhcpOptions>> dhcp,
+    List<Chassis> chassis,
     Instant asked,
     Duration took,
     String ownVersion) {
@@ -47,7 +49,15 @@ record Evidence(
     var took = Duration.ofNanos(System.nanoTime() - begun);
     var version = command.root().version()[0].replaceFirst("^heddlectl ", "");
     return new Evidence(
-        status, cluster, activity, client.problems(), Leases.read(client), asked, took, version);
+        status,
+        cluster,
+        activity,
+        client.problems(),
+        Leases.read(client),
+        SwitchRisks.read(client),
+        asked,
+        took,
+        version);
   }
 
   /** Whether a member takes part in the cluster. */
@@ -86,6 +96,7 @@ record Evidence(
         all.build(),
         Stream.concat(known, causes.stream()).toList(),
         dhcp,
+        chassis,
         asked,
         took.plus(other.took),
         ownVersion);

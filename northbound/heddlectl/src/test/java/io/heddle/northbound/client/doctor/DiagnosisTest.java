@@ -2,6 +2,7 @@ package io.heddle.northbound.client.doctor;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.heddle.v1.Chassis;
 import io.heddle.v1.DhcpOptions;
 import io.heddle.v1.Installation;
 import io.heddle.v1.api.Activity;
@@ -24,6 +25,7 @@ class DiagnosisTest {
   private final GetMembersResponse.Builder cluster = GetMembersResponse.newBuilder().setSelf("m1");
   private final Activity.Builder activity = Activity.newBuilder();
   private final List<ProblemMessage> problems = new ArrayList<>();
+  private final List<Chassis> chassis = new ArrayList<>();
   private Duration took = Duration.ofMillis(20);
 
   @BeforeEach
@@ -54,7 +56,7 @@ class DiagnosisTest {
     return activity.getMembersBuilder(number - 1).getInstallationBuilder();
   }
 
-  private void assertFindings(String... expected) {
+  private Diagnosis diagnosis() {
     var evidence =
         new Evidence(
             status.build(),
@@ -62,10 +64,15 @@ class DiagnosisTest {
             activity.build(),
             problems,
             Optional.empty(),
+            chassis,
             NOW,
             took,
             "0.9.0-dev");
-    var diagnosis = Diagnosis.of(evidence, List.of());
+    return Diagnosis.of(evidence, List.of());
+  }
+
+  private void assertFindings(String... expected) {
+    var diagnosis = diagnosis();
     var found = new ArrayList<String>();
     diagnosis
         .results()
@@ -134,6 +141,37 @@ class DiagnosisTest {
     member(1).setVersion("0.10.0");
     activity.getMembersBuilder(2).clearInstallation().getHostsBuilder(0).setOpenVswitch("2.17.9");
     assertFindings("versions m2", "versions m3", "versions heddlectl", "versions hv3");
+  }
+
+  private void host(int number, String version, String datapath, String interfaces) {
+    activity.getMembersBuilder(number - 1).getHostsBuilder(0).setOpenVswitch(version);
+    var row = Chassis.newBuilder().setName("hv" + number);
+    row.putOtherConfig("datapath-type", datapath).putOtherConfig("iface-types", interfaces);
+    chassis.add(row.build());
+  }
+
+  @Test
+  void aReleaseThatAnyVmCanAbortIsAFinding() {
+    host(1, "3.3.3", "netdev", "dpdk,geneve");
+    host(2, "3.4.1", "system", "dpdk,geneve");
+    host(3, "3.4.1", "netdev", "geneve");
+    assertFindings("versions hv1");
+    assertEquals(
+        "upgrade it to 3.3.4 or later",
+        diagnosis().results().get(Check.VERSIONS).findings().get(0).remedy());
+    host(1, "3.3.4", "netdev", "dpdk,geneve");
+    assertFindings();
+  }
+
+  @Test
+  void aReleaseThatOnlyOvnCanAbortIsNamedWithoutAFinding() {
+    host(1, "3.1.0", "netdev", "geneve");
+    host(2, "3.1.0", "system", "geneve");
+    host(3, "3.1.3", "netdev", "geneve");
+    assertFindings();
+    assertEquals(
+        "Heddle 0.9.0.dev, Open vSwitch 3.1.0, 3.1.3; connections left by OVN can abort the userspace datapath of hv1 (repaired in 3.1.3)",
+        diagnosis().results().get(Check.VERSIONS).summary());
   }
 
   @Test
