@@ -8,6 +8,7 @@ import io.heddle.model.schema.Kind;
 import io.heddle.model.schema.Schema;
 import io.heddle.v1.Format;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 
 /** A row of any kind. Data files contain it as the kind's name and FIELD=VALUE…. */
@@ -61,6 +62,28 @@ record AnyRow(Message value, Set<String> fields) {
       case STRING -> column.format() == Format.MAC_ADDRESS ? Edits.longMac(text) : text;
       default -> throw new IllegalArgumentException(field + " cannot be written here");
     };
+  }
+
+  /** Returns a row with these values, and with the entries that its maps and lists had. */
+  Message addedTo(Message row) {
+    return row.toBuilder().mergeFrom(value).build();
+  }
+
+  /** Returns a row without these values. */
+  Message removedFrom(Message row) {
+    var rest = row.toBuilder();
+    for (var name : fields) {
+      var field = value.getDescriptorForType().findFieldByName(name);
+      rest.clearField(field);
+      if (field.isRepeated()) {
+        var removed = (List<?>) value.getField(field);
+        ((List<?>) row.getField(field))
+            .stream()
+                .filter(entry -> !removed.contains(entry))
+                .forEach(entry -> rest.addRepeatedField(field, entry));
+      }
+    }
+    return rest.build();
   }
 
   /** Returns whether a row has these values in these fields. */

@@ -22,12 +22,17 @@ import io.heddle.v1.SharedTunnel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.UUID;
+import java.util.function.BiFunction;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Converts the commands of a data file to transactions. The scene settles between two of them. */
 public final class Edits {
+  private static final Pattern UUID_TEXT = Pattern.compile("[-0-9a-f]{36}");
+
   private final Snapshot snapshot;
   private final Installation installation;
 
@@ -65,6 +70,8 @@ public final class Edits {
           case "addresses" -> edits.addresses(words);
           case "row" -> edits.row(words);
           case "set" -> edits.set(words);
+          case "add" -> edits.amend(words, AnyRow::addedTo);
+          case "remove" -> edits.amend(words, AnyRow::removedFrom);
           case "delete" -> edits.delete(words);
           case "fail", "mend" -> notInRows(words);
           default -> throw new IllegalArgumentException("there is no command " + verb);
@@ -229,6 +236,18 @@ public final class Edits {
     var change = read(kind, words);
     var fields = change.fields().toArray(String[]::new);
     return List.of(List.of(Edit.update(uuid, change.value(), fields)));
+  }
+
+  private List<List<Operation>> amend(WordReader words, BiFunction<AnyRow, Message, Message> how) {
+    var kind = AnyRow.kind(words.word("a kind"));
+    var name = words.word("a name");
+    var row =
+        UUID_TEXT.matcher(name).matches()
+            ? snapshot.row(kind, UUID.fromString(name)).orElseThrow()
+            : row(kind.type(), name);
+    var change = read(kind, words);
+    var fields = change.fields().toArray(String[]::new);
+    return List.of(List.of(Edit.update(row.uuid(), how.apply(change, row.value()), fields)));
   }
 
   /** Reads a row, which may refer to a row without a name by {@code FIELD=VALUE}. */

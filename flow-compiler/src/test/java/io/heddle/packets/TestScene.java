@@ -3,6 +3,7 @@ package io.heddle.packets;
 import io.heddle.analysis.explain.Explainer;
 import io.heddle.analysis.explain.Question;
 import io.heddle.analysis.trace.Failures;
+import io.heddle.analysis.trace.Hashes;
 import io.heddle.analysis.trace.LearnedState;
 import io.heddle.analysis.trace.Trace;
 import io.heddle.analysis.trace.TraceText;
@@ -63,6 +64,8 @@ import java.util.stream.Stream;
  * row KIND FIELD=VALUE…               any row; FIELD.KEY=VALUE for a map, repeated for a list;
  *                                     a row without a name is referred to by one FIELD=VALUE
  * set KIND NAME FIELD=VALUE…          changes these fields; NAME may be FIELD=VALUE instead
+ * add|remove KIND NAME FIELD=VALUE…   the same for single entries of maps and lists; NAME may also
+ *                                     be a UUID
  * delete port|switch|host|KIND NAME   or, instead of a name, FIELD=VALUE…
  * send INTERFACE [at HOST] PACKET     prints where the packet and the controller's replies to its
  *                                     packet-ins come out, or else where and why they do not
@@ -100,6 +103,8 @@ public final class TestScene {
           "addresses",
           "row",
           "set",
+          "add",
+          "remove",
           "delete",
           "send",
           "trace",
@@ -175,6 +180,11 @@ public final class TestScene {
     if (!installation.firstCommit().isEmpty()) {
       commit(installation.firstCommit());
     }
+  }
+
+  /** Lets the switches choose other back ends and next hops than the first. */
+  public void chooseBy(Hashes hashes) {
+    learned = learned.choosingBy(hashes);
   }
 
   public Snapshot snapshot() {

@@ -128,7 +128,15 @@ final class AssumedConnection {
     }
     // The connection exists, so that the rules also store that they refuse it.
     var begun =
-        new Connection(zone, ends.get(), ends.get().reversed(), true, false, Bits.ZERO, Bits.ZERO);
+        new Connection(
+            zone,
+            ends.get(),
+            ends.get().reversed(),
+            true,
+            false,
+            Bits.ZERO,
+            Bits.ZERO,
+            TcpWindows.UNCHECKED);
     var known =
         LearnedState.NOTHING.with(
             host.chassis(), TrackedConnections.NONE.replace(Optional.empty(), begun));

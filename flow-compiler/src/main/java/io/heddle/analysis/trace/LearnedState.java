@@ -31,7 +31,7 @@ import java.util.stream.Stream;
  */
 public final class LearnedState {
   public static final LearnedState NOTHING =
-      new LearnedState(HashMap.empty(), HashMap.empty(), List.of(), Optional.empty());
+      new LearnedState(HashMap.empty(), HashMap.empty(), List.of(), Optional.empty(), Hashes.FIRST);
 
   /**
    * A learned flow.
@@ -82,11 +82,15 @@ public final class LearnedState {
   /** The network in which the connections were tracked. */
   private final Optional<TracedNetwork> network;
 
+  private final Hashes hashes;
+
   private LearnedState(
       Map<UUID, Map<Flow.Key, Entry>> hosts,
       Map<UUID, TrackedConnections> connections,
       List<Set<ConnectionState>> assumed,
-      Optional<TracedNetwork> network) {
+      Optional<TracedNetwork> network,
+      Hashes hashes) {
+    this.hashes = hashes;
     this.hosts = hosts;
     this.connections = connections;
     this.assumed = List.copyOf(assumed);
@@ -98,7 +102,16 @@ public final class LearnedState {
    * The last state applies to all further look-ups.
    */
   public LearnedState assuming(List<Set<ConnectionState>> states) {
-    return new LearnedState(hosts, connections, states, network);
+    return new LearnedState(hosts, connections, states, network, hashes);
+  }
+
+  /** Returns a copy in which the switches choose by these hashes. */
+  public LearnedState choosingBy(Hashes others) {
+    return new LearnedState(hosts, connections, assumed, network, others);
+  }
+
+  Hashes hashes() {
+    return hashes;
   }
 
   Optional<Set<ConnectionState>> assumed() {
@@ -116,13 +129,13 @@ public final class LearnedState {
   }
 
   public LearnedState with(UUID chassis, TrackedConnections tracked) {
-    return new LearnedState(hosts, connections.put(chassis, tracked), assumed, network);
+    return new LearnedState(hosts, connections.put(chassis, tracked), assumed, network, hashes);
   }
 
   /** Adds a flow that a host learned; replaces one with the same key. */
   public LearnedState with(UUID chassis, Entry entry) {
     var flows = hosts.getOrElse(chassis, LinkedHashMap.empty()).put(entry.key(), entry);
-    return new LearnedState(hosts.put(chassis, flows), connections, assumed, network);
+    return new LearnedState(hosts.put(chassis, flows), connections, assumed, network, hashes);
   }
 
   /**
@@ -145,7 +158,8 @@ public final class LearnedState {
             .filterKeys(chassis::contains)
             .map((host, tracked) -> new io.vavr.Tuple2<>(host, kept(tracked, host, fabric))),
         assumed,
-        Optional.of(fabric));
+        Optional.of(fabric),
+        hashes);
   }
 
   private TrackedConnections kept(TrackedConnections tracked, UUID host, TracedNetwork fabric) {

@@ -9,6 +9,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 
 /**
@@ -23,8 +24,8 @@ final class PacketState {
   private final EnumMap<Field, Bits> values;
   private Optional<TrackingResult> tracking = Optional.empty();
 
-  /** Whether the datapath has computed a hash of the packet, which all later groups use. */
-  private boolean hashed;
+  /** The hash that the datapath has computed of the packet, which all later groups use. */
+  private OptionalInt hash = OptionalInt.empty();
 
   private io.vavr.collection.List<Bits> stack = io.vavr.collection.List.empty();
 
@@ -38,7 +39,7 @@ final class PacketState {
     this.packet = other.packet;
     this.values = new EnumMap<>(other.values);
     this.tracking = other.tracking;
-    this.hashed = other.hashed;
+    this.hash = other.hash;
     this.stack = other.stack;
   }
 
@@ -57,7 +58,7 @@ final class PacketState {
   void become(PacketState other) {
     packet = other.packet;
     tracking = other.tracking;
-    hashed = other.hashed;
+    hash = other.hash;
     stack = other.stack;
     values.clear();
     values.putAll(other.values);
@@ -147,11 +148,15 @@ final class PacketState {
   }
 
   boolean hashed() {
-    return hashed;
+    return hash.isPresent();
   }
 
-  void hash() {
-    hashed = true;
+  /** Returns the datapath's hash, which is computed only once. */
+  int hash(Hashes hashes) {
+    if (hash.isEmpty()) {
+      hash = OptionalInt.of(hashes.ofDatapath(packet));
+    }
+    return hash.getAsInt();
   }
 
   private Bits value(Field field) {

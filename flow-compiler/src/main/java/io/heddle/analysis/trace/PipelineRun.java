@@ -103,7 +103,7 @@ final class PipelineRun implements Action.Visitor<Boolean> {
       if (actions.get(i) instanceof Action.Recirculate again && !state.hashed()) {
         var rest = actions.subList(i + 1, actions.size());
         steps.add(new Changed(again));
-        state.hash();
+        state.hash(learned.hashes());
         recirculate(steps, () -> perform(rest, next));
         return;
       }
@@ -197,21 +197,19 @@ final class PipelineRun implements Action.Visitor<Boolean> {
 
   @Override
   public Boolean multipath(Action.Multipath multipath) {
-    // The switch's choice depends on how it was built, so the trace always takes the first member.
-    state.set(multipath.to(), Bits.ZERO);
+    state.set(multipath.to(), Bits.of(learned.hashes().member(multipath, state.packet())));
     steps.add(new Changed(multipath));
     return true;
   }
 
-  /** Takes the first member, for the same reason. */
   @Override
   public Boolean select(Action.Select select) {
     var before = state.copy();
-    if (state.hashed()) {
-      perform(select.forMember(0), Optional.empty());
+    var chosen = select.forMember(learned.hashes().member(select, state.hash(learned.hashes())));
+    if (before.hashed()) {
+      perform(chosen, Optional.empty());
     } else {
-      state.hash();
-      recirculate(steps, () -> perform(select.forMember(0), Optional.empty()));
+      recirculate(steps, () -> perform(chosen, Optional.empty()));
     }
     state.become(before);
     return true;

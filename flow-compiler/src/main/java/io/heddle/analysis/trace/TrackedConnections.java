@@ -15,8 +15,7 @@ import java.util.stream.IntStream;
 
 /**
  * The connections that one host tracks, modelled on Open vSwitch's lib/conntrack; {@link
- * TrackingDatapath} has the differences of Linux. Immutable. Connections do not expire, and TCP
- * sequence numbers are not checked.
+ * TrackingDatapath} has the differences of Linux. Immutable. Connections do not expire.
  */
 public final class TrackedConnections {
   public static final TrackedConnections NONE = new TrackedConnections(List.empty());
@@ -36,7 +35,8 @@ public final class TrackedConnections {
       boolean replied,
       boolean ended,
       Bits mark,
-      Bits label) {
+      Bits label,
+      TcpWindows windows) {
     /** Conversation of this connection's packets after translation. */
     PacketEndpoints translate(boolean isReply) {
       return isReply ? original.reversed() : reply.reversed();
@@ -123,13 +123,14 @@ public final class TrackedConnections {
   }
 
   /** Creates a connection; empty if no port is free for its translation. */
-  Optional<Connection> begin(int zone, Seen seen, Optional<Translation> translation) {
+  Optional<Connection> begin(
+      int zone, Seen seen, Optional<Translation> translation, TcpWindows windows) {
     var original = seen.conversation();
     return translation
         .filter(t -> t.kind() != Kind.EXISTING)
         .map(t -> reply(zone, original, t))
         .orElse(Optional.of(original.reversed()))
-        .map(r -> new Connection(zone, original, r, false, false, Bits.ZERO, Bits.ZERO));
+        .map(r -> new Connection(zone, original, r, false, false, Bits.ZERO, Bits.ZERO, windows));
   }
 
   /**

@@ -25,6 +25,11 @@ record TrackingDatapath(boolean userspace, boolean misplacesChecksums) {
         .isPresent();
   }
 
+  /** Returns the windows of a connection that begins with this packet. */
+  TcpWindows windows(Packet first) {
+    return userspace ? TcpWindows.of(first) : TcpWindows.UNCHECKED;
+  }
+
   /**
    * Whether an action translates an ICMP error about a connection. In the connection's original
    * direction, Linux does so only if the action commits.

@@ -187,12 +187,17 @@ record TrackingResult(
     }
     var states = EnumSet.of(ConnectionState.TRACKED);
     boolean isReply = before.isPresent() && found.isReply();
+    if (before.filter(c -> c.windows().refuse(state.packet(), isReply)).isPresent()) {
+      return invalid(state.packet(), zone, known);
+    }
     boolean replied = isReply || before.filter(Connection::replied).isPresent();
     states.add(replied ? ConnectionState.ESTABLISHED : ConnectionState.NEW);
     if (isReply) {
       states.add(ConnectionState.REPLY);
     }
-    var begun = before.isPresent() ? before : known.begin(zone, seen, ct.translation());
+    var begun =
+        before.or(
+            () -> known.begin(zone, seen, ct.translation(), datapath.windows(state.packet())));
     if (begun.isEmpty()) {
       return new TrackingResult(
           state.packet(),
@@ -213,7 +218,8 @@ record TrackingResult(
             replied,
             now.ended() || seen.ends(),
             now.mark(),
-            now.label());
+            now.label(),
+            now.windows().after(state.packet(), isReply));
     var packet =
         datapath.translates(ct, replied)
             ? translated(state.packet(), kept, isReply, states)
@@ -272,7 +278,8 @@ record TrackingResult(
         connection.replied(),
         connection.ended(),
         scratch.get(Field.CT_MARK).orElseThrow(),
-        scratch.get(Field.CT_LABEL).orElseThrow());
+        scratch.get(Field.CT_LABEL).orElseThrow(),
+        connection.windows());
   }
 
   /** Value of {@link Field#CT_STATE}. */
