@@ -13,6 +13,7 @@ import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flow;
 import io.heddle.framework.flow.Table;
 import io.heddle.framework.flow.Translation;
+import io.heddle.framework.pipeline.DatapathHash;
 import io.heddle.framework.pipeline.MovingConnections;
 import io.heddle.framework.plan.Decision;
 import io.heddle.framework.plan.Emission;
@@ -49,6 +50,7 @@ final class Backends {
     }
     int number = Choice.number(backends.size(), options);
     found.add(load(Field.SERVICE, service.number(number)));
+    found.addAll(DatapathHash.forService(network));
     found.addAll(Hairpins.source(offer, network));
     for (var sought : service.sought()) {
       out.flow(service.layer(), Flow.of(Table.SERVICE_OF, service.priority(), sought, found));

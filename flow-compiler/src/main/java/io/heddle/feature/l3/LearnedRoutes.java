@@ -59,7 +59,12 @@ public final class LearnedRoutes implements Feature {
   private static final int OWN_GATEWAY = 200;
 
   private static final NextHops CHOICE =
-      new NextHops(Table.ROUTER_IN_HASH, Table.ROUTER_IN_ECMP, Table.ROUTER_IN_POLICY, List.of());
+      new NextHops(
+          Table.ROUTER_IN_HASH,
+          Table.ROUTER_IN_HASH,
+          Table.ROUTER_IN_ECMP,
+          Table.ROUTER_IN_POLICY,
+          List.of());
 
   /** Keys of the rows that have only this next hop. */
   static final Relation<HopIpv6, Integer> HOPS_IPV6 =

@@ -13,10 +13,10 @@ import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.Priority;
 import io.heddle.framework.flow.RouterInTables.RouterPortBands;
 import io.heddle.framework.flow.Table;
+import io.heddle.framework.pipeline.DatapathHash;
 import io.heddle.framework.pipeline.MixedHops;
 import io.heddle.framework.plan.Emission;
 import io.heddle.framework.plan.Layer;
-import io.heddle.framework.topology.GlobalOptions;
 import io.heddle.framework.topology.Routing.RouterPort;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,25 +27,33 @@ import java.util.Set;
  * keeps to the same one.
  *
  * @param table the table that chooses
+ * @param hashes the table that chooses instead for the groups of {@link DatapathHash}
  * @param members the table with a flow for each of several next hops
  * @param next the table for packets that have their next hop
  * @param also further actions, done once for each packet
  */
-record NextHops(Table table, Table members, Table next, List<Action> also) {
+record NextHops(Table table, Table hashes, Table members, Table next, List<Action> also) {
   static final NextHops OF_ROUTES =
       new NextHops(
           Table.ROUTER_IN_ROUTING,
+          Table.ROUTER_IN_HASH,
           Table.ROUTER_IN_ECMP,
           Table.ROUTER_IN_POLICY,
           List.of(Action.decTtl()));
 
   /** For routes with {@link SymmetricReplies}. */
   static final NextHops OF_SYMMETRIC_ROUTES =
-      new NextHops(OF_ROUTES.table, OF_ROUTES.members, Table.ROUTER_IN_KEEP, OF_ROUTES.also);
+      new NextHops(
+          OF_ROUTES.table,
+          OF_ROUTES.hashes,
+          OF_ROUTES.members,
+          Table.ROUTER_IN_KEEP,
+          OF_ROUTES.also);
 
   /** For policies in a table; the further actions are done once for each packet. */
   static NextHops ofPolicies(Table table, List<Action> also) {
-    return new NextHops(table, Table.ROUTER_IN_POLICY_ECMP, Table.ROUTER_OUT, also);
+    return new NextHops(
+        table, Table.ROUTER_IN_POLICY_HASH, Table.ROUTER_IN_POLICY_ECMP, Table.ROUTER_OUT, also);
   }
 
   private static final int MEMBER = 100;
@@ -61,14 +69,7 @@ record NextHops(Table table, Table members, Table next, List<Action> also) {
    */
   record Group(int datapath, int group, Set<Family> families, List<Hop.Out> hops, boolean cached) {
     Group(int datapath, int group, Set<Family> families, List<Hop.Out> hops, Reads network) {
-      this(
-          datapath,
-          group,
-          families,
-          hops,
-          hops.size() > 1
-              && hops.size() < 1 << Action.Select.WIDTH
-              && GlobalOptions.isTrue("ecmp_dp_hash", false, network));
+      this(datapath, group, families, hops, InterchangeableHops.are(hops, network));
     }
   }
 
@@ -77,15 +78,22 @@ record NextHops(Table table, Table members, Table next, List<Action> also) {
     for (var match : matches) {
       out.flow(layer, continued(Flow.of(table, priority, match, first(group)), group));
     }
+    if (group.cached() && !matches.isEmpty()) {
+      emitHashes(group, MEMBER, layer, out);
+    }
     emitMembers(group, MEMBER, layer, out);
   }
 
   /**
-   * The same in a table without bands. A group with a higher priority replaces one with the same
-   * number on the chassis that have both.
+   * The same for packets that arrive in {@link #hashes} with the number of their group. A group
+   * with a higher priority replaces one with the same number on the chassis that have both.
    */
   void emit(Group group, int priority, Match match, Layer layer, Emission.Sink out) {
-    out.flow(layer, continued(Flow.of(table, priority, match, first(group)), group));
+    if (group.cached()) {
+      emitHashes(group, priority, layer, out);
+    } else {
+      out.flow(layer, continued(Flow.of(table, priority, match, first(group)), group));
+    }
     emitMembers(group, priority, layer, out);
   }
 
@@ -94,14 +102,22 @@ record NextHops(Table table, Table members, Table next, List<Action> also) {
         new ArrayList<Action>(
             group.hops().size() == 1 ? to(group.hops().get(0), group) : choice(group));
     actions.addAll(also);
-    if (group.cached()) {
-      actions.add(new Action.Select(group.hops().size(), members));
-    }
     return actions;
   }
 
   private Flow continued(Flow flow, Group group) {
-    return group.cached() ? flow : flow.then(group.hops().size() == 1 ? next : members);
+    return flow.then(group.cached() ? hashes : group.hops().size() == 1 ? next : members);
+  }
+
+  private void emitHashes(Group group, int priority, Layer layer, Emission.Sink out) {
+    int count = group.hops().size();
+    var packets = Match.of(Field.DATAPATH, group.datapath()).and(Field.ECMP_GROUP, group.group());
+    var usual = new Action.Multipath(count, Field.ECMP_MEMBER);
+    out.flow(layer, Flow.of(hashes, priority, packets, usual).then(members));
+    for (var family : group.families()) {
+      var cached = DatapathHash.suits(family.of(packets));
+      out.flow(layer, Flow.of(hashes, priority + 1, cached, new Action.Select(count, members)));
+    }
   }
 
   private void emitMembers(Group group, int priority, Layer layer, Emission.Sink out) {

@@ -83,7 +83,9 @@ public enum Flag {
   /** The packet is the ICMP error with which Linux has answered such a packet. */
   KERNEL_ERROR(29, Table.TUNNEL_EXEMPT, Table.ROUTER_ERROR),
   /** The ICMP packet has passed a meter on a host with the kernel's datapath. */
-  METERED(30, Table.PHYSICAL_IN, Table.METERED);
+  METERED(30, Table.PHYSICAL_IN, Table.METERED),
+  /** The packet was addressed to a service on this host; set only with {@code ecmp_dp_hash}. */
+  FOR_SERVICE(31, Table.PHYSICAL_IN, Table.MIRROR_OUT);
 
   private final int number;
   private final Lifetime lifetime;

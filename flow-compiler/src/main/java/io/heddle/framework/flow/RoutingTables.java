@@ -84,10 +84,10 @@ public sealed interface RoutingTables permits Table {
     }
   }
 
-  /** Chooses one of several routes by their selection_fields. */
+  /** Chooses one of several routes by their selection_fields, or by the datapath's hash. */
   Table ROUTER_IN_HASH =
       Table.at(Stage.ROUTING, 1)
-          .matching(DATAPATH, ETH_TYPE, ECMP_GROUP, Field.IP_PROTO, Field.IP_FRAG)
+          .matching(DATAPATH, ETH_TYPE, ECMP_GROUP, FLAGS, Field.IP_PROTO, Field.IP_FRAG)
           .dropping(DropCause.NONE);
 
   /** Takes one of several routes that share a prefix's traffic. */
@@ -137,6 +137,13 @@ public sealed interface RoutingTables permits Table {
           .matching(FieldSets.CHAINED)
           .otherwise(Stage.ROUTER_EGRESS)
           .dropping(DropCause.POLICY);
+
+  /** Chooses one of a policy's next hops by the datapath's hash. */
+  Table ROUTER_IN_POLICY_HASH =
+      Table.at(Stage.AFTER_ROUTING, 8)
+          .matching(DATAPATH, ETH_TYPE, ECMP_GROUP, FLAGS, Field.IP_FRAG)
+          .branch()
+          .dropping(DropCause.NONE);
 
   /** Takes one of several next hops that share a policy's traffic. */
   Table ROUTER_IN_POLICY_ECMP =
