@@ -103,6 +103,7 @@ public final class FilteredSwitches implements Feature {
     Answers.emit(out);
     Sessions.emit(out);
     Fragments.emit(out);
+    MissedPackets.emit(out);
     ReversedReplies.emit(out);
   }
 

@@ -231,7 +231,7 @@ final class Sessions {
       var invalid = state(here, Set.of(ConnectionState.TRACKED, ConnectionState.INVALID), Set.of());
       out.flow(
           layer,
-          Flow.of(first, INVALID, invalid, drops.in(first)),
+          Flow.of(first, INVALID, MissedPackets.unexcused(invalid, leaving), drops.in(first)),
           Decision.dropped(NO_CONNECTION));
     }
     out.flow(

@@ -20,15 +20,17 @@ import io.heddle.framework.plan.Layer;
 import io.heddle.framework.topology.Topology.Port;
 import io.heddle.model.problem.Impact;
 import io.heddle.v1.PortGroup;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
  * Lets the TCP and UDP of {@link UntrackedGroups} skip connection tracking. The rules then judge
- * each packet, also replies, so they accept nothing more.
+ * each packet, also replies, so they accept nothing more. Rows can change which packets skip it
+ * while connections are open; see {@link MissedPackets}.
  */
 final class UntrackedPorts {
   /** Above the flows that pass tracked packets to the rules. */
-  private static final int ERRORS = 6;
+  private static final int INVALID_PACKETS = 6;
 
   private static final Bits INVALID =
       Bits.of(ConnectionState.TRACKED.bit() | ConnectionState.INVALID.bit());
@@ -53,14 +55,22 @@ final class UntrackedPorts {
     boolean balances = filter.has(Need.SERVICES);
     var band = balances ? TrackBands.UNTRACKED : TrackBands.NEVER_TRACKED;
     for (var transport : Transport.ALL) {
-      var packets = transport.whole(ports);
+      var packets = transport.unicast(ports);
       var entering =
           balances
               ? Flow.of(
-                  Table.SWITCH_IN_TRANSLATE, band, Transport.fresh(packets.and(Field.SERVICE, 0)))
+                  Table.SWITCH_IN_TRANSLATE,
+                  band,
+                  Transport.fresh(transport.whole(ports).and(Field.SERVICE, 0)))
               : Flow.of(Table.SWITCH_IN_TRACK, band, packets);
-      out.flow(layer, Tables.untracked(entering, false));
-      out.flow(layer, Tables.untracked(Flow.of(Table.SWITCH_OUT_TRACK, band, packets), true));
+      out.flow(layer, entering.then(Table.SWITCH_IN_UNTRACKED));
+      var actions = new ArrayList<Action>(List.of(Action.load(Field.RULE_OUT, 0)));
+      if (balances) {
+        actions.add(Action.resubmit(Table.USED_BACKENDS));
+      }
+      out.flow(
+          layer,
+          Flow.of(Table.SWITCH_OUT_TRACK, band, packets, actions).then(Table.SWITCH_OUT_UNTRACKED));
     }
     // ICMP errors about these packets belong to no known connection.
     for (var family : Family.values()) {
@@ -74,7 +84,10 @@ final class UntrackedPorts {
         out.flow(
             layer,
             Tables.untracked(
-                Flow.of(Tables.replies(leaving), ERRORS, errors, Action.ctClear()), leaving));
+                Flow.of(Tables.replies(leaving), INVALID_PACKETS, errors, Action.ctClear()),
+                leaving));
+        // The handshake may have begun before its port number was tracked.
+        out.flow(layer, MissedPackets.excused(family.of(ports), INVALID_PACKETS, leaving));
       }
     }
   }

@@ -86,9 +86,19 @@ final class KnownRequests {
     out.flow(
         layer,
         Flow.of(table, TrackBands.TRANSLATED, transport.whole(unanswered), toService).proceed());
-    var back = new ArrayList<>(transport.toBackend());
-    back.add(Action.clear(Flag.BACKEND_STACKED));
-    var judged = transport.of(Match.ALL.and(Flag.BACKEND_STACKED, true));
-    out.flow(layer, Flow.of(Table.SWITCH_IN_SERVICE_TRACK, TRANSLATED, judged, back).proceed());
+    out.flow(layer, toBackend(transport, TRANSLATED, Match.ALL, List.of()));
+  }
+
+  /** Adds an action for the requests in one switch, when they have their back end again. */
+  static Flow toBackend(Transport transport, Match here, Action more) {
+    return toBackend(transport, TRANSLATED + 1, here, List.of(more));
+  }
+
+  private static Flow toBackend(Transport transport, int priority, Match here, List<Action> more) {
+    var actions = new ArrayList<>(transport.toBackend());
+    actions.add(Action.clear(Flag.BACKEND_STACKED));
+    actions.addAll(more);
+    var judged = transport.of(here.and(Flag.BACKEND_STACKED, true));
+    return Flow.of(Table.SWITCH_IN_SERVICE_TRACK, priority, judged, actions).proceed();
   }
 }

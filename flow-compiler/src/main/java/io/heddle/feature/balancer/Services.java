@@ -310,6 +310,9 @@ public final class Services {
                   .map(
                       backend ->
                           new BackendPorts.Port(
+                              source instanceof Source.Own own
+                                  ? Optional.of(own.logicalSwitch())
+                                  : Optional.empty(),
                               backend.ip().family(),
                               frontend.protocol(),
                               backend.of(frontend.endpoint()).port()))

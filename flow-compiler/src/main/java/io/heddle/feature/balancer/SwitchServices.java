@@ -216,6 +216,7 @@ public final class SwitchServices implements Feature {
         inSwitch(searching(withPort(sources, network))),
         new Layer.Datapath(logicalSwitch),
         out);
+    BackendPorts.emitSwitch(logicalSwitch, network, out);
     var actions = inSwitch(lookUps(sources, network));
     for (var family : Family.values()) {
 

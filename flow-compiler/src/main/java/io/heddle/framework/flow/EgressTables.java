@@ -176,6 +176,14 @@ public sealed interface EgressTables permits Table {
           .banded(FilterTables.TrackBands.class)
           .dropping(DropCause.NONE);
 
+  /** Tracks the replies of former back ends, and notes that other packets of a port are not. */
+  Table SWITCH_OUT_UNTRACKED =
+      Table.at(Stage.EGRESS, 11)
+          .matching(ETH_TYPE, RULE_OUT)
+          .branch()
+          .recirculating()
+          .dropping(DropCause.NONE);
+
   /** Finds the rule that accepted the connection of a reply. */
   Table SWITCH_OUT_REPLIES =
       Table.at(Stage.EGRESS, 12)
@@ -185,6 +193,7 @@ public sealed interface EgressTables permits Table {
               ETH_TYPE,
               IP_FRAG,
               IP_PROTO,
+              Field.TCP_FLAGS,
               CT_STATE,
               CT_LABEL,
               OUTPORT,
@@ -195,6 +204,13 @@ public sealed interface EgressTables permits Table {
   /** Finds it for connections whose last datagram had fragments, as SWITCH_IN_FRAGMENTED does. */
   Table SWITCH_OUT_FRAGMENTED =
       Table.at(Stage.EGRESS, 13).matching(FieldSets.CONNECTIONS).filledBySwitch();
+
+  /**
+   * Finds the port numbers of the back ends that a port has sent to. Each switch learns these flows
+   * by itself; the controller writes none here.
+   */
+  Table USED_BACKENDS =
+      Table.at(Stage.EGRESS, 14).matching(FieldSets.ENDS, OUTPORT).branch().filledBySwitch();
 
   /** Applies the rules of tier 0 to frames that leave the switch by a port. */
   Table SWITCH_OUT_FILTER =
@@ -223,6 +239,10 @@ public sealed interface EgressTables permits Table {
           .matching(FieldSets.FILTERED, INPORT, OUTPORT)
           .otherwiseNext()
           .dropping(DropCause.NO_CONNECTION);
+
+  /** Finds the ports of which connection tracking has missed packets, as SWITCH_IN_MISSED does. */
+  Table SWITCH_OUT_MISSED =
+      Table.at(Stage.EGRESS, 19).matching(DATAPATH, OUTPORT).branch().filledBySwitch();
 
   /**
    * Drops refused packets, and stores the connections of others with the rule that accepted them.

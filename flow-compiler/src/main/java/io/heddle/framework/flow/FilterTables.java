@@ -88,10 +88,10 @@ public sealed interface FilterTables permits Table {
      * Packets from and to the ports of back ends; above untracked ports, since replies need their
      * translation.
      */
-    Band BACKEND_PORTS = Band.of(106, 107);
+    Band BACKEND_PORTS = Band.of(104, 107);
 
     /** Other packets of untracked ports. */
-    Band UNTRACKED = Band.at(105);
+    Band UNTRACKED = Band.at(103);
 
     /** Packets that need a service look-up first, or that must not be translated yet. */
     Band SERVICES = Band.of(101, 102);
@@ -118,7 +118,16 @@ public sealed interface FilterTables permits Table {
   Table SWITCH_IN_REPLIES =
       Table.at(Stage.FILTER, 8)
           .matching(
-              DATAPATH, CLASS, ETH_TYPE, IP_FRAG, IP_PROTO, CT_STATE, CT_LABEL, INPORT, ETH_SRC)
+              DATAPATH,
+              CLASS,
+              ETH_TYPE,
+              IP_FRAG,
+              IP_PROTO,
+              Field.TCP_FLAGS,
+              CT_STATE,
+              CT_LABEL,
+              INPORT,
+              ETH_SRC)
           .dropping(DropCause.NONE);
 
   /**
@@ -127,6 +136,17 @@ public sealed interface FilterTables permits Table {
    */
   Table SWITCH_IN_FRAGMENTED =
       Table.at(Stage.FILTER, 9).matching(FieldSets.CONNECTIONS).filledBySwitch();
+
+  /** Notes that packets of a port skip connection tracking. */
+  Table SWITCH_IN_UNTRACKED =
+      Table.at(Stage.FILTER, 10).matching().branch().dropping(DropCause.NONE);
+
+  /**
+   * Finds the ports of which connection tracking has missed packets. Each switch learns these flows
+   * by itself; the controller writes none here.
+   */
+  Table SWITCH_IN_MISSED =
+      Table.at(Stage.FILTER, 11).matching(DATAPATH, INPORT).branch().filledBySwitch();
 
   /** Applies the rules of tier 0 to frames that enter the switch. */
   Table SWITCH_IN_FILTER =

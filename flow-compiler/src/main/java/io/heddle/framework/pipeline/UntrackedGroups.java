@@ -14,6 +14,9 @@ import java.util.UUID;
  * The port groups that need no connection tracking, by the option {@code untracked_port_groups}.
  */
 public final class UntrackedGroups {
+  /** The value of RULE_OUT by which the table USED_BACKENDS marks packets that need tracking. */
+  public static final int FROM_BACKEND = 1;
+
   private static final Splitter NAMES = Splitter.onPattern("[\\s,;@]+").omitEmptyStrings();
 
   private UntrackedGroups() {}
