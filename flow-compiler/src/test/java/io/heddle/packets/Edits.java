@@ -240,14 +240,18 @@ public final class Edits {
 
   private List<List<Operation>> amend(WordReader words, BiFunction<AnyRow, Message, Message> how) {
     var kind = AnyRow.kind(words.word("a kind"));
-    var name = words.word("a name");
-    var row =
-        UUID_TEXT.matcher(name).matches()
-            ? snapshot.row(kind, UUID.fromString(name)).orElseThrow()
-            : row(kind.type(), name);
+    var names = words.word("names").split(",", -1);
     var change = read(kind, words);
     var fields = change.fields().toArray(String[]::new);
-    return List.of(List.of(Edit.update(row.uuid(), how.apply(change, row.value()), fields)));
+    var operations = new ArrayList<Operation>();
+    for (var name : names) {
+      var row =
+          UUID_TEXT.matcher(name).matches()
+              ? snapshot.row(kind, UUID.fromString(name)).orElseThrow()
+              : row(kind.type(), name);
+      operations.add(Edit.update(row.uuid(), how.apply(change, row.value()), fields));
+    }
+    return List.of(operations);
   }
 
   /** Reads a row, which may refer to a row without a name by {@code FIELD=VALUE}. */

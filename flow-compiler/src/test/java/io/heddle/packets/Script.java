@@ -1,5 +1,6 @@
 package io.heddle.packets;
 
+import io.heddle.framework.packet.Packet;
 import io.heddle.model.SourceTree;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -48,6 +49,11 @@ public record Script(Path path, List<Entry> entries) {
 
     public boolean sends() {
       return command.startsWith("send ");
+    }
+
+    /** Returns the packet of a command that has one. */
+    public Packet packet() {
+      return Packet.parse(command.substring(packetAt(command)));
     }
 
     Entry answered(List<String> answer) {

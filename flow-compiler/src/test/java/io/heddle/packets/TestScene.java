@@ -64,8 +64,8 @@ import java.util.stream.Stream;
  * row KIND FIELD=VALUE…               any row; FIELD.KEY=VALUE for a map, repeated for a list;
  *                                     a row without a name is referred to by one FIELD=VALUE
  * set KIND NAME FIELD=VALUE…          changes these fields; NAME may be FIELD=VALUE instead
- * add|remove KIND NAME FIELD=VALUE…   the same for single entries of maps and lists; NAME may also
- *                                     be a UUID
+ * add|remove KIND NAMES FIELD=VALUE…  the same for single entries of maps and lists; commas separate
+ *                                     the names or UUIDs
  * delete port|switch|host|KIND NAME   or, instead of a name, FIELD=VALUE…
  * send INTERFACE [at HOST] PACKET     prints where the packet and the controller's replies to its
  *                                     packet-ins come out, or else where and why they do not
