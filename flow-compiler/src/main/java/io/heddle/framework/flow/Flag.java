@@ -84,7 +84,7 @@ public enum Flag {
   KERNEL_ERROR(29, Table.TUNNEL_EXEMPT, Table.ROUTER_ERROR),
   /** The ICMP packet has passed a meter on a host with the kernel's datapath. */
   METERED(30, Table.PHYSICAL_IN, Table.METERED),
-  /** The packet was addressed to a service on this host; set only with {@code ecmp_dp_hash}. */
+  /** The packet was addressed to a service on this host; set only with ecmp_dp_hash. */
   FOR_SERVICE(31, Table.PHYSICAL_IN, Table.MIRROR_OUT);
 
   private final int number;

@@ -29,8 +29,14 @@ class NeutralOptionsTest {
   private static final int CHANGES = 6;
   private static final int SWITCHES = 8;
 
+  /**
+   * The kept seeds have a service before a choice of next hops, next hops with different gateways,
+   * entries of connections that have missed segments, and a withdrawn back end.
+   */
   @ParameterizedTest
-  @Seeds(4)
+  @Seeds(
+      value = 4,
+      kept = {2, 3, 15, 26})
   @Thorough
   void randomNetworks(long seed) throws IOException {
     playNetwork(seed);
