@@ -21,6 +21,7 @@ import io.heddle.framework.plan.Coverage;
 import io.heddle.framework.plan.Emission;
 import io.heddle.framework.plan.Feature;
 import io.heddle.framework.plan.Layer;
+import io.heddle.framework.topology.Addressing.Claim;
 import io.heddle.framework.topology.BoundPorts.WhereaboutsOf;
 import io.heddle.framework.topology.ConnectedDatapaths.DomainOf;
 import io.heddle.framework.topology.Routing.RouterPortBehind;
@@ -38,7 +39,9 @@ import io.heddle.v1.MirrorPort;
 import io.heddle.v1.MirrorRule;
 import io.heddle.v1.PortBinding;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -200,9 +203,12 @@ public final class Mirrors implements Feature {
     var entrance = SwitchNeeds.entrance(logicalSwitch, network);
     var here = Match.of(Field.DATAPATH, network.ask(new DatapathKey(logicalSwitch)));
     out.flow(layer, Flow.of(Table.FROM_ROUTER, FromRouterBands.OTHERS.top(), here).then(entrance));
-    for (var port : ports) {
+    // Of several ports with one MAC address, the oldest gets the packets.
+    var macs = new HashSet<Long>();
+    for (var port : ports.stream().sorted(Comparator.comparing(Claim::of)).toList()) {
       network
           .ask(new RouterPortBehind(port.uuid()))
+          .filter(router -> macs.add(router.mac()))
           .ifPresent(
               router -> {
                 // Not every kind of tunnel carries the port's key.
