@@ -43,6 +43,7 @@ final class UntrackedPorts {
    */
   static boolean include(Port port, Filter filter, Reads network) {
     return filter.has(Need.TRACKING)
+        && !filter.has(Need.CONNECTION_STATES)
         && !filter.has(Need.SERVICES_WITHOUT_PORT)
         && !filter.traits().contains(Filters.Trait.ONE_SIDED)
         && !filter.traits().contains(Filters.Trait.FUNCTIONS)

@@ -22,6 +22,9 @@ final class QosNeeds {
   private static List<Pair<UUID, Need>> pairs(UUID uuid, Reads network) {
     var row = network.get(Qos.class, uuid).orElseThrow();
     var needs = needs(row);
+    if (WrittenMatch.namesConnections(row.getMatch())) {
+      needs.add(Need.CONNECTION_STATES);
+    }
     return row.getSwitchesList().stream()
         .distinct()
         .map(UUID::fromString)

@@ -28,6 +28,8 @@ public final class SwitchNeeds {
     LEAVING,
     /** Connections are tracked. */
     TRACKING,
+    /** QoS rules match the state of connections, so no port may skip their tracking. */
+    CONNECTION_STATES,
     /** Connections to services are balanced. */
     SERVICES,
     /** Some of them take all ports of their address. */

@@ -148,4 +148,9 @@ public record WrittenMatch(
   public static boolean namesPorts(String match) {
     return match.contains("outport") || namesSenders(match);
   }
+
+  /** The same for the state of connections. */
+  public static boolean namesConnections(String match) {
+    return match.contains("ct.") || match.contains("ct_") || Templates.isMatch(match);
+  }
 }
