@@ -26,7 +26,8 @@ import java.util.stream.Stream;
  * A packet file with its results before any neutral option is added.
  *
  * @param hashes those by which the switches have chosen
- * @param invalid for each packet, whether connection tracking found it invalid
+ * @param invalid for each packet, whether connection tracking found it invalid or took too many
+ *     passes
  * @param refusing the names of the ports that at some time have an ACL that may refuse a reply
  */
 record Baseline(Script script, Hashes hashes, List<Boolean> invalid, Set<String> refusing) {
@@ -80,10 +81,12 @@ record Baseline(Script script, Hashes hashes, List<Boolean> invalid, Set<String>
 
     private void note(Trace trace) {
       invalid.add(
-          trace.hops().stream()
-              .flatMap(Trace.Hop::allSteps)
-              .anyMatch(
-                  step -> step instanceof Trace.Tracked ct && ct.connection().contains("+inv")));
+          trace.hops().stream().flatMap(Trace.Hop::allSteps).anyMatch(Notes::failsTracking));
+    }
+
+    private static boolean failsTracking(Trace.Step step) {
+      return step instanceof Trace.Exhausted
+          || (step instanceof Trace.Tracked ct && ct.connection().contains("+inv"));
     }
 
     @Override

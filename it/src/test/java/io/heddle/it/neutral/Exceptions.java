@@ -61,13 +61,13 @@ final class Exceptions {
    * Returns whether the next packet may have another fate, because of untracked ports.
    *
    * <ul>
-   *   <li>They leave invalid packets to their ACLs.
+   *   <li>They leave invalid packets to their ACLs, and need fewer passes.
    *   <li>A connection that had lost its back end before the option was switched on breaks, unless
    *       its client sends first.
    *   <li>A client has to repeat its SYN if the option is switched off before the answer.
    * </ul>
    *
-   * @param invalid whether connection tracking finds it invalid without options
+   * @param invalid whether connection tracking refuses it without options
    */
   boolean cover(Packet packet, boolean invalid, Snapshot rows) {
     var listed = backendPorts(rows);

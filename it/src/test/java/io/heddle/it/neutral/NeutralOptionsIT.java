@@ -1,12 +1,16 @@
 package io.heddle.it.neutral;
 
 import io.heddle.it.packets.PacketPlayer;
-import io.heddle.model.Seeds;
+import io.heddle.model.Depth;
+import io.heddle.model.SeedBudget;
 import io.heddle.packets.Script;
 import java.io.IOException;
+import java.time.Duration;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Neutral options change no packet's fate on the userspace datapath. */
 class NeutralOptionsIT {
@@ -22,14 +26,19 @@ class NeutralOptionsIT {
     player.close();
   }
 
+  /** Only the complete form takes fresh seeds. */
+  static LongStream seeds() {
+    return new SeedBudget(Depth.choose(0, 0, 20), Duration.ZERO).seeds("NeutralOptionsIT", 1, 2);
+  }
+
   @ParameterizedTest
-  @Seeds(1)
+  @MethodSource("seeds")
   void randomNetworks(long seed) throws IOException {
     RealSwitches.playNetwork(seed, player);
   }
 
   @ParameterizedTest
-  @Seeds(2)
+  @MethodSource("seeds")
   void packetFiles(long seed) throws IOException {
     RealSwitches.playFile(seed, Script.all(Script.FOLDER), player);
   }
