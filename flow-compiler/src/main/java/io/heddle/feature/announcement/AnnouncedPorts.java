@@ -7,13 +7,25 @@ import io.heddle.engine.Domain;
 import io.heddle.engine.LiveQuery;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
+import io.heddle.engine.Relation.Pair;
+import io.heddle.framework.pipeline.ProviderAddresses;
+import io.heddle.framework.topology.Addressing;
+import io.heddle.framework.topology.Addressing.Address;
+import io.heddle.framework.topology.Addressing.Claim;
+import io.heddle.framework.topology.Addressing.Mac;
 import io.heddle.model.gateway.AnnouncedAddresses;
+import io.heddle.model.gateway.RouterClaims;
 import io.heddle.model.host.ProviderPort;
+import io.heddle.model.net.PortAddresses;
+import io.heddle.model.schema.AllRows;
+import io.heddle.model.schema.Row;
+import io.heddle.model.schema.SwitchPorts;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitchPort;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -44,8 +56,13 @@ final class AnnouncedPorts {
                   .map(LogicalSwitchPort::getLogicalSwitch)
                   .stream());
 
+  /** Enabled ports by the addresses in their rows: an {@link Address} or a {@link Mac}. */
+  private static final Relation<Record, Claim> LISTED =
+      Relation.inOrder(
+          new Relation<Record, Claim>("LISTED", Domain.portsOf(UPLINKS), AnnouncedPorts::listed));
+
   private final LiveQuery<UUID, Set<Announcement>> byPort =
-      new LiveQuery<>(Domain.portsOf(UPLINKS), AnnouncedPorts::ofPort);
+      new LiveQuery<>(Domain.portsOf(UPLINKS), AnnouncedPorts::ofPort, LISTED);
   private final SetMultimap<UUID, Announcement> byChassis = LinkedHashMultimap.create();
   private Snapshot snapshot = Snapshot.empty();
 
@@ -81,10 +98,11 @@ final class AnnouncedPorts {
     if ((port.hasEnabled() && !port.getEnabled()) || isDisabled(port.getOptionsMap())) {
       return Optional.empty();
     } else if (port.getType().isEmpty()) {
-      return AnnouncedVms.of(uuid, port, rows).map(Set::of);
+      return AnnouncedVms.of(uuid, port, rows).filter(one -> isOwn(one, port, rows)).map(Set::of);
     }
     return AnnouncedAddresses.end(port)
         .flatMap(name -> rows.rowByName(LogicalRouterPort.class, name))
+        .filter(end -> RouterClaims.link(end.uuid(), rows).map(Row::uuid).equals(Optional.of(uuid)))
         .filter(
             end ->
                 !isDisabled(
@@ -95,7 +113,54 @@ final class AnnouncedPorts {
             end ->
                 new AnnouncedRouter(uuid, port, end, rows)
                     .all()
+                    .filter(one -> isOwn(one, port, rows))
                     .collect(Collectors.toUnmodifiableSet()));
+  }
+
+  /** Whether the announced addresses come from valid rows, and no older row has them. */
+  private static boolean isOwn(Announcement one, LogicalSwitchPort port, Reads rows) {
+    var in = UUID.fromString(port.getLogicalSwitch());
+    var mac = new Mac(in, one.mac());
+    var self = one.switchPort();
+    var listed = rows.first(LISTED, mac);
+    var ip = one.ip().filter(address -> !address.linkLocal());
+    var listedIp = ip.flatMap(address -> rows.first(LISTED, new Address(in, address)));
+    if (!one.ofVm()
+        && ip.filter(own -> RouterClaims.isInvalid(in, self, ProviderAddresses.parsed(own), rows))
+            .isPresent()) {
+      return false;
+    }
+    if (listed.isEmpty()
+        && listedIp.isEmpty()
+        && !rows.shared(AnnouncedPorts::hasSeveralRouters, in)) {
+      // The only router of a switch has no rival.
+      return true;
+    }
+    var held =
+        ip.map(address -> RouterClaims.of(in, ProviderAddresses.parsed(address), rows))
+            .orElse(List.of());
+    return ProviderAddresses.rival(self, listed, RouterClaims.of(in, one.mac(), rows), rows)
+            .isEmpty()
+        && ProviderAddresses.rival(self, listedIp, held, rows).isEmpty();
+  }
+
+  private static boolean hasSeveralRouters(UUID logicalSwitch, AllRows rows) {
+    return SwitchPorts.ofType(logicalSwitch.toString(), "router", rows).size() > 1;
+  }
+
+  private static Collection<Pair<Record, Claim>> listed(UUID uuid, Reads rows) {
+    var row = rows.row(LogicalSwitchPort.class, uuid).orElseThrow();
+    var port = row.as(LogicalSwitchPort.class);
+    var pairs = new HashSet<Pair<Record, Claim>>();
+    if ((!port.hasEnabled() || port.getEnabled()) && AnnouncedAddresses.end(port).isEmpty()) {
+      var in = UUID.fromString(port.getLogicalSwitch());
+      var claim = new Claim(row.created(), uuid);
+      for (var known : PortAddresses.known(port).toList()) {
+        pairs.add(new Pair<>(new Mac(in, known.mac()), claim));
+        known.ips().forEach(ip -> pairs.add(new Pair<>(new Address(in, Addressing.ip(ip)), claim)));
+      }
+    }
+    return pairs;
   }
 
   private static boolean isDisabled(Map<String, String> options) {

@@ -250,9 +250,18 @@ final class ServiceAddresses {
             .flatMap(uuid -> network.row(LogicalRouterPort.class, uuid).stream())
             .sorted(Routing.FIRST)
             .toList();
-    var first = ports.get(0);
+    var granted =
+        ports.stream()
+            .filter(one -> HeldAddress.isGranted(one.uuid(), address.ip(), network))
+            .findFirst();
+    if (granted.isEmpty()) {
+      ports.forEach(
+          one -> HeldAddress.report(one.uuid(), address.ip(), "service address", network, out));
+      return;
+    }
+    var first = granted.get();
     ports.stream()
-        .skip(1)
+        .filter(other -> !other.equals(first))
         .filter(other -> network.ask(new PlaceOf(other.uuid())).isGateway())
         .forEach(
             other ->

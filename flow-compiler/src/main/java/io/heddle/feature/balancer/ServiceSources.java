@@ -239,7 +239,21 @@ final class ServiceSources {
 
   /** The router has the address in the network that contains it. */
   static void emitHolder(Address address, Reads network, Emission.Sink out) {
-    var port = Routing.owner(network, HOLDERS, address, out::problem);
+    var granted = new ArrayList<UUID>();
+    for (var holder : network.related(HOLDERS, address)) {
+      if (HeldAddress.isGranted(holder, address.ip(), network)) {
+        granted.add(holder);
+      } else {
+        HeldAddress.refuse(holder, address.ip(), "lb_force_snat_ip", 3, network, out);
+      }
+    }
+    if (granted.isEmpty()) {
+      return;
+    }
+    var port =
+        granted.size() == 1
+            ? network.ask(new Routing.RouterPortOf(granted.get(0))).orElseThrow()
+            : Routing.owner(network, HOLDERS, address, out::problem);
     var at = Routing.attached(port.name(), network).orElseThrow();
     new HeldAddress(address.ip(), port.mac(), port.router(), at, Reason.SOURCE)
         .emit(Optional.empty(), network, out);
@@ -280,7 +294,9 @@ final class ServiceSources {
         }
         var inSwitch = new Address(gate.attached().logicalSwitch(), ip);
         var owner = Addressing.owner(network, Addressing.PORTS_WITH_IP, inSwitch);
-        if (owner.equals(Optional.of(gate.attached())) && held.add(inSwitch)) {
+        if (owner.equals(Optional.of(gate.attached()))
+            && HeldAddress.isGranted(port.uuid(), ip, network)
+            && held.add(inSwitch)) {
           new HeldAddress(ip, port.mac(), port.router(), gate.attached(), Reason.SHARED)
               .emitNextHop(false, network, out);
         }

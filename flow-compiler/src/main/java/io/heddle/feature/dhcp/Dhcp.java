@@ -4,6 +4,7 @@ import io.heddle.engine.Domain;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.framework.flow.Action;
+import io.heddle.framework.flow.Bits;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flow;
 import io.heddle.framework.flow.IpAddress;
@@ -15,15 +16,18 @@ import io.heddle.framework.flow.Table;
 import io.heddle.framework.pipeline.PortShare;
 import io.heddle.framework.pipeline.ProtocolLimit;
 import io.heddle.framework.pipeline.ProtocolLimit.Protocol;
+import io.heddle.framework.pipeline.ProviderAddresses;
 import io.heddle.framework.plan.Coverage;
 import io.heddle.framework.plan.Emission;
 import io.heddle.framework.plan.Feature;
 import io.heddle.framework.plan.Feature.Rule;
 import io.heddle.framework.plan.Layer;
 import io.heddle.framework.punt.PacketIns;
+import io.heddle.framework.topology.Addressing;
 import io.heddle.framework.topology.Addressing.AddressesOf;
 import io.heddle.framework.topology.BoundPorts;
 import io.heddle.framework.topology.BoundPorts.WhereaboutsOf;
+import io.heddle.framework.topology.Topology;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.model.net.Prefix;
@@ -126,11 +130,49 @@ public final class Dhcp implements Feature {
 
     for (var placed : network.ask(new WhereaboutsOf(uuid)).placed().orElseThrow().each()) {
       var vm = client(uuid, placed.binding().chassis(), network);
-      ClientAddresses.macs(row).forEach(mac -> emit(vm.with(mac), row, network, out));
+      for (long mac : ClientAddresses.macs(row)) {
+        emit(vm.with(mac), withoutTaken(uuid, row, mac, network), network, out);
+      }
     }
     if (!isPlainClient(uuid, row, network)) {
       reportAddresses(row, network, out);
     }
+  }
+
+  /** Removes the options by which a client would lease the address of another one. */
+  private static LogicalSwitchPort withoutTaken(
+      UUID uuid, LogicalSwitchPort row, long mac, Reads network) {
+    var port = network.ask(new Topology.PortOf(uuid)).orElseThrow();
+    var left = row;
+    for (var held : network.ask(new AddressesOf(uuid)).held()) {
+      for (var ip : held.mac() == mac ? held.ips() : List.<IpAddress>of()) {
+        if (isTaken(port, mac, ip, network) && isLeased(row, mac, ip, network)) {
+          var fewer = left.toBuilder();
+          boolean ipv4 = ip.family() == Family.IPV4;
+          left = (ipv4 ? fewer.clearDhcpv4Options() : fewer.clearDhcpv6Options()).build();
+        }
+      }
+    }
+    return left;
+  }
+
+  /** A port with the owner's MAC address is the same client, as during a migration. */
+  private static boolean isTaken(Topology.Port port, long mac, IpAddress ip, Reads network) {
+    var address = new Addressing.Address(port.logicalSwitch(), ip);
+    return Addressing.owner(network, Addressing.PORTS_WITH_IP, address)
+            .filter(owner -> !port.inVlans() && Addressing.mac(network, owner, ip) != mac)
+            .filter(owner -> !owner.equals(port))
+            .isPresent()
+        || ProviderAddresses.rival(port, ip, network).filter(Topology.Port::router).isPresent();
+  }
+
+  private static boolean isLeased(LogicalSwitchPort row, long mac, IpAddress ip, Reads network) {
+    var options = ip.family() == Family.IPV4 ? row.getDhcpv4Options() : row.getDhcpv6Options();
+    return !options.isEmpty()
+        && ClientAddresses.of(
+                row, Bits.of(mac).bytes(6), network.ask(new ServedBy(options)).network())
+            .map(IpAddress::of)
+            .equals(Optional.of(ip));
   }
 
   /** Recognises the usual port without a problem, and does not parse its address again. */

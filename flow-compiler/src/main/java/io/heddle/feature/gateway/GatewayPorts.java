@@ -24,6 +24,7 @@ import io.heddle.framework.flow.RoutingTables.ToGatewayBands;
 import io.heddle.framework.flow.Stage;
 import io.heddle.framework.flow.Table;
 import io.heddle.framework.flow.TransmissionTables.UplinkBands;
+import io.heddle.framework.pipeline.ProviderAddresses;
 import io.heddle.framework.plan.Coverage;
 import io.heddle.framework.plan.Decision;
 import io.heddle.framework.plan.Emission;
@@ -265,6 +266,7 @@ public final class GatewayPorts implements Feature {
 
   private static boolean owns(Port at, IpAddress ip, Reads network) {
     var address = new Addressing.Address(at.logicalSwitch(), ip);
-    return Addressing.owner(network, Addressing.PORTS_WITH_IP, address).equals(Optional.of(at));
+    return Addressing.owner(network, Addressing.PORTS_WITH_IP, address).equals(Optional.of(at))
+        && ProviderAddresses.rival(at, ip, network).isEmpty();
   }
 }

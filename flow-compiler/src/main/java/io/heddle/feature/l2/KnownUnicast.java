@@ -15,6 +15,7 @@ import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.ReservedPorts;
 import io.heddle.framework.flow.Stage;
 import io.heddle.framework.flow.Table;
+import io.heddle.framework.pipeline.RefusedAddresses;
 import io.heddle.framework.plan.Coverage;
 import io.heddle.framework.plan.Emission;
 import io.heddle.framework.plan.Feature;
@@ -59,6 +60,9 @@ public final class KnownUnicast implements Feature {
             mac,
             () -> DuplicateAddresses.macText(mac.address()),
             out::problem);
+    if (!RefusedAddresses.emit(owner, mac, network, out)) {
+      return;
+    }
     int datapath = network.ask(new DatapathKey(mac.logicalSwitch()));
     var layer = ConnectedDatapaths.layer(network, owner);
     if (owner.lookup() == Lookup.PORT) {

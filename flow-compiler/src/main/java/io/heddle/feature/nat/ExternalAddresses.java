@@ -16,6 +16,7 @@ import io.heddle.framework.flow.RoutingTables.RouteBands;
 import io.heddle.framework.flow.Stage;
 import io.heddle.framework.flow.Table;
 import io.heddle.framework.pipeline.MixedHops;
+import io.heddle.framework.pipeline.ProviderAddresses;
 import io.heddle.framework.pipeline.RouterExit;
 import io.heddle.framework.plan.Emission;
 import io.heddle.framework.plan.Feature.Rule;
@@ -53,6 +54,12 @@ final class ExternalAddresses {
   private static void emit(External external, Reads network, Emission.Sink out) {
     var port = network.ask(new RouterPortOf(external.port()));
     if (port.isEmpty() || network.ask(new Gate.ZoneOf(port.get().router())).isEmpty()) {
+      return;
+    }
+    if (!HeldAddress.isGranted(external.port(), external.ip(), network)) {
+      if (isOwn(external, port.get(), network)) {
+        HeldAddress.refuse(external.port(), external.ip(), "external_ip", 1, network, out);
+      }
       return;
     }
     Routing.attached(port.get().name(), network)
@@ -99,11 +106,12 @@ final class ExternalAddresses {
         .then(Stage.NEXT_HOP);
   }
 
-  /** Reports a port of the switch that has the address, too, so that both reply for it. */
+  /** Reports a port of an overlay switch that has the address, too, so that both reply for it. */
   private static void reportOwner(
       IpAddress external, RouterPort port, Port at, Reads network, Emission.Sink out) {
     Addressing.owner(network, Addressing.PORTS_WITH_IP, new Address(at.logicalSwitch(), external))
-        .filter(owner -> !owner.uuid().equals(at.uuid()))
+        .filter(owner -> !owner.uuid().equals(at.uuid()) && owner.enabled())
+        .filter(owner -> !ProviderAddresses.applies(at.logicalSwitch(), network))
         .ifPresent(
             owner ->
                 out.problem(
@@ -116,19 +124,23 @@ final class ExternalAddresses {
                         + "; choose another address"));
   }
 
+  /** Routers on one chassis may share an address, if it is theirs in different networks. */
+  private static boolean isOwn(External external, RouterPort port, Reads network) {
+    var nat = Nats.first(network.related(NatKeys.EXTERNALS, external), network);
+    return network.ask(new PlacesOf(nat, port.router())).port().equals(Optional.of(port.uuid()));
+  }
+
   /** Whether the port gets frames for the address: only one router of a switch does. */
   private static boolean holds(
       External external, RouterPort port, Port at, Reads network, Emission.Sink out) {
     var first =
         network.related(NatKeys.HOLDERS, new Address(at.logicalSwitch(), external.ip())).stream()
+            .filter(uuid -> HeldAddress.isGranted(uuid, external.ip(), network))
             .flatMap(uuid -> network.row(LogicalRouterPort.class, uuid).stream())
             .min(Routing.FIRST)
             .orElseThrow();
     boolean holds = first.uuid().equals(port.uuid());
-    // Routers on one chassis may share an address, if it is theirs in different networks.
-    var nat = Nats.first(network.related(NatKeys.EXTERNALS, external), network);
-    var own = network.ask(new PlacesOf(nat, port.router())).port();
-    if (!holds && own.equals(Optional.of(port.uuid()))) {
+    if (!holds && isOwn(external, port, network)) {
       out.problem(
           "LogicalRouterPort",
           port.name(),

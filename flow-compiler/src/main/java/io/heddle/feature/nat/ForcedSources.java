@@ -141,14 +141,19 @@ final class ForcedSources {
     gates.stream()
         .filter(gate -> towards.equals(Optional.of(gate.port().uuid())))
         .filter(gate -> gate.inSwitch().isPresent())
-        .filter(
-            gate ->
-                network
-                    .related(NatKeys.HOLDERS, new Address(gate.attached().logicalSwitch(), ip))
-                    .isEmpty())
         .findFirst()
         .ifPresent(
             gate -> {
+              if (!HeldAddress.isGranted(gate.port().uuid(), ip, network)) {
+                HeldAddress.refuse(gate.port().uuid(), ip, OPTION, 2, network, out);
+                return;
+              }
+              if (network
+                  .related(NatKeys.HOLDERS, new Address(gate.attached().logicalSwitch(), ip))
+                  .stream()
+                  .anyMatch(port -> HeldAddress.isGranted(port, ip, network))) {
+                return;
+              }
               var holder =
                   new HeldAddress(
                       ip, gate.port().mac(), router, gate.attached(), Reason.TRANSLATION);

@@ -21,6 +21,7 @@ import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.Priority;
 import io.heddle.framework.flow.Table;
 import io.heddle.framework.flow.Translation;
+import io.heddle.framework.pipeline.ProviderAddresses;
 import io.heddle.framework.plan.Layer;
 import io.heddle.framework.topology.Routing;
 import io.heddle.framework.topology.Routing.RouterPort;
@@ -191,7 +192,10 @@ public record Gate(RouterPort port, Optional<Port> inSwitch, Zone zone, At at, b
     boolean linked =
         port.filter(p -> !p.peer().isEmpty()).isPresent()
             && network.ask(new PeerLinks.GatewayOf(at.port())).isPresent();
-    return (attached.isEmpty() && !linked) || zone.isEmpty()
+    // The flows of a gate match its MAC address, so they would translate the owner's packets.
+    boolean refused =
+        attached.filter(to -> !ProviderAddresses.admits(port.get(), to, network)).isPresent();
+    return (attached.isEmpty() && !linked) || zone.isEmpty() || refused
         ? Optional.empty()
         : Optional.of(
             new Gate(

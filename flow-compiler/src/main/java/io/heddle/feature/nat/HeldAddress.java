@@ -26,6 +26,8 @@ import io.heddle.framework.flow.RoutingTables.ToGatewayBands;
 import io.heddle.framework.flow.Stage;
 import io.heddle.framework.flow.Table;
 import io.heddle.framework.pipeline.MixedHops;
+import io.heddle.framework.pipeline.ProviderAddresses;
+import io.heddle.framework.pipeline.RefusedAddresses;
 import io.heddle.framework.pipeline.SwitchNeeds;
 import io.heddle.framework.plan.Emission;
 import io.heddle.framework.plan.Layer;
@@ -34,6 +36,7 @@ import io.heddle.framework.topology.BoundPorts.Site;
 import io.heddle.framework.topology.ConnectedDatapaths;
 import io.heddle.framework.topology.ConnectedDatapaths.RouterDomain;
 import io.heddle.framework.topology.Presence;
+import io.heddle.framework.topology.Routing;
 import io.heddle.framework.topology.Routing.OwnAddress;
 import io.heddle.framework.topology.Routing.RouterAddress;
 import io.heddle.framework.topology.Routing.RouterNetwork;
@@ -68,6 +71,53 @@ public record HeldAddress(IpAddress ip, long mac, UUID router, Port at, Reason r
     SERVICE,
     /** It is the source of connections that load balancers have sent to back ends. */
     SOURCE
+  }
+
+  /** Whether a router's port may have an address, or an older row in a provider network has it. */
+  public static boolean isGranted(UUID routerPort, IpAddress ip, Reads network) {
+    var port = network.ask(new RouterPortOf(routerPort));
+    return port.flatMap(own -> Routing.attached(own.name(), network))
+        .map(
+            at ->
+                ProviderAddresses.rival(at, ip, network).isEmpty()
+                    && ProviderAddresses.admits(port.get(), at, network))
+        .orElse(true);
+  }
+
+  /**
+   * Reports a source address that is not {@link #isGranted granted}, and drops the packets from it.
+   *
+   * @param column the name of such addresses in the problem
+   * @param order see {@link RefusedAddresses#emitSources}; from 1
+   */
+  public static void refuse(
+      UUID routerPort, IpAddress ip, String column, int order, Reads network, Emission.Sink out) {
+    var port = network.ask(new RouterPortOf(routerPort)).orElseThrow();
+    var at = Routing.attached(port.name(), network).orElseThrow();
+    if (ProviderAddresses.rival(at, ip, network).isPresent()) {
+      RefusedAddresses.emitSources(port, at, ip, order, network, out);
+    }
+    report(routerPort, ip, column, network, out);
+  }
+
+  /** Reports the older row that has an address. */
+  public static void report(
+      UUID routerPort, IpAddress ip, String column, Reads network, Emission.Sink out) {
+    var port = network.ask(new RouterPortOf(routerPort)).orElseThrow();
+    Routing.attached(port.name(), network)
+        .flatMap(at -> ProviderAddresses.rival(at, ip, network))
+        .ifPresent(
+            rival -> {
+              var name = ProviderAddresses.name(rival, network);
+              var owner =
+                  rival.router()
+                      ? " belongs to port " + name + " already"
+                      : " is an address of port " + name;
+              out.problem(
+                  "LogicalRouterPort",
+                  port.name(),
+                  column + " " + ip.text() + owner + "; choose another address");
+            });
   }
 
   /**

@@ -11,6 +11,8 @@ import io.heddle.feature.gateway.LocalRouting;
 import io.heddle.feature.gateway.Passages;
 import io.heddle.feature.gateway.Passages.Passage;
 import io.heddle.framework.flow.IpAddress;
+import io.heddle.framework.pipeline.ProviderAddresses;
+import io.heddle.framework.topology.Addressing;
 import io.heddle.framework.topology.BoundPorts.Site;
 import io.heddle.framework.topology.Nodes;
 import io.heddle.framework.topology.Residence;
@@ -24,6 +26,7 @@ import io.heddle.framework.topology.Uplinks;
 import io.heddle.model.bgp.RouteKind;
 import io.heddle.model.bgp.RoutingOptions;
 import io.heddle.model.gateway.GatewayChoice;
+import io.heddle.model.net.AddressText;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.model.net.Prefix;
 import io.heddle.v1.LogicalRouter;
@@ -178,6 +181,10 @@ public final class Translations {
               .isPresent()) {
         return CENTRAL;
       }
+      var taken = taken(row, port, network);
+      if (taken.isPresent()) {
+        return new Scope.Gateways(taken);
+      }
       var name = row.getLogicalPort();
       var found = network.index(LogicalSwitchPort.class, "name", name).stream().findFirst();
       if (found.isEmpty()) {
@@ -188,6 +195,22 @@ public final class Translations {
           .ask(new Residence.HostOf(found.get()))
           .map(chassis -> at(chassis, found.get(), row, network))
           .orElseGet(Scope.Nowhere::new);
+    }
+
+    /** The VM's chassis would send from these addresses, and take the frames for them. */
+    private static Optional<String> taken(Nat row, LogicalRouterPort port, Reads network) {
+      long mac = PortAddresses.macBits(row.getExternalMac());
+      var external = AddressText.address(row.getExternalIp()).map(Addressing::ip);
+      return Routing.attached(port.getName(), network)
+          .flatMap(
+              at ->
+                  ProviderAddresses.rival(at, mac, network)
+                      .or(() -> external.flatMap(ip -> ProviderAddresses.rival(at, ip, network))))
+          .map(
+              rival ->
+                  "its external_mac or external_ip belongs to port "
+                      + ProviderAddresses.name(rival, network)
+                      + " already; choose another address");
     }
 
     private Scope at(UUID chassis, UUID vm, Nat row, Reads network) {

@@ -5,6 +5,7 @@ import inet.ipaddr.IPAddressNetwork.IPAddressGenerator;
 import inet.ipaddr.mac.MACAddress;
 import io.heddle.feature.neighbour.NeighbourMacs.Neighbour;
 import io.heddle.framework.flow.IpAddress;
+import io.heddle.model.gateway.RouterClaims;
 import io.heddle.model.host.RemoteChassis;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.PortAddresses;
@@ -18,6 +19,7 @@ import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -105,7 +107,16 @@ public final class Links {
   static Optional<Link> ofMac(RowSource snapshot, long switchDatapath, long mac) {
     return indexed(snapshot, DerivedIndexes.MAC, Address.mac(mac).toString())
         .filter(link -> link.switchDatapath() == (int) switchDatapath)
-        .findFirst();
+        .min(Comparator.comparingLong(link -> age(link, snapshot)));
+  }
+
+  /** Of several links with one MAC address, the oldest that works has it. */
+  private static long age(Link link, RowSource snapshot) {
+    return snapshot
+        .rowByName(LogicalRouterPort.class, link.name())
+        .flatMap(port -> RouterClaims.link(port.uuid(), snapshot))
+        .map(Row::created)
+        .orElse(Long.MAX_VALUE);
   }
 
   /** The links of the switch with this key, among the router ports with a wanted name. */

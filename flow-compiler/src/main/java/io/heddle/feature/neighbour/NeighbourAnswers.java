@@ -13,6 +13,7 @@ import io.heddle.framework.flow.LookupTables.ReplyBands;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.Priority;
 import io.heddle.framework.flow.Table;
+import io.heddle.framework.pipeline.RefusedAddresses;
 import io.heddle.framework.plan.Coverage;
 import io.heddle.framework.plan.Emission;
 import io.heddle.framework.plan.Feature;
@@ -65,6 +66,9 @@ public final class NeighbourAnswers implements Feature {
     var owner =
         DuplicateAddresses.owner(
             network, Addressing.PORTS_WITH_IP, address, ip::text, out::problem);
+    if (!RefusedAddresses.emit(owner, address, network, out)) {
+      return;
+    }
     var layer = new Layer.Datapath(address.logicalSwitch());
     int datapath = network.ask(new DatapathKey(address.logicalSwitch()));
     long mac = Addressing.mac(network, owner, ip);

@@ -10,7 +10,6 @@ import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.plan.Layer;
 import io.heddle.framework.topology.Addressing;
 import io.heddle.framework.topology.Addressing.Address;
-import io.heddle.framework.topology.Addressing.Mac;
 import io.heddle.framework.topology.ConnectedDatapaths.DomainOf;
 import io.heddle.framework.topology.ConnectedDatapaths.Home;
 import io.heddle.framework.topology.Nodes;
@@ -134,7 +133,7 @@ public final class NeighbourMacs {
       var port = network.ask(new PortOf(switchPort)).orElseThrow();
       return network
           .ask(new RouterPortBehind(switchPort))
-          .filter(behind -> owns(port, behind.mac(), network))
+          .filter(behind -> Addressing.owns(port, behind.mac(), network))
           .map(
               behind ->
                   new Segment(
@@ -143,14 +142,6 @@ public final class NeighbourMacs {
                       behind.mac(),
                       searching(port, behind, network)
                           .orElseGet(() -> network.ask(new ResolvingLayer(port.logicalSwitch())))));
-    }
-
-    /** Two ports with the same MAC address cannot be distinguished. */
-    private static boolean owns(Topology.Port port, long mac, Reads network) {
-      return Addressing.owner(
-              network, Addressing.PORTS_WITH_MAC, new Mac(port.logicalSwitch(), mac))
-          .filter(owner -> owner.uuid().equals(port.uuid()))
-          .isPresent();
     }
   }
 

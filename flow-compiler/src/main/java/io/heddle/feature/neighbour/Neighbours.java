@@ -18,6 +18,7 @@ import io.heddle.framework.flow.RoutingTables.NeighbourBands;
 import io.heddle.framework.flow.Stage;
 import io.heddle.framework.flow.Table;
 import io.heddle.framework.pipeline.MixedHops;
+import io.heddle.framework.pipeline.ProviderAddresses;
 import io.heddle.framework.pipeline.SwitchNeeds;
 import io.heddle.framework.plan.Coverage;
 import io.heddle.framework.plan.Emission;
@@ -71,6 +72,9 @@ public final class Neighbours implements Feature {
       return;
     }
     var owner = Addressing.owner(network, Addressing.PORTS_WITH_IP, address).orElseThrow();
+    if (ProviderAddresses.rival(owner, address.ip(), network).isPresent()) {
+      return;
+    }
     emitElsewhere(address, owner, network, out);
     if (owner.router()) {
       emitToLinked(address.ip(), owner, network, out);

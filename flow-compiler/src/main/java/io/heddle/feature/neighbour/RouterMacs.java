@@ -1,24 +1,20 @@
 package io.heddle.feature.neighbour;
 
-import com.google.protobuf.Message;
 import inet.ipaddr.IPAddress;
 import io.heddle.feature.neighbour.Links.Link;
 import io.heddle.feature.neighbour.NeighbourMacs.Neighbour;
 import io.heddle.framework.rule.Templates;
 import io.heddle.framework.topology.Presence;
 import io.heddle.model.gateway.GatewayChoice;
+import io.heddle.model.gateway.RouterClaims;
 import io.heddle.model.net.AddressText;
-import io.heddle.model.net.PortAddresses;
 import io.heddle.model.schema.AllRows;
 import io.heddle.model.schema.DerivedIndexes;
 import io.heddle.model.schema.SwitchPorts;
 import io.heddle.runtime.Threshold;
 import io.heddle.v1.ChassisTemplateVar;
 import io.heddle.v1.LoadBalancer;
-import io.heddle.v1.LoadBalancerGroup;
-import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
-import io.heddle.v1.Nat;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
@@ -31,9 +27,6 @@ import java.util.stream.Stream;
  * divert the packets between two tenants.
  */
 final class RouterMacs {
-
-  private static final String LOAD_BALANCER = "load_balancer";
-
   private final IPAddress address;
   private final UUID logicalSwitch;
   private final AllRows snapshot;
@@ -64,47 +57,35 @@ final class RouterMacs {
         > Threshold.KNOWN_ROUTERS.of(Presence.KNOWN_ROUTERS);
   }
 
+  /** Those of the router with the oldest claim, or else of the routers with such a template. */
   private Set<Long> all() {
     var macs = new HashSet<Long>();
-    inSwitch(withAddress(LogicalRouterPort.class)).forEach(link -> macs.add(link.mac()));
-    ofRouters(withAddress(LogicalRouter.class))
-        .filter(this::isNear)
-        .forEach(link -> macs.add(link.mac()));
-    withAddress(LoadBalancer.class).flatMap(this::ofBalancer).forEach(link -> macs.add(link.mac()));
+    var claims = RouterClaims.of(logicalSwitch, address, snapshot);
+    claims.stream()
+        .filter(held -> held.port().equals(claims.get(0).port()))
+        .forEach(held -> macs.add(held.mac()));
     for (var uuid :
         snapshot.index(LoadBalancer.class, DerivedIndexes.ADDRESS, DerivedIndexes.VARIABLE)) {
-      ofBalancer(uuid).filter(link -> hasVip(uuid, link)).forEach(link -> macs.add(link.mac()));
-    }
-    for (var uuid : withAddress(Nat.class).toList()) {
-      var nat = snapshot.get(Nat.class, uuid).orElseThrow();
-      var ofRouters = ofRouters(nat.getRoutersList().stream().map(UUID::fromString)).toList();
-      ofRouters.forEach(link -> macs.add(link.mac()));
-      if (!ofRouters.isEmpty() && !nat.getExternalMac().isEmpty()) {
-        macs.add(PortAddresses.macBits(nat.getExternalMac()));
+      if (claims.isEmpty()) {
+        ofTemplate(uuid).filter(link -> hasVip(uuid, link)).forEach(link -> macs.add(link.mac()));
       }
     }
     return macs;
   }
 
-  private Stream<UUID> withAddress(Class<? extends Message> type) {
-    return snapshot.index(type, DerivedIndexes.ADDRESS, address.toCanonicalString()).stream();
-  }
-
-  /** The links that answer for the address if it is a VIP. Otherwise a machine may have it. */
-  private Stream<Link> ofBalancer(UUID uuid) {
+  /** The links that answer for the VIPs of a template. */
+  private Stream<Link> ofTemplate(UUID uuid) {
     var row = snapshot.get(LoadBalancer.class, uuid).orElseThrow();
-    var responder = row.getOptionsOrDefault("neighbor_responder", "");
-    boolean near = !responder.equals("none") && !Templates.is(row);
-    var direct = snapshot.index(LogicalRouter.class, LOAD_BALANCER, uuid.toString()).stream();
-    var byGroups =
-        snapshot.index(LoadBalancerGroup.class, LOAD_BALANCER, uuid.toString()).stream()
-            .flatMap(
-                group ->
-                    snapshot
-                        .index(LogicalRouter.class, "load_balancer_group", group.toString())
-                        .stream());
-    return ofRouters(Stream.concat(direct, byGroups))
-        .filter(link -> responder.equals("all") || (near && isNear(link)));
+    if (!row.getOptionsOrDefault("neighbor_responder", "").equals("all")) {
+      return Stream.empty();
+    }
+    return RouterClaims.routersOf(uuid, snapshot)
+        .flatMap(
+            router ->
+                snapshot.streamRows(LogicalRouterPort.class, "logical_router", router.toString()))
+        .filter(port -> RouterClaims.link(port.uuid(), snapshot).isPresent())
+        .flatMap(port -> Links.named(snapshot, port.name()).stream())
+        .filter(link -> link.logicalSwitch().equals(logicalSwitch));
   }
 
   /** Whether the address is a VIP of a template on one of the link's gateways. */
@@ -124,26 +105,5 @@ final class RouterMacs {
                     .flatMap(vip -> Templates.value(row, vip, variables).stream()))
         .flatMap(vip -> AddressText.ip(AddressText.withoutPort(vip)).stream())
         .anyMatch(address::equals);
-  }
-
-  private boolean isNear(Link link) {
-    return link.networks().stream().anyMatch(network -> network.contains(address));
-  }
-
-  private Stream<Link> ofRouters(Stream<UUID> routers) {
-    return inSwitch(
-        routers.flatMap(
-            router ->
-                snapshot
-                    .index(LogicalRouterPort.class, "logical_router", router.toString())
-                    .stream()));
-  }
-
-  /** The links of those router ports that lead into the switch. */
-  private Stream<Link> inSwitch(Stream<UUID> routerPorts) {
-    return routerPorts
-        .flatMap(uuid -> snapshot.row(LogicalRouterPort.class, uuid).stream())
-        .flatMap(row -> Links.named(snapshot, row.name()).stream())
-        .filter(link -> link.logicalSwitch().equals(logicalSwitch));
   }
 }

@@ -252,11 +252,15 @@ public sealed interface LookupTables permits Table {
               DATAPATH,
               INPORT,
               FLAGS,
+              ETH_SRC,
               ETH_DST,
               ETH_TYPE,
               IP_PROTO,
+              Field.IPV4_SRC,
               IPV4_DST,
+              IPV6_SRC,
               IPV6_DST,
+              ARP_SPA,
               IP_TTL,
               Field.TCP_SRC,
               Field.TCP_DST,
@@ -274,6 +278,9 @@ public sealed interface LookupTables permits Table {
   interface LookupBands {
     /** Frames that return through a network function; above all addresses. */
     Band TO_FUNCTIONS = Band.at(200);
+
+    /** Frames of a router from addresses of older rows; above all destinations. */
+    Band REFUSED_SOURCES = Band.of(160, 163);
 
     /** Frames that leave a transit router by a remote port; above floods, for its ARP requests. */
     Band TRANSIT = Band.at(150);

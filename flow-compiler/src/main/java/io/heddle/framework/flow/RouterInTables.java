@@ -39,7 +39,10 @@ public sealed interface RouterInTables permits Table {
    * Table#ROUTER_OUT} and {@link Table#ROUTER_OUT_FIT}, from the highest.
    */
   interface RouterPortBands {
-    /** Replies of back ends that are translated back; first, because they pass the table again. */
+    /** Packets for a port whose MAC address belongs to an older row; above all that leave. */
+    Band REFUSED = Band.at(350);
+
+    /** Replies of back ends that are translated back; early, because they pass the table again. */
     Band BACKEND_REPLIES = Band.at(300);
 
     /** Packets for the router's own external addresses, which need no next hop from a route. */

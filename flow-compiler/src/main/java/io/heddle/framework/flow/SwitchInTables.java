@@ -145,6 +145,9 @@ public sealed interface SwitchInTables permits Table {
      */
     Band UNLIMITED = Band.at(300);
 
+    /** Frames in which a VM claims the address of an older row; above all flows that admit them. */
+    Band REFUSED_ADDRESSES = Band.at(280);
+
     /** A routing daemon's replies for its router; above the flows that would believe them. */
     Band ROUTING_DAEMONS = Band.at(250);
 

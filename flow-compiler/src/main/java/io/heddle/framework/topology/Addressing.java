@@ -11,6 +11,7 @@ import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.topology.Topology.Behind;
 import io.heddle.framework.topology.Topology.Port;
 import io.heddle.framework.topology.Topology.PortOf;
+import io.heddle.model.gateway.RouterClaims;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.model.schema.Column;
 import io.heddle.v1.LogicalSwitchPort;
@@ -69,12 +70,24 @@ public final class Addressing {
 
   /** A port that has an address. If several ports have it, the first in this order is its owner. */
   public record Claim(long created, UUID port) implements Comparable<Claim> {
+    /** More than any revision. */
+    private static final long DISABLED = 1L << 62;
+
     /**
      * Ports by which hosts serve their VMs are first, so that no VM can take over their addresses.
-     * The other ports are in order of their age.
+     * The other ports are in order of their age. Disabled ports are last.
      */
     public static Claim of(Port port) {
-      return new Claim(port.behind() == Behind.LOCAL ? 0 : port.created(), port.uuid());
+      long age = port.behind() == Behind.LOCAL ? 0 : port.created();
+      return new Claim(port.enabled() ? age : age + DISABLED, port.uuid());
+    }
+
+    public static Claim of(RouterClaims.Held held) {
+      return new Claim(held.created(), held.port());
+    }
+
+    boolean isEnabled() {
+      return created < DISABLED;
     }
 
     @Override
@@ -91,7 +104,8 @@ public final class Addressing {
    * The known addresses of a switch port.
    *
    * @param permitted other MAC addresses from which its VM may send, from the row's port_security
-   * @param local whether the addresses are valid only in some VLANs, where the switch learns them
+   * @param local whether the switch does not know the addresses. It learns those that are valid
+   *     only in some VLANs, and leaves those of a port that does not work to its physical network
    * @param securedAsHeld whether its port_security permits exactly its only {@link Held}
    * @param grouped the addresses that it adds to the sets of its groups: those in its row, also for
    *     machines in physical networks and ports of type "virtual"
@@ -124,7 +138,7 @@ public final class Addressing {
             own.logicalSwitch(),
             List.of(only),
             List.of(),
-            own.inVlans(),
+            isLocal(own, network),
             text.length() <= Column.DEFAULT_MAX_LENGTH && !text.contains("/"),
             own.groups(),
             only.ips());
@@ -147,12 +161,20 @@ public final class Addressing {
           own.logicalSwitch(),
           List.copyOf(held),
           List.copyOf(permitted),
-          own.inVlans(),
+          isLocal(own, network),
           false,
           own.groups(),
           PortAddresses.isPlain(row)
               ? held.get(0).ips()
               : PortAddresses.listed(row).stream().map(Addressing::ip).toList());
+    }
+
+    private static boolean isLocal(Port port, Reads network) {
+      boolean idle =
+          !port.enabled()
+              || (port.router()
+                  && network.ask(new Routing.RouterPortBehind(port.uuid())).isEmpty());
+      return port.inVlans() || (idle && isInProviderNetwork(port, network));
     }
 
     private static Held held(PortAddresses.Known known) {
@@ -227,7 +249,21 @@ public final class Addressing {
    */
   public static boolean owns(Port port, long mac, Reads network) {
     return owner(network, PORTS_WITH_MAC, new Mac(port.logicalSwitch(), mac))
-        .equals(Optional.of(port));
+            .equals(Optional.of(port))
+        && !hasOlderFloatingIp(port, mac, network);
+  }
+
+  private static boolean hasOlderFloatingIp(Port port, long mac, Reads network) {
+    if (!isInProviderNetwork(port, network)) {
+      return false;
+    }
+    var nats = RouterClaims.floating(mac, network);
+    return RouterClaims.ofFloating(port.logicalSwitch(), mac, nats, network).stream()
+        .anyMatch(held -> Claim.of(held).compareTo(Claim.of(port)) < 0);
+  }
+
+  private static boolean isInProviderNetwork(Port port, Reads network) {
+    return !network.related(Topology.NETWORK_PORTS, port.logicalSwitch()).isEmpty();
   }
 
   /** The MAC addresses that a port {@link #owns}. */

@@ -6,7 +6,7 @@ import io.heddle.engine.Relation;
 import io.heddle.framework.topology.Addressing.Claim;
 import io.heddle.framework.topology.Topology.Port;
 import io.heddle.framework.topology.Topology.PortOf;
-import java.util.Set;
+import java.util.List;
 import java.util.function.Supplier;
 
 /** Address conflicts: ports of one switch with the same address, which is rare. */
@@ -20,7 +20,7 @@ public final class DuplicateAddresses {
   private DuplicateAddresses() {}
 
   /**
-   * Returns the oldest port with an address and reports the others as problems.
+   * Returns the owner of an address, and reports the other enabled ports as problems.
    *
    * @param relation an ordered relation
    */
@@ -30,13 +30,14 @@ public final class DuplicateAddresses {
     var owner = network.ask(new PortOf(claims.iterator().next().port())).orElseThrow();
     if (claims.size() > 1) {
       // The text is created only here, because conflicts are rare.
-      report(network, claims, owner, address.get(), out);
+      var enabled = claims.stream().filter(Claim::isEnabled).toList();
+      report(network, enabled, owner, address.get(), out);
     }
     return owner;
   }
 
   private static void report(
-      Reads network, Set<Claim> claims, Port owner, String text, Conflicts out) {
+      Reads network, List<Claim> claims, Port owner, String text, Conflicts out) {
     var taken = "address " + text + " already belongs to port " + owner.name() + "; set another";
     claims.stream()
         .skip(1)

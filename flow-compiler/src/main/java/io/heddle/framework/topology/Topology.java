@@ -234,6 +234,15 @@ public final class Topology {
   public static final Domain<UUID> NETWORK_ENDS =
       ports(port -> port.behind() == Behind.NETWORK && port.enabled());
 
+  /** The same by switch; {@link Uplinks} publishes and lists it. */
+  static final Relation<UUID, UUID> NETWORK_PORTS =
+      new Relation<>(
+          "NETWORK_PORTS",
+          NETWORK_ENDS,
+          (uuid, network) ->
+              List.of(
+                  new Pair<>(network.ask(new PortOf(uuid)).orElseThrow().logicalSwitch(), uuid)));
+
   /** Ports of a switch that each chassis has for itself, normally one or none. */
   public static final Relation<UUID, UUID> LOCAL_PORTS =
       new Relation<>("LOCAL_PORTS", PORTS, port -> port.map(Topology::local).orElse(List.of()));

@@ -33,13 +33,7 @@ public final class Uplinks {
   }
 
   /** Enabled ports of a switch that lead to physical networks, normally one or none. */
-  public static final Relation<UUID, UUID> NETWORK_PORTS =
-      new Relation<>(
-          "NETWORK_PORTS",
-          Topology.NETWORK_ENDS,
-          (uuid, network) ->
-              List.of(
-                  new Pair<>(network.ask(new PortOf(uuid)).orElseThrow().logicalSwitch(), uuid)));
+  public static final Relation<UUID, UUID> NETWORK_PORTS = Topology.NETWORK_PORTS;
 
   /** Where a switch is connected to its physical network. The port with the least key is used. */
   public static final Relation<Site, Uplink> UPLINKS =

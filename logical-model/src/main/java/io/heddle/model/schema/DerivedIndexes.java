@@ -36,7 +36,7 @@ public final class DerivedIndexes {
   /** The index of the ports of switches and routers, by "OWNER,TUNNEL_KEY". */
   public static final String PORT_KEY = "port key";
 
-  /** The index of router ports by their MAC addresses, in canonical form. */
+  /** The index of router ports and NAT rows by their MAC addresses, in canonical form. */
   public static final String MAC = "MAC address";
 
   /** The index of port bindings by "CHASSIS,PORT". */
@@ -128,7 +128,8 @@ public final class DerivedIndexes {
         .byEach(ADDRESS, DerivedIndexes::forcedSources);
     new Declared<>(Nat.class, kind, all)
         .marked(Nat::getExternalIdsMap)
-        .byEach(ADDRESS, row -> addresses(List.of(row.getExternalIp())));
+        .byEach(ADDRESS, row -> addresses(List.of(row.getExternalIp())))
+        .by(MAC, row -> AddressText.mac(row.getExternalMac()).map(Address::toString).orElse(""));
     new Declared<>(LoadBalancer.class, kind, all)
         .marked(LoadBalancer::getExternalIdsMap)
         .byEach(ADDRESS, DerivedIndexes::vips);

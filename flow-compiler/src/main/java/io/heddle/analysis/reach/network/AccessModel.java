@@ -7,6 +7,7 @@ import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.engine.RelationOrder;
 import io.heddle.feature.l3.StaticRoutes;
+import io.heddle.framework.pipeline.ProviderAddresses;
 import io.heddle.framework.rule.AddressSets;
 import io.heddle.framework.topology.Relations;
 import io.heddle.model.state.Difference;
@@ -60,6 +61,7 @@ public final class AccessModel {
     var all =
         Relation.all(
             Relations.ALL,
+            ProviderAddresses.RELATIONS,
             AddressSets.RELATIONS,
             new StaticRoutes().exports(),
             AclRules.RELATIONS,

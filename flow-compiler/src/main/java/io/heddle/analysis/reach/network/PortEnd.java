@@ -11,6 +11,7 @@ import io.heddle.engine.Relation.Pair;
 import io.heddle.feature.security.SecuredPorts;
 import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.flow.IpAddress.Family;
+import io.heddle.framework.pipeline.ProviderAddresses;
 import io.heddle.framework.topology.Addressing;
 import io.heddle.framework.topology.Addressing.Held;
 import io.heddle.framework.topology.Topology;
@@ -220,16 +221,19 @@ public record PortEnd(
     }
   }
 
-  /** Whether another port of the switch has one of these addresses. */
+  /** Whether another port or a router of the switch has one of these addresses. */
   static boolean hasRivals(Port port, List<Held> held, Reads network) {
     for (var own : held) {
       var mac = new Addressing.Mac(port.logicalSwitch(), own.mac());
-      if (network.related(Addressing.PORTS_WITH_MAC, mac).size() > 1) {
+      if (network.related(Addressing.PORTS_WITH_MAC, mac).size() > 1
+          || ProviderAddresses.rival(port, own.mac(), network).isPresent()) {
         return true;
       }
       for (var ip : own.ips()) {
         var address = new Addressing.Address(port.logicalSwitch(), ip);
-        if (!ip.linkLocal() && network.related(Addressing.PORTS_WITH_IP, address).size() > 1) {
+        if (!ip.linkLocal()
+            && (network.related(Addressing.PORTS_WITH_IP, address).size() > 1
+                || ProviderAddresses.rival(port, ip, network).isPresent())) {
           return true;
         }
       }
