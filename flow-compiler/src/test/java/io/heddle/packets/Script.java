@@ -21,7 +21,8 @@ public record Script(Path path, List<Entry> entries) {
   private static final String ANSWER = "----";
   private static final Pattern PACKET = Pattern.compile("\\s((eth|hex)\\s.*)");
   private static final Set<String> ASKING =
-      Set.of("send", "trace", "recirculations", "decide", "problems", "learned", "explain");
+      Set.of(
+          "send", "inject", "trace", "recirculations", "decide", "problems", "learned", "explain");
 
   /** The data files, from this module's folder. */
   public static final Path FOLDER = SourceTree.path("flow-compiler/src/test/resources/packets");

@@ -70,6 +70,8 @@ import java.util.stream.Stream;
  * send INTERFACE [at HOST] PACKET     prints where the packet and the controller's replies to its
  *                                     packet-ins come out, or else where and why they do not
  * send vtep IP vni VNI at HOST PACKET the same for a frame from a VTEP of EVPN
+ * inject at HOST STAGE [REGISTER=HEX…] PACKET
+ *                                     the same for a packet of the controller, in generated files
  * trace INTERFACE [at HOST] PACKET    the same with every step; the switches learn nothing from it
  * recirculations INTERFACE [at HOST] PACKET
  *                                     prints how often it comes back from each host's datapath; the
@@ -107,6 +109,7 @@ public final class TestScene {
           "remove",
           "delete",
           "send",
+          "inject",
           "trace",
           "recirculations",
           "decide",
@@ -134,6 +137,9 @@ public final class TestScene {
         int vni,
         Packet packet,
         Trace trace) {}
+
+    /** The same for a packet of the controller. */
+    default void injected(TestScene scene, TracedNetwork.Host host, Injection sent, Trace trace) {}
 
     /** The file asked what the switches have learned, and the tracer returned this. */
     default void learned(TestScene scene, LearnedState learned) {}
@@ -216,6 +222,9 @@ public final class TestScene {
     switch (verb) {
       case "send", "trace", "recirculations" -> {
         return send(words, verb, command);
+      }
+      case "inject" -> {
+        return inject(Injected.parse(command));
       }
       case "decide" -> {
         return decisions(words, command);
@@ -318,6 +327,21 @@ public final class TestScene {
     }
     learned = trace.learned();
     witness.sentByVtep(this, host, vtep, vni, packet, trace);
+    return answer(trace);
+  }
+
+  private List<String> inject(Injected sent) {
+    var host =
+        fabric().hosts().stream()
+            .filter(one -> one.name().equals(sent.host()))
+            .findFirst()
+            .orElseThrow();
+    var trace = answered(follow(sent.injection(), learned, host.chassis()));
+    if (!trace.ambiguities().isEmpty()) {
+      throw new IllegalArgumentException("ambiguous: " + trace.ambiguities());
+    }
+    learned = trace.learned();
+    witness.injected(this, host, sent.injection(), trace);
     return answer(trace);
   }
 

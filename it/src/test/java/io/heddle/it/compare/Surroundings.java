@@ -60,9 +60,23 @@ final class Surroundings {
   /** By machine and IP address. */
   private final Map<List<String>, String> neighbours = new HashMap<>();
 
+  /** An IP packet at a machine, other than neighbour discovery. */
+  record Heard(Machine machine, Packet packet) {}
+
+  private final List<Heard> heard = new ArrayList<>();
+  private final boolean overhearing;
   private int frames;
 
   Surroundings(Hosts hosts, List<Machine> machines) {
+    this(hosts, machines, false);
+  }
+
+  /**
+   * @param overhearing whether machines update known neighbours from all ARP and ND frames that
+   *     they get, as Linux does (RFC 826, RFC 4861 section 7.2)
+   */
+  Surroundings(Hosts hosts, List<Machine> machines, boolean overhearing) {
+    this.overhearing = overhearing;
     this.hosts = hosts;
     this.machines = machines;
   }
@@ -71,6 +85,39 @@ final class Surroundings {
   void forget() {
     senders.clear();
     neighbours.clear();
+  }
+
+  /** Lets all machines ask for an address again. */
+  void forget(String ip) {
+    neighbours.keySet().removeIf(key -> key.get(1).equals(ip));
+  }
+
+  /** Carries frames until the controllers and all machines are silent. */
+  void rest() {
+    frames = 0;
+    carryUntil(() -> false);
+  }
+
+  /** Sends one frame, to which no application replies. Returns the IP packets that arrive. */
+  List<Heard> emit(Machine from, String to, String payload) {
+    return emit(from, frame(from, to, payload));
+  }
+
+  List<Heard> emit(Machine from, Packet packet) {
+    heard.clear();
+    transmit(from, packet);
+    rest();
+    arrived.clear();
+    return List.copyOf(heard);
+  }
+
+  /** The same for a packet to the machine's next hop towards an address. */
+  List<Heard> route(Machine from, String destination, String payload) {
+    frames = 0;
+    return from.nextHop(destination)
+        .flatMap(next -> resolve(from, next))
+        .map(mac -> emit(from, mac, payload))
+        .orElse(List.of());
   }
 
   Course hold(Conversation conversation) {
@@ -112,7 +159,11 @@ final class Surroundings {
   }
 
   private void ask(Machine from, String ip) {
-    var own = from.address(Subnet.family(ip));
+    ask(from, from.address(Subnet.family(ip)), ip);
+  }
+
+  /** Asks for an address, in the name of any other. {@link #rest} carries the frames. */
+  void ask(Machine from, String own, String ip) {
     if (Subnet.family(ip) == Family.IPV4) {
       transmit(from, BROADCAST, "arp request who-has " + ip + " tell " + own);
       return;
@@ -124,7 +175,14 @@ final class Surroundings {
   }
 
   private void transmit(Machine from, String to, String payload) {
-    var packet = Packet.parse("eth " + from.mac() + " > " + to + " " + payload);
+    transmit(from, frame(from, to, payload));
+  }
+
+  static Packet frame(Machine from, String to, String payload) {
+    return Packet.parse("eth " + from.mac() + " > " + to + " " + payload);
+  }
+
+  private void transmit(Machine from, Packet packet) {
     if (from.isOutside()) {
       underway.add(new Frame(Optional.empty(), from.port(), packet));
     } else {
@@ -191,12 +249,31 @@ final class Surroundings {
     if (!(own || to.equals(BROADCAST) || to.startsWith("33:33"))) {
       return;
     }
+    if (overhearing) {
+      overhear(machine, packet);
+    }
     if (packet.get(Field.ARP_OP).isPresent()) {
       receiveArp(machine, packet, own);
     } else if (packet.get(Field.ND_TARGET).isPresent()) {
       receiveDiscovery(machine, packet, own);
     } else if (own) {
+      heard.add(new Heard(machine, packet));
       Datagram.in(packet).ifPresent(datagram -> arrived.add(new Arrival(machine.name(), datagram)));
+    }
+  }
+
+  private void overhear(Machine machine, Packet packet) {
+    if (packet.get(Field.ARP_OP).isPresent()) {
+      var sender = ip(packet, Field.ARP_SPA, Family.IPV4);
+      neighbours.replace(List.of(machine.name(), sender), mac(packet, Field.ARP_SHA));
+    } else if (packet.get(Field.ND_TARGET).isPresent()) {
+      var target = ip(packet, Field.ND_TARGET, Family.IPV6);
+      if (packet.get(Field.ICMPV6_TYPE).orElseThrow().low() != 135) {
+        neighbours.replace(List.of(machine.name(), target), mac(packet, Field.ND_TLL));
+      } else if (target.equals(machine.address(Family.IPV6))) {
+        var sender = ip(packet, Field.IPV6_SRC, Family.IPV6);
+        neighbours.replace(List.of(machine.name(), sender), mac(packet, Field.ND_SLL));
+      }
     }
   }
 

@@ -53,7 +53,7 @@ final class KernelPlayer implements PacketPlayer {
     if (command.startsWith("host ")) {
       return command + " without nd_ext";
     }
-    if (command.startsWith("set Chassis ")) {
+    if (command.matches("(set|add) Chassis .*")) {
       return command.replace("datapath-type=netdev", "datapath-type=system");
     }
     return EMPTY_FRAME.matcher(command).matches() ? command + " data 0000" : command;

@@ -10,6 +10,7 @@ import io.heddle.feature.Features;
 import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.flow.Table;
 import io.heddle.framework.packet.Packet;
+import io.heddle.framework.punt.Injection;
 import io.heddle.framework.punt.Injector;
 import io.heddle.framework.punt.PacketInReceiver;
 import io.heddle.framework.punt.PuntedPacket;
@@ -40,6 +41,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -66,6 +68,7 @@ final class RealHosts implements TestScene.Witness, AutoCloseable {
   private final PacketInReceiver replies = Features.replies(store, Scheduler.system());
   private final Queue<Function<TestScene, String>> handovers = new ConcurrentLinkedQueue<>();
   private final Map<UUID, List<LearnedState.Entry>> learned = new HashMap<>();
+  private final Map<UUID, Injector> injectors = new ConcurrentHashMap<>();
   private final ChosenPorts ports = new ChosenPorts();
   private long settled = -1;
   private Failures failures = Failures.NONE;
@@ -85,7 +88,7 @@ final class RealHosts implements TestScene.Witness, AutoCloseable {
         new OpenflowSouthbound(
             store,
             compiler,
-            this::handedOver,
+            new Receiver(),
             progress,
             problems,
             snapshot -> Ownership.sole("m1", 1),
@@ -140,6 +143,16 @@ final class RealHosts implements TestScene.Witness, AutoCloseable {
     compare(scene, to, EvpnHost.OFPORT, packet, trace, delivered);
   }
 
+  @Override
+  public void injected(TestScene scene, TracedNetwork.Host host, Injection sent, Trace trace) {
+    switches.at(host.chassis()).expectPacketOuts();
+    injectors.get(host.chassis()).inject(sent);
+    compare(scene, host, /* ofport= */ 0, sent.packet(), trace, new ArrayList<>());
+  }
+
+  /**
+   * @param ofport 0 for a packet of the controller
+   */
   private void compare(
       TestScene scene,
       TracedNetwork.Host from,
@@ -153,7 +166,10 @@ final class RealHosts implements TestScene.Witness, AutoCloseable {
                 trace.handovers().stream().map(TestScene::text))
             .sorted()
             .toList();
-    var came = ports.asTraced(packet, withReplies(scene, delivered, expected), expected);
+    boolean controller =
+        ofport == 0 || expected.stream().anyMatch(e -> e.contains(" to controller "));
+    var came =
+        ports.asTraced(packet, withReplies(scene, delivered, expected, controller), expected);
     if (!came.equals(expected)) {
       throw new AssertionError(
           "the tracer and Open vSwitch differ"
@@ -277,6 +293,18 @@ final class RealHosts implements TestScene.Witness, AutoCloseable {
     return ports;
   }
 
+  private final class Receiver implements PacketInReceiver {
+    @Override
+    public void punted(UUID chassis, PuntedPacket packet, Injector back) {
+      handedOver(chassis, packet, back);
+    }
+
+    @Override
+    public void connected(UUID chassis, Injector back) {
+      injectors.put(chassis, back);
+    }
+  }
+
   /**
    * Handles a packet-in from a real switch: sends the reply and records the packet for the test.
    */
@@ -297,9 +325,9 @@ final class RealHosts implements TestScene.Witness, AutoCloseable {
    * Adds packet-ins and what results from the controller's replies. The controller needs time, so
    * this waits while an expected packet from it is missing.
    */
-  private List<String> withReplies(TestScene scene, List<String> delivered, List<String> expected) {
+  private List<String> withReplies(
+      TestScene scene, List<String> delivered, List<String> expected, boolean controller) {
     long deadline = System.nanoTime() + REPLY.toNanos();
-    boolean controller = expected.stream().anyMatch(e -> e.contains(" to controller "));
     boolean waiting = true;
     while (waiting) {
       if (controller) {

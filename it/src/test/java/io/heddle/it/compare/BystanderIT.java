@@ -1,0 +1,38 @@
+package io.heddle.it.compare;
+
+import io.heddle.it.packets.PacketPlayer;
+import io.heddle.model.Depth;
+import io.heddle.model.SeedBudget;
+import io.heddle.openflow.wire.ListenException;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Plays the stories of {@link BystanderTest} on Open vSwitch in userspace. */
+class BystanderIT {
+  private static PacketPlayer player;
+
+  @BeforeAll
+  static void start() throws IOException {
+    player = PacketPlayer.inUserspace();
+  }
+
+  @AfterAll
+  static void stop() throws IOException {
+    player.close();
+  }
+
+  static LongStream seeds() {
+    return new SeedBudget(Depth.isComplete() ? 20 : 1, Duration.ZERO).seeds("BystanderIT");
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void bystandersNoticeNothing(long seed) throws ListenException {
+    Neighbourhood.play(seed, player);
+  }
+}
