@@ -6,12 +6,14 @@ import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Configuration;
+import io.heddle.model.state.Difference;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Store;
 import io.heddle.runtime.BackgroundTasks;
 import io.heddle.v1.Guard;
 import io.heddle.v1.GuardResult;
 import io.heddle.v1.GuardResult.Verdict;
+import io.heddle.v1.MacBinding;
 import java.util.List;
 
 /**
@@ -27,6 +29,7 @@ public final class GuardWatch implements AutoCloseable {
   private final Store.Subscription subscription;
 
   // Guarded by this.
+  private Snapshot seen;
   private boolean guarded;
   private boolean running;
   private boolean outdated;
@@ -35,6 +38,7 @@ public final class GuardWatch implements AutoCloseable {
     this.store = store;
     this.analysis = analysis;
     this.problems = problems;
+    this.seen = store.snapshot();
     this.subscription = store.subscribe(this::committed);
     if (hasGuards(store.snapshot())) {
       check();
@@ -46,9 +50,16 @@ public final class GuardWatch implements AutoCloseable {
   }
 
   private synchronized void committed(Snapshot after, List<Change> changes) {
-    if ((guarded || hasGuards(after)) && !Configuration.changes(changes).isEmpty()) {
+    if ((guarded || hasGuards(after)) && mayMatter(after, changes)) {
       check();
     }
+    seen = after;
+  }
+
+  /** The analysis reads the configuration, and the MAC addresses that routers have learned. */
+  private boolean mayMatter(Snapshot after, List<Change> changes) {
+    return !Configuration.changes(changes).isEmpty()
+        || !Difference.between(seen, after, kind -> kind.type() == MacBinding.class).isEmpty();
   }
 
   /** One check runs at a time. The next one is for all commits that came meanwhile. */

@@ -117,6 +117,11 @@ public final class ArpProxy implements Feature {
     }
   }
 
+  /** The MAC address in the option of a port, if it has one. */
+  public static Optional<Long> ownMac(UUID port, Reads network) {
+    return network.ask(new OptionOf(port)).flatMap(Option::mac);
+  }
+
   /** The ports that reply for each network; the oldest one does. */
   public static final Relation<Proxied, Claim> NETWORKS =
       ofPorts(

@@ -115,7 +115,12 @@ final class AccessPlan {
     return Stream.concat(
             sources().stream(),
             Stream.of(
-                address(9, 11), address(9, 12), address(9, 21), address(9, 80), address(8, 80)))
+                address(9, 10),
+                address(9, 11),
+                address(9, 12),
+                address(9, 21),
+                address(9, 80),
+                address(8, 80)))
         .toList();
   }
 
@@ -350,7 +355,8 @@ final class AccessPlan {
       case 2 ->
           row
               + "type=dnat external_ip=%s logical_ip=%s%s"
-                  .formatted(one(external, address(8, 80)), address(vm), some);
+                  .formatted(
+                      one(external, address(8, 80), address(9, 10 * router)), address(vm), some);
       default ->
           row
               + "type=dnat_and_snat external_ip=%s logical_ip=%s%s"
@@ -368,7 +374,7 @@ final class AccessPlan {
 
   private List<String> service() {
     UnaryOperator<String> bracket = address -> six ? "[" + address + "]" : address;
-    var vip = one(address(9, 80), address(8, 80));
+    var vip = one(address(9, 80), address(8, 80), address(9, 10));
     boolean ports = random.nextInt(4) > 0;
     var backends =
         Stream.generate(() -> any(VMS.subList(0, 6)))

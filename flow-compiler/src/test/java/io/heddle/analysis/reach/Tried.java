@@ -108,7 +108,14 @@ record Tried(
                 && !at.port().equals(TracedAccess.OUTSIDE)
                 && destination.equals(address(plan, at.port()));
         boolean translated = !at.packet().toString().contains(" > " + destination + " ");
+        // The router's answers may take a default route, and its address is not one outside.
+        var router = " " + plan.address(9, 10) + " ";
+        boolean ofRouter =
+            destination.equals(router.strip())
+                && at.port().equals(TracedAccess.OUTSIDE)
+                && at.packet().toString().contains(router);
         if (at.port().equals(sender)
+            || ofRouter
             || (i >= routers
                 && at.port().equals(TracedAccess.OUTSIDE)
                 && at.packet().toString().contains(" > " + address(plan, "v92") + " "))) {

@@ -66,6 +66,7 @@ public final class AccessModel {
             new StaticRoutes().exports(),
             AclRules.RELATIONS,
             PortClass.RELATIONS,
+            Neighbours.Learned.RELATIONS,
             List.of(PortEnd.SHARED, PhysicalSegment.PORTS, Party.Pods.IN_NAMESPACE));
     return RelationOrder.of(List.of(all));
   }

@@ -189,6 +189,7 @@ public final class NatRewrites {
             addresses.held(
                 one ->
                     addresses.isNearService(one)
+                        && !addresses.isShared(one)
                         && one.at().equals(Optional.of(gate))
                         && one.ip().family() == source.family());
         if (families.add(source.family()) && !services.isEmpty()) {

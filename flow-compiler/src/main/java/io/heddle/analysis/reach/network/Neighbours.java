@@ -6,15 +6,23 @@ import io.heddle.analysis.reach.sets.HeaderField;
 import io.heddle.analysis.reach.sets.PacketSet;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
+import io.heddle.engine.Relation;
+import io.heddle.engine.Relation.Pair;
+import io.heddle.feature.neighbour.ArpProxy;
+import io.heddle.feature.neighbour.NeighbourMacs;
+import io.heddle.feature.neighbour.NeighbourMacs.Neighbour;
+import io.heddle.feature.neighbour.SecondMac;
 import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.topology.Addressing;
 import io.heddle.framework.topology.Addressing.Address;
 import io.heddle.framework.topology.Addressing.Mac;
+import io.heddle.framework.topology.Topology;
 import io.heddle.model.host.VirtualPort;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.model.net.Prefix;
 import io.heddle.v1.ForwardingGroup;
 import io.heddle.v1.LogicalSwitchPort;
+import io.heddle.v1.MacBinding;
 import io.heddle.v1.StaticMacBinding;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -22,16 +30,18 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
  * The addresses in a switch for which routers send packets to other routers.
  *
  * @param byLink the packets with an address that each link gets
  * @param routers those of all links
- * @param unclear those with an address that any port may get: of static MAC bindings, forwarding
- *     groups and virtual ports
+ * @param unclear those with an address that any port may get: of MAC bindings, forwarding groups
+ *     and virtual ports
  */
 public record Neighbours(Map<PortClass, Estimate> byLink, Estimate routers, PacketSet unclear) {
   /**
@@ -47,7 +57,8 @@ public record Neighbours(Map<PortClass, Estimate> byLink, Estimate routers, Pack
       var sure = new HashMap<PortClass, PacketSet>();
       for (var link : model.links()) {
         var held = network.ask(new HeldBy(link, field));
-        claimed.put(link.port(), held.possible());
+        var learned = space.addresses(field, Learned.at(link, network));
+        claimed.put(link.port(), held.possible().or(learned));
         sure.put(link.port(), held.sure());
       }
       var contested = new FirstMatch<>(claimed, unclear).ambiguous();
@@ -59,7 +70,7 @@ public record Neighbours(Map<PortClass, Estimate> byLink, Estimate routers, Pack
     }
 
     private List<IpAddress> unclear(SwitchModel model, Reads network) {
-      var ips = new ArrayList<IpAddress>();
+      var ips = new ArrayList<>(network.ask(new Learned.AtVms(logicalSwitch)));
       Consumer<String> add =
           text -> Prefix.parse(text).ifPresent(prefix -> ips.add(Packets.subnet(prefix).ip()));
       for (var uuid : network.index(ForwardingGroup.class, "switches", logicalSwitch.toString())) {
@@ -186,5 +197,100 @@ public record Neighbours(Map<PortClass, Estimate> byLink, Estimate routers, Pack
     var unowned =
         Estimate.exactly(network.ask(new PartAddresses.Unowned(port.logicalSwitch(), field)));
     return ofHop(unowned.minus(neighbours.routers()), field, via).sure();
+  }
+
+  /**
+   * The addresses that routers have learned at the MAC address of a port. Any machine in a switch
+   * can announce these, so they may lead packets to a port that never answers for them.
+   */
+  static final class Learned {
+    /** By the MAC address, whose {@link SecondMac} counts as the same. */
+    private static final Relation<Mac, IpAddress> BY_MAC =
+        new Relation<>(
+            "LEARNED_BY_MAC",
+            MacBinding.class,
+            (uuid, network) ->
+                of(uuid, network).stream()
+                    .map(
+                        hop ->
+                            new Pair<>(key(hop.at().logicalSwitch(), hop.at().address()), hop.ip()))
+                    .toList());
+
+    private static final Relation<UUID, Hop> AT_VMS =
+        new Relation<>(
+            "LEARNED_AT_VMS",
+            MacBinding.class,
+            (uuid, network) ->
+                of(uuid, network).stream()
+                    .filter(hop -> !vms(hop.at(), network).isEmpty())
+                    .map(hop -> new Pair<>(hop.at().logicalSwitch(), hop))
+                    .toList());
+
+    static final List<Relation<?, ?>> RELATIONS = List.of(BY_MAC, AT_VMS);
+
+    private record Hop(Mac at, IpAddress ip) {}
+
+    private Learned() {}
+
+    /** Empty for the address of a VM, which routers find without bindings. */
+    private static List<Hop> of(UUID binding, Reads network) {
+      var row = network.get(MacBinding.class, binding).orElseThrow();
+      long mac = PortAddresses.macBits(row.getMac());
+      return NeighbourMacs.addressIn(Neighbour.of(row.getLogicalPort(), row.getIp()), network)
+          .filter(address -> !isOfVm(address, network))
+          .map(address -> new Hop(new Mac(address.logicalSwitch(), mac), address.ip()))
+          .stream()
+          .toList();
+    }
+
+    private static boolean isOfVm(Address address, Reads network) {
+      return Addressing.owner(network, Addressing.PORTS_WITH_IP, address)
+          .filter(port -> port.behind() == Topology.Behind.VM)
+          .isPresent();
+    }
+
+    private static List<UUID> vms(Mac mac, Reads network) {
+      return network.related(Addressing.PORTS_WITH_MAC, mac).stream()
+          .map(Addressing.Claim::port)
+          .filter(
+              port ->
+                  network.ask(new Topology.PortOf(port)).orElseThrow().behind()
+                      == Topology.Behind.VM)
+          .toList();
+    }
+
+    private static Mac key(UUID logicalSwitch, long mac) {
+      return new Mac(logicalSwitch, Math.min(mac, SecondMac.of(mac)));
+    }
+
+    /** The addresses whose packets enter a router, by any of its MAC addresses in a switch. */
+    static List<IpAddress> at(Link link, Reads network) {
+      var port = link.port().port(network);
+      var macs = new ArrayList<>(List.of(link.router().mac()));
+      network.ask(new Addressing.AddressesOf(port)).held().forEach(held -> macs.add(held.mac()));
+      for (var nat : network.ask(new NatRewrites.RulesOf(link.router().router()))) {
+        if (nat.distributed()) {
+          macs.add(PortAddresses.macBits(nat.row().getExternalMac()));
+        }
+      }
+      ArpProxy.ownMac(port, network).ifPresent(macs::add);
+      return macs.stream()
+          .flatMap(mac -> network.related(BY_MAC, key(link.port().logicalSwitch(), mac)).stream())
+          .toList();
+    }
+
+    /** The addresses that lead to a VM whose port security keeps it from answering for them. */
+    record AtVms(UUID logicalSwitch) implements Query<Set<IpAddress>> {
+      @Override
+      public Set<IpAddress> answer(Reads network) {
+        return network.related(AT_VMS, logicalSwitch).stream()
+            .filter(
+                hop ->
+                    vms(hop.at(), network).stream()
+                        .anyMatch(vm -> !network.ask(new PortEnd.Of(vm)).permits(hop.ip())))
+            .map(Hop::ip)
+            .collect(Collectors.toUnmodifiableSet());
+      }
+    }
   }
 }

@@ -50,7 +50,18 @@ public record RouterAddresses(List<IpAddress> own, List<Held> held) {
    * Whether packets from inside reach a service by the route into the network of a gateway port.
    */
   boolean isNearService(Held one) {
-    return one.ofService() && one.at().isPresent() && !own.contains(one.ip());
+    return one.ofService() && one.at().isPresent();
+  }
+
+  /**
+   * Whether this is an address of a gateway port that connections share with the router. Packets
+   * from inside take the route to that port, and enter there again. Only pings end at the router.
+   */
+  boolean isShared(Held one) {
+    return own.contains(one.ip())
+        && one.at().isPresent()
+        && one.at().equals(one.droppedAt())
+        && (one.ofService() || !one.detour());
   }
 
   /** The addresses that a router's options name as sources of translated connections. */
@@ -82,7 +93,9 @@ public record RouterAddresses(List<IpAddress> own, List<Held> held) {
                     port -> model.zoned() && model.gates().contains(port) && !rule.keepsAddress());
         var near = gate.filter(port -> towards(rule.external(), network).equals(gate));
         boolean routed = nat.row().getOptionsOrDefault("add_route", "").equalsIgnoreCase("true");
-        boolean special = !rule.keepsAddress() && (near.isEmpty() || own.contains(rule.external()));
+        boolean plain = !model.central() && !nat.distributed() && !rule.stateless();
+        boolean special =
+            !rule.keepsAddress() && (near.isEmpty() || (own.contains(rule.external()) && !plain));
         held.add(
             new Held(
                 rule.external(),
@@ -128,7 +141,10 @@ public record RouterAddresses(List<IpAddress> own, List<Held> held) {
       var packets = Packets.of(network);
       var addresses = network.ask(new Of(router));
       boolean central = network.ask(new RouterModel.Of(router)).central();
+      boolean inside = gate.isEmpty() && !central && direction == Direction.REQUEST;
+      var shared = addresses.held(one -> inside && addresses.isShared(one));
       var dropped = new ArrayList<>(addresses.own());
+      dropped.removeAll(shared);
       dropped.addAll(
           addresses.held(
               one ->
@@ -144,8 +160,9 @@ public record RouterAddresses(List<IpAddress> own, List<Held> held) {
                       || one.at().isEmpty()
                       || gate.isPresent()
                       || central);
-      return Estimate.exactly(packets.space.addresses(field, dropped).or(packets.martian).not())
-          .doubting(packets.space.addresses(field, doubtful));
+      var pings = packets.space.addresses(field, shared).and(packets.pings);
+      var ended = packets.space.addresses(field, dropped).or(pings).or(packets.martian);
+      return Estimate.exactly(ended.not()).doubting(packets.space.addresses(field, doubtful));
     }
   }
 
@@ -167,7 +184,9 @@ public record RouterAddresses(List<IpAddress> own, List<Held> held) {
             .networks()
             .forEach(prefix -> sources.add(Packets.subnet(prefix).ip()));
       }
-      sources.removeAll(addresses.held(Held::detour));
+      sources.removeAll(addresses.held(one -> one.detour() && !addresses.isShared(one)));
+      // The host of a distributed floating IP gets the replies, and does not know their connection.
+      sources.removeAll(addresses.held(one -> one.at().isPresent() && one.droppedAt().isEmpty()));
       return Packets.space(network).addresses(HeaderField.SOURCE, sources);
     }
   }

@@ -281,11 +281,20 @@ public final class SwitchWalk {
       var held = Neighbours.ofHop(neighbours.byLink().get(link.port()), field, via);
       if (scope.overlaps(held.possible())) {
         var row = Cause.row(LogicalRouterPort.class, link.router().uuid());
-        var gets = Condition.of(held, row, "", "may or may not be its next hop", network);
+        var doubt =
+            walk.explains && isLearned(link, via, scope)
+                ? "may be its next hop by a learned MAC binding"
+                : "may or may not be its next hop";
+        var gets = Condition.of(held, row, "", doubt, network);
         ways.add(walk.pass(scope, gets, rest -> toRouter(link, rest, path)));
       }
     }
     return walk.any(ways, scope);
+  }
+
+  private boolean isLearned(Link link, Optional<IpAddress> via, PacketSet packet) {
+    return Neighbours.Learned.at(link, network)
+        .contains(via.orElseGet(() -> packet.first().destination()));
   }
 
   private Passage toRouter(Link link, PacketSet scope, Path path) {
