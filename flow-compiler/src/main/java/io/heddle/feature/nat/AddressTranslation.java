@@ -175,6 +175,7 @@ public final class AddressTranslation implements Feature {
    */
   private static void emitTranslated(Emission.Sink out) {
     KnownConnections.emit(out);
+    LateErrors.emit(out);
     EarlyTranslations.emitLeaving(out);
     var layer = new Layer.Pipeline();
     // Skips a table in which only packets from connection tracking can match, to save a look-up.
@@ -353,6 +354,7 @@ public final class AddressTranslation implements Feature {
                       RouterNatBands.INSIDE,
                       match,
                       gate.remember(Table.ROUTER_IN_LOCAL)));
+              LateErrors.emitMark(inside, gate, network, out);
             });
   }
 

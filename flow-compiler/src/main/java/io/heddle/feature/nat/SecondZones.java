@@ -1,5 +1,6 @@
 package io.heddle.feature.nat;
 
+import static io.heddle.framework.flow.Action.clear;
 import static io.heddle.framework.flow.Action.ctClear;
 import static io.heddle.framework.flow.Action.set;
 
@@ -129,7 +130,11 @@ final class SecondZones {
         Match.ALL
             .and(Field.CT_STATE, TRACKED, TRACKED)
             .and(Field.CT_ZONE, gate.zone().destinations());
-    out.flow(gate.layer(), Flow.of(Table.TRANSLATED, UNTRANSLATED, lookedUp, ctClear()).proceed());
+    out.flow(gate.layer(), Flow.of(Table.TRANSLATED, UNTRANSLATED, lookedUp, ctClear(), clear(Flag.TRANSLATES)).proceed());
+    // Not so the errors that need their connection (LateErrors).
+    var invalid = Bits.of(ConnectionState.INVALID.bit());
+    var late = lookedUp.and(Flag.TRANSLATES, true).and(Field.CT_STATE, invalid, invalid);
+    out.flow(gate.layer(), Flow.of(Table.TRANSLATED, UNTRANSLATED + 1, late));
     var forced = here.and(Field.CT_STATE, TRACKED, REPLY).and(Field.CT_MARK, FORCED, FORCED);
     out.flow(
         gate.layer(),

@@ -16,7 +16,7 @@ public sealed interface ControlTables permits Table {
   /** Chooses the source address of a router's ICMP error. */
   Table ROUTER_ERROR =
       Table.at(Stage.ROUTER_ERRORS, 0)
-          .matching(FieldSets.ENDS, PUNT, Field.FLAGS)
+          .matching(FieldSets.ENDS, PUNT, Field.FLAGS, Field.CT_STATE)
           .banded(ErrorBands.class)
           .dropping(DropCause.NOT_ANSWERED);
 
@@ -24,6 +24,9 @@ public sealed interface ControlTables permits Table {
   interface ErrorBands {
     /** Errors of the kernel's tunnels; first, because they are complete already. */
     Band KERNEL_ERRORS = Band.at(600);
+
+    /** Packets to a logical address, which are marked and looked up again; above all sources. */
+    Band LOGICAL_ADDRESSES = Band.at(550);
 
     /** Refusals of packets to the router or its services, from the address that they were for. */
     Band REFUSALS = Band.at(500);

@@ -23,10 +23,11 @@ final class DatapathCheck {
       Set.of(Table.ROUTER_IN_CHOOSE, Table.TRANSLATED, Table.SWITCH_IN_TRANSLATE);
 
   /**
-   * Those in which only routers with OVN's two zones or with dnat_force_snat_ip have such flows.
+   * Those in which only routers with OVN's two zones or with dnat_force_snat_ip have such flows,
+   * and the one for packets on their way to the controller, which TC refuses anyway.
    */
   private static final Set<Table> EXCEPTED =
-      Set.of(Table.ROUTER_IN_NAT, Table.ROUTER_IN_TRANSLATED, Table.GATEWAY);
+      Set.of(Table.ROUTER_IN_NAT, Table.ROUTER_IN_TRANSLATED, Table.GATEWAY, Table.ROUTER_ERROR);
 
   private static final Set<Field> ADDRESSES =
       EnumSet.of(Field.IPV4_SRC, Field.IPV4_DST, Field.IPV6_SRC, Field.IPV6_DST);

@@ -27,9 +27,9 @@ public enum Flag {
    */
   EXEMPT(5, Table.TUNNEL_EXEMPT, Table.CONTROL),
   /** The packet leaves a router by a gateway port. */
-  BY_GATEWAY(6, Table.ACTIVE_GATEWAY, Table.TO_GATEWAY),
-  /** The source of the packet has to be translated. */
-  TRANSLATES(7, Table.GATEWAY, Table.TRANSLATED),
+  BY_GATEWAY(6, Table.ACTIVE_GATEWAY, Table.TRANSLATED),
+  /** The source of the packet has to be translated, or the packet that a router's error quotes. */
+  TRANSLATES(7, Table.TO_GATEWAY, Table.CONTROL),
   /** The destination of the packet was translated, so that its source has to be as well. */
   FORCED(8, Table.ROUTER_IN_TRANSLATED, Table.GATEWAY),
   /** The packet replies to a question that the whole physical network got. */

@@ -106,6 +106,20 @@ final class FlowCheck {
                     && !flow.match().overlaps(Match.ALL.and(flag, false)));
   }
 
+  /** Whether a flow clears a flag that it requires, or sets a bit that must be 0. */
+  private static boolean matchesNoMore(Flow flow) {
+    return clearsOwnFlag(flow)
+        || flow.actions().stream()
+            .anyMatch(action -> action instanceof Action.Load load && setsUnsetBit(load, flow));
+  }
+
+  private static boolean setsUnsetBit(Action.Load load, Flow flow) {
+    var bit = Bits.of(1).shiftLeft(load.offset());
+    return load.width() == 1
+        && !load.value().isZero()
+        && !flow.match().overlaps(Match.ALL.and(load.field(), bit, bit));
+  }
+
   /** A packet must enter a stage at its first table; other tables are internal to the stage. */
   private static void checkStage(Flow flow, Table next) {
     boolean entered = next.stage() == flow.table().stage() || next == Table.first(next.stage());
@@ -224,7 +238,7 @@ final class FlowCheck {
       var table = resubmit.table();
       boolean forward = table.compareTo(flow.table()) > 0;
       require(
-          forward || table.entrance() || (table == flow.table() && clearsOwnFlag(flow)),
+          forward || table.entrance() || (table == flow.table() && matchesNoMore(flow)),
           flow,
           "goes back to ",
           table);

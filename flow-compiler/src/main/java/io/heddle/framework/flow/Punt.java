@@ -225,7 +225,7 @@ public enum Punt {
     return switch (this) {
       case ICMPV4_TUNNEL_TOO_NARROW, ICMPV6_TUNNEL_TOO_NARROW, REJECTED -> Set.of(Flag.EXEMPT);
       case LOGGED_ENTERING, LOGGED_LEAVING -> Set.of(Flag.REVERSED);
-      default -> Set.of();
+      default -> error() && this != TCP_RESET ? Set.of(Flag.TRANSLATES) : Set.of();
     };
   }
 

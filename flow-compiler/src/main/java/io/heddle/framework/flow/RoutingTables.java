@@ -256,6 +256,9 @@ public sealed interface RoutingTables permits Table {
      */
     Band LOCAL_SERVICES = Band.at(80);
 
+    /** Errors that this chassis can no longer translate; above all ways to a gateway. */
+    Band LATE_ERRORS = Band.at(75);
+
     /** Packets of a port whose gateways do not exist; above all ways to a gateway. */
     Band NO_GATEWAY = Band.at(70);
 

@@ -60,8 +60,9 @@ public final class ErrorReplies implements Replies {
     registers.put(Field.DATAPATH, packet.register(Field.DATAPATH));
     registers.put(Field.INPORT, inSwitch ? Bits.ZERO : packet.register(Field.INPORT));
     registers.put(Field.ROUTE_TABLE, packet.routeTable());
-    if (inSwitch && packet.register(Field.FLAGS).overlaps(Flag.EXEMPT.bit())) {
-      registers.put(Field.FLAGS, Flag.EXEMPT.bit());
+    var kept = (inSwitch ? Flag.EXEMPT : Flag.TRANSLATES).bit();
+    if (packet.register(Field.FLAGS).overlaps(kept)) {
+      registers.put(Field.FLAGS, kept);
     }
     var stage = inSwitch ? SWITCHING : routing;
     return to(packet).map(answer -> new Injection(answer, registers, stage));
