@@ -167,7 +167,7 @@ public final class DomainAnswers implements Feature {
                     && tracks(placed.port().logicalSwitch(), network))
         .stream()
         .flatMap(placed -> placed.each().stream())
-        .filter(one -> !one.binding().waiting())
+        .filter(one -> !one.binding().barred())
         .forEach(one -> emitAnswers(one, network, out));
   }
 

@@ -77,7 +77,7 @@ public final class Ports implements Feature {
   private static void emit(UUID uuid, Reads network, Emission.Sink out) {
     var placed = network.ask(new WhereaboutsOf(uuid)).placed().orElseThrow();
     for (var one : placed.each()) {
-      if (!one.binding().waiting() && !one.port().requested().remote()) {
+      if (!one.binding().barred() && !one.port().requested().remote()) {
         emitEntrance(one, network, out);
         emitExit(one, network, out);
         emitOwnQueue(one, network, out);
@@ -210,7 +210,7 @@ public final class Ports implements Feature {
       out.flow(
           layer,
           Flow.of(
-                  Table.PHYSICAL_IN,
+                  arrival(placed),
                   PhysicalInBands.KNOWN_SENDERS,
                   from.and(Field.ETH_SRC, mac),
                   actions)
@@ -219,8 +219,12 @@ public final class Ports implements Feature {
     if (!known.isEmpty()) {
       actions.add(COPY);
     }
-    out.flow(
-        layer, Flow.of(Table.PHYSICAL_IN, PhysicalInBands.INTERFACES, from, actions).then(next));
+    out.flow(layer, Flow.of(arrival(placed), PhysicalInBands.INTERFACES, from, actions).then(next));
+  }
+
+  /** The table that has the flows for frames from an interface. */
+  private static Table arrival(Placed placed) {
+    return placed.binding().waiting() ? Table.WAITING_IN : Table.PHYSICAL_IN;
   }
 
   /** The actions for frames from a VM's interface, which then go to its {@link #entrance}. */
@@ -254,7 +258,7 @@ public final class Ports implements Feature {
     actions.addAll(entering(port, network));
     out.flow(
         layer,
-        Flow.of(Table.PHYSICAL_IN, PhysicalInBands.TAGS_AND_LINKS, tagged, actions)
+        Flow.of(arrival(placed), PhysicalInBands.TAGS_AND_LINKS, tagged, actions)
             .then(SecuredPorts.entrance(port, network)));
   }
 

@@ -1,8 +1,11 @@
 package io.heddle.feature.migration;
 
+import io.heddle.engine.Domain;
+import io.heddle.engine.LiveQuery;
 import io.heddle.framework.punt.Injector;
 import io.heddle.framework.punt.PacketInHandler;
 import io.heddle.framework.punt.PacketInServices;
+import io.heddle.framework.punt.PacketSender;
 import io.heddle.framework.punt.PuntedPacket;
 import io.heddle.model.host.PortClaims;
 import io.heddle.model.schema.FormatVersion;
@@ -11,17 +14,24 @@ import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Edit;
 import io.heddle.model.store.Store;
+import io.heddle.runtime.Alarm;
 import io.heddle.runtime.BackgroundTasks;
+import io.heddle.runtime.Loop;
+import io.heddle.runtime.Scheduler;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Operation;
 import io.heddle.v1.PortBinding;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Writes down where a VM runs after its migration. */
+/**
+ * Writes down where a VM runs after its migration. Reports and commits can be lost, so the hosts of
+ * its other interfaces are also asked regularly.
+ */
 final class Arrivals implements PacketInHandler {
   private static final Logger LOG = LoggerFactory.getLogger(Arrivals.class);
 
@@ -32,8 +42,44 @@ final class Arrivals implements PacketInHandler {
 
   private final Store store;
 
+  /** By the ports that have any. */
+  private final LiveQuery<UUID, List<OtherInterface>> others =
+      new LiveQuery<>(
+          Domain.rows(LogicalSwitchPort.class, Arrivals::hasSeveralChassis),
+          (port, rows) -> Optional.of(OtherInterface.of(port, rows)).filter(all -> !all.isEmpty()));
+
+  private final PacketSender switches;
+  private final Loop loop;
+  private final Alarm questions;
+  private final Store.Subscription commits;
+
   Arrivals(PacketInServices services) {
-    this.store = services.store().valid();
+    this(services.store(), services.switches(), services.scheduler());
+  }
+
+  Arrivals(Store store, PacketSender switches, Scheduler scheduler) {
+    this.store = store.valid();
+    this.switches = switches;
+    this.loop = scheduler.loop("heddle-arrivals");
+    this.questions = new Alarm(loop, scheduler::nanos, MigrationLimits.QUESTIONS, this::ask);
+    this.commits = others.subscribe(store, Runnable::run, (after, changes) -> askSoon());
+  }
+
+  private static boolean hasSeveralChassis(LogicalSwitchPort port) {
+    return port.getParentName().isEmpty() && PortClaims.requested(port).chassis().size() > 1;
+  }
+
+  private void askSoon() {
+    if (!others.answers().isEmpty()) {
+      questions.soon();
+    }
+  }
+
+  private void ask() {
+    askSoon();
+    others.answers().values().stream()
+        .flatMap(List::stream)
+        .forEach(at -> switches.inject(at.chassis(), at.question()));
   }
 
   @Override
@@ -81,7 +127,7 @@ final class Arrivals implements PacketInHandler {
     return claims.accepted().stream().skip(1).anyMatch(row -> row.uuid().equals(claim));
   }
 
-  /** The VM announces itself several times, so the next announcement repeats a failed commit. */
+  /** The answer to the next question repeats a failed commit. */
   private static void done(Outcome outcome, Throwable failure) {
     if (failure != null) {
       LOG.warn("the move of a VM was not written", failure);
@@ -91,5 +137,9 @@ final class Arrivals implements PacketInHandler {
   }
 
   @Override
-  public void close() {}
+  public void close() {
+    commits.close();
+    questions.end();
+    loop.close();
+  }
 }

@@ -8,6 +8,7 @@ import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flow;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.Meter;
+import io.heddle.framework.flow.Priority;
 import io.heddle.framework.flow.Punt;
 import io.heddle.framework.flow.Table;
 import io.heddle.framework.plan.Coverage;
@@ -35,7 +36,8 @@ import java.util.stream.Stream;
 /**
  * Serves a port on several requested chassis, as during a live migration. Each interface sends and
  * receives the port's frames. With options:activation-strategy, a new interface is blocked until
- * the VM announces itself there; the announcement itself passes.
+ * the VM announces itself there; the announcement itself passes. The host ends the block without a
+ * controller ({@link BlockedInterfaces}).
  *
  * <p>Functions that need one place, such as floating addresses, follow the last announcement, which
  * the controller writes down. Without a strategy, each kind of announcement counts that comes from
@@ -77,10 +79,14 @@ public final class Migrations implements Feature {
     }
     var port = placed.get().port();
     PortCopies.emit(placed.get(), network, out);
+    var others = placed.get().each().stream().skip(1).toList();
     if (port.carrier().equals(port.name())) {
       report(port, out);
-      placed.get().each().stream().skip(1).forEach(other -> emit(other, network, out));
+      others.forEach(other -> emit(other, network, out));
     }
+    others.stream()
+        .filter(other -> other.binding().waiting() && !other.binding().barred())
+        .forEach(other -> BlockedInterfaces.emit(other, out));
   }
 
   private static void report(Port port, Emission.Sink out) {
@@ -113,22 +119,43 @@ public final class Migrations implements Feature {
         .filter(ANNOUNCEMENTS::containsKey)
         .map(ANNOUNCEMENTS::get)
         .forEach(reported::add);
-    var layer = new Layer.Host(other.binding().chassis());
-    if (other.binding().waiting() && reported.remove(ARP)) {
-      // Flows cannot compare two fields, so only the controller recognises all gratuitous ARP.
-      out.flow(
-          layer,
-          Flow.of(Table.PHYSICAL_IN, PhysicalInBands.INTERFACES, from(other, ARP), punt(other)));
-      addresses.stream().flatMap(Migrations::gratuitous).forEach(reported::add);
+    var at = OtherInterface.of(other, network);
+    var layer = new Layer.Host(at.chassis());
+    var lookUp = other.binding().waiting() ? at.lookUp() : List.<Action>of();
+    for (var frames : reported) {
+      if (frames.overlaps(ARP)) {
+        // Flows cannot compare two fields, so only the controller recognises all gratuitous ARP.
+        out.flow(layer, entering(other, PhysicalInBands.ARRIVALS, frames, lookUp, network));
+      }
     }
+    var gratuitous =
+        addresses.stream()
+            .flatMap(Migrations::gratuitous)
+            .filter(frames -> reported.stream().anyMatch(frames::overlaps));
+    var learn = List.of(at.learn());
+    Stream.concat(reported.stream().filter(frames -> !frames.overlaps(ARP)), gratuitous)
+        .distinct()
+        .map(frames -> entering(other, PhysicalInBands.ARRIVALS.top(), frames, learn, network))
+        .forEach(flow -> out.flow(layer, flow));
+    at.answers(punt(other)).forEach(flow -> out.flow(layer, flow));
+  }
+
+  /**
+   * Reports frames and lets them enter the switch.
+   *
+   * @param first the look-up that may block them, or the action that ends the block
+   */
+  private static Flow entering(
+      Placed other, Priority priority, Match frames, List<Action> first, Reads network) {
     var actions = new ArrayList<>(List.of(punt(other)));
-    actions.addAll(Ports.fromVm(other, network));
-    for (var announcement : reported) {
-      out.flow(
-          layer,
-          Flow.of(Table.PHYSICAL_IN, PhysicalInBands.ARRIVALS, from(other, announcement), actions)
-              .then(Ports.entrance(port, network)));
+    actions.addAll(first);
+    if (other.binding().waiting()) {
+      return Flow.of(Table.PHYSICAL_IN, priority, from(other, frames), actions)
+          .then(Table.WAITING_IN);
     }
+    actions.addAll(Ports.fromVm(other, network));
+    return Flow.of(Table.PHYSICAL_IN, priority, from(other, frames), actions)
+        .then(Ports.entrance(other.port(), network));
   }
 
   private static Stream<Match> gratuitous(PortAddresses.Known known) {

@@ -4,6 +4,7 @@ import io.heddle.framework.flow.Field;
 import io.heddle.framework.punt.Injector;
 import io.heddle.framework.punt.PacketInHandler;
 import io.heddle.framework.punt.PacketInServices;
+import io.heddle.framework.punt.PacketSender;
 import io.heddle.framework.punt.PuntedPacket;
 import io.heddle.model.host.PortClaims;
 import io.heddle.model.host.VirtualPort;
@@ -38,6 +39,8 @@ final class Takeovers implements PacketInHandler {
 
   private final Loop loop;
 
+  private final ParentQuestions questions;
+
   // Both are used only on the loop.
 
   /** The name of the port whose VM announced an address last, by the port of the address. */
@@ -47,12 +50,18 @@ final class Takeovers implements PacketInHandler {
   private final Set<UUID> moved = new HashSet<>();
 
   Takeovers(PacketInServices services) {
-    this(services.store(), services.scheduler());
+    this(services.store(), services.switches(), services.scheduler());
   }
 
-  Takeovers(Store store, Scheduler scheduler) {
+  Takeovers(Store store, PacketSender switches, Scheduler scheduler) {
     this.loop = scheduler.loop("heddle-shared-addresses");
     this.store = store.valid();
+    this.questions = new ParentQuestions(store, switches, scheduler, loop);
+  }
+
+  @Override
+  public void connected(UUID chassis, Injector back) {
+    questions.begin(chassis);
   }
 
   @Override
@@ -98,7 +107,8 @@ final class Takeovers implements PacketInHandler {
         .ifPresent(
             edit -> {
               BackgroundTasks.whenComplete(
-                  store.commit(Edit.observation(edit)), Takeovers::written);
+                  store.commit(Edit.observation(edit)),
+                  (outcome, failure) -> written(parent.get(), outcome, failure));
               moved.add(port);
               rest(port);
             });
@@ -121,8 +131,14 @@ final class Takeovers implements PacketInHandler {
         .map(row -> Edit.update(port, row, "virtual_parent"));
   }
 
-  /** VMs announce an address several times, so the next announcement repeats a failed commit. */
-  private static void written(Outcome outcome, Throwable failure) {
+  /** The VMs are asked again after a failure, because the address may move on meanwhile. */
+  private void written(String parent, Outcome outcome, Throwable failure) {
+    if (failure != null || outcome instanceof Outcome.Refused) {
+      var rows = store.snapshot();
+      rows.byName(LogicalSwitchPort.class, parent)
+          .flatMap(vm -> PortClaims.of(vm, rows).chassis())
+          .ifPresent(questions::begin);
+    }
     if (failure != null) {
       LOG.warn("the move of a shared address was not written", failure);
     } else if (outcome instanceof Outcome.Refused refused) {
@@ -132,6 +148,7 @@ final class Takeovers implements PacketInHandler {
 
   @Override
   public void close() {
+    questions.close();
     loop.close();
   }
 }

@@ -9,5 +9,8 @@ final class VirtualLimits {
    */
   static final Duration PAUSE = Duration.ofSeconds(1);
 
+  /** Questions to each VM that may have an address, after its host has connected. */
+  static final int QUESTIONS = 3;
+
   private VirtualLimits() {}
 }

@@ -40,12 +40,19 @@ public sealed interface ArrivalTables permits Table {
               ARP_TPA,
               IP_PROTO,
               ICMPV6_TYPE,
-              CONJUNCTION)
+              CONJUNCTION,
+              Field.AWAITED)
           .banded(PhysicalInBands.class)
           .droppingUnmatched(DropCause.NO_PORT);
 
-  /** The priorities of {@link Table#PHYSICAL_IN}, from the highest. */
+  /** The priorities of {@link Table#PHYSICAL_IN} and {@link Table#WAITING_IN}, from the highest. */
   interface PhysicalInBands {
+    /**
+     * The controller's questions about a migrating VM, and frames of a blocked interface; above all
+     * ways into a switch.
+     */
+    Band AWAITED = Band.at(150);
+
     /**
      * Packets that another chassis has routed and sent without a tunnel; above all other frames
      * from physical networks.
@@ -67,8 +74,11 @@ public sealed interface ArrivalTables permits Table {
     /** Heartbeats at which a gateway also announces its ports; above its other heartbeats. */
     Band TICKS = Band.at(120);
 
-    /** Announcements of a VM at another of its hosts; above the other frames of its interface. */
-    Band ARRIVALS = Band.at(115);
+    /**
+     * Announcements of a VM at another of its hosts, and then its other ARP packets; above the
+     * other frames of its interface.
+     */
+    Band ARRIVALS = Band.of(114, 115);
 
     /** Frames from a port's own MAC addresses; above its other frames, which are reported. */
     Band KNOWN_SENDERS = Band.at(110);
@@ -114,6 +124,20 @@ public sealed interface ArrivalTables permits Table {
    */
   Table TUNNEL_SENDER =
       Table.at(Stage.ARRIVAL, 4).matching(DATAPATH).otherwiseNext().dropping(DropCause.NONE);
+
+  /** Does the work of PHYSICAL_IN for interfaces that wait for a migrating VM, or blocks them. */
+  Table WAITING_IN =
+      Table.at(Stage.ARRIVAL, 5)
+          .matching(IN_PORT, OUTPORT, ETH_SRC, VLAN_TCI, Field.AWAITED)
+          .branch()
+          .banded(PhysicalInBands.class)
+          .dropping(DropCause.NONE);
+
+  /**
+   * Has a flow for each interface at which a migrating VM has announced itself. Each host learns
+   * these flows by itself; the controller writes none here.
+   */
+  Table ARRIVED = Table.at(Stage.ARRIVED, 0).matching(Field.AWAITED).filledBySwitch();
 
   /** Finds packets from tunnels that access rules must let pass. */
   Table TUNNEL_EXEMPT =

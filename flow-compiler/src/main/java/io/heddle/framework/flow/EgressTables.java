@@ -57,7 +57,7 @@ public sealed interface EgressTables permits Table {
    */
   Table PHYSICAL_OUT =
       Table.at(Stage.EGRESS, 0)
-          .matching(FieldSets.LEAVING, IN_PORT, INPORT, FLAGS, ETH_DST)
+          .matching(FieldSets.LEAVING, IN_PORT, INPORT, FLAGS, ETH_DST, Field.AWAITED)
           .banded(ExitBands.class)
           .dropping(DropCause.NOT_RECEIVED);
 
@@ -72,6 +72,9 @@ public sealed interface EgressTables permits Table {
      * Rejections of flooded frames, which must not return to the physical network; above all ports.
      */
     Band RETURNING_REJECTIONS = Band.at(200);
+
+    /** Frames for an interface that waits for a migrating VM; above all flows of its port. */
+    Band AWAITED = Band.at(150);
 
     /** Answers of the DNS servers of a domain set; above the other frames for their port. */
     Band DNS_ANSWERS = Band.at(140);

@@ -100,6 +100,8 @@ public enum Field {
   PUNT("reg9", 0x0001, 9, 32),
   /** The kind of a heartbeat from the controller; 0 for a regular one. */
   HEARTBEAT(PUNT),
+  /** An interface of a migrating VM; 0 if the VM has announced itself there. */
+  AWAITED(PUNT),
   /**
    * The port that has the address that a neighbour solicitation asks for: the lower 32 bits of its
    * MAC address.

@@ -166,6 +166,10 @@ public record Register(String name, Field field, Bits bits, Lifetime lifetime) {
           case NEIGHBOUR_KEY -> Lifetime.of(Table.NEIGHBOUR, Table.MOVED_NEIGHBOUR);
           case HAIRPIN_ADDRESS -> Lifetime.of(Table.SWITCH_IN_SERVICES, Table.SWITCH_IN_HAIRPIN);
           case POLICY_CHAIN -> Lifetime.of(Table.ROUTER_IN_POLICY, Table.ROUTER_IN_CHAIN_4);
+          case AWAITED ->
+              Lifetime.of(Table.PHYSICAL_IN, Table.ARRIVED)
+                  .without(Table.TUNNEL_EXEMPT, Table.DELIVER_BATCH)
+                  .without(Table.SWITCH_OUT_SENDER, Table.MIRROR_SENT);
           case HEARTBEAT -> Lifetime.of(Table.PRESENCE, Table.PRESENCE);
           default -> throw new IllegalArgumentException(scratch.name() + " has no lifetime");
         };

@@ -130,8 +130,10 @@ public enum Stage {
   OBSERVATION(1),
 
   /** Finds the mirrors of a port for a copy of a packet that it sends. */
-  SENT_COPIES(2),
-  /** The same for a copy of a packet that a port receives. */
+  SENT_COPIES(1),
+  /** Finds the interfaces at which a migrating VM has announced itself. */
+  ARRIVED(1),
+  /** Finds the mirrors of a port for a copy of a packet that a port receives. */
   RECEIVED_COPIES(2),
   /** Copies go where their mirror sends them. */
   MIRRORS(3),

@@ -262,6 +262,7 @@ public sealed interface TransmissionTables permits Table {
       Table.at(Stage.TUNNELS, 0)
           .matching(
               DATAPATH,
+              OUTPORT,
               Field.IP_FRAG,
               CHASSIS,
               FLAGS,
@@ -286,6 +287,9 @@ public sealed interface TransmissionTables permits Table {
 
     /** Long packets in their own pass. */
     Band OWN_PASS = Band.at(320);
+
+    /** Long copies for an interface that waits for a migrating VM; above the errors. */
+    Band TOO_LARGE_COPIES = Band.at(315);
 
     /** Long packets to an escaped address, which only looks like a group address. */
     Band TOO_LARGE_ESCAPED = Band.at(310);

@@ -34,9 +34,16 @@ public final class BoundPorts {
    *     otherwise empty
    * @param zone the interface's connection tracking zone; 0 if it has none
    * @param waiting see {@link AdditionalClaim}
+   * @param barred see {@link AdditionalClaim}
    */
   public record Binding(
-      UUID chassis, int chassisKey, int ofport, String seenMac, int zone, boolean waiting) {}
+      UUID chassis,
+      int chassisKey,
+      int ofport,
+      String seenMac,
+      int zone,
+      boolean waiting,
+      boolean barred) {}
 
   /** The part of a switch on one chassis. */
   public record Site(UUID logicalSwitch, UUID chassis) {}
@@ -109,16 +116,17 @@ public final class BoundPorts {
           claims.isEmpty()
               ? List.<Binding>of()
               : claims.stream()
-                  .map(other -> binding(other.claim(), other.waiting(), network))
+                  .map(other -> binding(other.claim(), other.waiting(), other.barred(), network))
                   .toList();
-      return Optional.of(new Placed(port, binding(claim, false, network), others));
+      return Optional.of(new Placed(port, binding(claim, false, false, network), others));
     }
 
-    private static Binding binding(PortBinding claim, boolean waiting, Reads network) {
+    private static Binding binding(
+        PortBinding claim, boolean waiting, boolean barred, Reads network) {
       var chassis = UUID.fromString(claim.getChassis());
       int key = network.ask(new ChassisKey(chassis));
       return new Binding(
-          chassis, key, claim.getOfport(), claim.getSeenMac(), claim.getCtZone(), waiting);
+          chassis, key, claim.getOfport(), claim.getSeenMac(), claim.getCtZone(), waiting, barred);
     }
   }
 

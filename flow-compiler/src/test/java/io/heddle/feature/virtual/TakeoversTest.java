@@ -10,6 +10,7 @@ import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Meter;
 import io.heddle.framework.flow.Punt;
 import io.heddle.framework.packet.Packet;
+import io.heddle.framework.punt.Injection;
 import io.heddle.framework.punt.PuntedPacket;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.schema.FormatVersion;
@@ -23,6 +24,7 @@ import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Operation;
 import io.heddle.v1.PortBinding;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -38,7 +40,9 @@ class TakeoversTest {
   private final VirtualTime time = new VirtualTime(1);
   private final Scheduler scheduler = time.process();
   private final MemoryStore store = new MemoryStore();
-  private final Takeovers takeovers = new Takeovers(store, scheduler);
+  private final List<Injection> questions = new CopyOnWriteArrayList<>();
+  private final Takeovers takeovers =
+      new Takeovers(store, (chassis, question) -> questions.add(question), scheduler);
 
   @BeforeEach
   void fill() {
@@ -113,6 +117,38 @@ class TakeoversTest {
       awaitHolder("b");
       assertFalse(holders.contains("a"), holders::toString);
     }
+  }
+
+  /** The keys of the ports that were asked since the last call. */
+  private List<Integer> asked() {
+    time.runFor(Duration.ofMinutes(1));
+    var ports = questions.stream().map(one -> (int) one.registers().get(Field.OUTPORT).low());
+    var keys = ports.toList();
+    questions.clear();
+    return keys;
+  }
+
+  private void connects(String host) {
+    var chassis = store.snapshot().index(Chassis.class, "name", host).iterator().next();
+    takeovers.connected(chassis, injection -> {});
+  }
+
+  @Test
+  void theOtherParentsAreAskedWhenTheirHostsConnect() {
+    announces("a");
+    awaitHolder("a");
+    List.of("hv-a", "hv-c").forEach(this::connects);
+    assertEquals(List.of(), asked());
+    connects("hv-b");
+    int b = row("b").getTunnelKey();
+    assertEquals(List.of(b, b, b), asked());
+  }
+
+  @Test
+  void aParentIsAskedAgainAfterAFailedCommit() {
+    store.available(false);
+    announces("b");
+    assertTrue(asked().contains(row("b").getTunnelKey()));
   }
 
   @Test

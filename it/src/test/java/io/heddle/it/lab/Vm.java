@@ -217,6 +217,16 @@ public record Vm(Lab lab, String name) {
     lab.call("migrate-vm", name, host.name());
   }
 
+  /** Begins a live migration: the host gets an interface of the VM. */
+  public void prepareAt(Host host) {
+    lab.call("prepare-vm", name, host.name());
+  }
+
+  /** Lets the VM go on at that interface and announce itself. Its old interface stays. */
+  public void resume() {
+    lab.call("resume-vm", name);
+  }
+
   /** Disconnects and deletes the VM. */
   public void remove() {
     lab.call("remove-vm", name);

@@ -11,10 +11,11 @@ import java.util.List;
  * An interface of a port with several requested chassis, on another one than the chassis of its
  * {@link PortClaims#holder}. It sends and receives the port's frames as well (ovn-nb(5)).
  *
- * @param waiting whether it is blocked, because its VM has not announced itself there as
- *     options:activation-strategy demands, or because a container may not be there
+ * @param waiting whether no row shows yet that its VM has announced itself there, as
+ *     options:activation-strategy demands. Its host blocks it until the announcement
+ * @param barred whether the port is a container that may not be there
  */
-public record AdditionalClaim(PortBinding claim, boolean waiting) {
+public record AdditionalClaim(PortBinding claim, boolean waiting, boolean barred) {
   /**
    * Returns those of a port that has a holder, at most one for each chassis. A container has those
    * of its VM. The parameters are those of {@link PortClaims#of(String, String, Requested,
@@ -38,7 +39,8 @@ public record AdditionalClaim(PortBinding claim, boolean waiting) {
             claim ->
                 new AdditionalClaim(
                     claim.as(PortBinding.class),
-                    !isActive(claim, vm, rows) || !allows(requested, claim, rows)))
+                    !isActive(claim, vm, rows),
+                    !allows(requested, claim, rows)))
         .toList();
   }
 
