@@ -21,18 +21,21 @@ final class KeptNumbersReplay extends Replay {
    * The lines of files that two zones cannot serve, as in OVN; docs/migration.md lists the case: a
    * router on the way sends an error.
    */
-  private static final Map<String, List<Integer>> KNOWN = Map.of("nat-errors.packets", List.of(52));
+  private static final Map<String, List<Integer>> KNOWN = Map.of("nat-errors.packets", List.of(52), "nat-matches-stateless.packets", List.of(54));
 
-  /** Files with other results in two zones, which have not been compared with OVN. */
-  private static final String UNCONFIRMED =
-      "balancer-distributed.,balancer-outside-rerouted.,balancer-paths.,nat-matches-stateless.";
+  /** Files that meet the other limits of two zones in docs/migration.md. */
+  private static final String LIMITED =
+      // A client uses one source port for a service and for its back end.
+      "balancer-outside-rerouted.,"
+          // The second zone takes a path beyond the look-ups of the userspace datapath.
+          + "balancer-paths.";
 
   KeptNumbersReplay(Script script) {
     super(script, Installation.NEW.withSharedPorts(host -> false));
   }
 
   static boolean fits(Path file) {
-    return !Script.isNamed(file, UNCONFIRMED);
+    return !Script.isNamed(file, LIMITED);
   }
 
   @Override

@@ -20,12 +20,22 @@ final class OvnDialectReplay extends Replay {
   private static final String ABOUT_TUNNELS =
       "acl-routers-vxlan.,direct.,disabled.,encapsulation-direct.,encapsulation-ipv6.,"
           + "gateway-failover.,gateway-quarrels.,gateway-returning.,gateway-separated.,isolation.,"
-          + "mixed.,mtu.,multicast.,switch-links-vxlan.";
+          + "mixed.,mtu.,multicast.,switch-links-vxlan.,vlan-ports.";
 
-  /** Files with other results in the dialect, which have not been compared with OVN. */
-  private static final String UNCONFIRMED =
-      "balancer-outside-sources.,balancer-outside.,functions-networks.,multicast-gateways.,"
-          + "nat-bridged-hairpin.,nat-former-gateway.,nat-outlying.,switch-links.,vlan-ports.";
+  /** Files that need more than the dialect carries; docs/zones.md lists the cases. */
+  private static final String LIMITED =
+      // Clients on other hosts reach a back end outside with the address of the router's port.
+      "balancer-outside-sources.,balancer-outside.,nat-outlying.,"
+          // A reply loses its mark on the way back from a network function.
+          + "functions-networks.,"
+          // Forwarded multicast leaves on the sender's host, not at the gateway.
+          + "multicast-gateways.,"
+          // With redirect-type=bridged, the gateway cannot tell a VM's packets from those outside.
+          + "nat-bridged-hairpin.,"
+          // A gateway passes no segments to the former one.
+          + "nat-former-gateway.,"
+          // Hosts learn no MAC addresses from tunnels, and flood instead.
+          + "switch-links.";
 
   private final Map<String, Integer> keys = new HashMap<>();
 
@@ -34,7 +44,7 @@ final class OvnDialectReplay extends Replay {
   }
 
   static boolean fits(Path file) {
-    return !Script.isNamed(file, ABOUT_TUNNELS) && !Script.isNamed(file, UNCONFIRMED);
+    return !Script.isNamed(file, ABOUT_TUNNELS) && !Script.isNamed(file, LIMITED);
   }
 
   @Override

@@ -22,6 +22,8 @@ import io.heddle.framework.flow.RoutingTables.GatewayBands;
 import io.heddle.framework.flow.Table;
 import io.heddle.framework.plan.Emission;
 import io.heddle.framework.plan.Feature.Rule;
+import io.heddle.framework.plan.Layer;
+import io.heddle.framework.topology.Presence;
 import io.heddle.model.migration.KeptZones;
 import io.heddle.model.schema.Uuids;
 import io.heddle.v1.KeptZone;
@@ -93,16 +95,22 @@ final class SecondZones {
         || !network.related(RouterZones.TRANSLATING, router).isEmpty();
   }
 
-  /** The ports at which a chassis translates, as their gateway or for floating addresses. */
+  /** The ports at which a chassis translates, as their gateway or for its own VMs. */
   private static List<Gate> gates(UUID router, UUID chassis, Reads network) {
     var gateways = network.ask(new Gate.GatesOf(router));
     return network.index(LogicalRouterPort.class, "logical_router", router.toString()).stream()
         .sorted()
         .map(port -> new At(port, chassis))
-        .filter(at -> gateways.contains(at) || !network.related(NatKeys.FLOATING, at).isEmpty())
+        .filter(at -> gateways.contains(at) || hasPort(at, network))
         .flatMap(at -> Gate.of(at, network).stream())
         .filter(gate -> gate.zone().destinations() != gate.zone().number())
         .toList();
+  }
+
+  /** Whether a host has a gateway port for floating addresses, or for services that it balances. */
+  private static boolean hasPort(At at, Reads network) {
+    return !network.related(NatKeys.FLOATING, at).isEmpty()
+        || network.related(Presence.LAYERS, at.chassis()).contains(new Layer.GatewayPort(at.port()));
   }
 
   /** Translates replies from a translated destination back. They keep that source. */
