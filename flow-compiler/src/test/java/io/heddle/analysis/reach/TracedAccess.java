@@ -1,10 +1,14 @@
 package io.heddle.analysis.reach;
 
+import com.google.common.base.Suppliers;
 import io.heddle.analysis.reach.AccessPlan.Vm;
+import io.heddle.analysis.reach.network.AccessModel.Purpose;
 import io.heddle.analysis.trace.LearnedState;
 import io.heddle.analysis.trace.Trace;
 import io.heddle.analysis.trace.TracedNetwork;
 import io.heddle.analysis.trace.Tracer;
+import io.heddle.engine.Reads;
+import io.heddle.feature.gateway.Gateways.PlaceOf;
 import io.heddle.framework.flow.Bits;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.packet.Packet;
@@ -29,6 +33,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -55,6 +61,7 @@ final class TracedAccess {
   private final Snapshot snapshot;
   private final Set<Long> inside = new HashSet<>();
   private final Map<String, Boolean> resolving = new HashMap<>();
+  private final Supplier<Boolean> serving = Suppliers.memoize(this::anyIsNoGateway);
   private LearnedState learned = LearnedState.NOTHING;
 
   TracedAccess(TestScene scene) {
@@ -180,6 +187,19 @@ final class TracedAccess {
     return snapshot.rows(LogicalRouterPort.class).values().stream()
         .filter(row -> row.name().endsWith("-s9"))
         .filter(row -> !GatewayChoice.all(snapshot).contains(row.uuid()));
+  }
+
+  /** Whether one of these ports gets no gateway for its router's translations either. */
+  boolean servesProviderVms() {
+    return serving.get();
+  }
+
+  private boolean anyIsNoGateway() {
+    Function<Reads, Boolean> any =
+        network ->
+            withoutGateway().anyMatch(port -> !network.ask(new PlaceOf(port.uuid())).isGateway());
+    return withoutGateway().findAny().isPresent()
+        && UntimedAnalysis.model().answer(Purpose.OTHER, now -> now.read(snapshot, any));
   }
 
   private static Packet reply(Packet request) {

@@ -135,7 +135,7 @@ record Tried(
           boolean bypasses =
               macs.get(i).equals(AccessPlan.OUTSIDE_MAC)
                   && destination.equals(plan.remote())
-                  && traced.withoutGateway().findAny().isPresent();
+                  && traced.servesProviderVms();
           if (!bypasses && traced.answers(at, sender, packet)) {
             tried.answered().add(at.port());
           }

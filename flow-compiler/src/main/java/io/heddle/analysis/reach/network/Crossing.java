@@ -165,6 +165,10 @@ public final class Crossing {
       known = request.or(untracked).not();
       first = tracked(request, untracked, entering);
     }
+    if (server.type() == PortClass.Type.LINK && !StrictFilters.in(network)) {
+      // A reply keeps its mark from the switch beyond the router.
+      known = Estimate.atMost(space.all());
+    }
     if (maySkipTracking(server)) {
       known = known.doubted();
       first = first.doubting(entering.sure().not());

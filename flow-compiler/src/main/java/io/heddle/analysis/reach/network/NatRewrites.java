@@ -1,5 +1,6 @@
 package io.heddle.analysis.reach.network;
 
+import com.google.common.collect.Sets;
 import io.heddle.analysis.reach.network.FirstMatch.Entry;
 import io.heddle.analysis.reach.network.Rewrites.Origin;
 import io.heddle.analysis.reach.network.Rewrites.Rewrite;
@@ -119,10 +120,14 @@ public final class NatRewrites {
     public Rewrites answer(Reads network) {
       var model = network.ask(new RouterModel.Of(router));
       var entries = new ArrayList<>(model.services().entries(network));
-      for (var nat : network.ask(new RulesOf(router))) {
+      var rules = network.ask(new RulesOf(router));
+      var split = splitAddresses(rules);
+      for (var nat : rules) {
         if (nat.rule().ofDestinations()
             && gate.filter(port -> !port.equals(nat.port())).isEmpty()) {
-          add(nat, false, entries, network);
+          var own = new ArrayList<Entry<Optional<Rewrite>>>();
+          add(nat, false, own, network);
+          entries.addAll(split.contains(nat.rule().external()) ? doubted(own) : own);
         }
       }
       return Rewrites.of(
@@ -130,6 +135,20 @@ public final class NatRewrites {
           model.zoned() ? entries : doubted(entries),
           Packets.space(network));
     }
+  }
+
+  /**
+   * The external addresses of both a distributed floating IP and a rule of the gateway. Only one of
+   * the two hosts gets their packets.
+   */
+  static Set<IpAddress> splitAddresses(List<Placed> rules) {
+    var addresses =
+        rules.stream()
+            .collect(
+                Collectors.partitioningBy(
+                    Placed::distributed,
+                    Collectors.mapping(nat -> nat.rule().external(), Collectors.toSet())));
+    return Sets.intersection(addresses.get(true), addresses.get(false));
   }
 
   /**

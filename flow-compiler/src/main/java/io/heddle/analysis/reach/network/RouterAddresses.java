@@ -85,13 +85,17 @@ public record RouterAddresses(List<IpAddress> own, List<Held> held) {
               .map(prefix -> Packets.subnet(prefix).ip())
               .toList();
       var held = new LinkedHashSet<Held>();
-      for (var nat : network.ask(new NatRewrites.RulesOf(router))) {
+      var rules = network.ask(new NatRewrites.RulesOf(router));
+      var split = NatRewrites.splitAddresses(rules);
+      for (var nat : rules) {
         var rule = nat.rule();
         var gate =
             Optional.of(nat.port())
                 .filter(
                     port -> model.zoned() && model.gates().contains(port) && !rule.keepsAddress());
-        var near = gate.filter(port -> towards(rule.external(), network).equals(gate));
+        var near =
+            gate.filter(port -> towards(rule.external(), network).equals(gate))
+                .filter(any -> !split.contains(rule.external()));
         boolean routed = nat.row().getOptionsOrDefault("add_route", "").equalsIgnoreCase("true");
         boolean plain = !model.central() && !nat.distributed() && !rule.stateless();
         boolean special =
@@ -185,8 +189,6 @@ public record RouterAddresses(List<IpAddress> own, List<Held> held) {
             .forEach(prefix -> sources.add(Packets.subnet(prefix).ip()));
       }
       sources.removeAll(addresses.held(one -> one.detour() && !addresses.isShared(one)));
-      // The host of a distributed floating IP gets the replies, and does not know their connection.
-      sources.removeAll(addresses.held(one -> one.at().isPresent() && one.droppedAt().isEmpty()));
       return Packets.space(network).addresses(HeaderField.SOURCE, sources);
     }
   }
