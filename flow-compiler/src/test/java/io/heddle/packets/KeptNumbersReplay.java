@@ -21,7 +21,8 @@ final class KeptNumbersReplay extends Replay {
    * The lines of files that two zones cannot serve, as in OVN; docs/migration.md lists the case: a
    * router on the way sends an error.
    */
-  private static final Map<String, List<Integer>> KNOWN = Map.of("nat-errors.packets", List.of(52), "nat-matches-stateless.packets", List.of(54));
+  private static final Map<String, List<Integer>> KNOWN =
+      Map.of("nat-errors.packets", List.of(52), "nat-matches-stateless.packets", List.of(54));
 
   /** Files that meet the other limits of two zones in docs/migration.md. */
   private static final String LIMITED =

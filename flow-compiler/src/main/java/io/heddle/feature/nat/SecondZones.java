@@ -110,7 +110,9 @@ final class SecondZones {
   /** Whether a host has a gateway port for floating addresses, or for services that it balances. */
   private static boolean hasPort(At at, Reads network) {
     return !network.related(NatKeys.FLOATING, at).isEmpty()
-        || network.related(Presence.LAYERS, at.chassis()).contains(new Layer.GatewayPort(at.port()));
+        || network
+            .related(Presence.LAYERS, at.chassis())
+            .contains(new Layer.GatewayPort(at.port()));
   }
 
   /** Translates replies from a translated destination back. They keep that source. */
@@ -138,7 +140,10 @@ final class SecondZones {
         Match.ALL
             .and(Field.CT_STATE, TRACKED, TRACKED)
             .and(Field.CT_ZONE, gate.zone().destinations());
-    out.flow(gate.layer(), Flow.of(Table.TRANSLATED, UNTRANSLATED, lookedUp, ctClear(), clear(Flag.TRANSLATES)).proceed());
+    out.flow(
+        gate.layer(),
+        Flow.of(Table.TRANSLATED, UNTRANSLATED, lookedUp, ctClear(), clear(Flag.TRANSLATES))
+            .proceed());
     // Not so the errors that need their connection (LateErrors).
     var invalid = Bits.of(ConnectionState.INVALID.bit());
     var late = lookedUp.and(Flag.TRANSLATES, true).and(Field.CT_STATE, invalid, invalid);

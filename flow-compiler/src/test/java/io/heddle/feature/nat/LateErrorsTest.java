@@ -119,10 +119,7 @@ class LateErrorsTest implements TestScene.Witness {
     var others = besides.equals("nothing") ? "" : besides.equals("snat") ? SNAT : SNAT + NEIGHBOUR;
     (NETWORK + others + floating(before)).lines().forEach(scene::perform);
     boolean central = !before.equals("distributed");
-    var send =
-        central
-            ? "send ln at gw1 eth 0c:fe > 0e:09 "
-            : "send ln at hv1 eth 0c:fe > 0e:1a ";
+    var send = central ? "send ln at gw1 eth 0c:fe > 0e:09 " : "send ln at hv1 eth 0c:fe > 0e:1a ";
     List.of(
             "ip 203.0.113.9 > 198.51.100.10 ttl 1 udp 1 > 2",
             "ip 203.0.113.9 > 198.51.100.10 frag 0x4000 udp 3 > 4 zeros 1400",
