@@ -5,10 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.heddle.model.MemoryStore;
+import io.heddle.model.problem.Problems;
 import io.heddle.model.schema.AllRows;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.store.Edit;
+import io.heddle.model.store.Store;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Operation;
@@ -31,6 +33,7 @@ class LiveQueryTest {
           (uuid, rows) -> Stream.of(uuid.toString()));
 
   private final MemoryStore store = new MemoryStore();
+  private final Problems problems = new Problems();
   private final Queue<Runnable> loop = new ArrayDeque<>();
   private final List<String> heard = new ArrayList<>();
 
@@ -51,9 +54,10 @@ class LiveQueryTest {
     return rows.row(LogicalSwitchPort.class, port).map(Row::name);
   }
 
-  private void follow(LiveQuery<UUID, String> query) {
-    query.subscribe(
+  private Store.Subscription follow(LiveQuery<UUID, String> query) {
+    return query.subscribe(
         store,
+        problems,
         loop::add,
         (rows, changes) ->
             changes.forEach(
@@ -70,7 +74,7 @@ class LiveQueryTest {
   @Test
   void theFirstAnswersAndMergedCommitsArriveOnTheLoop() {
     commit(network("s", "marked"), network("t", "plain"), port("a", "s"), port("b", "t"));
-    follow(new LiveQuery<>(Domain.portsOf(MARKED), LiveQueryTest::name));
+    follow(new LiveQuery<>("names", Domain.portsOf(MARKED), LiveQueryTest::name));
     assertEquals(">a", run());
     commit(port("c", "s"), port("d", "s"), port("e", "t"));
     commit(Edit.delete(LogicalSwitchPort.class, "d"));
@@ -84,7 +88,7 @@ class LiveQueryTest {
   void aPartSeesStatusColumns() {
     commit(network("s", "marked"), port("a", "s"));
     var query =
-        new LiveQuery<>(
+        new LiveQuery<>("names", 
             Domain.portsOf(MARKED),
             (uuid, rows) -> rows.get(LogicalSwitchPort.class, uuid).map(row -> "" + row.getUp()));
     follow(query);
@@ -101,7 +105,7 @@ class LiveQueryTest {
   void aFaultCostsOneAnswerUntilItsRowsChange() {
     commit(network("s", "marked"), port("s", "s"), port("t", "s"));
     follow(
-        new LiveQuery<>(
+        new LiveQuery<>("names", 
             Domain.portsOf(MARKED),
             (uuid, rows) ->
                 name(uuid, rows).map(name -> rows.shared(LiveQueryTest::existing, name))));
@@ -110,12 +114,49 @@ class LiveQueryTest {
     assertEquals(">t", run());
   }
 
+  private List<String> subjects() {
+    return problems.list().stream().map(one -> one.kind() + " " + one.name()).toList();
+  }
+
+  @Test
+  void aFaultIsAProblemOfItsRowUntilTheQuerySucceedsOrTheRowGoes() {
+    commit(network("s", "marked"), port("s", "s"), port("t", "s"), port("u", "s"), port("v", "s"));
+    var subscription =
+        follow(
+            new LiveQuery<>(
+                "names",
+                Domain.portsOf(MARKED),
+                (uuid, rows) -> name(uuid, rows).map(name -> existing(name, rows))));
+    run();
+    assertEquals(
+        List.of("LogicalSwitchPort t", "LogicalSwitchPort u", "LogicalSwitchPort v"), subjects());
+    var first = problems.list().get(0);
+    assertEquals(
+        "internal fault in names: java.util.NoSuchElementException: No value present; report it"
+            + " with Heddle's log",
+        first.message());
+    assertEquals(
+        store.snapshot().rowByName(LogicalSwitchPort.class, "t").map(Row::uuid), first.row());
+
+    commit(network("t", "plain"));
+    run();
+    assertEquals(List.of("LogicalSwitchPort u", "LogicalSwitchPort v"), subjects());
+    commit(Edit.delete(LogicalSwitchPort.class, "u"), Edit.delete(LogicalSwitch.class, "t"));
+    assertEquals("t>", run());
+    assertEquals(List.of("LogicalSwitchPort t", "LogicalSwitchPort v"), subjects());
+
+    commit(port("w", "s"));
+    subscription.close();
+    run();
+    assertEquals(List.of(), subjects());
+  }
+
   @Test
   void aFailedUpdateLosesNoChange() {
     var failing = new AtomicBoolean();
     commit(network("s", "marked"), port("a", "s"), port("b", "s"));
     follow(
-        new LiveQuery<>(
+        new LiveQuery<>("names", 
             Domain.rows(
                 LogicalSwitchPort.class,
                 row -> {
@@ -129,8 +170,10 @@ class LiveQueryTest {
     failing.set(true);
     commit(Edit.delete(LogicalSwitchPort.class, "a"), port("c", "s"));
     assertThrows(IllegalStateException.class, this::run);
+    assertEquals(List.of("query names"), subjects());
     commit(port("d", "s"));
     assertEquals(">c >d a>", run());
+    assertEquals(List.of(), subjects());
   }
 
   private static String existing(String network, AllRows rows) {

@@ -17,6 +17,7 @@ import io.heddle.model.gateway.AnnouncedAddresses;
 import io.heddle.model.gateway.RouterClaims;
 import io.heddle.model.host.ProviderPort;
 import io.heddle.model.net.PortAddresses;
+import io.heddle.model.problem.Problems;
 import io.heddle.model.schema.AllRows;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.SwitchPorts;
@@ -62,12 +63,17 @@ final class AnnouncedPorts {
           new Relation<Record, Claim>("LISTED", Domain.portsOf(UPLINKS), AnnouncedPorts::listed));
 
   private final LiveQuery<UUID, Set<Announcement>> byPort =
-      new LiveQuery<>(Domain.portsOf(UPLINKS), AnnouncedPorts::ofPort, LISTED);
+      new LiveQuery<>("address announcements", Domain.portsOf(UPLINKS), AnnouncedPorts::ofPort, LISTED);
   private final SetMultimap<UUID, Announcement> byChassis = LinkedHashMultimap.create();
   private Snapshot snapshot = Snapshot.empty();
 
-  void begin(Snapshot from) {
+  void begin(Snapshot from, Problems problems) {
+    byPort.reportTo(problems);
     follow(from, List.of());
+  }
+
+  void end() {
+    byPort.endReports();
   }
 
   Snapshot snapshot() {

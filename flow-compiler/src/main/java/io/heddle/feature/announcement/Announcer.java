@@ -11,6 +11,7 @@ import io.heddle.framework.punt.PacketInHandler;
 import io.heddle.framework.punt.PacketSender;
 import io.heddle.framework.topology.LinkedSwitches;
 import io.heddle.model.gateway.PhysicalNetworks;
+import io.heddle.model.problem.Problems;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Store;
@@ -69,12 +70,12 @@ final class Announcer implements PacketInHandler {
    *
    * @param time the current time, as {@link Scheduler#nanos}
    */
-  Announcer(Store store, PacketSender switches, LongSupplier time) {
+  Announcer(Store store, Problems problems, PacketSender switches, LongSupplier time) {
     this.switches = switches;
     this.time = time;
     synchronized (this) {
       this.subscription = store.valid().subscribe(this::committed);
-      ports.begin(subscription.from());
+      ports.begin(subscription.from(), problems);
     }
   }
 
@@ -199,5 +200,6 @@ final class Announcer implements PacketInHandler {
   public void close() {
     running.close();
     subscription.close();
+    ports.end();
   }
 }

@@ -87,10 +87,10 @@ final class PrefixRequests implements PacketInHandler {
     this.problems = services.problems();
     this.switches = services.switches();
     this.subscription =
-        new LiveQuery<>(
+        new LiveQuery<>("prefix delegation", 
                 Domain.rows(LogicalRouterPort.class, DelegationPorts::receives),
                 PrefixRequests::exit)
-            .subscribe(services.store(), loop.delayed(Timings.GATHERING), this::follow);
+            .subscribe(services.store(), problems, loop.delayed(Timings.GATHERING), this::follow);
   }
 
   private long now() {

@@ -3,6 +3,7 @@ package io.heddle.feature.health;
 import io.heddle.engine.Domain;
 import io.heddle.engine.LiveQuery;
 import io.heddle.model.cluster.Ownership;
+import io.heddle.model.problem.Problems;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.BatchWriter;
 import io.heddle.model.store.BatchWriter.Batches;
@@ -38,6 +39,7 @@ final class MonitorRows implements AutoCloseable {
    */
   MonitorRows(
       Store store,
+      Problems problems,
       Function<UUID, Optional<ServiceMonitor>> checks,
       Scheduler scheduler,
       Loop loop) {
@@ -45,11 +47,11 @@ final class MonitorRows implements AutoCloseable {
     this.checks = checks;
     this.writer = new BatchWriter<>("results of health checks", store, scheduler, loop, batches);
     this.newRows =
-        new LiveQuery<>(
+        new LiveQuery<>("results of health checks", 
                 Domain.rows(ServiceMonitor.class, row -> !row.hasStatus()),
                 (row, reads) -> Optional.of(row))
             .subscribe(
-                store,
+                store, problems,
                 Runnable::run,
                 (rows, changes) -> changes.forEach(one -> one.after().ifPresent(this::mark)));
   }

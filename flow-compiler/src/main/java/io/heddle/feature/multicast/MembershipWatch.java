@@ -91,9 +91,9 @@ final class MembershipWatch implements PacketInHandler {
     var store = services.store().valid();
     this.writer = new MembershipWriter(store, scheduler, loop);
     this.querier = new Querier(connected, scheduler.random());
-    subscriptions.add(switches.subscribe(store, Runnable::run, (rows, changes) -> {}));
+    subscriptions.add(switches.subscribe(store, problems, Runnable::run, (rows, changes) -> {}));
     subscriptions.add(
-        LiveQuery.rows(IgmpGroup.class).subscribe(store, Runnable::run, this::follow));
+        LiveQuery.rows(IgmpGroup.class).subscribe(store, problems, Runnable::run, this::follow));
   }
 
   private synchronized void follow(Snapshot rows, List<LiveQuery.Changed<UUID, Row>> changes) {

@@ -95,16 +95,16 @@ public final class NeighbourDiscovery implements PacketInHandler {
     this.store = services.store().valid();
     // A late row would overwrite what the table has heard since.
     subscriptions.add(
-        LiveQuery.rows(MacBinding.class).subscribe(store, Runnable::run, this::follow));
+        LiveQuery.rows(MacBinding.class).subscribe(store, problems, Runnable::run, this::follow));
     subscriptions.add(
         StoredBinding.query()
             .subscribe(
-                store,
+                store, problems,
                 loop.delayed(NeighbourLimits.TICK),
                 (rows, changes) -> changes.forEach(this::review)));
     subscriptions.add(
         monitored.subscribe(
-            store, loop.delayed(NeighbourLimits.TICK), (rows, changes) -> alarm.soon()));
+            store, problems, loop.delayed(NeighbourLimits.TICK), (rows, changes) -> alarm.soon()));
     this.listening =
         memberMessenger.listen(
             SOURCE, (member, message) -> NeighbourReport.read(message).ifPresent(this::learn));

@@ -34,7 +34,7 @@ public final class Advertisers {
   private Advertisers() {}
 
   static LiveQuery<UUID, Advertiser> query() {
-    return new LiveQuery<>(
+    return new LiveQuery<>("router advertisements", 
         AdvertisementQueries.CONFIGURED,
         (uuid, rows) -> of(rows.get(LogicalRouterPort.class, uuid).orElseThrow(), rows));
   }

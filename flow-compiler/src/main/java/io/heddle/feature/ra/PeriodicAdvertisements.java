@@ -15,6 +15,7 @@ import io.heddle.framework.punt.PacketInHandler;
 import io.heddle.framework.punt.PacketSender;
 import io.heddle.framework.topology.LinkedSwitches;
 import io.heddle.model.gateway.PhysicalNetworks;
+import io.heddle.model.problem.Problems;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Chore;
 import io.heddle.model.store.Store;
@@ -73,11 +74,11 @@ public final class PeriodicAdvertisements implements PacketInHandler {
   private record Known(Advertiser advertiser, int sent) {}
 
   /** Sends nothing before {@link #start}. */
-  public PeriodicAdvertisements(Store store, PacketSender packetSender, RandomGenerator random) {
+  public PeriodicAdvertisements(Store store, Problems problems, PacketSender packetSender, RandomGenerator random) {
     this.store = store.valid();
     this.packetSender = packetSender;
     this.random = random;
-    running.add(advertisers.subscribe(store, Runnable::run, (after, changes) -> note(changes)));
+    running.add(advertisers.subscribe(store, problems, Runnable::run, (after, changes) -> note(changes)));
   }
 
   private void note(List<LiveQuery.Changed<UUID, Advertiser>> changes) {

@@ -13,6 +13,7 @@ import io.heddle.framework.packet.ReceivedPacket;
 import io.heddle.framework.punt.Injection;
 import io.heddle.framework.punt.PuntedPacket;
 import io.heddle.framework.punt.Replies;
+import io.heddle.model.problem.Problems;
 import io.heddle.model.store.Store;
 import java.util.Arrays;
 import java.util.EnumMap;
@@ -36,11 +37,11 @@ public final class RouterSolicitations implements Replies {
   /** By the keys of their switches. Guarded by this. */
   private final ListMultimap<Integer, Advertiser> advertisers = ArrayListMultimap.create();
 
-  public RouterSolicitations(Store store) {
+  public RouterSolicitations(Store store, Problems problems) {
     this.store = store.valid();
     this.subscription =
         Advertisers.query()
-            .subscribe(store, Runnable::run, (rows, changes) -> changes.forEach(this::follow));
+            .subscribe(store, problems, Runnable::run, (rows, changes) -> changes.forEach(this::follow));
   }
 
   private synchronized void follow(LiveQuery.Changed<UUID, Advertiser> change) {

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.heddle.compiler.Tenants;
 import io.heddle.compiler.TestNetwork;
 import io.heddle.model.Work;
+import io.heddle.model.problem.Problems;
 import io.heddle.model.store.Edit;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.GatewayChassis;
@@ -97,7 +98,7 @@ class AnnouncedPortsTest {
     for (int step = 0; step < 60; step++) {
       cloud.toggleUplink(hosts.get(random.nextInt(hosts.size())));
       var fresh = new AnnouncedPorts();
-      fresh.begin(cloud.world.snapshot());
+      fresh.begin(cloud.world.snapshot(), new Problems());
       for (var host : hosts) {
         var chassis = cloud.world.uuid(Chassis.class, host);
         assertEquals(

@@ -7,6 +7,7 @@ import io.heddle.analysis.trace.Tracer;
 import io.heddle.framework.packet.Packet;
 import io.heddle.framework.punt.Injection;
 import io.heddle.model.MemoryStore;
+import io.heddle.model.problem.Problems;
 import io.heddle.packets.TestScene;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -49,7 +50,7 @@ class AnnouncedVmsTest {
   }
 
   private Announcer announcer() {
-    return new Announcer(store, this::inject, () -> Duration.ofMillis(millis).toNanos());
+    return new Announcer(store, new Problems(), this::inject, () -> Duration.ofMillis(millis).toNanos());
   }
 
   private void perform(String... commands) {

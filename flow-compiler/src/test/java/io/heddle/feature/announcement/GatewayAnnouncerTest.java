@@ -9,6 +9,7 @@ import io.heddle.framework.flow.Stage;
 import io.heddle.framework.packet.Packet;
 import io.heddle.framework.punt.Injection;
 import io.heddle.model.MemoryStore;
+import io.heddle.model.problem.Problems;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.store.Edit;
@@ -62,7 +63,7 @@ class GatewayAnnouncerTest {
         switchPort("wire", "localnet").putOptions("network_name", "phys").build(),
         LogicalRouter.newBuilder().setName("r").build(),
         routerPort("0e:00:00:00:00:01"));
-    announcer = new Announcer(store, this::inject, () -> Duration.ofSeconds(seconds).toNanos());
+    announcer = new Announcer(store, new Problems(), this::inject, () -> Duration.ofSeconds(seconds).toNanos());
     connect("gw1", "gw2");
   }
 

@@ -6,6 +6,7 @@ import io.heddle.analysis.trace.LearnedState;
 import io.heddle.analysis.trace.Trace;
 import io.heddle.analysis.trace.Tracer;
 import io.heddle.model.MemoryStore;
+import io.heddle.model.problem.Problems;
 import io.heddle.packets.TestScene;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,7 +40,7 @@ class ReplacedAnnouncerTest {
     var deliveries = new ArrayList<Trace.Delivery>();
     try (var announcer =
         new Announcer(
-            store,
+            store, new Problems(),
             (chassis, injection) ->
                 deliveries.addAll(
                     Tracer.trace(

@@ -16,6 +16,7 @@ import io.heddle.framework.punt.Injection;
 import io.heddle.framework.punt.PuntedPacket;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.Work;
+import io.heddle.model.problem.Problems;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.store.Edit;
@@ -252,7 +253,7 @@ class RouterAdvertisementTest {
             "send_periodic", "true",
             "max_interval", "200",
             "min_interval", "100"));
-    try (var periodic = new PeriodicAdvertisements(store, this::inject, new Random(7))) {
+    try (var periodic = new PeriodicAdvertisements(store, new Problems(), this::inject, new Random(7))) {
       var times = anHour(periodic);
       assertTrue(times.get(2) <= 3 * 17, times::toString);
       var later = times.subList(2, times.size());
@@ -290,7 +291,7 @@ class RouterAdvertisementTest {
   @Test
   void sendsALastAdvertisementWhenARouterChangesOrEnds() {
     network(Map.of("address_mode", "slaac"));
-    try (var periodic = new PeriodicAdvertisements(store, this::inject, new Random(7))) {
+    try (var periodic = new PeriodicAdvertisements(store, new Problems(), this::inject, new Random(7))) {
       assertEquals(List.of(), anHour(periodic));
       var port = store.snapshot().rows(LogicalRouterPort.class).keySet().iterator().next();
       var mac = LogicalRouterPort.newBuilder().setMac("0e:00:00:00:00:77").build();
@@ -336,7 +337,7 @@ class RouterAdvertisementTest {
                   .setOfport(2 + i)
                   .build()));
     }
-    try (var periodic = new PeriodicAdvertisements(store, this::inject, new Random(7))) {
+    try (var periodic = new PeriodicAdvertisements(store, new Problems(), this::inject, new Random(7))) {
       var times = anHour(periodic);
       assertEquals(List.of("hv1", "hv2", "hv3"), sent.stream().distinct().sorted().toList());
       assertEquals(3 * times.size(), sent.size());
@@ -361,7 +362,7 @@ class RouterAdvertisementTest {
                   .setOfport(9)
                   .build()));
     }
-    try (var periodic = new PeriodicAdvertisements(store, this::inject, new Random(7))) {
+    try (var periodic = new PeriodicAdvertisements(store, new Problems(), this::inject, new Random(7))) {
       anHour(periodic);
       assertEquals(List.of(), toNetwork());
       var router = LogicalRouter.newBuilder().setName("r");
@@ -406,7 +407,7 @@ class RouterAdvertisementTest {
     for (int seed = 0; seed < 10; seed++) {
       sent.clear();
       try (var periodic =
-          new PeriodicAdvertisements(store, this::inject, new SplittableRandom(seed))) {
+          new PeriodicAdvertisements(store, new Problems(), this::inject, new SplittableRandom(seed))) {
         periodic.tick(0);
         periodic.tick(Duration.ofSeconds(4).toNanos());
         assertFalse(sent.isEmpty());
@@ -441,7 +442,7 @@ class RouterAdvertisementTest {
             .map(row -> Edit.update(row.uuid(), port, "networks", "ipv6_ra_configs"));
     own.commit(Edit.transaction(edits.toList())).join();
     assertEquals(count, Advertisers.query().update(own.snapshot(), List.of()).size());
-    return new PeriodicAdvertisements(own, this::inject, new Random(7));
+    return new PeriodicAdvertisements(own, new Problems(), this::inject, new Random(7));
   }
 
   private static long workOfTick(PeriodicAdvertisements periodic) {
@@ -453,16 +454,16 @@ class RouterAdvertisementTest {
   @Test
   void sendsNoPeriodicAdvertisementsByDefault() {
     network(Map.of("address_mode", "slaac"));
-    try (var periodic = new PeriodicAdvertisements(store, this::inject, new Random(7))) {
+    try (var periodic = new PeriodicAdvertisements(store, new Problems(), this::inject, new Random(7))) {
       assertEquals(List.of(), anHour(periodic));
     }
   }
 
   @Test
   void theIndexDoesNotDependOnTheStartTime() {
-    var early = new RouterSolicitations(store);
+    var early = new RouterSolicitations(store, new Problems());
     network(Map.of("address_mode", "slaac"));
-    var late = new RouterSolicitations(store);
+    var late = new RouterSolicitations(store, new Problems());
     assertEquals(1, early.in(datapath()).size());
     assertEquals(early.in(datapath()), late.in(datapath()));
     var link = store.snapshot().index(LogicalSwitchPort.class, "name", "s-r").iterator().next();
@@ -480,7 +481,7 @@ class RouterAdvertisementTest {
                 + " icmp type 133 data 00000000");
     var registers = Map.of(Field.DATAPATH, Bits.of(datapath()), Field.INPORT, Bits.of(5));
     var punted = new PuntedPacket(new Action.Punt(Punt.ROUTER_SOLICITATION), question, registers);
-    try (var solicitations = new RouterSolicitations(store)) {
+    try (var solicitations = new RouterSolicitations(store, new Problems())) {
       var answer = solicitations.replies(punted).get(0);
       assertEquals(Table.LOCATE, answer.table());
       assertEquals(

@@ -65,7 +65,7 @@ public final class MemberParts implements AutoCloseable {
       parts.add(new RollingUpgrade(store, membership, log.cluster(), scheduler));
       parts.add(new ConfigurationNumbers(store, membership, progress, scheduler));
       parts.add(new ChassisNumbers(store, progress, scheduler));
-      parts.add(new HostingChassis(store, membership, scheduler));
+      parts.add(new HostingChassis(store, membership, problems, scheduler));
       parts.add(new ChassisSwitches(guarded, membership, problems, scheduler));
       parts.add(new ChassisDivider(store, membership, progress, messenger, pace, scheduler));
       parts.add(new SilentMembers(log.cluster(), problems, scheduler));

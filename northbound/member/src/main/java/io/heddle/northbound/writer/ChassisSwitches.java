@@ -58,7 +58,7 @@ public final class ChassisSwitches extends LeaderWriter {
    * May be behind. If it has edits, the leader reads the newest rows, which have its own commits.
    */
   private final LiveQuery<Domain.Once, Work> due =
-      new LiveQuery<>(
+      new LiveQuery<>("switches of chassis", 
           new Domain.Once(),
           (once, rows) ->
               Optional.of(work(rows.related(ROUTERS, once), rows.related(SWITCHES, once), rows)),
@@ -72,7 +72,7 @@ public final class ChassisSwitches extends LeaderWriter {
     this.problems = problems;
     this.loop = scheduler.loop("heddle-chassis-switches");
 
-    start(due.subscribe(store, loop, (rows, changes) -> write()));
+    start(due.subscribe(store, problems, loop, (rows, changes) -> write()));
   }
 
   private static boolean isMarked(LogicalSwitch row) {

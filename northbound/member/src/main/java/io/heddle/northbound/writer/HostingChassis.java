@@ -4,6 +4,7 @@ import io.heddle.engine.Domain;
 import io.heddle.engine.LiveQuery;
 import io.heddle.model.cluster.Membership;
 import io.heddle.model.gateway.GatewayChoice;
+import io.heddle.model.problem.Problems;
 import io.heddle.model.schema.AllRows;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.store.BatchWriter;
@@ -30,7 +31,7 @@ public final class HostingChassis implements AutoCloseable {
 
   private final Assembly parts = new Assembly();
 
-  public HostingChassis(Store store, Membership membership, Scheduler scheduler) {
+  public HostingChassis(Store store, Membership membership, Problems problems, Scheduler scheduler) {
     var loop = parts.add(scheduler.loop("heddle-hosting-chassis"));
     var batches = new Batches<UUID>(PORTS_AT_ONCE, BatchWriter.NO_DELAY);
     var writer =
@@ -39,11 +40,11 @@ public final class HostingChassis implements AutoCloseable {
         port ->
             writer.put(
                 port, rows -> membership.view().leads() ? edit(port, rows) : Optional.empty());
-    var stale = new LiveQuery<>(Domain.rows(LogicalRouterPort.class), HostingChassis::edit);
+    var stale = new LiveQuery<>("status:hosting-chassis", Domain.rows(LogicalRouterPort.class), HostingChassis::edit);
     // A port can be stale again with the same answer, so the changed answers are not enough.
     Runnable writeAll = () -> stale.answers().keySet().forEach(write);
     parts.add(
-        stale.subscribe(store, loop.delayed(Timings.GATHERING), (rows, changes) -> writeAll.run()));
+        stale.subscribe(store, problems, loop.delayed(Timings.GATHERING), (rows, changes) -> writeAll.run()));
     parts.add(membership.subscribe(view -> loop.execute(writeAll)));
   }
 

@@ -6,6 +6,7 @@ import com.google.protobuf.Message;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.SettableMembership;
 import io.heddle.model.cluster.Membership.View;
+import io.heddle.model.problem.Problems;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.store.Edit;
 import io.heddle.runtime.Timings;
@@ -29,7 +30,7 @@ class HostingChassisTest {
   private final VirtualTime time = new VirtualTime(1);
   private final MemoryStore store = new MemoryStore();
   private final SettableMembership members = new SettableMembership(View.alone("m1", 1));
-  private HostingChassis hosting = new HostingChassis(store, members, time.process());
+  private HostingChassis hosting = new HostingChassis(store, members, new Problems(), time.process());
 
   @AfterEach
   void close() {
@@ -120,7 +121,7 @@ class HostingChassisTest {
                         .build());
     store.commit(Edit.observation(others.map(Edit::put).toList())).join();
     assertEquals(5_001, store.snapshot().rows(LogicalRouterPort.class).size());
-    hosting = new HostingChassis(store, members, time.process());
+    hosting = new HostingChassis(store, members, new Problems(), time.process());
     assertEquals(at("a"), status());
   }
 
@@ -132,7 +133,7 @@ class HostingChassisTest {
     hosting.close();
     commit(LostGateway.newBuilder().setChassis("b").setGateway("a").build());
     store.available(false);
-    hosting = new HostingChassis(store, members, time.process());
+    hosting = new HostingChassis(store, members, new Problems(), time.process());
     assertEquals(at("a"), status());
     store.available(true);
     time.runFor(Timings.RETRY);
