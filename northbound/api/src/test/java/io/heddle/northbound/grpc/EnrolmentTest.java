@@ -9,8 +9,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.model.FreePort;
 import io.heddle.model.Needs;
+import io.heddle.model.RefusingStore;
 import io.heddle.model.SourceTree;
 import io.heddle.model.Thorough;
+import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.progress.Progress;
 import io.heddle.model.schema.FormatVersion;
@@ -66,6 +68,7 @@ class EnrolmentTest {
   private volatile Duration ahead = Duration.ZERO;
   private ClusterFolder folder;
   private RaftStore store;
+  private RefusingStore upkeeps;
   private Tls tls;
   private Enrolment enrolment;
   private int port;
@@ -91,9 +94,10 @@ class EnrolmentTest {
     tls.watch(Duration.ofMillis(200), renewed -> {}, complaint -> {});
     var access =
         AccessControl.of(Files.writeString(top.resolve("access"), "admin certificate app"));
+    upkeeps = new RefusingStore(store);
     var log =
         new Replication(
-            store, store.membership(), store.messenger(), store.cluster(), store::fault);
+            upkeeps, store.membership(), store.messenger(), store.cluster(), store::fault);
     parts.add(new EnrolmentUpkeep(folder, log, access, tls, problems, Scheduler.system()));
     enrolment =
         new Enrolment(
@@ -438,6 +442,37 @@ class EnrolmentTest {
     store.commit(Edit.observation(Edit.put(Chassis.newBuilder().setName("hv1").build()))).join();
     eventually("the host is admitted", () -> refusal(good).isEmpty());
     assertNotEquals("", refusal(bad));
+  }
+
+  @Test
+  @Thorough
+  void aRefusedDeletionOfARevokedHostIsAProblemAndDelaysNoOther() throws Exception {
+    for (var name : List.of("hv1", "hv2")) {
+      host(name);
+      store.commit(Edit.observation(Edit.put(Chassis.newBuilder().setName(name).build()))).join();
+    }
+    var kept = store.snapshot().rowByName(Chassis.class, "hv1").orElseThrow().uuid();
+    upkeeps.refuse(all -> all.getOperationsList().contains(Edit.delete(Chassis.class, kept)));
+    enrolment.revoke("hv1").join();
+    enrolment.revoke("hv2").join();
+    eventually("a problem", () -> problems.list().toString().contains("not today"));
+    assertEquals(List.of("hv1"), problems.list().stream().map(Problem::name).toList());
+    eventually("hv2 is gone", () -> store.snapshot().rows(Chassis.class).size() == 1);
+    upkeeps.refuse(all -> false);
+    eventually("hv1 is gone", () -> store.snapshot().rows(Chassis.class).isEmpty());
+    eventually("no problem", () -> problems.list().isEmpty());
+  }
+
+  @Test
+  @Thorough
+  void aRefusedStepOfAReplacementIsAProblem() throws Exception {
+    eventually("the member has its row", () -> !store.snapshot().rows(Identity.class).isEmpty());
+    upkeeps.refuse(all -> true);
+    enrolment.replacement().begin(Origin.getDefaultInstance()).join();
+    var message = "cannot continue to replace the authority: the store refuses the change: not today";
+    eventually("a problem", () -> problems.list().toString().contains(message));
+    upkeeps.refuse(all -> false);
+    eventually("no problem", () -> problems.list().isEmpty());
   }
 
   private String refusal(TlsPeer peer) {

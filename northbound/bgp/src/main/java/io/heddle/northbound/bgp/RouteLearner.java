@@ -15,6 +15,7 @@ import io.heddle.model.state.Change;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Edit;
+import io.heddle.model.store.Refusals;
 import io.heddle.model.store.Store;
 import io.heddle.northbound.bgp.RouteQueue.Route;
 import io.heddle.runtime.BackgroundTasks;
@@ -54,6 +55,7 @@ public final class RouteLearner implements AutoCloseable {
   private static final String SOURCE = "learned routes";
   private static final String EVPN_SOURCE = "routes of EVPN";
   private static final String UNUSABLE_SOURCE = "unusable routes";
+  private static final String REFUSED_SOURCE = "refused routes";
 
   /** The time from a change until all routes are searched for unusable ones. */
   private static final Duration REVIEW = Duration.ofSeconds(1);
@@ -69,6 +71,7 @@ public final class RouteLearner implements AutoCloseable {
   private final ReceivedRoutes received;
   private final Announcements announcements;
   private final Problems problems;
+  private final Refusals refusals = new Refusals();
   private final int limit;
   private final EvpnRoutes evpn;
   private final ClusterRoutes cluster;
@@ -182,7 +185,7 @@ public final class RouteLearner implements AutoCloseable {
     answers.close();
     views.close();
     thread.close();
-    Stream.of(EVPN_SOURCE, UNUSABLE_SOURCE, SOURCE)
+    Stream.of(EVPN_SOURCE, UNUSABLE_SOURCE, REFUSED_SOURCE, SOURCE)
         .forEach(one -> problems.replace(one, List.of()));
   }
 
@@ -271,6 +274,7 @@ public final class RouteLearner implements AutoCloseable {
     unchecked.clear();
     routers.clear();
     evpn.forget();
+    clearRefusals();
     problems.replace(EVPN_SOURCE, List.of());
     everything.set(true);
     setFull(false);
@@ -290,6 +294,7 @@ public final class RouteLearner implements AutoCloseable {
     } else if (isBusy() || evpn.isBusy() || collect) {
       thread.execute(this::run);
     } else {
+      clearRefusals();
       rest();
     }
   }
@@ -301,12 +306,25 @@ public final class RouteLearner implements AutoCloseable {
       // A router may have been deleted at the same time.
       LOG.debug("could not write learned routes yet: {}", refused);
       everything.set(true);
-      thread.after(Timings.RETRY, this::run);
+      thread.after(refusals.add(refused), this::run);
+      reportRefusals();
     } else {
+      clearRefusals();
       collect = true;
       var took = Duration.ofNanos(scheduler.nanos() - begun);
       thread.after(Collections.max(List.of(BgpLimits.WRITE_PAUSE, took)), this::run);
     }
+  }
+
+  private void clearRefusals() {
+    refusals.clear();
+    reportRefusals();
+  }
+
+  private void reportRefusals() {
+    var text = refusals.lasting().map(why -> "cannot be written: " + why + "; remove the cause");
+    problems.replace(
+        REFUSED_SOURCE, text.map(one -> new Problem("LearnedRoute", "all", one)).stream().toList());
   }
 
   private boolean isBusy() {

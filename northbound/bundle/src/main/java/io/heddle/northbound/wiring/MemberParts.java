@@ -63,7 +63,7 @@ public final class MemberParts implements AutoCloseable {
     try {
       guarded = parts.add(new GuardedStore(store, boards.analysis(), messenger, scheduler));
       parts.add(new RollingUpgrade(store, membership, log.cluster(), scheduler));
-      parts.add(new ConfigurationNumbers(store, membership, progress, scheduler));
+      parts.add(new ConfigurationNumbers(store, membership, progress, problems, scheduler));
       parts.add(new ChassisNumbers(store, progress, scheduler));
       parts.add(new HostingChassis(store, membership, problems, scheduler));
       parts.add(new ChassisSwitches(guarded, membership, problems, scheduler));

@@ -6,6 +6,7 @@ import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.wiring.Replication;
+import io.heddle.northbound.authority.DueCommits.Task;
 import io.heddle.runtime.Loop;
 import io.heddle.runtime.Scheduler;
 import io.heddle.tls.Tls;
@@ -14,7 +15,6 @@ import io.heddle.v1.AuthorityChange;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 
 /** Does a member's part of an {@link AuthorityReplacement}. The leader also begins the steps. */
 public final class AuthorityUpkeep implements AutoCloseable {
@@ -26,7 +26,7 @@ public final class AuthorityUpkeep implements AutoCloseable {
   private final Tls tls;
   private final Problems problems;
   private final Loop loop;
-  private CompletableFuture<?> commit = CompletableFuture.completedFuture(null);
+  private final DueCommits commits;
 
   public AuthorityUpkeep(
       Enrolment enrolment, Replication log, Tls tls, Problems problems, Scheduler scheduler) {
@@ -35,20 +35,22 @@ public final class AuthorityUpkeep implements AutoCloseable {
     this.log = log;
     this.tls = tls;
     this.problems = problems;
+    this.commits = new DueCommits(scheduler::nanos);
     // It may wait for other members, which must not delay the revocations of EnrolmentUpkeep.
     this.loop = scheduler.loop("heddle-authority");
     loop.every(Tls.WATCH, this::check);
   }
 
   private void check() {
+    commits.beginCheck();
     var rows = log.store().snapshot();
     var change = AuthorityReplacement.current(rows);
     var self = log.membership().view().self();
     try {
-      if (change.isPresent() && log.membership().isCurrent() && commit.isDone()) {
+      if (change.isPresent() && log.membership().isCurrent()) {
         follow(change.get(), rows, self);
       }
-      problems.replace(SOURCE, List.of());
+      problems.replace(SOURCE, commits.endCheck());
     } catch (IOException | GeneralSecurityException | TlsException | IllegalArgumentException e) {
       problems.replace(
           SOURCE,
@@ -71,12 +73,12 @@ public final class AuthorityUpkeep implements AutoCloseable {
       }
       replacement.apply(change);
       if (folder.isCertifiedByAuthority() && tls.hasLoaded(folder.tls())) {
-        commit = enrolment.report(tls.own(), TrustedAuthorities.during(change).stamp());
+        commits.commit(new Task(Impact.DEGRADED, "Controller", self, "confirm the new authority"), () -> enrolment.report(tls.own(), TrustedAuthorities.during(change).stamp()));
       }
     } else if (missing.isEmpty()
         && log.membership().view().leads()
         && new Identities(rows).named(self).isPresent()) {
-      commit = log.store().commit(AuthorityReplacement.nextStep(change, rows));
+      commits.commit(new Task(Impact.DEGRADED, "Controller", self, "continue to replace the authority"), () -> log.store().commit(AuthorityReplacement.nextStep(change, rows)));
     }
   }
 

@@ -5,11 +5,12 @@ import io.heddle.model.host.RemoteChassis;
 import io.heddle.model.problem.Impact;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
-import io.heddle.model.schema.Schema;
+import io.heddle.model.schema.Row;
 import io.heddle.model.store.Edit;
 import io.heddle.model.wiring.Replication;
 import io.heddle.northbound.access.AccessControl;
 import io.heddle.northbound.access.Role;
+import io.heddle.northbound.authority.DueCommits.Task;
 import io.heddle.runtime.Assembly;
 import io.heddle.runtime.Scheduler;
 import io.heddle.tls.Enrolled;
@@ -26,7 +27,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,9 +50,9 @@ public final class EnrolmentUpkeep implements AutoCloseable {
   private final InstantSource clock;
   private final Assembly parts = new Assembly();
   private final Identity own;
+  private final DueCommits commits;
   private List<Identity> applied = List.of();
   private List<Identity> saved = List.of();
-  private CompletableFuture<?> commit = CompletableFuture.completedFuture(null);
 
   public EnrolmentUpkeep(
       ClusterFolder folder,
@@ -68,6 +68,7 @@ public final class EnrolmentUpkeep implements AutoCloseable {
     this.problems = problems;
     this.clock = scheduler.clock();
     this.own = folder.own();
+    this.commits = new DueCommits(scheduler::nanos);
     // The first member is used before it has its row.
     access.enrol(peer -> isOwn(peer) ? Optional.of(Role.ADMIN) : identities().role(peer));
     checkPeers();
@@ -104,6 +105,7 @@ public final class EnrolmentUpkeep implements AutoCloseable {
   }
 
   private void check() {
+    commits.beginCheck();
     var identities = identities();
     var all = identities.all();
     if (!all.equals(applied)) {
@@ -137,31 +139,33 @@ public final class EnrolmentUpkeep implements AutoCloseable {
                   + e.getMessage()
                   + "; check its owner and the free space"));
     }
+    found.addAll(commits.endCheck());
     problems.replace(SOURCE, found);
   }
 
   /** Gives the first member its row, and removes the tunnels to revoked hosts. */
   private void write(Identities identities, List<Identity> all) {
-    if (!commit.isDone()) {
-      return;
-    }
     if (identities.named(own.getName()).isEmpty()) {
-      commit = log.store().commit(identities.writing(List.of(own)));
+      commits.commit(
+          new Task(Impact.DEGRADED, "Controller", own.getName(), "store its identity"),
+          () -> log.store().commit(identities.writing(List.of(own))));
       return;
     }
 
-    var chassis = Schema.rows().kind(Chassis.class);
-    var deletions =
-        all.stream()
-            .filter(identity -> identity.getRevoked() && isHost(identity))
-            .flatMap(identity -> identities.snapshot().named(chassis, identity.getName()).stream())
-            // During a move, OVN would bring its own hosts back.
-            .filter(uuid -> !RemoteChassis.is(uuid, identities.snapshot()))
-            .map(uuid -> Edit.delete(Chassis.class, uuid))
-            .toList();
-    if (!deletions.isEmpty()) {
-      commit = log.store().commit(Edit.observation(deletions));
-    }
+    var rows = identities.snapshot();
+    all.stream()
+        .filter(identity -> identity.getRevoked() && isHost(identity))
+        .flatMap(identity -> rows.rowByName(Chassis.class, identity.getName()).stream())
+        // During a move, OVN would bring its own hosts back.
+        .filter(chassis -> !RemoteChassis.is(chassis.uuid(), rows))
+        .forEach(this::delete);
+  }
+
+  private void delete(Row chassis) {
+    var action = "delete this revoked host, whose tunnels other hosts still accept";
+    commits.commit(
+        new Task(Impact.SECURITY, "Chassis", chassis.name(), action),
+        () -> log.store().commit(Edit.observation(Edit.delete(Chassis.class, chassis.uuid()))));
   }
 
   /**
@@ -231,9 +235,9 @@ public final class EnrolmentUpkeep implements AutoCloseable {
               own.getName(),
               "hosts are refused after a recovery; run \"heddlectl restore\""));
     }
-    if (commit.isDone()) {
-      commit = log.store().commit(identities.writing(due));
-    }
+    commits.commit(
+        new Task(Impact.OUTAGE, "Controller", own.getName(), "restore the former identities"),
+        () -> log.store().commit(identities.writing(due)));
     return Optional.empty();
   }
 

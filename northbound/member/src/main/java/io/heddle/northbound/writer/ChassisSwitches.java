@@ -67,7 +67,7 @@ public final class ChassisSwitches extends LeaderWriter {
 
   public ChassisSwitches(
       Store store, Membership membership, Problems problems, Scheduler scheduler) {
-    super(store.valid(), membership, "the switches of chassis", scheduler);
+    super(store.valid(), membership, problems, "the switches of chassis", scheduler);
     this.store = store.valid();
     this.problems = problems;
     this.loop = scheduler.loop("heddle-chassis-switches");

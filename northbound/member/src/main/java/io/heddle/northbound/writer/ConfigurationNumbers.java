@@ -3,6 +3,7 @@ package io.heddle.northbound.writer;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.heddle.model.cluster.Membership;
+import io.heddle.model.problem.Problems;
 import io.heddle.model.progress.Progress;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Change;
@@ -69,8 +70,8 @@ public final class ConfigurationNumbers extends LeaderWriter {
   private boolean founded;
 
   public ConfigurationNumbers(
-      Store store, Membership membership, Progress progress, Scheduler scheduler) {
-    super(store, membership, "sb_cfg and hv_cfg of NB_Global", scheduler);
+      Store store, Membership membership, Progress progress, Problems problems, Scheduler scheduler) {
+    super(store, membership, problems, "sb_cfg and hv_cfg of NB_Global", scheduler);
     this.store = store;
     this.clock = scheduler.clock();
     this.followers =

@@ -1,7 +1,10 @@
 package io.heddle.northbound.writer;
 
 import io.heddle.model.cluster.Membership;
+import io.heddle.model.problem.Problem;
+import io.heddle.model.problem.Problems;
 import io.heddle.model.state.Outcome;
+import io.heddle.model.store.Refusals;
 import io.heddle.model.store.Store;
 import io.heddle.runtime.BackgroundTasks;
 import io.heddle.runtime.Scheduler;
@@ -22,21 +25,24 @@ public abstract class LeaderWriter implements AutoCloseable {
   private final Logger log = LoggerFactory.getLogger(getClass());
   private final Store store;
   private final Membership membership;
+  private final Problems problems;
   private final String subject;
   private final Scheduler scheduler;
   private final List<Runnable> subscriptions = new CopyOnWriteArrayList<>();
+  private final Refusals refusals = new Refusals();
   private boolean leading;
   private boolean writing;
   private boolean failing;
   private boolean closed;
 
   /**
-   * @param subject names the rows in the log
+   * @param subject names the rows in the log and in problems
    */
-  protected LeaderWriter(Store store, Membership membership, String subject, Scheduler scheduler) {
+  protected LeaderWriter(Store store, Membership membership, Problems problems, String subject, Scheduler scheduler) {
     this.scheduler = scheduler;
     this.store = store;
     this.membership = membership;
+    this.problems = problems;
     this.subject = subject;
   }
 
@@ -68,17 +74,28 @@ public abstract class LeaderWriter implements AutoCloseable {
       leading = leads;
       leadershipChanged(leads);
     }
-    if (!leading || writing || closed) {
+    if (writing || closed) {
       return Optional.empty();
     }
-    var next = next();
+    var next = leading ? next() : Optional.<Transaction>empty();
     writing = next.isPresent();
+    if (!writing) {
+      refusals.clear();
+      report();
+    }
     return next;
   }
 
   private void written(Outcome outcome, Throwable failure) {
     boolean done = failure == null && !(outcome instanceof Outcome.Refused);
+    var pause = Timings.RETRY;
     synchronized (this) {
+      if (outcome instanceof Outcome.Refused refused) {
+        pause = refusals.add(refused);
+      } else if (done) {
+        refusals.clear();
+      }
+      report();
       if (failure != null && !failing) {
         log.warn("Cannot write {} yet: {}", subject, failure.toString());
       } else if (!done) {
@@ -89,8 +106,18 @@ public abstract class LeaderWriter implements AutoCloseable {
     if (done) {
       again();
     } else {
-      scheduler.after(Timings.RETRY, this::again);
+      scheduler.after(pause, this::again);
     }
+  }
+
+  private void report() {
+    var problem =
+        refusals
+            .lasting()
+            .filter(why -> !closed)
+            .map(why -> "cannot write " + subject + ": " + why + "; remove the cause")
+            .map(text -> new Problem("Controller", membership.view().self(), text));
+    problems.replace("refusals of " + subject, problem.stream().toList());
   }
 
   private void again() {
@@ -104,6 +131,7 @@ public abstract class LeaderWriter implements AutoCloseable {
   public void close() {
     synchronized (this) {
       closed = true;
+      report();
     }
     subscriptions.forEach(Runnable::run);
   }

@@ -4,12 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.Message;
 import io.heddle.model.MemoryStore;
+import io.heddle.model.RefusingStore;
 import io.heddle.model.SettableMembership;
 import io.heddle.model.cluster.Membership.View;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.store.Edit;
+import io.heddle.model.store.Refusals;
 import io.heddle.runtime.Timings;
 import io.heddle.runtime.VirtualTime;
 import io.heddle.v1.Chassis;
@@ -18,6 +20,7 @@ import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -92,6 +95,27 @@ class ChassisSwitchesTest {
         .flatMap(row -> row.as(LogicalRouterPort.class).getNetworksList().stream())
         .sorted()
         .toList();
+  }
+
+  @Test
+  void lastingRefusalsAreAProblemAndAreRepeatedSlowly() {
+    switches.close();
+    var refusing = new RefusingStore(store);
+    refusing.refuse(transaction -> true);
+    switches = new ChassisSwitches(refusing, members, problems, time.process());
+    commit(router("subnet_pool", POOL));
+    assertEquals(List.of(), problems.list());
+    time.runFor(Duration.ofMinutes(1));
+    assertEquals(
+        List.of(
+            "cannot write the switches of chassis: the store refuses the change: not today; remove"
+                + " the cause"),
+        problems.list().stream().map(Problem::message).toList());
+    assertEquals(7, refusing.refusals());
+    refusing.refuse(transaction -> false);
+    time.runFor(Refusals.LONGEST_PAUSE);
+    assertEquals(2, subnets().size());
+    assertEquals(List.of(), problems.list());
   }
 
   @Test

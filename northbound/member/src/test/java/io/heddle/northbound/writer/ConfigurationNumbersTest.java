@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.SettableMembership;
 import io.heddle.model.cluster.Membership.View;
+import io.heddle.model.problem.Problems;
 import io.heddle.model.progress.Progress;
 import io.heddle.model.store.Edit;
 import io.heddle.runtime.VirtualScheduler;
@@ -30,7 +31,7 @@ class ConfigurationNumbersTest {
   private final Progress progress = new Progress();
   private final SettableMembership members = new SettableMembership(View.alone("m1", 1));
   private ConfigurationNumbers numbers =
-      new ConfigurationNumbers(store, members, progress, time.process());
+      new ConfigurationNumbers(store, members, progress, new Problems(), time.process());
 
   @BeforeEach
   void begin() {
@@ -79,7 +80,7 @@ class ConfigurationNumbersTest {
     var other = new MemoryStore();
     var all = new TreeSet<>(List.of("m1", "m2", "m3"));
     members.set(new View("m1", all, all, Optional.of("m2"), 2));
-    try (var follower = new ConfigurationNumbers(other, members, progress, time.process())) {
+    try (var follower = new ConfigurationNumbers(other, members, progress, new Problems(), time.process())) {
       assertEquals(0, other.snapshot().revision());
       members.set(new View("m1", all, all, Optional.of("m1"), 3));
       assertEquals(1, other.snapshot().rows(NbGlobal.class).size());
@@ -127,7 +128,7 @@ class ConfigurationNumbersTest {
     long revision = raise(5);
     progress.compiled(revision);
     assertEquals(0, row().getSbCfg());
-    numbers = new ConfigurationNumbers(store, members, progress, time.process());
+    numbers = new ConfigurationNumbers(store, members, progress, new Problems(), time.process());
     assertEquals(5, row().getSbCfg());
     assertEquals(5, row().getHvCfg());
   }

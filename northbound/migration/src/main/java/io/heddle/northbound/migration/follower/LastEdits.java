@@ -31,9 +31,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Ends a migration. Each method returns the reason if Heddle refuses a commit. */
 public final class LastEdits {
+  private static final Logger LOG = LoggerFactory.getLogger(LastEdits.class);
+
   /** An attempt fails if another member deletes the same rows first. */
   private static final int CANCEL_ATTEMPTS = 10;
 
@@ -83,6 +87,11 @@ public final class LastEdits {
             if (outcome instanceof Outcome.Refused refused
                 && refused.reason() == Outcome.Reason.CONFLICT) {
               removeRedirectKeys(store);
+            } else if (failure != null || outcome instanceof Outcome.Refused) {
+              LOG.warn(
+                  "Cannot remove options:{} after the move: {}",
+                  RemoteChassis.REDIRECT_KEY,
+                  failure == null ? outcome : failure.toString());
             }
           });
     }
