@@ -33,16 +33,16 @@ class DnsIT extends LabTest {
       - {kind: LogicalSwitchPort, name: p2, logical_switch: s, addresses: ["02:00:00:00:00:02 10.0.0.2 fd00::2"]}
       """;
 
-  /** Asks the resolver for a name, some thousand times a second. */
+  /** Asks the resolver for a name, some thousand times a second, from one socket or from many. */
   private static final String FLOOD =
       """
-      import socket, time
-      s = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
+      import socket, sys, time
+      sockets = [socket.socket(socket.AF_INET, socket.SOCK_DGRAM) for i in range(int(sys.argv[1]))]
       query = bytes([0, 1, 1, 0, 0, 1, 0, 0, 0, 0, 0, 0, 1, 120, 0, 0, 1, 0, 1])
       while True:
-          for i in range(20):
-              s.sendto(query, ("10.0.0.2", 53))
-          time.sleep(0.005)
+          for i in range(40):
+              sockets[i % len(sockets)].sendto(query, ("10.0.0.2", 53))
+          time.sleep(0.01)
       """;
 
   @TempDir Path folder;
@@ -98,7 +98,7 @@ class DnsIT extends LabTest {
     var words = new String[] {"@" + RESOLVER, "-b", "10.0.0.1#40053", "vm-a.example.org"};
     assertTrue(dig(vm1, words).endsWith("A 10.0.0.1"));
     try (var resolver = vm2.capture("udp src port 40053");
-        var flood = vm1.start("python3", "-c", FLOOD)) {
+        var flood = vm1.start("python3", "-c", FLOOD, "40")) {
       Northbound.await(
           "the resolver",
           PATIENCE,
@@ -106,6 +106,33 @@ class DnsIT extends LabTest {
             dig(vm1, words);
             return resolver.output().contains("vm-a");
           });
+      assertEquals("", flood.output());
+      assertTrue(isReported("those from 10.0.0.1"));
+    }
+    Northbound.await("the names", PATIENCE, () -> dig(vm1, words).endsWith("A 10.0.0.1"));
+    Northbound.await("no problem", PATIENCE, () -> !isReported(""));
+  }
+
+  private boolean isReported(String queries) {
+    return northbound.problems().stream()
+        .anyMatch(one -> one.getName().equals("p1") && one.getMessage().contains(queries));
+  }
+
+  @Test
+  void aFloodFromOneSocketCostsNoOtherClientItsNames() {
+    northbound.commit(NETWORK);
+    var vm1 = vm(1, hv1, "10.0.0.1/24");
+    var vm2 = vm(2, hv1, "10.0.0.2/24");
+    northbound.awaitUp("p1", "p2");
+    var words = new String[] {"@" + RESOLVER, "vm-a.example.org"};
+    assertTrue(dig(vm1, words).endsWith("A 10.0.0.1"));
+    try (var flood = vm1.start("python3", "-c", FLOOD, "1")) {
+      var bypass = "those of the busiest sockets of 10.0.0.1";
+      Northbound.await("a problem", PATIENCE, () -> isReported(bypass));
+      assertTrue(dig(vm2, "@10.0.0.1", "vm-a.example.org").endsWith("A 10.0.0.1"));
+      // The port's meter drops queries until the switch has revalidated its cached flows.
+      Northbound.await("the name", PATIENCE, () -> dig(vm1, words).endsWith("A 10.0.0.1"));
+      assertTrue(isReported(bypass));
       assertEquals("", flood.output());
     }
   }

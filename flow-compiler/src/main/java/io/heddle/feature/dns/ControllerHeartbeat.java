@@ -33,12 +33,6 @@ final class ControllerHeartbeat implements PacketInHandler {
   static final int FIRST = 1;
 
   /**
-   * The value in {@link Field#PUNT} of packets that name a port whose queries must not go to the
-   * controller.
-   */
-  static final int BUSY = 2;
-
-  /**
    * Number of heartbeats with the value {@link #FIRST}. The switch may not have the flows for the
    * first heartbeat yet.
    */
@@ -67,13 +61,6 @@ final class ControllerHeartbeat implements PacketInHandler {
     this.switches = services.switches();
     this.beats =
         new Chore(store, scheduler, loop, Timings.HEARTBEAT, Chore.whileAny(Dns.class), this::send);
-  }
-
-  /** Makes a switch send the queries of a port directly to the resolver for some time. */
-  static Injection busy(Bits datapath, Bits port) {
-    var registers =
-        Map.of(Field.HEARTBEAT, Bits.of(BUSY), Field.DATAPATH, datapath, Field.INPORT, port);
-    return new Injection(FRAME, registers, Stage.PRESENCE);
   }
 
   /** {@link #EARLY} takes effect after a second without another one, so two of three have none. */

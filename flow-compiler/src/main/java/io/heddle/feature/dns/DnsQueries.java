@@ -44,12 +44,12 @@ import java.util.UUID;
 /**
  * Answers DNS queries of VMs for the names in their switch's rows. Switches send queries to the
  * controller only if they have received its heartbeat in the last seconds ({@link
- * ControllerHeartbeat}). Otherwise queries go to the resolver that the VM has asked. So do all
- * queries of a port that asks for very many other names, such as the port of a resolver.
+ * ControllerHeartbeat}). Otherwise queries go to the resolver that the VM has asked. So do the
+ * queries of a client that asks for more other names than the controller reads ({@link Bypass}).
  */
 public final class DnsQueries implements Feature {
-  private static final int UDP = 17;
-  private static final int PORT = 53;
+  static final int UDP = 17;
+  static final int PORT = 53;
 
   /**
    * In {@link Field#PUNT}: the heartbeat is late, so the query goes to both the resolver and the
@@ -57,14 +57,17 @@ public final class DnsQueries implements Feature {
    */
   static final Bits COPY = Bits.of(0x100 | Punt.DNS.number());
 
-  /** Limit on the ports of a chassis whose queries go directly to the resolver. */
-  private static final int MOST_DIRECT = 1_024;
+  /** Limit on the bypasses of one scope and IP version on a chassis. */
+  private static final int MOST_BYPASSES = 1_024;
+
+  /** Two flows for each bypass, and three for the heartbeats. */
+  private static final int LEARNED = 2 * MOST_BYPASSES + 3;
 
   @Override
   public List<PacketIns> packetIns() {
     return List.of(
         PacketIns.repliedWith(
-            Set.of(Punt.DNS), services -> new DnsReplies(services.store(), services.scheduler())),
+            Set.of(Punt.DNS, Punt.DNS_BYPASS), services -> new DnsReplies(services.store(), services.problems(), services.scheduler())),
         PacketIns.sent(ControllerHeartbeat::new).alsoAsDeputy());
   }
 
@@ -104,23 +107,30 @@ public final class DnsQueries implements Feature {
     out.flow(layer, Flow.of(Table.PRESENCE, PresenceBands.PLAIN, Match.ALL, present, late));
     // Open vSwitch keeps its cached flows when it learns from a packet of the controller, but not
     // when a flow expires. So another one, without effect, expires after a second.
-    var wake = new Action.Learn(Table.PRESENT, 0, 1, MOST_DIRECT + 3, List.of());
+    var wake = new Action.Learn(Table.PRESENT, 0, 1, LEARNED, List.of());
     var first = Match.of(Field.HEARTBEAT, ControllerHeartbeat.FIRST);
     out.flow(layer, Flow.of(Table.PRESENCE, PresenceBands.NUMBERED, first, present, late, wake));
-    var port =
-        List.<Action.Spec>of(
-            new Action.Spec.MatchField(Field.DATAPATH, Field.DATAPATH),
-            new Action.Spec.MatchField(Field.INPORT, Field.INPORT));
-    int seconds = (int) DnsLimits.DIRECTLY.toSeconds();
-    var direct = new Action.Learn(Table.PRESENT, 3, seconds, MOST_DIRECT, port);
-    var busy = Match.of(Field.HEARTBEAT, ControllerHeartbeat.BUSY);
-    out.flow(layer, Flow.of(Table.PRESENCE, PresenceBands.NUMBERED, busy, direct, wake));
+    for (var scope : Bypass.Scope.values()) {
+      for (var request : scope.requests()) {
+        var specs = scope.specs(request);
+        var direct = bypass(4, DnsLimits.UNCOUNTED, specs, 0);
+        var counted = bypass(3, DnsLimits.BYPASS, specs, Punt.DNS_BYPASS.number());
+        out.flow(
+            layer, Flow.of(Table.PRESENCE, PresenceBands.NUMBERED, request, direct, counted, wake));
+      }
+    }
+  }
+
+  private static Action bypass(int priority, Duration time, List<Action.Spec> match, int result) {
+    var specs = new ArrayList<>(match);
+    specs.add(new Action.Spec.LoadValue(Bits.of(result), Field.PUNT));
+    return new Action.Learn(Table.PRESENT, priority, (int) time.toSeconds(), LEARNED, specs);
   }
 
   private static Action heard(int priority, Duration time, Bits result) {
     var specs = List.<Action.Spec>of(new Action.Spec.LoadValue(result, Field.PUNT));
     return new Action.Learn(
-        Table.PRESENT, priority, (int) time.toSeconds(), MOST_DIRECT + 3, specs);
+        Table.PRESENT, priority, (int) time.toSeconds(), LEARNED, specs);
   }
 
   private static void emitPort(UUID uuid, Reads network, Emission.Sink out) {
@@ -146,15 +156,14 @@ public final class DnsQueries implements Feature {
     var present = from.and(Field.PUNT, Punt.DNS.number());
     var punt = new ProtocolLimit(port.logicalSwitch(), Protocol.DNS).punt(Punt.DNS, share, network);
     out.flow(layer, Flow.of(Table.SWITCH_IN_ASK, AskBands.QUESTIONS, present, punt));
-    out.flow(
-        layer,
-        Flow.of(
-                Table.SWITCH_IN_ASK,
-                AskBands.QUESTIONS,
-                from.and(Field.PUNT, COPY),
-                punt,
-                load(Field.PUNT, 0))
-            .then(Stage.LOOKUP));
+    out.flow(layer, copying(from.and(Field.PUNT, COPY), punt));
+    var bypassing = from.and(Field.PUNT, Punt.DNS_BYPASS.number());
+    out.flow(layer, copying(bypassing, Action.punt(Punt.DNS_BYPASS, share)));
+  }
+
+  private static Flow copying(Match queries, Action punt) {
+    return Flow.of(Table.SWITCH_IN_ASK, AskBands.QUESTIONS, queries, punt, load(Field.PUNT, 0))
+        .then(Stage.LOOKUP);
   }
 
   /**

@@ -7,8 +7,10 @@ import io.heddle.framework.flow.Punt;
 import io.heddle.framework.flow.Stage;
 import io.heddle.framework.packet.Datagram;
 import io.heddle.framework.punt.Injection;
+import io.heddle.framework.punt.Injector;
 import io.heddle.framework.punt.PuntedPacket;
 import io.heddle.framework.punt.Replies;
+import io.heddle.model.problem.Problems;
 import io.heddle.model.schema.SwitchPorts;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Store;
@@ -24,7 +26,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Answers DNS queries of VMs. Other queries continue to the resolver that the VM has asked. If they
- * are too many, the switch no longer sends the port's queries here, before its meter drops them.
+ * are too many, the switch gets a {@link Bypass} for them, before its meter drops any.
  */
 final class DnsReplies implements Replies {
   /** A row with its names, which are read once for each version of the row. */
@@ -32,60 +34,83 @@ final class DnsReplies implements Replies {
 
   private final Store store;
   private final Map<UUID, Cached> cache = new ConcurrentHashMap<>();
-  private final BusyPorts busy;
+  private final BusyClients busy;
   private final Scheduler scheduler;
 
-  DnsReplies(Store store, Scheduler scheduler) {
+  DnsReplies(Store store, Problems problems, Scheduler scheduler) {
     this.scheduler = scheduler;
-    this.busy = new BusyPorts(scheduler.nanos());
+    this.busy = new BusyClients(store, problems, scheduler);
     this.store = store;
   }
 
   @Override
+  public void punted(UUID chassis, PuntedPacket packet, Injector back) {
+    var query = Datagram.of(packet.packet());
+    var answer = query.flatMap(whole -> answer(packet, whole));
+    replies(packet, answer).forEach(back::inject);
+    if (builtIn(packet) && !isLate(packet)) {
+      busy.count(chassis, packet, query, answer.isEmpty()).forEach(back::inject);
+    }
+  }
+
+  @Override
   public List<Injection> replies(PuntedPacket packet) {
-    boolean copy = packet.register(Field.PUNT).equals(DnsQueries.COPY);
-    var replies = new ArrayList<>(answerOrPass(packet, copy));
+    return replies(packet, Datagram.of(packet.packet()).flatMap(query -> answer(packet, query)));
+  }
+
+  private List<Injection> replies(PuntedPacket packet, Optional<Injection> answer) {
+    var replies = new ArrayList<Injection>();
+    boolean copy = isLate(packet) || packet.why().reason() == Punt.DNS_BYPASS;
+    answer.or(() -> copy ? Optional.empty() : Optional.of(onward(packet))).ifPresent(replies::add);
     // The switch's cached flows make copies until it gets a first heartbeat again.
-    if (copy && ControllerHeartbeat.mayRepeatFirst(scheduler)) {
+    if (isLate(packet) && ControllerHeartbeat.mayRepeatFirst(scheduler)) {
       replies.add(ControllerHeartbeat.EARLY);
     }
     return replies;
   }
 
-  private List<Injection> answerOrPass(PuntedPacket packet, boolean copy) {
-    var snapshot = store.snapshot();
-    var answer =
-        Datagram.of(packet.packet())
-            .flatMap(
-                query ->
-                    DnsAnswers.to(query.payload(), names(packet, snapshot), scheduler.random())
-                        .map(payload -> reply(query, payload)));
-    var datapath = packet.register(Field.DATAPATH);
-    var port = packet.register(Field.INPORT);
-    if (answer.isEmpty() && copy) {
-      return List.of();
-    }
-    if (answer.isEmpty()) {
-      var onward =
-          Map.of(
-              Field.DATAPATH, datapath,
-              Field.INPORT, port,
-              Field.IN_PORT_REGISTER, packet.register(Field.IN_PORT));
-      var passed = new Injection(packet.packet(), onward, Stage.LOOKUP);
-      return builtIn(packet) && busy.reached(datapath.low(), port.low(), scheduler.nanos())
-          ? List.of(passed, ControllerHeartbeat.busy(datapath, port))
-          : List.of(passed);
-    }
-    var back =
-        Map.of(Field.DATAPATH, datapath, Field.OUTPORT, port, Field.FLAGS, Flag.EXEMPT.bit());
+  @Override
+  public void disconnected(UUID chassis, Injector back) {
+    busy.forget(chassis);
+  }
+
+  @Override
+  public void close() {
+    busy.close();
+  }
+
+  /** Whether the query is a copy that the switch has sent because the heartbeat is late. */
+  private static boolean isLate(PuntedPacket packet) {
+    return packet.register(Field.PUNT).equals(DnsQueries.COPY);
+  }
+
+  private static Injection onward(PuntedPacket packet) {
+    var registers =
+        Map.of(
+            Field.DATAPATH, packet.register(Field.DATAPATH),
+            Field.INPORT, packet.register(Field.INPORT),
+            Field.IN_PORT_REGISTER, packet.register(Field.IN_PORT));
+    return new Injection(packet.packet(), registers, Stage.LOOKUP);
+  }
+
+  private Optional<Injection> answer(PuntedPacket packet, Datagram query) {
+    return DnsAnswers.to(query.payload(), names(packet, store.snapshot()), scheduler.random())
+        .map(payload -> back(packet, reply(query, payload)));
+  }
+
+  private static Injection back(PuntedPacket packet, Datagram reply) {
+    var registers =
+        Map.of(
+            Field.DATAPATH, packet.register(Field.DATAPATH),
+            Field.OUTPORT, packet.register(Field.INPORT),
+            Field.FLAGS, Flag.EXEMPT.bit());
     var tag = packet.packet().get(Field.VLAN_TCI).orElse(Bits.ZERO);
-    var reply = answer.get().packet().with(Field.VLAN_TCI, tag);
-    return List.of(new Injection(reply, back, Stage.AFTER_LOOKUP));
+    return new Injection(reply.packet().with(Field.VLAN_TCI, tag), registers, Stage.AFTER_LOOKUP);
   }
 
   /** Whether no Copp row sets another limit. */
   private static boolean builtIn(PuntedPacket packet) {
-    return packet.why().note().equals(Punt.DNS.name());
+    return packet.why().note().equals(packet.why().reason().name());
   }
 
   /** Sends the answer from the address of the resolver that the VM has asked. */

@@ -15,6 +15,7 @@ import static io.heddle.framework.flow.Field.ICMPV6_CODE;
 import static io.heddle.framework.flow.Field.ICMPV6_TYPE;
 import static io.heddle.framework.flow.Field.INPORT;
 import static io.heddle.framework.flow.Field.IPV4_DST;
+import static io.heddle.framework.flow.Field.IPV4_SRC;
 import static io.heddle.framework.flow.Field.IPV6_DST;
 import static io.heddle.framework.flow.Field.IPV6_SRC;
 import static io.heddle.framework.flow.Field.IP_PROTO;
@@ -189,10 +190,10 @@ public sealed interface LookupTables permits Table {
   }
 
   /**
-   * Has flows while the controller is there, and one for each port whose queries it does not want.
+   * Has flows while the controller is there, and for each client with too many queries for it.
    * The controller writes none here.
    */
-  Table PRESENT = Table.at(Stage.QUESTIONS, 4).matching(DATAPATH, INPORT).filledBySwitch();
+  Table PRESENT = Table.at(Stage.QUESTIONS, 4).matching(DATAPATH, INPORT, ETH_TYPE, IPV4_SRC, IPV6_SRC, IP_PROTO, UDP_SRC).filledBySwitch();
 
   /** Sends questions to the controller if it is there. */
   Table SWITCH_IN_ASK =
@@ -211,7 +212,7 @@ public sealed interface LookupTables permits Table {
   /** Learns that the controller is there. */
   Table PRESENCE =
       Table.at(Stage.PRESENCE, 0)
-          .matching(HEARTBEAT)
+          .matching(HEARTBEAT, ETH_TYPE, IP_PROTO)
           .banded(PresenceBands.class)
           .dropping(DropCause.NONE);
 

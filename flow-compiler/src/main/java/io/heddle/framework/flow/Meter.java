@@ -32,7 +32,8 @@ public enum Meter {
   EMPTY_SERVICES(19, 5, 10),
   MULTICAST_GROUPS(20, 20, 100),
   ARRIVALS(21, 5, 20),
-  SHARED_ADDRESSES(22, 5, 20);
+  SHARED_ADDRESSES(22, 5, 20),
+  DNS_BYPASS(23, 1_000, 1_000);
 
   /**
    * Number of shares of each kind, including {@link #SHARED}. Together they take a quarter of the

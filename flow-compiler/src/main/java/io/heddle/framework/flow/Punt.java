@@ -161,7 +161,9 @@ public enum Punt {
   TRANSIT_QUESTION(
       40, Meter.NEIGHBOUR_ADVERTISEMENTS, Set.of(Field.DATAPATH, Field.OUTPORT, Field.CHASSIS)),
   /** A service without back ends refuses a ping (ICMPv6 type 1 code 1). */
-  ICMPV6_PROHIBITED(41, Meter.ICMPV6_ERRORS, Field.NEXTHOP_IPV6);
+  ICMPV6_PROHIBITED(41, Meter.ICMPV6_ERRORS, Field.NEXTHOP_IPV6),
+  /** A copy of a busy client's DNS query, which goes straight to the DNS server. */
+  DNS_BYPASS(42, Meter.DNS_BYPASS, Set.of(Field.DATAPATH, Field.INPORT, Field.PUNT));
 
   private final int number;
   private final Meter meter;

@@ -1,16 +1,20 @@
 package io.heddle.feature.dns;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.analysis.trace.LearnedState;
 import io.heddle.analysis.trace.Trace;
 import io.heddle.analysis.trace.Tracer;
 import io.heddle.framework.flow.Punt;
+import io.heddle.framework.flow.Stage;
 import io.heddle.framework.packet.Datagram;
 import io.heddle.framework.packet.Packet;
 import io.heddle.framework.punt.Injection;
 import io.heddle.framework.punt.PuntedPacket;
 import io.heddle.model.MemoryStore;
+import io.heddle.model.problem.Problem;
+import io.heddle.model.problem.Problems;
 import io.heddle.packets.TestScene;
 import io.heddle.runtime.VirtualTime;
 import java.io.IOException;
@@ -19,9 +23,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.IntFunction;
+import java.util.function.IntUnaryOperator;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.xbill.DNS.DClass;
 import org.xbill.DNS.Message;
 import org.xbill.DNS.Name;
@@ -37,7 +46,9 @@ class DnsQueriesTest {
   private final MemoryStore store = new MemoryStore();
   private final TestScene scene = new TestScene(store, TestScene.Witness.NOBODY);
   private final VirtualTime time = new VirtualTime(1);
-  private final DnsReplies controller = new DnsReplies(store, time.process());
+  private final Problems problems = new Problems();
+  private final DnsReplies controller = new DnsReplies(store, problems, time.process());
+  private final List<Punt> reasons = new ArrayList<>();
   private LearnedState learned = LearnedState.NOTHING;
 
   @BeforeEach
@@ -61,13 +72,17 @@ class DnsQueriesTest {
   }
 
   private static Packet query(String from, String to, String name) throws IOException {
+    return query(from, 40_000, to, name);
+  }
+
+  private static Packet query(String from, int port, String to, String name) throws IOException {
     var question = Record.newRecord(Name.fromString(name, Name.root), Type.A, DClass.IN);
     return new Datagram(
             VM,
             RESOLVER,
             InetAddress.getByName(from).getAddress(),
             InetAddress.getByName(to).getAddress(),
-            40_000,
+            port,
             53,
             Message.newQuery(question).toWire())
         .packet();
@@ -84,9 +99,11 @@ class DnsQueriesTest {
     learned = first.learned();
     var deliveries = new ArrayList<>(first.deliveries());
     for (var handover : first.handovers()) {
-      assertEquals(Punt.DNS, handover.why().reason());
+      reasons.add(handover.why().reason());
       var punted = new PuntedPacket(handover.why(), handover.packet(), handover.registers());
-      for (var sent : controller.replies(punted)) {
+      var replies = new ArrayList<Injection>();
+      controller.punted(chassis(), punted, replies::add);
+      for (var sent : replies) {
         var trace = follow(sent);
         learned = trace.learned();
         deliveries.addAll(trace.deliveries());
@@ -133,23 +150,101 @@ class DnsQueriesTest {
     assertEquals(List.of("vm from 203.0.113.53"), texts);
   }
 
-  /** Behind such a port is a resolver, whose queries the switch's meter would drop. */
+  /** Gives the controller queries for another name, evenly within some seconds. */
+  private void flood(int perSecond, int seconds, IntFunction<String> address, IntUnaryOperator port, String to)
+      throws IOException {
+    var sample = query(address.apply(0), port.applyAsInt(0), to, "example.org");
+    var handover = Tracer.trace(scene.fabric(), learned, chassis(), 1, sample).handovers().get(0);
+    for (int i = 0; i < perSecond * seconds; i++) {
+      var query = query(address.apply(i), port.applyAsInt(i), to, "example.org");
+      controller.punted(
+          chassis(),
+          new PuntedPacket(handover.why(), query, handover.registers()),
+          sent -> learned = sent.stage() == Stage.PRESENCE ? follow(sent).learned() : learned);
+      time.runFor(Duration.ofSeconds(1).dividedBy(perSecond));
+    }
+  }
+
+  /** Who gets the result of a query for Heddle's name: the VM an answer, or the resolver the query. */
+  private String served(String from, int port, String to) throws IOException {
+    return ask(query(from, port, to, "vm-a.example.org")).stream()
+        .map(text -> text.substring(0, text.indexOf(':')))
+        .collect(Collectors.joining(" "));
+  }
+
+  private void assertReported(String queries) {
+    assertEquals(List.of("vm"), problems.list().stream().map(Problem::name).toList());
+    var message = problems.list().get(0).message();
+    assertTrue(message.contains("so " + queries + " go straight to the DNS server"), message);
+  }
+
   @Test
-  void allQueriesOfABusyPortReachTheResolver() throws IOException {
+  void aPortBelowTheRateOfItsMeterKeepsTheNames() throws IOException {
     learned = follow(ControllerHeartbeat.EARLY).learned();
+    flood(850, 3, i -> "10.0.0.1", i -> 40_000, "10.0.0.2");
+    assertEquals("vm", served("10.0.0.1", 40_000, "10.0.0.2"));
+    assertEquals(List.of(), problems.list());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"10.0.0.1, 10.0.0.2", "fd00::1, fd00::2"})
+  void otherSocketsOfAFloodingPortKeepTheNames(String from, String to) throws IOException {
+    learned = follow(ControllerHeartbeat.EARLY).learned();
+    flood(1_000, 2, i -> from, i -> 40_000 + i % 4, to);
+    assertEquals("vm", served(from, 50_000, to));
+    reasons.clear();
+    assertEquals("resolver", served(from, 40_003, to));
+    assertEquals(List.of(), reasons);
+    assertReported("those of the busiest sockets of " + from);
+  }
+
+  /** They may be other VMs, behind the port of a router. */
+  @ParameterizedTest
+  @CsvSource({"10.0.0.1, 10.0.0.7, 10.0.0.2", "fd00::1, fd00::7, fd00::2"})
+  void otherAddressesOfAFloodingPortKeepTheNames(String from, String other, String to)
+      throws IOException {
+    learned = follow(ControllerHeartbeat.EARLY).learned();
+    flood(1_000, 2, i -> i % 5 == 0 ? other : from, i -> 1_024 + i, to);
+    assertEquals("vm", served(other, 50_000, to));
+    assertEquals("resolver", served(from, 50_000, to));
+    assertReported("those from " + from);
+  }
+
+  /** The switch's meter would drop the queries of so many clients. */
+  @Test
+  void allQueriesOfAPortWithManyBusyClientsReachTheResolver() throws IOException {
+    learned = follow(ControllerHeartbeat.EARLY).learned();
+    flood(1_000, 2, i -> "10.0.1." + i % 200, i -> 40_000, "10.0.0.2");
+    assertEquals("resolver", served("10.0.0.1", 50_000, "10.0.0.2"));
+    assertEquals(
+        List.of("resolver: example.org. []"), ask(query("10.0.0.1", "10.0.0.2", "example.org")));
+    assertReported("all of them");
+    time.runFor(DnsLimits.BYPASS);
+    assertEquals(List.of(), problems.list());
+  }
+
+  /** The tracer's flows do not expire, so the test removes the flow of the first seconds. */
+  @Test
+  void copiesRenewABypassOnlyWhileTheFloodLasts() throws IOException {
+    learned = follow(ControllerHeartbeat.EARLY).learned();
+    flood(1_000, 2, i -> "10.0.0.1", i -> 40_000, "10.0.0.2");
+    var entries = learned.of(chassis());
+    learned = LearnedState.NOTHING;
+    entries.stream()
+        .filter(entry -> entry.key().priority() != 4)
+        .forEach(entry -> learned = learned.with(chassis(), entry));
+    time.runFor(DnsLimits.UNCOUNTED);
     var other = query("10.0.0.1", "10.0.0.2", "example.org");
-    var known = query("10.0.0.1", "10.0.0.2", "vm-a.example.org");
-    for (int i = 1; i < DnsLimits.OTHER_NAMES; i++) {
-      ask(other);
-    }
-    time.runFor(DnsLimits.INTERVAL);
-    ask(other);
-    assertEquals(List.of("vm: vm-a.example.org. [10.0.0.1]"), ask(known));
-    for (int i = 1; i < DnsLimits.OTHER_NAMES; i++) {
-      assertEquals(List.of("resolver: example.org. []"), ask(other));
-    }
-    assertEquals(List.of("resolver: vm-a.example.org. []"), ask(known));
+    flood(600, 2, i -> "10.0.0.1", i -> 40_000, "10.0.0.2");
+    reasons.clear();
     assertEquals(List.of("resolver: example.org. []"), ask(other));
+    assertEquals(List.of(Punt.DNS_BYPASS), reasons);
+
+    flood(1_000, 3, i -> "10.0.0.1", i -> 40_000, "10.0.0.2");
+    reasons.clear();
+    assertEquals(List.of("resolver: example.org. []"), ask(other));
+    assertEquals(List.of(), reasons);
+    assertReported("those of the busiest sockets of 10.0.0.1");
   }
 
   @Test

@@ -10,6 +10,7 @@ import io.heddle.framework.packet.Datagram;
 import io.heddle.framework.packet.Packet;
 import io.heddle.framework.punt.PuntedPacket;
 import io.heddle.model.MemoryStore;
+import io.heddle.model.problem.Problems;
 import io.heddle.packets.TestScene;
 import io.heddle.runtime.StoppableTime;
 import io.heddle.v1.Chassis;
@@ -36,7 +37,7 @@ class RoutedQueriesTest {
 
   private final MemoryStore store = new MemoryStore();
   private final TestScene scene = new TestScene(store, TestScene.Witness.NOBODY);
-  private final DnsReplies controller = new DnsReplies(store, StoppableTime.stopped());
+  private final DnsReplies controller = new DnsReplies(store, new Problems(), StoppableTime.stopped());
   private LearnedState learned = LearnedState.NOTHING;
 
   @BeforeEach
