@@ -191,7 +191,8 @@ public final class PathMtu implements Feature {
   /** Measures the packets for a chassis against its MTU, on all chassis with a larger one. */
   private static void emitReceiver(UUID chassis, Reads network, Emission.Sink out) {
     int mtu = network.ask(new Underlay.MtuOf(chassis));
-    if (mtu == Mtu.LARGEST) {
+    // A joining chassis has no tunnels yet, and must not change the flows of all others.
+    if (mtu == Mtu.LARGEST || network.ask(new Underlay.Encapsulations(chassis)).isEmpty()) {
       return;
     }
     var there = Match.of(Field.CHASSIS, network.ask(new ChassisKey(chassis)));

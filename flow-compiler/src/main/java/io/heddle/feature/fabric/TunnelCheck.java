@@ -1,5 +1,7 @@
 package io.heddle.feature.fabric;
 
+import io.heddle.engine.Domain;
+import io.heddle.engine.LiveQuery;
 import io.heddle.framework.flow.Bits;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.punt.ConnectedSwitches;
@@ -13,14 +15,18 @@ import io.heddle.model.host.Encryption;
 import io.heddle.model.host.Mtu;
 import io.heddle.model.host.RemoteChassis;
 import io.heddle.model.host.TunnelPlan;
+import io.heddle.model.net.DatapathCapability;
 import io.heddle.model.net.TunnelProtocol;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Store;
+import io.heddle.runtime.Alarm;
 import io.heddle.runtime.Loop;
+import io.heddle.runtime.Timings;
 import io.heddle.v1.Chassis;
+import io.heddle.v1.Encap;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -29,6 +35,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -36,7 +43,7 @@ import java.util.stream.Stream;
  * Finds tunnels that carry nothing, because of a wrong address, a blocked port or a bad cable, and
  * those that lose long packets ({@link LongProbes}). The chassis of this member take turns in
  * probing one other chassis ({@link TunnelProbes}), within a budget that does not depend on their
- * number.
+ * number. It also has the MTU of hosts measured ({@link ProbedMtus}).
  */
 final class TunnelCheck implements PacketInHandler {
   private static final String SOURCE = "tunnels";
@@ -56,6 +63,12 @@ final class TunnelCheck implements PacketInHandler {
   private final ProbeRounds rounds = new ProbeRounds(TunnelCheckLimits.PROBES);
   private final LongProbes longProbes = new LongProbes();
 
+  private final ProbedMtus probedMtus;
+  private final Store.Subscription probedEncaps;
+
+  /** Starts measurements before the next tick, because VMs remember an MTU that is too small. */
+  private final Alarm early;
+
   private final Loop loop;
 
   /** Revision of the snapshot that the maps below come from. */
@@ -67,6 +80,9 @@ final class TunnelCheck implements PacketInHandler {
 
   private Map<UUID, Integer> mtus = Map.of();
 
+  /** The chassis that can return probes. */
+  private Set<UUID> targets = Set.of();
+
   TunnelCheck(PacketInServices services) {
     this.loop = services.loop(SOURCE);
     this.store = services.store();
@@ -76,7 +92,49 @@ final class TunnelCheck implements PacketInHandler {
     this.switches = services.switches();
     this.trials = new TrialProbes(services, loop);
     this.peers = services.peers();
+    this.probedMtus = new ProbedMtus(services, loop, this::measurablePeers);
+    this.early =
+        new Alarm(loop, services.scheduler()::nanos, TunnelCheckLimits.MTU_TICK, this::runEarly);
+    this.probedEncaps =
+        new LiveQuery<>(
+                "probed MTUs",
+                Domain.rows(Encap.class, Mtu::isProbed),
+                (uuid, rows) -> rows.get(Encap.class, uuid))
+            .subscribe(store, problems, loop.delayed(Timings.GATHERING), this::encapsChanged);
     loop.every(TunnelCheckLimits.TICK, this::run);
+  }
+
+  private void encapsChanged(Snapshot rows, List<LiveQuery.Changed<UUID, Encap>> changes) {
+    for (var change : changes) {
+      change.after().map(encap -> UUID.fromString(encap.getChassis())).ifPresent(this::measure);
+    }
+  }
+
+  @Override
+  public void connected(UUID of, Injector back) {
+    loop.execute(() -> measure(of));
+  }
+
+  private void measure(UUID host) {
+    if (switches.reaches(host) && !MtuMeasurement.encaps(host, store.snapshot()).isEmpty()) {
+      probedMtus.outdate(host);
+      early.soon();
+    }
+  }
+
+  private synchronized void runEarly() {
+    follow(store.snapshot());
+  }
+
+  /** A probe proves nothing if both hosts may send it in fragments. */
+  private synchronized List<UUID> measurablePeers(UUID of) {
+    Predicate<UUID> sendsWhole =
+        host -> chassis.containsKey(host) && DatapathCapability.CHECK_PKT_LEN.of(chassis.get(host));
+    return targets.stream()
+        .filter(to -> !to.equals(of) && exists(new ChassisPair(of, to)))
+        .filter(to -> sendsWhole.test(of) || sendsWhole.test(to))
+        .sorted()
+        .toList();
   }
 
   @Override
@@ -95,6 +153,9 @@ final class TunnelCheck implements PacketInHandler {
       var pair = new ChassisPair(to, from);
       longProbes.answered(pair, source == LONG);
       rounds.answered(pair);
+      loop.execute(() -> probedMtus.works(pair));
+    } else if (MtuProbes.isOwn(source)) {
+      loop.execute(() -> probedMtus.answered(to, key, source));
     }
   }
 
@@ -107,6 +168,8 @@ final class TunnelCheck implements PacketInHandler {
         longProbes.suspects().forEach(pair -> probe(pair, SHORT, 0));
         longProbes.next(this::exists).forEach(pair -> probe(pair, mtu(pair) + Mtu.ETHERNET, LONG));
         rounds.next(this::exists).forEach(pair -> probe(pair, SHORT, 0));
+        probedMtus.narrow(longProbes.narrow());
+        probedMtus.tick();
       }
       problems.replace(SOURCE, report(snapshot));
     }
@@ -136,6 +199,8 @@ final class TunnelCheck implements PacketInHandler {
             .collect(Collectors.toSet());
     rounds.chassis(from, to);
     longProbes.chassis(from, to);
+    targets = to;
+    probedMtus.follow(from);
   }
 
   /**
@@ -199,7 +264,9 @@ final class TunnelCheck implements PacketInHandler {
 
   @Override
   public void close() {
+    probedEncaps.close();
     loop.close();
+    probedMtus.close();
     trials.close();
     tunnels.replace(Map.of());
     problems.replace(SOURCE, List.of());

@@ -1,5 +1,6 @@
 package io.heddle.feature.fabric;
 
+import io.heddle.framework.packet.Packet;
 import java.time.Duration;
 
 /** Limits and intervals of the tunnel check. */
@@ -13,8 +14,8 @@ final class TunnelCheckLimits {
   /** The same for probes of full size, which are less urgent. */
   static final int LONG_PROBES = 10;
 
-  /** Maximum size in bytes of a probe, which must fit into an OpenFlow message. */
-  static final int LENGTH = 60_000;
+  /** Maximum size in bytes of a probe; the controller reads no longer frame. */
+  static final int LENGTH = Packet.LONGEST;
 
   /** Consecutive unanswered probes after which a tunnel counts as broken. */
   static final int LOST = 4;
@@ -50,6 +51,27 @@ final class TunnelCheckLimits {
 
   /** How long the first port of a chassis waits for the first probes to return. */
   static final Duration FIRST_PROBES = Duration.ofSeconds(2);
+
+  /** Interval between two rounds of {@link MtuProbes}. */
+  static final Duration MTU_TICK = Duration.ofMillis(100);
+
+  /** Such intervals without an answer after which a peer is left out. */
+  static final int MTU_SILENT_TICKS = 30;
+
+  /** Chassis whose MTU is measured at a time. */
+  static final int MTU_CHASSIS = 4;
+
+  /** Peers that one measurement probes; the switch's meter passes their answers. */
+  static final int MTU_PEERS = 6;
+
+  /** Age at which a measurement is repeated, for one chassis in each {@link #TICK}. */
+  static final Duration MTU_AGE = Duration.ofSeconds(30);
+
+  /**
+   * Bytes by which a probed MTU must exceed the usual one. Less may be only the reserve for a
+   * longer header than the probes have had.
+   */
+  static final int LEAST_GAIN = 32;
 
   private TunnelCheckLimits() {}
 }

@@ -328,7 +328,11 @@ final class StandInSwitch {
           Unpooled.wrappedBuffer(ByteBufUtil.getBytes(in, start, in.readableBytes() - start));
       if (frame.getUnsignedShort(12) == TunnelProbes.ETHERTYPE) {
         // The only register that a probe loads is the key of the other chassis.
-        punt(Punt.TUNNEL_PROBE, frame.array(), Map.of(Field.CHASSIS, in.getLong(24 + 16)));
+        var chassis = Map.of(Field.CHASSIS, in.getLong(24 + 16));
+        // Geneve over an underlay of 1500 bytes.
+        if (frame.readableBytes() <= 1456) {
+          punt(Punt.TUNNEL_PROBE, frame.array(), chassis);
+        }
       } else {
         vms.received(Packet.of(frame.array()));
       }

@@ -37,6 +37,9 @@ public final class Mtu {
   /** The option of {@link Encap} that contains the MTU of its underlay. */
   public static final String OPTION = "mtu";
 
+  /** The option with the MTU that probes have found. It counts only without {@link #OPTION}. */
+  public static final String PROBED = "mtu_probed";
+
   private static final int IPV4 = 20;
   private static final int IPV6 = 40;
 
@@ -58,7 +61,13 @@ public final class Mtu {
 
   /** Returns the MTU of an encapsulation's underlay. */
   public static int underlay(Encap encap) {
-    return within(encap.getOptionsOrDefault(OPTION, ""), LEAST_UNDERLAY).orElse(USUAL_UNDERLAY);
+    var text = encap.getOptionsOrDefault(isProbed(encap) ? PROBED : OPTION, "");
+    return within(text, LEAST_UNDERLAY).orElse(USUAL_UNDERLAY);
+  }
+
+  /** Returns whether probes decide the MTU of an encapsulation, because its host reports none. */
+  public static boolean isProbed(Encap encap) {
+    return !encap.containsOptions(OPTION);
   }
 
   /** Returns the MTU inside tunnels to an encapsulation. */

@@ -228,6 +228,9 @@ public record FormatVersion(int version, String schema) {
   /** From this version on, all members know the tenant networks and VMs of Kubernetes. */
   public static final int KUBERNETES_TENANTS = 9;
 
+  /** From this version on, probes find the MTU of a host that reports none. */
+  public static final int PROBED_MTU = 10;
+
   /** The oldest cluster version that this build can join. */
   public static final int OLDEST = 1;
 

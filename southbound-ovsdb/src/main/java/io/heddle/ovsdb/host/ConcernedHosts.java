@@ -3,6 +3,7 @@ package io.heddle.ovsdb.host;
 import io.heddle.model.gateway.WatchTimers;
 import io.heddle.model.host.Encryption;
 import io.heddle.model.host.HostNotes;
+import io.heddle.model.host.Mtu;
 import io.heddle.model.host.PortClaims;
 import io.heddle.model.host.ProviderPort;
 import io.heddle.model.host.RemoteChassis;
@@ -168,7 +169,7 @@ public record ConcernedHosts(Map<UUID, Outdated> parts, boolean all) {
   }
 
   /**
-   * Whether the change is a step of a joining host that no other host's database shows. So hosts
+   * Whether the change is a probed MTU or a step of a joining host, which no other host's database shows. So hosts
    * with {@link TunnelPorts#SHARED} do not compare each other when many join together.
    */
   private static boolean isPrivate(Change change, Snapshot after) {
@@ -179,10 +180,18 @@ public record ConcernedHosts(Map<UUID, Outdated> parts, boolean all) {
           && !RemoteChassis.speaksOvn(chassis)
           && !WatchedHosts.includes(change.after().get(), after);
     }
+    if (row instanceof Encap encap
+        && change.before().filter(old -> differOnlyInProbedMtu(old.as(Encap.class), encap)).isPresent()) {
+      return true;
+    }
     return row instanceof Encap encap
         && change.before().map(old -> isSameEnd(old.as(Encap.class), encap)).orElse(true)
         && areAlike(encap, after)
         && !RemoteChassis.speaksOvn(UUID.fromString(encap.getChassis()), after);
+  }
+
+  private static boolean differOnlyInProbedMtu(Encap one, Encap other) {
+    return one.toBuilder().removeOptions(Mtu.PROBED).build().equals(other.toBuilder().removeOptions(Mtu.PROBED).build());
   }
 
   private static boolean isSameEnd(Encap one, Encap other) {

@@ -1,7 +1,10 @@
 package io.heddle.ovsdb.host;
 
 import io.heddle.model.host.Mtu;
+import io.heddle.model.host.RemoteChassis;
 import io.heddle.model.net.TunnelProtocol;
+import io.heddle.model.schema.FormatVersion;
+import io.heddle.model.state.Snapshot;
 import io.heddle.ovsdb.host.HostRows.Bridge;
 import io.heddle.ovsdb.host.HostRows.Interface;
 import io.heddle.ovsdb.wire.RowValues;
@@ -11,7 +14,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -72,12 +77,13 @@ final class UnderlayInterface {
   }
 
   /**
-   * Returns the options for the host's Encap rows; none for the default MTU. The interface of most
+   * Returns the options for the host's Encap rows; none if Open vSwitch does not know the MTU, which probes then find. The interface of most
    * tunnels counts, so that one host with a wrong address does not change the MTU of the others.
    *
    * @param stored the options that these rows have
    */
-  static Map<String, String> options(HostState host, Map<String, String> stored) {
+  static Map<String, String> options(HostState host, Map<String, String> stored, int formatVersion) {
+    Predicate<String> known = name -> formatVersion >= FormatVersion.PROBED_MTU && host.interfaceNamed(name).filter(row -> row.mtu().isPresent()).isPresent();
     Function<String, Integer> mtu =
         name ->
             Math.max(
@@ -104,8 +110,29 @@ final class UnderlayInterface {
         .max(
             Comparator.<String>comparingLong(tunnels::get).thenComparing(mtu).thenComparing(n -> n))
         .or(() -> Optional.ofNullable(stored.get(OPTION)))
-        .filter(name -> mtu.apply(name) != Mtu.USUAL_UNDERLAY)
+        .filter(name -> mtu.apply(name) != Mtu.USUAL_UNDERLAY || known.test(name))
         .map(name -> Map.of(Mtu.OPTION, String.valueOf(mtu.apply(name)), OPTION, name))
+        .orElse(Map.of());
+  }
+
+  /**
+   * Returns the option with the result of probes, for a host that reports no MTU. Until its first
+   * probes, it has that of another such host. So a new host changes no flows of the others, and its
+   * VMs learn no MTU that is too small.
+   */
+  static Map<String, String> probed(UUID chassis, Snapshot snapshot) {
+    return TunnelMesh.encaps(snapshot, chassis)
+        .filter(Mtu::isProbed)
+        .findFirst()
+        .or(
+            () ->
+                snapshot
+                    .values(Encap.class)
+                    .filter(Mtu::isProbed)
+                    .filter(other -> !RemoteChassis.is(UUID.fromString(other.getChassis()), snapshot))
+                    .findFirst())
+        .filter(encap -> encap.containsOptions(Mtu.PROBED))
+        .map(encap -> Map.of(Mtu.PROBED, encap.getOptionsOrThrow(Mtu.PROBED)))
         .orElse(Map.of());
   }
 }

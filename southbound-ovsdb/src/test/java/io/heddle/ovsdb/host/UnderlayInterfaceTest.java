@@ -1,10 +1,15 @@
 package io.heddle.ovsdb.host;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.heddle.model.host.Mtu;
+import io.heddle.model.schema.FormatVersion;
+import io.heddle.model.store.Edit;
 import io.heddle.ovsdb.wire.RowValues;
+import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Encap;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -57,5 +62,40 @@ class UnderlayInterfaceTest {
     assertEquals(9000, mtu());
     startHost(1400);
     assertEquals(1400, mtu());
+  }
+
+  private Encap encap() {
+    return network.snapshot().values(Encap.class).findFirst().orElseThrow();
+  }
+
+  private void probe(int mtu) {
+    var row = network.snapshot().rows(Encap.class).keySet().iterator().next();
+    network.observe(Edit.put(row, encap().toBuilder().putOptions(Mtu.PROBED, "" + mtu).build()));
+  }
+
+  @Test
+  void aProbedMtuStaysUntilTheHostReportsItsOwn() {
+    network.observe(Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build()));
+    startHost(1500);
+    tunnel("hv2", "eth0");
+    assertEquals(1500, mtu());
+    probe(9000);
+    assertEquals(9000, mtu());
+    host.externalId("ovn-encap-csum", "false");
+    assertEquals(9000, mtu());
+    tunnel("hv3", "br-phys");
+    tunnel("hv4", "br-phys");
+    assertEquals(1500, mtu());
+    assertFalse(Mtu.isProbed(encap()));
+  }
+
+  @Test
+  void aNewHostBeginsWithTheProbedMtuOfAnother() {
+    network.chassis("hv2", "192.0.2.2", "geneve");
+    probe(9000);
+    startHost(1500);
+    mtu();
+    assertEquals(
+        List.of(9000, 9000), network.snapshot().values(Encap.class).map(Mtu::underlay).toList());
   }
 }

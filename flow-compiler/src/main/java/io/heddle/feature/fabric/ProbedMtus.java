@@ -1,0 +1,204 @@
+package io.heddle.feature.fabric;
+
+import io.heddle.framework.punt.PacketInServices;
+import io.heddle.model.host.Mtu;
+import io.heddle.model.problem.Impact;
+import io.heddle.model.problem.Problem;
+import io.heddle.model.state.Snapshot;
+import io.heddle.model.store.BatchWriter;
+import io.heddle.runtime.Loop;
+import io.heddle.v1.Chassis;
+import io.heddle.v1.Encap;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Function;
+
+/**
+ * Keeps the MTU of the hosts that report none up to date, as Open vSwitch does not know that of a
+ * network card outside its bridges. It chooses the chassis to measure ({@link MtuProbes}) and their
+ * peers, and stores the results ({@link MtuMeasurement}). Used only on the loop.
+ */
+final class ProbedMtus {
+  private static final String SOURCE = "probed MTUs";
+
+  private static final String LIMITED =
+      "its tunnels are limited to %d bytes although some carry %d, because the one to %s carries no"
+          + " more; increase the MTU of the network between them, or set ovn-encap-mtu";
+
+  private final PacketInServices services;
+  private final Function<UUID, List<UUID>> peersOf;
+  private final MtuProbes probes;
+  private final BatchWriter<UUID> writer;
+  private final Random random;
+
+  /** The start of each chassis' last measurement, the oldest first. */
+  private final Map<UUID, Long> begun = new LinkedHashMap<>();
+
+  /** Chassis that are measured as soon as there is room. */
+  private final Set<UUID> due = new LinkedHashSet<>();
+
+  /** The peer that each measurement of a chassis includes, because their path was too narrow. */
+  private final Map<UUID, UUID> suspects = new HashMap<>();
+
+  private final Map<UUID, Integer> probedPeers = new HashMap<>();
+  private final Map<UUID, MtuMeasurement> results = new HashMap<>();
+
+  /**
+   * @param peersOf the chassis that can return the probes of a chassis
+   */
+  ProbedMtus(PacketInServices services, Loop loop, Function<UUID, List<UUID>> peersOf) {
+    this.services = services;
+    this.peersOf = peersOf;
+    this.probes = new MtuProbes(services, loop, this::ended);
+    this.random = new Random(services.scheduler().random().nextLong());
+    // One at a time, so that of two ends of a narrow path only the first gives way.
+    var batches = new BatchWriter.Batches<UUID>(1, BatchWriter.NO_DELAY);
+    this.writer = new BatchWriter<>(SOURCE, services.store(), services.scheduler(), loop, batches);
+  }
+
+  /** Starts the measurements of these connected chassis that have had none. */
+  void follow(Set<UUID> connected) {
+    for (var known : List.of(begun.keySet(), due, suspects.keySet(), results.keySet())) {
+      known.retainAll(connected);
+    }
+    var rows = services.store().snapshot();
+    connected.stream()
+        .filter(chassis -> !begun.containsKey(chassis))
+        .filter(chassis -> !MtuMeasurement.encaps(chassis, rows).isEmpty())
+        .sorted()
+        .forEach(due::add);
+    startDue();
+  }
+
+  /** Repeats the oldest measurement if it is old enough, and reports the limited chassis. */
+  void tick() {
+    long now = services.scheduler().nanos();
+    begun.entrySet().stream()
+        .findFirst()
+        .filter(oldest -> now - oldest.getValue() >= TunnelCheckLimits.MTU_AGE.toNanos())
+        .ifPresent(oldest -> due.add(oldest.getKey()));
+    startDue();
+    var rows = services.store().snapshot();
+    var found = results.values().stream().flatMap(one -> problem(one, rows).stream());
+    services.problems().replace(SOURCE, found.sorted(Problem.ORDER).toList());
+  }
+
+  /** Lets {@link #follow} measure a chassis again. */
+  void outdate(UUID chassis) {
+    begun.remove(chassis);
+  }
+
+  /** Notes a tunnel that has returned a short probe. Its chassis may have met only silence. */
+  void works(ChassisPair pair) {
+    if (!results.containsKey(pair.from()) && !probes.isRunning(pair.from())) {
+      outdate(pair.from());
+    }
+  }
+
+  /** Notes tunnels that lose the packets which their chassis allow. */
+  void narrow(Collection<ChassisPair> pairs) {
+    var rows = services.store().snapshot();
+    for (var pair : pairs) {
+      if (MtuMeasurement.encaps(pair.from(), rows).stream()
+          .anyMatch(row -> row.as(Encap.class).containsOptions(Mtu.PROBED))) {
+        suspects.put(pair.from(), pair.to());
+        outdate(pair.from());
+      }
+    }
+  }
+
+  void answered(UUID to, int key, long source) {
+    probes.answered(to, key, source);
+  }
+
+  void close() {
+    services.problems().replace(SOURCE, List.of());
+  }
+
+  private void startDue() {
+    var waiting = due.iterator();
+    while (waiting.hasNext() && probes.hasRoom()) {
+      var chassis = waiting.next();
+      if (!probes.isRunning(chassis)) {
+        waiting.remove();
+        start(chassis, services.store().snapshot());
+      }
+    }
+  }
+
+  private void start(UUID chassis, Snapshot rows) {
+    begun.remove(chassis);
+    var peers =
+        MtuMeasurement.encaps(chassis, rows).isEmpty()
+            ? List.<MtuProbes.Peer>of()
+            : choosePeers(chassis, rows);
+    if (peers.isEmpty()) {
+      results.remove(chassis);
+      return;
+    }
+    begun.put(chassis, services.scheduler().nanos());
+    probedPeers.put(chassis, peers.size());
+    int overhead = MtuMeasurement.overhead(chassis, rows);
+    probes.start(chassis, MtuMeasurement.carried(chassis, rows), overhead, peers);
+  }
+
+  /** Half of them have the largest MTUs, so that the result does not depend on chance. */
+  private List<MtuProbes.Peer> choosePeers(UUID chassis, Snapshot rows) {
+    var all = new ArrayList<MtuProbes.Peer>();
+    for (var peer : peersOf.apply(chassis)) {
+      rows.get(Chassis.class, peer)
+          .map(
+              row ->
+                  new MtuProbes.Peer(peer, row.getChassisKey(), MtuMeasurement.carried(peer, rows)))
+          .ifPresent(all::add);
+    }
+    Collections.shuffle(all, random);
+    var chosen = new LinkedHashSet<MtuProbes.Peer>();
+    all.stream().filter(peer -> peer.chassis().equals(suspects.get(chassis))).forEach(chosen::add);
+    all.stream()
+        .sorted(Comparator.comparingInt(MtuProbes.Peer::mtu).reversed())
+        .limit(TunnelCheckLimits.MTU_PEERS / 2)
+        .forEach(chosen::add);
+    all.stream().limit(TunnelCheckLimits.MTU_PEERS).forEach(chosen::add);
+    return chosen.stream().limit(TunnelCheckLimits.MTU_PEERS).toList();
+  }
+
+  private void ended(UUID chassis, Map<UUID, Integer> paths) {
+    boolean complete = probedPeers.remove(chassis) == paths.size();
+    if (!paths.isEmpty()) {
+      var result = new MtuMeasurement(chassis, paths, complete);
+      results.put(chassis, result);
+      writer.putAll(
+          chassis,
+          rows -> {
+            result.limiting(rows).ifPresent(peer -> suspects.put(chassis, peer));
+            return result.edits(rows);
+          });
+    }
+    startDue();
+  }
+
+  private static Optional<Problem> problem(MtuMeasurement result, Snapshot rows) {
+    return result
+        .limiting(rows)
+        .filter(peer -> result.widest() - result.paths().get(peer) >= TunnelCheckLimits.LEAST_GAIN)
+        .filter(peer -> !MtuMeasurement.encaps(result.chassis(), rows).isEmpty())
+        .map(peer -> LIMITED.formatted(result.paths().get(peer), result.widest(), name(peer, rows)))
+        .map(text -> new Problem(Impact.DEGRADED, "Chassis", name(result.chassis(), rows), text));
+  }
+
+  private static String name(UUID chassis, Snapshot rows) {
+    return rows.get(Chassis.class, chassis).map(Chassis::getName).orElse("");
+  }
+}

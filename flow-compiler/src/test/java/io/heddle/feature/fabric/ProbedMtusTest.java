@@ -1,0 +1,236 @@
+package io.heddle.feature.fabric;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.heddle.framework.flow.Action;
+import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.Punt;
+import io.heddle.framework.packet.Packet;
+import io.heddle.framework.punt.Injection;
+import io.heddle.framework.punt.PacketInDispatcher;
+import io.heddle.framework.punt.PuntedPacket;
+import io.heddle.model.MemoryStore;
+import io.heddle.model.activity.LossyTunnels;
+import io.heddle.model.cluster.MemberMessenger;
+import io.heddle.model.cluster.Ownership;
+import io.heddle.model.host.Mtu;
+import io.heddle.model.problem.Problems;
+import io.heddle.model.schema.FormatVersion;
+import io.heddle.model.state.Outcome;
+import io.heddle.model.store.Edit;
+import io.heddle.runtime.Scheduler;
+import io.heddle.runtime.VirtualTime;
+import io.heddle.v1.Chassis;
+import io.heddle.v1.ClusterVersion;
+import io.heddle.v1.Encap;
+import io.heddle.v1.Operation;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.UUID;
+import java.util.function.IntBinaryOperator;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The handler of tunnel probes, with a model of the underlay between hosts that use Geneve. */
+class ProbedMtusTest {
+  /** Outer IPv4, UDP and Geneve headers, and the option (RFC 8926). */
+  private static final int HEADERS = 20 + 8 + 8 + 8;
+
+  private static final Duration SOON = Duration.ofSeconds(1);
+  private static final Duration RECHECKED = Duration.ofMinutes(2);
+
+  private final VirtualTime time = new VirtualTime(1);
+  private final Scheduler scheduler = time.process();
+  private final MemoryStore store = new MemoryStore();
+  private final Problems problems = new Problems();
+  private final List<UUID> hosts = new ArrayList<>();
+  private final Random random = new Random(1);
+  private final PacketInDispatcher member =
+      new PacketInDispatcher(
+          new TunnelProbes().packetIns(),
+          store,
+          problems,
+          new LossyTunnels(),
+          MemberMessenger.NONE,
+          snapshot -> Ownership.sole("", 1),
+          scheduler);
+
+  /** The MTU of the underlay between two hosts. */
+  private IntBinaryOperator underlay = (one, other) -> 9000;
+
+  private Duration delay = Duration.ofMillis(1);
+  private double loss;
+
+  @AfterEach
+  void end() {
+    member.close();
+  }
+
+  private void commit(Operation edit) {
+    assertTrue(store.commit(Edit.observation(edit)).join() instanceof Outcome.Committed);
+  }
+
+  private void start(int count) {
+    format(FormatVersion.VERSION);
+    IntStream.range(0, count).forEach(i -> join(Chassis.newBuilder(), Map.of()));
+  }
+
+  private void format(int version) {
+    commit(Edit.put(new UUID(1, 1), ClusterVersion.newBuilder().setVersion(version).build()));
+  }
+
+  private void join(Chassis.Builder row, Map<String, String> options) {
+    int number = hosts.size();
+    var uuid = new UUID(2, number);
+    hosts.add(uuid);
+    commit(Edit.put(uuid, row.setName("hv" + number).build()));
+    var encap = Encap.newBuilder().setChassis(uuid.toString()).setType("geneve");
+    commit(Edit.put(encap.setIp("192.0.2." + (number + 1)).putAllOptions(options).build()));
+    member.connected(uuid, probe -> carry(number, probe));
+  }
+
+  private void carry(int from, Injection probe) {
+    var key = probe.registers().get(Field.CHASSIS);
+    int to = IntStream.range(0, hosts.size()).filter(i -> key(i) == key.low()).sum();
+    if (probe.packet().bytes().length + HEADERS <= underlay.applyAsInt(from, to)
+        && random.nextDouble() >= loss) {
+      var back =
+          new PuntedPacket(new Action.Punt(Punt.TUNNEL_PROBE), probe.packet(), probe.registers());
+      scheduler.after(delay, () -> member.punted(hosts.get(from), back, reply -> {}));
+    }
+  }
+
+  private int key(int host) {
+    return store.snapshot().get(Chassis.class, hosts.get(host)).orElseThrow().getChassisKey();
+  }
+
+  private List<Integer> mtusAfter(Duration duration) {
+    time.runFor(duration);
+    return hosts.stream()
+        .flatMap(host -> store.snapshot().values(Encap.class, "chassis", host.toString()))
+        .map(Mtu::underlay)
+        .toList();
+  }
+
+  private void assertQuiet() {
+    long revision = store.snapshot().revision();
+    time.runFor(RECHECKED.multipliedBy(2));
+    assertEquals(revision, store.snapshot().revision());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1500, 1550, 1600, 4471, 8950, 9000, 9001, 9216})
+  void hostsGetTheMtuOfTheirUnderlay(int mtu) {
+    underlay = (one, other) -> mtu;
+    start(2);
+    assertEquals(List.of(mtu, mtu), mtusAfter(mtu == 9000 ? SOON : SOON.multipliedBy(2)));
+    assertQuiet();
+    assertEquals(List.of(), problems.list());
+  }
+
+  @Test
+  void aNarrowHostLimitsNoOther() {
+    underlay = (one, other) -> one == 0 || other == 0 ? 1500 : one == 1 || other == 1 ? 4000 : 9000;
+    start(12);
+    var mtus = mtusAfter(RECHECKED);
+    assertEquals(List.of(1500, 4000), mtus.subList(0, 2));
+    assertEquals(List.of(9000), mtus.stream().skip(2).distinct().toList());
+    assertQuiet();
+    assertEquals(List.of(), problems.list());
+  }
+
+  @Test
+  void aNarrowHostThatBeginsWithTheMtuOfTheOthersLosesItAtOnce() {
+    underlay = (one, other) -> one == 2 || other == 2 ? 1500 : 9000;
+    start(2);
+    time.runFor(SOON.multipliedBy(3));
+    join(Chassis.newBuilder(), Map.of(Mtu.PROBED, "9000"));
+    assertEquals(List.of(9000, 9000, 1500), mtusAfter(SOON));
+  }
+
+  @Test
+  void theMtuFollowsTheUnderlayInBothDirections() {
+    start(3);
+    assertEquals(List.of(9000, 9000, 9000), mtusAfter(SOON));
+    underlay = (one, other) -> 1500;
+    assertEquals(List.of(1500, 1500, 1500), mtusAfter(Duration.ofSeconds(20)));
+    underlay = (one, other) -> 9216;
+    assertEquals(List.of(9216, 9216, 9216), mtusAfter(RECHECKED));
+    assertEquals(List.of(), problems.list());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {4, 16})
+  void noTunnelBetweenTwoJumboSitesLosesLongPackets(int count) {
+    underlay = (one, other) -> one % 2 == other % 2 ? 9000 : 1500;
+    start(count);
+    var mtus = mtusAfter(RECHECKED);
+    for (int one = 0; one < count; one++) {
+      for (int other = 0; other < one; other++) {
+        int allowed = Math.min(mtus.get(one), mtus.get(other));
+        assertTrue(allowed <= underlay.applyAsInt(one, other), mtus::toString);
+      }
+    }
+    assertQuiet();
+    assertEquals(count / 2, problems.list().size(), problems.list()::toString);
+    for (var problem : problems.list()) {
+      assertEquals(1500, mtus.get(Integer.parseInt(problem.name().substring(2))));
+      assertTrue(problem.message().contains("limited to 1442 bytes although some carry 8942"));
+    }
+  }
+
+  @Test
+  void slowSwitchesAndLostProbesChangeNothing() {
+    delay = Duration.ofSeconds(1);
+    loss = 0.03;
+    start(3);
+    assertEquals(List.of(9000, 9000, 9000), mtusAfter(RECHECKED));
+    assertQuiet();
+    loss = 1;
+    assertQuiet();
+  }
+
+  @Test
+  void probesHaveAtMostTheLongestFrameThatTheControllerReads() {
+    underlay = (one, other) -> 16_000;
+    start(1);
+    join(Chassis.newBuilder(), Map.of(Mtu.OPTION, "16000"));
+    join(Chassis.newBuilder(), Map.of(Mtu.OPTION, "16000"));
+    assertEquals(List.of(Packet.LONGEST + HEADERS, 16_000, 16_000), mtusAfter(RECHECKED));
+    assertEquals(List.of(), problems.list());
+  }
+
+  @Test
+  void aSettingWins() {
+    start(2);
+    join(Chassis.newBuilder(), Map.of(Mtu.OPTION, "1500"));
+    assertEquals(List.of(9000, 9000, 1500), mtusAfter(RECHECKED));
+  }
+
+  /** Their tunnels send long packets in fragments. */
+  @Test
+  void probesBetweenHostsWithoutTheLengthCheckProveNothing() {
+    start(0);
+    for (int i = 0; i < 2; i++) {
+      join(Chassis.newBuilder().putDatapathCapabilities("check_pkt_len", "false"), Map.of());
+    }
+    assertEquals(List.of(1500, 1500), mtusAfter(RECHECKED));
+  }
+
+  @Test
+  void olderMembersWouldNotReadTheResult() {
+    format(FormatVersion.PROBED_MTU - 1);
+    join(Chassis.newBuilder(), Map.of());
+    join(Chassis.newBuilder(), Map.of());
+    assertEquals(List.of(1500, 1500), mtusAfter(RECHECKED));
+    format(FormatVersion.PROBED_MTU);
+    assertEquals(List.of(9000, 9000), mtusAfter(TunnelCheckLimits.TICK.plus(SOON)));
+  }
+}
