@@ -61,7 +61,12 @@ class KernelMtuIT extends LabTest {
         "an underlay of " + mtu,
         PATIENCE,
         () -> {
-          var mtus = northbound.rows(Encap.class).stream().filter(Mtu::isProbed).map(Mtu::underlay).sorted().toList();
+          var mtus =
+              northbound.rows(Encap.class).stream()
+                  .filter(Mtu::isProbed)
+                  .map(Mtu::underlay)
+                  .sorted()
+                  .toList();
           return mtus.size() == 2 && mtus.get(0) == mtu;
         });
     northbound.awaitInstalled();
@@ -69,7 +74,8 @@ class KernelMtuIT extends LabTest {
 
   private String ping(int size) {
     from.run("ip", "route", "flush", "cache");
-    return from.tryRun("ping", "-c", "1", "-W", "3", "-M", "do", "-s", "" + (size - 28), "10.0.0.2");
+    return from.tryRun(
+        "ping", "-c", "1", "-W", "3", "-M", "do", "-s", "" + (size - 28), "10.0.0.2");
   }
 
   private void assertPasses(int size) {

@@ -82,15 +82,20 @@ public final class LiveQuery<K, V> {
    * @param relations those that the query reads
    */
   public LiveQuery(
-      String subject, Domain<K> keys, BiFunction<K, Reads, Optional<V>> query, Relation<?, ?>... relations) {
+      String subject,
+      Domain<K> keys,
+      BiFunction<K, Reads, Optional<V>> query,
+      Relation<?, ?>... relations) {
     this.subject = subject;
-    var roots = new Roots<K, Optional<Either<Problem, V>>>(keys, key -> new Root<>(subject, query, key));
+    var roots =
+        new Roots<K, Optional<Either<Problem, V>>>(keys, key -> new Root<>(subject, query, key));
     this.engines = () -> new Engine(List.of(relations), List.of(), List.of(roots), true);
   }
 
   /** The rows of a kind themselves. */
   public static LiveQuery<UUID, Row> rows(Class<? extends Message> type) {
-    return new LiveQuery<>(type.getSimpleName() + " rows", Domain.rows(type), (uuid, reads) -> reads.row(type, uuid));
+    return new LiveQuery<>(
+        type.getSimpleName() + " rows", Domain.rows(type), (uuid, reads) -> reads.row(type, uuid));
   }
 
   /** A view that any thread may read. It changes before the listener is called. */

@@ -88,7 +88,8 @@ class LiveQueryTest {
   void aPartSeesStatusColumns() {
     commit(network("s", "marked"), port("a", "s"));
     var query =
-        new LiveQuery<>("names", 
+        new LiveQuery<>(
+            "names",
             Domain.portsOf(MARKED),
             (uuid, rows) -> rows.get(LogicalSwitchPort.class, uuid).map(row -> "" + row.getUp()));
     follow(query);
@@ -105,7 +106,8 @@ class LiveQueryTest {
   void aFaultCostsOneAnswerUntilItsRowsChange() {
     commit(network("s", "marked"), port("s", "s"), port("t", "s"));
     follow(
-        new LiveQuery<>("names", 
+        new LiveQuery<>(
+            "names",
             Domain.portsOf(MARKED),
             (uuid, rows) ->
                 name(uuid, rows).map(name -> rows.shared(LiveQueryTest::existing, name))));
@@ -156,7 +158,8 @@ class LiveQueryTest {
     var failing = new AtomicBoolean();
     commit(network("s", "marked"), port("a", "s"), port("b", "s"));
     follow(
-        new LiveQuery<>("names", 
+        new LiveQuery<>(
+            "names",
             Domain.rows(
                 LogicalSwitchPort.class,
                 row -> {

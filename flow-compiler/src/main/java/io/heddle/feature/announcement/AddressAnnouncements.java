@@ -58,7 +58,11 @@ public final class AddressAnnouncements implements Feature {
     return List.of(
         PacketIns.sent(
             services ->
-                new Announcer(services.store(), services.problems(), services.switches(), services.scheduler()::nanos)
+                new Announcer(
+                        services.store(),
+                        services.problems(),
+                        services.switches(),
+                        services.scheduler()::nanos)
                     .start(services.loop("announcements"))));
   }
 }

@@ -25,7 +25,8 @@ final class DesiredSessions {
   private DesiredSessions() {}
 
   static LiveQuery<UUID, Desired> query() {
-    return new LiveQuery<>("BFD sessions", Domain.rows(Bfd.class), DesiredSessions::of, PeerChassis.RELATION);
+    return new LiveQuery<>(
+        "BFD sessions", Domain.rows(Bfd.class), DesiredSessions::of, PeerChassis.RELATION);
   }
 
   private static Optional<Desired> of(UUID uuid, Reads rows) {

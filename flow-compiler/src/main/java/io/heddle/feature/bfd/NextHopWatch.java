@@ -111,7 +111,8 @@ public final class NextHopWatch implements PacketInHandler {
     this.switches = services.switches();
     var valid = services.store().valid();
     this.statuses = new BatchWriter<>("BFD statuses", valid, scheduler, loop, BATCHES);
-    this.subscription = desired.subscribe(valid, problems, loop.delayed(Timings.GATHERING), this::follow);
+    this.subscription =
+        desired.subscribe(valid, problems, loop.delayed(Timings.GATHERING), this::follow);
     this.listening =
         memberMessenger.listen(
             SOURCE, (member, message) -> ReceivedDatagram.read(message).ifPresent(this::receive));

@@ -87,7 +87,8 @@ final class PrefixRequests implements PacketInHandler {
     this.problems = services.problems();
     this.switches = services.switches();
     this.subscription =
-        new LiveQuery<>("prefix delegation", 
+        new LiveQuery<>(
+                "prefix delegation",
                 Domain.rows(LogicalRouterPort.class, DelegationPorts::receives),
                 PrefixRequests::exit)
             .subscribe(services.store(), problems, loop.delayed(Timings.GATHERING), this::follow);

@@ -43,8 +43,7 @@ final class BusyClients {
   synchronized List<Injection> count(
       UUID chassis, PuntedPacket packet, Optional<Datagram> query, boolean otherName) {
     long now = scheduler.nanos();
-    var port =
-        new QueryCounts.Port(packet.register(Field.DATAPATH), packet.register(Field.INPORT));
+    var port = new QueryCounts.Port(packet.register(Field.DATAPATH), packet.register(Field.INPORT));
     var due =
         hosts
             .computeIfAbsent(chassis, first -> new QueryCounts(now))

@@ -67,7 +67,9 @@ public final class DnsQueries implements Feature {
   public List<PacketIns> packetIns() {
     return List.of(
         PacketIns.repliedWith(
-            Set.of(Punt.DNS, Punt.DNS_BYPASS), services -> new DnsReplies(services.store(), services.problems(), services.scheduler())),
+            Set.of(Punt.DNS, Punt.DNS_BYPASS),
+            services ->
+                new DnsReplies(services.store(), services.problems(), services.scheduler())),
         PacketIns.sent(ControllerHeartbeat::new).alsoAsDeputy());
   }
 
@@ -129,8 +131,7 @@ public final class DnsQueries implements Feature {
 
   private static Action heard(int priority, Duration time, Bits result) {
     var specs = List.<Action.Spec>of(new Action.Spec.LoadValue(result, Field.PUNT));
-    return new Action.Learn(
-        Table.PRESENT, priority, (int) time.toSeconds(), LEARNED, specs);
+    return new Action.Learn(Table.PRESENT, priority, (int) time.toSeconds(), LEARNED, specs);
   }
 
   private static void emitPort(UUID uuid, Reads network, Emission.Sink out) {

@@ -89,7 +89,8 @@ final class ExpiringRows implements AutoCloseable {
     this.subscription =
         LiveQuery.rows(type)
             .subscribe(
-                services.store(), services.problems(),
+                services.store(),
+                services.problems(),
                 loop.delayed(Timings.GATHERING),
                 (rows, changes) -> changes.forEach(one -> follow(one.key())));
   }

@@ -23,7 +23,8 @@ import java.util.stream.Collectors;
 record DesiredChecks(
     Map<UUID, CheckedService> services, Set<String> ofOvn, Map<UUID, Row> reports) {
   static LiveQuery<Domain.Once, DesiredChecks> query() {
-    return new LiveQuery<>("health checks", new Domain.Once(), (once, rows) -> Optional.of(of(rows)));
+    return new LiveQuery<>(
+        "health checks", new Domain.Once(), (once, rows) -> Optional.of(of(rows)));
   }
 
   private static DesiredChecks of(AllRows rows) {

@@ -47,11 +47,13 @@ final class MonitorRows implements AutoCloseable {
     this.checks = checks;
     this.writer = new BatchWriter<>("results of health checks", store, scheduler, loop, batches);
     this.newRows =
-        new LiveQuery<>("results of health checks", 
+        new LiveQuery<>(
+                "results of health checks",
                 Domain.rows(ServiceMonitor.class, row -> !row.hasStatus()),
                 (row, reads) -> Optional.of(row))
             .subscribe(
-                store, problems,
+                store,
+                problems,
                 Runnable::run,
                 (rows, changes) -> changes.forEach(one -> one.after().ifPresent(this::mark)));
   }

@@ -85,7 +85,8 @@ final class ServiceWatch implements PacketInHandler {
     var valid = services.store().valid();
     this.rows = new MonitorRows(valid, services.problems(), this::wanted, scheduler, loop);
     this.functions = new ActiveFunctions(valid, ownership, scheduler, loop);
-    this.subscription = DesiredChecks.query().subscribe(valid, services.problems(), this::pace, this::follow);
+    this.subscription =
+        DesiredChecks.query().subscribe(valid, services.problems(), this::pace, this::follow);
   }
 
   private void pace(Runnable update) {

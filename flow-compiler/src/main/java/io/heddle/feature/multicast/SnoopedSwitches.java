@@ -38,7 +38,10 @@ final class SnoopedSwitches {
   private SnoopedSwitches() {}
 
   static LiveQuery<UUID, Snooped> query() {
-    return new LiveQuery<>("multicast snooping", Domain.rows(LogicalSwitch.class, Snooping::snoops), SnoopedSwitches::of);
+    return new LiveQuery<>(
+        "multicast snooping",
+        Domain.rows(LogicalSwitch.class, Snooping::snoops),
+        SnoopedSwitches::of);
   }
 
   /** The port with the keys of a packet, if its switch snoops on it. */

@@ -27,7 +27,8 @@ public final class MonitoredNextHops {
 
   /** The next hops of each such route, with their routers. */
   static LiveQuery<UUID, Map<Neighbour, UUID>> query() {
-    return new LiveQuery<>("next hops of ECMP routes", 
+    return new LiveQuery<>(
+        "next hops of ECMP routes",
         Domain.rows(
             StaticRoute.class,
             route -> isTrue(route.getOptionsOrDefault("ecmp_symmetric_reply", ""))),

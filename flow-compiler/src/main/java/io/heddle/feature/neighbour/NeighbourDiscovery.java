@@ -99,7 +99,8 @@ public final class NeighbourDiscovery implements PacketInHandler {
     subscriptions.add(
         StoredBinding.query()
             .subscribe(
-                store, problems,
+                store,
+                problems,
                 loop.delayed(NeighbourLimits.TICK),
                 (rows, changes) -> changes.forEach(this::review)));
     subscriptions.add(

@@ -19,7 +19,8 @@ import java.util.UUID;
  */
 record StoredBinding(Neighbour neighbour, long mac, boolean valid, Optional<Duration> age) {
   static LiveQuery<UUID, StoredBinding> query() {
-    return new LiveQuery<>("MAC bindings", 
+    return new LiveQuery<>(
+        "MAC bindings",
         Domain.rows(MacBinding.class),
         (uuid, rows) -> rows.get(MacBinding.class, uuid).map(row -> of(row, rows)));
   }

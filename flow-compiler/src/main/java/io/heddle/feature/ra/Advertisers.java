@@ -34,7 +34,8 @@ public final class Advertisers {
   private Advertisers() {}
 
   static LiveQuery<UUID, Advertiser> query() {
-    return new LiveQuery<>("router advertisements", 
+    return new LiveQuery<>(
+        "router advertisements",
         AdvertisementQueries.CONFIGURED,
         (uuid, rows) -> of(rows.get(LogicalRouterPort.class, uuid).orElseThrow(), rows));
   }

@@ -74,11 +74,13 @@ public final class PeriodicAdvertisements implements PacketInHandler {
   private record Known(Advertiser advertiser, int sent) {}
 
   /** Sends nothing before {@link #start}. */
-  public PeriodicAdvertisements(Store store, Problems problems, PacketSender packetSender, RandomGenerator random) {
+  public PeriodicAdvertisements(
+      Store store, Problems problems, PacketSender packetSender, RandomGenerator random) {
     this.store = store.valid();
     this.packetSender = packetSender;
     this.random = random;
-    running.add(advertisers.subscribe(store, problems, Runnable::run, (after, changes) -> note(changes)));
+    running.add(
+        advertisers.subscribe(store, problems, Runnable::run, (after, changes) -> note(changes)));
   }
 
   private void note(List<LiveQuery.Changed<UUID, Advertiser>> changes) {

@@ -76,11 +76,16 @@ public final class RouterAdvertisements implements Feature {
   @Override
   public List<PacketIns> packetIns() {
     return List.of(
-        PacketIns.repliedWith(Set.of(Punt.ROUTER_SOLICITATION), services -> new RouterSolicitations(services.store(), services.problems())),
+        PacketIns.repliedWith(
+            Set.of(Punt.ROUTER_SOLICITATION),
+            services -> new RouterSolicitations(services.store(), services.problems())),
         PacketIns.sent(
                 services ->
                     new PeriodicAdvertisements(
-                            services.store(), services.problems(), services.switches(), services.scheduler().random())
+                            services.store(),
+                            services.problems(),
+                            services.switches(),
+                            services.scheduler().random())
                         .start(services.scheduler()))
             .alsoAsDeputy());
   }

@@ -41,7 +41,8 @@ public final class RouterSolicitations implements Replies {
     this.store = store.valid();
     this.subscription =
         Advertisers.query()
-            .subscribe(store, problems, Runnable::run, (rows, changes) -> changes.forEach(this::follow));
+            .subscribe(
+                store, problems, Runnable::run, (rows, changes) -> changes.forEach(this::follow));
   }
 
   private synchronized void follow(LiveQuery.Changed<UUID, Advertiser> change) {

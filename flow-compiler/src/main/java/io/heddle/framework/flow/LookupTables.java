@@ -190,10 +190,13 @@ public sealed interface LookupTables permits Table {
   }
 
   /**
-   * Has flows while the controller is there, and for each client with too many queries for it.
-   * The controller writes none here.
+   * Has flows while the controller is there, and for each client with too many queries for it. The
+   * controller writes none here.
    */
-  Table PRESENT = Table.at(Stage.QUESTIONS, 4).matching(DATAPATH, INPORT, ETH_TYPE, IPV4_SRC, IPV6_SRC, IP_PROTO, UDP_SRC).filledBySwitch();
+  Table PRESENT =
+      Table.at(Stage.QUESTIONS, 4)
+          .matching(DATAPATH, INPORT, ETH_TYPE, IPV4_SRC, IPV6_SRC, IP_PROTO, UDP_SRC)
+          .filledBySwitch();
 
   /** Sends questions to the controller if it is there. */
   Table SWITCH_IN_ASK =

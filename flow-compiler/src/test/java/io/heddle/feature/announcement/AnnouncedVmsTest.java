@@ -50,7 +50,8 @@ class AnnouncedVmsTest {
   }
 
   private Announcer announcer() {
-    return new Announcer(store, new Problems(), this::inject, () -> Duration.ofMillis(millis).toNanos());
+    return new Announcer(
+        store, new Problems(), this::inject, () -> Duration.ofMillis(millis).toNanos());
   }
 
   private void perform(String... commands) {

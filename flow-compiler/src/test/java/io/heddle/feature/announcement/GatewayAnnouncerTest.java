@@ -63,7 +63,9 @@ class GatewayAnnouncerTest {
         switchPort("wire", "localnet").putOptions("network_name", "phys").build(),
         LogicalRouter.newBuilder().setName("r").build(),
         routerPort("0e:00:00:00:00:01"));
-    announcer = new Announcer(store, new Problems(), this::inject, () -> Duration.ofSeconds(seconds).toNanos());
+    announcer =
+        new Announcer(
+            store, new Problems(), this::inject, () -> Duration.ofSeconds(seconds).toNanos());
     connect("gw1", "gw2");
   }
 

@@ -40,7 +40,8 @@ class ReplacedAnnouncerTest {
     var deliveries = new ArrayList<Trace.Delivery>();
     try (var announcer =
         new Announcer(
-            store, new Problems(),
+            store,
+            new Problems(),
             (chassis, injection) ->
                 deliveries.addAll(
                     Tracer.trace(

@@ -151,7 +151,8 @@ class DnsQueriesTest {
   }
 
   /** Gives the controller queries for another name, evenly within some seconds. */
-  private void flood(int perSecond, int seconds, IntFunction<String> address, IntUnaryOperator port, String to)
+  private void flood(
+      int perSecond, int seconds, IntFunction<String> address, IntUnaryOperator port, String to)
       throws IOException {
     var sample = query(address.apply(0), port.applyAsInt(0), to, "example.org");
     var handover = Tracer.trace(scene.fabric(), learned, chassis(), 1, sample).handovers().get(0);
@@ -165,7 +166,9 @@ class DnsQueriesTest {
     }
   }
 
-  /** Who gets the result of a query for Heddle's name: the VM an answer, or the resolver the query. */
+  /**
+   * Who gets the result of a query for Heddle's name: the VM an answer, or the resolver the query.
+   */
   private String served(String from, int port, String to) throws IOException {
     return ask(query(from, port, to, "vm-a.example.org")).stream()
         .map(text -> text.substring(0, text.indexOf(':')))

@@ -37,7 +37,8 @@ class RoutedQueriesTest {
 
   private final MemoryStore store = new MemoryStore();
   private final TestScene scene = new TestScene(store, TestScene.Witness.NOBODY);
-  private final DnsReplies controller = new DnsReplies(store, new Problems(), StoppableTime.stopped());
+  private final DnsReplies controller =
+      new DnsReplies(store, new Problems(), StoppableTime.stopped());
   private LearnedState learned = LearnedState.NOTHING;
 
   @BeforeEach

@@ -253,7 +253,8 @@ class RouterAdvertisementTest {
             "send_periodic", "true",
             "max_interval", "200",
             "min_interval", "100"));
-    try (var periodic = new PeriodicAdvertisements(store, new Problems(), this::inject, new Random(7))) {
+    try (var periodic =
+        new PeriodicAdvertisements(store, new Problems(), this::inject, new Random(7))) {
       var times = anHour(periodic);
       assertTrue(times.get(2) <= 3 * 17, times::toString);
       var later = times.subList(2, times.size());
@@ -291,7 +292,8 @@ class RouterAdvertisementTest {
   @Test
   void sendsALastAdvertisementWhenARouterChangesOrEnds() {
     network(Map.of("address_mode", "slaac"));
-    try (var periodic = new PeriodicAdvertisements(store, new Problems(), this::inject, new Random(7))) {
+    try (var periodic =
+        new PeriodicAdvertisements(store, new Problems(), this::inject, new Random(7))) {
       assertEquals(List.of(), anHour(periodic));
       var port = store.snapshot().rows(LogicalRouterPort.class).keySet().iterator().next();
       var mac = LogicalRouterPort.newBuilder().setMac("0e:00:00:00:00:77").build();
@@ -337,7 +339,8 @@ class RouterAdvertisementTest {
                   .setOfport(2 + i)
                   .build()));
     }
-    try (var periodic = new PeriodicAdvertisements(store, new Problems(), this::inject, new Random(7))) {
+    try (var periodic =
+        new PeriodicAdvertisements(store, new Problems(), this::inject, new Random(7))) {
       var times = anHour(periodic);
       assertEquals(List.of("hv1", "hv2", "hv3"), sent.stream().distinct().sorted().toList());
       assertEquals(3 * times.size(), sent.size());
@@ -362,7 +365,8 @@ class RouterAdvertisementTest {
                   .setOfport(9)
                   .build()));
     }
-    try (var periodic = new PeriodicAdvertisements(store, new Problems(), this::inject, new Random(7))) {
+    try (var periodic =
+        new PeriodicAdvertisements(store, new Problems(), this::inject, new Random(7))) {
       anHour(periodic);
       assertEquals(List.of(), toNetwork());
       var router = LogicalRouter.newBuilder().setName("r");
@@ -407,7 +411,8 @@ class RouterAdvertisementTest {
     for (int seed = 0; seed < 10; seed++) {
       sent.clear();
       try (var periodic =
-          new PeriodicAdvertisements(store, new Problems(), this::inject, new SplittableRandom(seed))) {
+          new PeriodicAdvertisements(
+              store, new Problems(), this::inject, new SplittableRandom(seed))) {
         periodic.tick(0);
         periodic.tick(Duration.ofSeconds(4).toNanos());
         assertFalse(sent.isEmpty());
@@ -454,7 +459,8 @@ class RouterAdvertisementTest {
   @Test
   void sendsNoPeriodicAdvertisementsByDefault() {
     network(Map.of("address_mode", "slaac"));
-    try (var periodic = new PeriodicAdvertisements(store, new Problems(), this::inject, new Random(7))) {
+    try (var periodic =
+        new PeriodicAdvertisements(store, new Problems(), this::inject, new Random(7))) {
       assertEquals(List.of(), anHour(periodic));
     }
   }

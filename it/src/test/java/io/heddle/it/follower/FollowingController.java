@@ -64,7 +64,9 @@ final class FollowingController implements AutoCloseable {
                 store, progress, problems, history, List::of, GrpcSettings.DEFAULT.withPort(0)));
     this.northbound = serve(OvnDatabase.NORTHBOUND);
     this.southbound = serve(OvnDatabase.SOUTHBOUND);
-    part(new ConfigurationNumbers(store, store.membership(), progress, new Problems(), Scheduler.system()));
+    part(
+        new ConfigurationNumbers(
+            store, store.membership(), progress, new Problems(), Scheduler.system()));
     part(new OvnFollower(store, store.membership(), problems));
   }
 

@@ -184,7 +184,8 @@ class GatewayChoiceTest {
             () -> found("vm1", "a"));
     var runs = new AtomicInteger();
     var ports =
-        new LiveQuery<>("gateways", 
+        new LiveQuery<>(
+            "gateways",
             Domain.rows(LogicalRouterPort.class),
             (uuid, reads) -> {
               runs.incrementAndGet();

@@ -169,8 +169,9 @@ public record ConcernedHosts(Map<UUID, Outdated> parts, boolean all) {
   }
 
   /**
-   * Whether the change is a probed MTU or a step of a joining host, which no other host's database shows. So hosts
-   * with {@link TunnelPorts#SHARED} do not compare each other when many join together.
+   * Whether the change is a probed MTU or a step of a joining host, which no other host's database
+   * shows. So hosts with {@link TunnelPorts#SHARED} do not compare each other when many join
+   * together.
    */
   private static boolean isPrivate(Change change, Snapshot after) {
     var row = change.after().map(Row::value).orElse(null);
@@ -181,7 +182,10 @@ public record ConcernedHosts(Map<UUID, Outdated> parts, boolean all) {
           && !WatchedHosts.includes(change.after().get(), after);
     }
     if (row instanceof Encap encap
-        && change.before().filter(old -> differOnlyInProbedMtu(old.as(Encap.class), encap)).isPresent()) {
+        && change
+            .before()
+            .filter(old -> differOnlyInProbedMtu(old.as(Encap.class), encap))
+            .isPresent()) {
       return true;
     }
     return row instanceof Encap encap
@@ -191,7 +195,10 @@ public record ConcernedHosts(Map<UUID, Outdated> parts, boolean all) {
   }
 
   private static boolean differOnlyInProbedMtu(Encap one, Encap other) {
-    return one.toBuilder().removeOptions(Mtu.PROBED).build().equals(other.toBuilder().removeOptions(Mtu.PROBED).build());
+    return one.toBuilder()
+        .removeOptions(Mtu.PROBED)
+        .build()
+        .equals(other.toBuilder().removeOptions(Mtu.PROBED).build());
   }
 
   private static boolean isSameEnd(Encap one, Encap other) {

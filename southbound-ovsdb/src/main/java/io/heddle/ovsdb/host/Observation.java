@@ -194,7 +194,8 @@ public record Observation(
       var underlay =
           encapsulation.mtu().isPresent() || invalidOptions.contains(Mtu.OPTION)
               ? Map.<String, String>of()
-              : UnderlayInterface.options(host, options.orElse(Map.of()), FormatVersion.of(snapshot));
+              : UnderlayInterface.options(
+                  host, options.orElse(Map.of()), FormatVersion.of(snapshot));
       var ports = TunnelOptions.ports(chassis.uuid(), request, host, snapshot);
       // GRE has a SharedTunnel row; without other types this row has the address.
       var separate = encapsulation.types().stream().filter(Comparison::isSeparate).toList();
@@ -206,7 +207,13 @@ public record Observation(
                 .putAllOptions(ports)
                 .build();
         var valid = last.map(row -> keep(invalidOptions, row, observed)).orElse(observed);
-        encap(last, Mtu.isProbed(valid) ? valid.toBuilder().putAllOptions(UnderlayInterface.probed(chassis.uuid(), snapshot)).build() : valid);
+        encap(
+            last,
+            Mtu.isProbed(valid)
+                ? valid.toBuilder()
+                    .putAllOptions(UnderlayInterface.probed(chassis.uuid(), snapshot))
+                    .build()
+                : valid);
       }
       stored.values().forEach(row -> operations.add(Edit.delete(Encap.class, row.uuid())));
     }

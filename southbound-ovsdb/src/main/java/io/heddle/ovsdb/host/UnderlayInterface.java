@@ -77,13 +77,18 @@ final class UnderlayInterface {
   }
 
   /**
-   * Returns the options for the host's Encap rows; none if Open vSwitch does not know the MTU, which probes then find. The interface of most
-   * tunnels counts, so that one host with a wrong address does not change the MTU of the others.
+   * Returns the options for the host's Encap rows; none if Open vSwitch does not know the MTU,
+   * which probes then find. The interface of most tunnels counts, so that one host with a wrong
+   * address does not change the MTU of the others.
    *
    * @param stored the options that these rows have
    */
-  static Map<String, String> options(HostState host, Map<String, String> stored, int formatVersion) {
-    Predicate<String> known = name -> formatVersion >= FormatVersion.PROBED_MTU && host.interfaceNamed(name).filter(row -> row.mtu().isPresent()).isPresent();
+  static Map<String, String> options(
+      HostState host, Map<String, String> stored, int formatVersion) {
+    Predicate<String> known =
+        name ->
+            formatVersion >= FormatVersion.PROBED_MTU
+                && host.interfaceNamed(name).filter(row -> row.mtu().isPresent()).isPresent();
     Function<String, Integer> mtu =
         name ->
             Math.max(
@@ -129,7 +134,8 @@ final class UnderlayInterface {
                 snapshot
                     .values(Encap.class)
                     .filter(Mtu::isProbed)
-                    .filter(other -> !RemoteChassis.is(UUID.fromString(other.getChassis()), snapshot))
+                    .filter(
+                        other -> !RemoteChassis.is(UUID.fromString(other.getChassis()), snapshot))
                     .findFirst())
         .filter(encap -> encap.containsOptions(Mtu.PROBED))
         .map(encap -> Map.of(Mtu.PROBED, encap.getOptionsOrThrow(Mtu.PROBED)))

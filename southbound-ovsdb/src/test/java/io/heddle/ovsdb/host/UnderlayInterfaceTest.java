@@ -75,7 +75,8 @@ class UnderlayInterfaceTest {
 
   @Test
   void aProbedMtuStaysUntilTheHostReportsItsOwn() {
-    network.observe(Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build()));
+    network.observe(
+        Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build()));
     startHost(1500);
     tunnel("hv2", "eth0");
     assertEquals(1500, mtu());

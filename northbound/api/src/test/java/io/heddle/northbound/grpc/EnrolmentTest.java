@@ -469,7 +469,8 @@ class EnrolmentTest {
     eventually("the member has its row", () -> !store.snapshot().rows(Identity.class).isEmpty());
     upkeeps.refuse(all -> true);
     enrolment.replacement().begin(Origin.getDefaultInstance()).join();
-    var message = "cannot continue to replace the authority: the store refuses the change: not today";
+    var message =
+        "cannot continue to replace the authority: the store refuses the change: not today";
     eventually("a problem", () -> problems.list().toString().contains(message));
     upkeeps.refuse(all -> false);
     eventually("no problem", () -> problems.list().isEmpty());

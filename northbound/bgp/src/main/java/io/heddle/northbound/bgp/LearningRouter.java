@@ -209,7 +209,8 @@ record LearningRouter(
   }
 
   static LiveQuery<UUID, LearningRouter> query() {
-    return new LiveQuery<>("learned routes", 
+    return new LiveQuery<>(
+        "learned routes",
         Domain.rows(LogicalRouter.class, row -> RoutingOptions.of(row).isPresent()),
         LearningRouter::of);
   }

@@ -169,7 +169,8 @@ public final class RouteLearner implements AutoCloseable {
     this.macs = new AnnouncedMacs(this.store, membership, speaker, thread);
     this.answers =
         learning.subscribe(
-            store, problems,
+            store,
+            problems,
             thread.delayed(Timings.GATHERING),
             (rows, changes) -> changes.forEach(change -> routerChanged(change.key())));
     this.commits = this.store.subscribe(this::committed);

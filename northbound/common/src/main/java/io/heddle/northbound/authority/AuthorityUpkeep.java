@@ -73,12 +73,16 @@ public final class AuthorityUpkeep implements AutoCloseable {
       }
       replacement.apply(change);
       if (folder.isCertifiedByAuthority() && tls.hasLoaded(folder.tls())) {
-        commits.commit(new Task(Impact.DEGRADED, "Controller", self, "confirm the new authority"), () -> enrolment.report(tls.own(), TrustedAuthorities.during(change).stamp()));
+        commits.commit(
+            new Task(Impact.DEGRADED, "Controller", self, "confirm the new authority"),
+            () -> enrolment.report(tls.own(), TrustedAuthorities.during(change).stamp()));
       }
     } else if (missing.isEmpty()
         && log.membership().view().leads()
         && new Identities(rows).named(self).isPresent()) {
-      commits.commit(new Task(Impact.DEGRADED, "Controller", self, "continue to replace the authority"), () -> log.store().commit(AuthorityReplacement.nextStep(change, rows)));
+      commits.commit(
+          new Task(Impact.DEGRADED, "Controller", self, "continue to replace the authority"),
+          () -> log.store().commit(AuthorityReplacement.nextStep(change, rows)));
     }
   }
 

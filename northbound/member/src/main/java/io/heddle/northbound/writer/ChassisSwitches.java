@@ -58,7 +58,8 @@ public final class ChassisSwitches extends LeaderWriter {
    * May be behind. If it has edits, the leader reads the newest rows, which have its own commits.
    */
   private final LiveQuery<Domain.Once, Work> due =
-      new LiveQuery<>("switches of chassis", 
+      new LiveQuery<>(
+          "switches of chassis",
           new Domain.Once(),
           (once, rows) ->
               Optional.of(work(rows.related(ROUTERS, once), rows.related(SWITCHES, once), rows)),

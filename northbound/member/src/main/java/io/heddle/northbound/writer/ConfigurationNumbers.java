@@ -70,7 +70,11 @@ public final class ConfigurationNumbers extends LeaderWriter {
   private boolean founded;
 
   public ConfigurationNumbers(
-      Store store, Membership membership, Progress progress, Problems problems, Scheduler scheduler) {
+      Store store,
+      Membership membership,
+      Progress progress,
+      Problems problems,
+      Scheduler scheduler) {
     super(store, membership, problems, "sb_cfg and hv_cfg of NB_Global", scheduler);
     this.store = store;
     this.clock = scheduler.clock();

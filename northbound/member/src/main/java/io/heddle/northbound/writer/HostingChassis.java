@@ -31,7 +31,8 @@ public final class HostingChassis implements AutoCloseable {
 
   private final Assembly parts = new Assembly();
 
-  public HostingChassis(Store store, Membership membership, Problems problems, Scheduler scheduler) {
+  public HostingChassis(
+      Store store, Membership membership, Problems problems, Scheduler scheduler) {
     var loop = parts.add(scheduler.loop("heddle-hosting-chassis"));
     var batches = new Batches<UUID>(PORTS_AT_ONCE, BatchWriter.NO_DELAY);
     var writer =
@@ -40,11 +41,14 @@ public final class HostingChassis implements AutoCloseable {
         port ->
             writer.put(
                 port, rows -> membership.view().leads() ? edit(port, rows) : Optional.empty());
-    var stale = new LiveQuery<>("status:hosting-chassis", Domain.rows(LogicalRouterPort.class), HostingChassis::edit);
+    var stale =
+        new LiveQuery<>(
+            "status:hosting-chassis", Domain.rows(LogicalRouterPort.class), HostingChassis::edit);
     // A port can be stale again with the same answer, so the changed answers are not enough.
     Runnable writeAll = () -> stale.answers().keySet().forEach(write);
     parts.add(
-        stale.subscribe(store, problems, loop.delayed(Timings.GATHERING), (rows, changes) -> writeAll.run()));
+        stale.subscribe(
+            store, problems, loop.delayed(Timings.GATHERING), (rows, changes) -> writeAll.run()));
     parts.add(membership.subscribe(view -> loop.execute(writeAll)));
   }
 

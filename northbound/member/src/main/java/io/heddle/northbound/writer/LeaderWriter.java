@@ -38,7 +38,8 @@ public abstract class LeaderWriter implements AutoCloseable {
   /**
    * @param subject names the rows in the log and in problems
    */
-  protected LeaderWriter(Store store, Membership membership, Problems problems, String subject, Scheduler scheduler) {
+  protected LeaderWriter(
+      Store store, Membership membership, Problems problems, String subject, Scheduler scheduler) {
     this.scheduler = scheduler;
     this.store = store;
     this.membership = membership;

@@ -80,7 +80,8 @@ class ConfigurationNumbersTest {
     var other = new MemoryStore();
     var all = new TreeSet<>(List.of("m1", "m2", "m3"));
     members.set(new View("m1", all, all, Optional.of("m2"), 2));
-    try (var follower = new ConfigurationNumbers(other, members, progress, new Problems(), time.process())) {
+    try (var follower =
+        new ConfigurationNumbers(other, members, progress, new Problems(), time.process())) {
       assertEquals(0, other.snapshot().revision());
       members.set(new View("m1", all, all, Optional.of("m1"), 3));
       assertEquals(1, other.snapshot().rows(NbGlobal.class).size());

@@ -30,7 +30,8 @@ class HostingChassisTest {
   private final VirtualTime time = new VirtualTime(1);
   private final MemoryStore store = new MemoryStore();
   private final SettableMembership members = new SettableMembership(View.alone("m1", 1));
-  private HostingChassis hosting = new HostingChassis(store, members, new Problems(), time.process());
+  private HostingChassis hosting =
+      new HostingChassis(store, members, new Problems(), time.process());
 
   @AfterEach
   void close() {
