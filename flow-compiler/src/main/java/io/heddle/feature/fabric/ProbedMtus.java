@@ -2,6 +2,8 @@ package io.heddle.feature.fabric;
 
 import io.heddle.framework.punt.PacketInServices;
 import io.heddle.model.host.Mtu;
+import io.heddle.model.host.RemoteChassis;
+import io.heddle.model.net.DatapathCapability;
 import io.heddle.model.problem.Impact;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.state.Snapshot;
@@ -14,6 +16,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -23,6 +26,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Keeps the MTU of the hosts that report none up to date, as Open vSwitch does not know that of a
@@ -35,6 +39,10 @@ final class ProbedMtus {
   private static final String LIMITED =
       "its tunnels are limited to %d bytes although some carry %d, because the one to %s carries no"
           + " more; increase the MTU of the network between them, or set ovn-encap-mtu";
+
+  private static final String ASSUMED =
+      "only remote chassis are its peers, and these return no probes, so its underlay counts as"
+          + " MTU 1500; set ovn-encap-mtu if it carries more";
 
   private final PacketInServices services;
   private final Function<UUID, List<UUID>> peersOf;
@@ -50,6 +58,9 @@ final class ProbedMtus {
 
   /** The peer that each measurement of a chassis includes, because their path was too narrow. */
   private final Map<UUID, UUID> suspects = new HashMap<>();
+
+  /** Chassis that no peer can measure. */
+  private final Set<UUID> alone = new HashSet<>();
 
   private final Map<UUID, Integer> probedPeers = new HashMap<>();
   private final Map<UUID, MtuMeasurement> results = new HashMap<>();
@@ -69,7 +80,7 @@ final class ProbedMtus {
 
   /** Starts the measurements of these connected chassis that have had none. */
   void follow(Set<UUID> connected) {
-    for (var known : List.of(begun.keySet(), due, suspects.keySet(), results.keySet())) {
+    for (var known : List.of(begun.keySet(), due, alone, suspects.keySet(), results.keySet())) {
       known.retainAll(connected);
     }
     var rows = services.store().snapshot();
@@ -81,7 +92,7 @@ final class ProbedMtus {
     startDue();
   }
 
-  /** Repeats the oldest measurement if it is old enough, and reports the limited chassis. */
+  /** Repeats the oldest measurement if it is old enough, and reports the chassis whose MTU may be too small. */
   void tick() {
     long now = services.scheduler().nanos();
     begun.entrySet().stream()
@@ -90,7 +101,10 @@ final class ProbedMtus {
         .ifPresent(oldest -> due.add(oldest.getKey()));
     startDue();
     var rows = services.store().snapshot();
-    var found = results.values().stream().flatMap(one -> problem(one, rows).stream());
+    var found =
+        Stream.concat(
+            results.values().stream().flatMap(one -> problem(one, rows).stream()),
+            alone.stream().flatMap(chassis -> assumed(chassis, rows).stream()));
     services.problems().replace(SOURCE, found.sorted(Problem.ORDER).toList());
   }
 
@@ -145,8 +159,10 @@ final class ProbedMtus {
             : choosePeers(chassis, rows);
     if (peers.isEmpty()) {
       results.remove(chassis);
+      alone.add(chassis);
       return;
     }
+    alone.remove(chassis);
     begun.put(chassis, services.scheduler().nanos());
     probedPeers.put(chassis, peers.size());
     int overhead = MtuMeasurement.overhead(chassis, rows);
@@ -196,6 +212,17 @@ final class ProbedMtus {
         .filter(peer -> !MtuMeasurement.encaps(result.chassis(), rows).isEmpty())
         .map(peer -> LIMITED.formatted(result.paths().get(peer), result.widest(), name(peer, rows)))
         .map(text -> new Problem(Impact.DEGRADED, "Chassis", name(result.chassis(), rows), text));
+  }
+
+  private static Optional<Problem> assumed(UUID chassis, Snapshot rows) {
+    boolean assumed =
+        MtuMeasurement.encaps(chassis, rows).stream()
+                .anyMatch(row -> !row.as(Encap.class).containsOptions(Mtu.PROBED))
+            && rows.get(Chassis.class, chassis).filter(DatapathCapability.CHECK_PKT_LEN::of).isPresent()
+            && rows.rows(Chassis.class).keySet().stream().anyMatch(c -> RemoteChassis.is(c, rows));
+    return assumed
+        ? Optional.of(new Problem(Impact.NOTICE, "Chassis", name(chassis, rows), ASSUMED))
+        : Optional.empty();
   }
 
   private static String name(UUID chassis, Snapshot rows) {

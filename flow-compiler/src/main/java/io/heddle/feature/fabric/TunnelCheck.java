@@ -100,11 +100,11 @@ final class TunnelCheck implements PacketInHandler {
                 "probed MTUs",
                 Domain.rows(Encap.class, Mtu::isProbed),
                 (uuid, rows) -> rows.get(Encap.class, uuid))
-            .subscribe(store, problems, loop.delayed(Timings.GATHERING), this::encapsChanged);
+            .subscribe(store, problems, loop.delayed(Timings.GATHERING), (rows, changes) -> encapsChanged(changes));
     loop.every(TunnelCheckLimits.TICK, this::run);
   }
 
-  private void encapsChanged(Snapshot rows, List<LiveQuery.Changed<UUID, Encap>> changes) {
+  private void encapsChanged(List<LiveQuery.Changed<UUID, Encap>> changes) {
     for (var change : changes) {
       change.after().map(encap -> UUID.fromString(encap.getChassis())).ifPresent(this::measure);
     }

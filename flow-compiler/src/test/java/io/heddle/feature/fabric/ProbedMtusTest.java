@@ -208,6 +208,19 @@ class ProbedMtusTest {
   }
 
   @Test
+  void aHostAmongRemoteChassisHasAProblemUntilAnotherReturnsProbes() {
+    start(1);
+    time.runFor(RECHECKED);
+    assertEquals(List.of(), problems.list());
+    commit(Edit.put(Chassis.newBuilder().setName("far").putOtherConfig("is-remote", "true").build()));
+    time.runFor(TunnelCheckLimits.TICK);
+    assertTrue(problems.list().toString().contains("counts as MTU 1500"));
+    join(Chassis.newBuilder(), Map.of());
+    assertEquals(List.of(9000, 9000), mtusAfter(TunnelCheckLimits.TICK.multipliedBy(2)));
+    assertEquals(List.of(), problems.list());
+  }
+
+  @Test
   void aSettingWins() {
     start(2);
     join(Chassis.newBuilder(), Map.of(Mtu.OPTION, "1500"));
