@@ -92,7 +92,10 @@ final class ProbedMtus {
     startDue();
   }
 
-  /** Repeats the oldest measurement if it is old enough, and reports the chassis whose MTU may be too small. */
+  /**
+   * Repeats the oldest measurement if it is old enough, and reports the chassis whose MTU may be
+   * too small.
+   */
   void tick() {
     long now = services.scheduler().nanos();
     begun.entrySet().stream()
@@ -218,7 +221,9 @@ final class ProbedMtus {
     boolean assumed =
         MtuMeasurement.encaps(chassis, rows).stream()
                 .anyMatch(row -> !row.as(Encap.class).containsOptions(Mtu.PROBED))
-            && rows.get(Chassis.class, chassis).filter(DatapathCapability.CHECK_PKT_LEN::of).isPresent()
+            && rows.get(Chassis.class, chassis)
+                .filter(DatapathCapability.CHECK_PKT_LEN::of)
+                .isPresent()
             && rows.rows(Chassis.class).keySet().stream().anyMatch(c -> RemoteChassis.is(c, rows));
     return assumed
         ? Optional.of(new Problem(Impact.NOTICE, "Chassis", name(chassis, rows), ASSUMED))

@@ -100,7 +100,11 @@ final class TunnelCheck implements PacketInHandler {
                 "probed MTUs",
                 Domain.rows(Encap.class, Mtu::isProbed),
                 (uuid, rows) -> rows.get(Encap.class, uuid))
-            .subscribe(store, problems, loop.delayed(Timings.GATHERING), (rows, changes) -> encapsChanged(changes));
+            .subscribe(
+                store,
+                problems,
+                loop.delayed(Timings.GATHERING),
+                (rows, changes) -> encapsChanged(changes));
     loop.every(TunnelCheckLimits.TICK, this::run);
   }
 

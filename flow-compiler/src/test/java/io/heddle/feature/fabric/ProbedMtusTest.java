@@ -212,7 +212,8 @@ class ProbedMtusTest {
     start(1);
     time.runFor(RECHECKED);
     assertEquals(List.of(), problems.list());
-    commit(Edit.put(Chassis.newBuilder().setName("far").putOtherConfig("is-remote", "true").build()));
+    commit(
+        Edit.put(Chassis.newBuilder().setName("far").putOtherConfig("is-remote", "true").build()));
     time.runFor(TunnelCheckLimits.TICK);
     assertTrue(problems.list().toString().contains("counts as MTU 1500"));
     join(Chassis.newBuilder(), Map.of());
