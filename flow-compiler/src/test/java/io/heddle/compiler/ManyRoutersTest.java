@@ -75,7 +75,7 @@ public class ManyRoutersTest {
     assertEquals(alone, flows("hv2"));
     assertEquals(List.of(), world.network().problems());
 
-    var failed = new Failures(Set.of("hv0"), Set.of(), Set.of(), Set.of(), Set.of());
+    var failed = new Failures(Set.of("hv0"), Set.of(), Set.of(), Set.of(), Set.of(), Set.of());
     var tick = Packet.parse("eth 02:01 > 02:02 ip 192.0.2.1 > 192.0.2.2 udp 3784 > 3784");
     var trace =
         Tracer.trace(fabric(failed), LearnedState.NOTHING, host("hv1"), WatchPort.packets(2), tick);

@@ -20,6 +20,7 @@ import io.heddle.framework.punt.PacketInReceiver;
 import io.heddle.framework.punt.PuntedPacket;
 import io.heddle.framework.topology.Addressing;
 import io.heddle.model.analysis.Reachability;
+import io.heddle.model.gateway.GatewayLink.Path;
 import io.heddle.model.net.AddressText;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Outcome;
@@ -57,6 +58,7 @@ import java.util.stream.Stream;
  * enable PORT | disable PORT
  * fail HOST switch|tunnels|link       its switch stops, or its tunnels or links to physical
  *                                     networks carry nothing; others notice
+ * fail HOST network NAME VLAN         only its link to this network carries nothing; 0 is untagged
  * fail HOST tunnel OTHER              only the tunnel between these two carries nothing
  * fail HOST watches                   it has no ports yet by which it watches gateways
  * mend HOST                           it works again
@@ -161,6 +163,7 @@ public final class TestScene {
 
   /** Pairs of hosts whose tunnel does not work. */
   private final Set<Set<String>> separated = new HashSet<>();
+  private final Set<Failures.Cut> cut = new HashSet<>();
 
   private Snapshot snapshot = Snapshot.empty();
   private LearnedState learned = LearnedState.NOTHING;
@@ -247,6 +250,9 @@ public final class TestScene {
         var part = words.word("what fails");
         if (part.equals("tunnel")) {
           separated.add(Set.of(host, words.word("another host")));
+        } else if (part.equals("network")) {
+          var path = new Path(words.word("a network"), words.number("a VLAN, or 0", Short.SIZE));
+          cut.add(new Failures.Cut(host, path));
         } else {
           failed.put(host, part);
         }
@@ -255,6 +261,7 @@ public final class TestScene {
       case "mend" -> {
         var host = words.word("a host");
         failed.remove(host);
+        cut.removeIf(link -> link.host().equals(host));
         separated.removeIf(pair -> pair.contains(host));
         fabric = Optional.empty();
       }
@@ -265,7 +272,7 @@ public final class TestScene {
 
   public Failures failures() {
     return new Failures(
-        failed("switch"), failed("tunnels"), separated, failed("link"), failed("watches"));
+        failed("switch"), failed("tunnels"), separated, failed("link"), cut, failed("watches"));
   }
 
   private Set<String> failed(String part) {

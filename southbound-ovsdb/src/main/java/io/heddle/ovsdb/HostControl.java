@@ -3,7 +3,6 @@ package io.heddle.ovsdb;
 import io.heddle.model.problem.Impact;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
-import io.heddle.ovsdb.host.GatewayWatch;
 import io.heddle.ovsdb.host.HostComparison;
 import io.heddle.ovsdb.host.HostConfiguration;
 import io.heddle.ovsdb.host.HostEdit;
@@ -12,6 +11,7 @@ import io.heddle.ovsdb.host.Managers;
 import io.heddle.ovsdb.host.MemberTargets;
 import io.heddle.ovsdb.host.Observation;
 import io.heddle.ovsdb.host.SampleExport;
+import io.heddle.ovsdb.host.SilentPeers;
 import io.heddle.ovsdb.wire.OvsdbConnection;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,6 +35,7 @@ final class HostControl {
   private final FactWriter facts;
   private final Configurator configurator;
   private final ProblemDelay problemDelay;
+  private final ProblemDelay silenceDelay;
   private final ControllerTarget target;
   private final Handover handover;
   private final FirstFlows firstFlows;
@@ -77,6 +78,8 @@ final class HostControl {
             context.largeCommits());
     this.configurator = new Configurator(context, connection, executor, check);
     this.problemDelay =
+        new ProblemDelay(context.settings().timing().settling(), context.scheduler());
+    this.silenceDelay =
         new ProblemDelay(context.settings().timing().settling(), context.scheduler());
     this.target = new ControllerTarget(context.settings(), connection.local());
     this.handover = new Handover(context, connection, configurator, facts, check);
@@ -190,7 +193,7 @@ final class HostControl {
           editsManagers() ? Managers.all(comparison.host(), members, self) : List.<HostEdit>of();
       var configuration = configure(chassis.get(), request, snapshot, members, edits, problems);
       tunnels = configuration.tunnels();
-      status.unheard(GatewayWatch.unheard(chassis.get(), request, comparison.host(), snapshot));
+      report(SilentPeers.of(chassis.get(), request, comparison.host(), snapshot), problems);
       agrees = configuration.isComplete() && configurator.isApplied();
     }
     if (agrees) {
@@ -229,6 +232,20 @@ final class HostControl {
       checkLater(context.settings().timing().settling());
     }
     return configuration;
+  }
+
+  /** Sessions over provider networks come up a little later than those by tunnel. */
+  private void report(SilentPeers peers, HostProblems problems) {
+    status.unheard(peers.names());
+    var faults = new ArrayList<>(peers.lost());
+    faults.addAll(peers.apart());
+    var lasting = silenceDelay.lasting(faults);
+    for (var fault : lasting) {
+      problems.add(peers.lost().contains(fault) ? Impact.DEGRADED : Impact.NOTICE, List.of(fault));
+    }
+    if (lasting.size() < faults.size()) {
+      checkLater(context.settings().timing().settling());
+    }
   }
 
   /** Schedules at most one later comparison at a time. */

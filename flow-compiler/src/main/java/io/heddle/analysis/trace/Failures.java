@@ -1,6 +1,7 @@
 package io.heddle.analysis.trace;
 
 import io.heddle.model.gateway.GatewayChoice;
+import io.heddle.model.gateway.GatewayLink.Path;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.LogicalRouterPort;
@@ -15,6 +16,7 @@ import java.util.Set;
  * @param isolated their tunnels carry nothing
  * @param separated pairs of hosts of which only the tunnel between them carries nothing
  * @param unplugged their links to physical networks carry nothing
+ * @param cut single links that carry nothing
  * @param unprepared they lack the ports by which they watch others, as before Heddle has configured
  *     them
  */
@@ -23,15 +25,20 @@ public record Failures(
     Set<String> isolated,
     Set<Set<String>> separated,
     Set<String> unplugged,
+    Set<Cut> cut,
     Set<String> unprepared) {
+  /** The link of a host to one physical network or VLAN. */
+  public record Cut(String host, Path path) {}
+
   public static final Failures NONE =
-      new Failures(Set.of(), Set.of(), Set.of(), Set.of(), Set.of());
+      new Failures(Set.of(), Set.of(), Set.of(), Set.of(), Set.of(), Set.of());
 
   public Failures {
     stopped = Set.copyOf(stopped);
     isolated = Set.copyOf(isolated);
     separated = Set.copyOf(separated);
     unplugged = Set.copyOf(unplugged);
+    cut = Set.copyOf(cut);
     unprepared = Set.copyOf(unprepared);
   }
 
@@ -53,7 +60,7 @@ public record Failures(
                       .takeWhile(name -> !name.equals(active.getName()))
                       .forEach(replaced::add));
     }
-    return new Failures(replaced, Set.of(), Set.of(), Set.of(), Set.of());
+    return new Failures(replaced, Set.of(), Set.of(), Set.of(), Set.of(), Set.of());
   }
 
   /** Whether a host answers another one by tunnel. */
@@ -65,10 +72,12 @@ public record Failures(
   }
 
   /** Whether a gateway answers another one over their physical network. */
-  boolean answersOverLink(String host, String other) {
+  boolean answersOverLink(String host, String other, Path path) {
     return !stopped.contains(host)
         && !isolated.contains(host)
         && !unplugged.contains(host)
-        && !unplugged.contains(other);
+        && !unplugged.contains(other)
+        && !cut.contains(new Cut(host, path))
+        && !cut.contains(new Cut(other, path));
   }
 }

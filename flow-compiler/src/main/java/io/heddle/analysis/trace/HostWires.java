@@ -5,6 +5,7 @@ import io.heddle.analysis.trace.TracedNetwork.Host;
 import io.heddle.analysis.trace.TracedNetwork.Wire;
 import io.heddle.framework.flow.IpAddress;
 import io.heddle.model.bgp.EvpnHost;
+import io.heddle.model.gateway.GatewayLink;
 import io.heddle.model.host.RemoteChassis;
 import io.heddle.model.host.TunnelPlan;
 import io.heddle.model.host.WatchedHosts;
@@ -25,6 +26,7 @@ import io.heddle.v1.MirrorPort;
 import io.heddle.v1.PortBinding;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -170,11 +172,18 @@ final class HostWires {
         wires.put(WatchPort.session(key), new Wire.Watch(other.uuid()));
       }
     }
+    var reported = GatewayLink.of(own.as(Chassis.class));
     for (var other : watched.overLinks()) {
       int key = other.as(Chassis.class).getChassisKey();
-      wires.put(WatchPort.linkPackets(key), new Wire.Watch(other.uuid()));
-      if (failures.answersOverLink(other.name(), own.name())) {
-        wires.put(WatchPort.linkSession(key), new Wire.Watch(other.uuid()));
+      var links =
+          reported.isEmpty()
+              ? List.of(new GatewayLink(key, key, new GatewayLink.Path("", 0), true))
+              : reported.stream().filter(link -> link.peer() == key).toList();
+      for (var link : links) {
+        wires.put(WatchPort.linkPackets(link.number()), new Wire.Watch(other.uuid()));
+        if (link.heard() && failures.answersOverLink(other.name(), own.name(), link.path())) {
+          wires.put(WatchPort.linkSession(link.number()), new Wire.Watch(other.uuid()));
+        }
       }
     }
   }

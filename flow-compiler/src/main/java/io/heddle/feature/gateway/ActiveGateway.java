@@ -70,10 +70,14 @@ public final class ActiveGateway {
       return at(own, gateways, network);
     }
     var ports = new ArrayList<>(sessions(gateways.subList(0, own), network));
-    seat.earlier()
-        .forEach(chassis -> ports.add(WatchPort.linkSession(network.ask(new ChassisKey(chassis)))));
+    var overLink = seat.sessions(seat.earlier(), network);
+    ports.addAll(overLink);
     ports.add(WatchPort.session(network.ask(new ChassisKey(gateways.get(own)))));
-    return keyOfPort(new Action.FirstLive(ports, Field.CHASSIS), resubmit(Stage.RETURNED));
+    var first = new Action.FirstLive(ports, Field.CHASSIS);
+    var keys = seat.earlier().stream().map(chassis -> network.ask(new ChassisKey(chassis)));
+    return keys.map(WatchPort::linkSession).toList().equals(overLink)
+        ? keyOfPort(first, resubmit(Stage.RETURNED))
+        : keyOfPort(first, resubmit(Stage.LINK_PEERS), resubmit(Stage.RETURNED));
   }
 
   /**

@@ -7,6 +7,7 @@ import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
 import io.heddle.feature.gateway.Gateways.Watched;
+import io.heddle.feature.gateway.LinkSessions.Session;
 import io.heddle.feature.neighbour.SecondMac;
 import io.heddle.framework.flow.Action;
 import io.heddle.framework.flow.Field;
@@ -21,6 +22,7 @@ import io.heddle.framework.topology.Topology.ChassisKey;
 import io.heddle.framework.topology.Topology.DatapathKey;
 import io.heddle.framework.topology.Uplinks;
 import io.heddle.framework.topology.Uplinks.Uplink;
+import io.heddle.model.gateway.GatewayLink.Path;
 import io.heddle.model.net.DatapathCapability;
 import io.heddle.model.net.WatchPort;
 import io.heddle.v1.Chassis;
@@ -75,9 +77,23 @@ public final class GatewayPeers {
       return Stream.concat(earlier().stream(), later().stream());
     }
 
-    /** Keys of the other gateways. */
-    private List<Integer> others(Reads network) {
-      return partners().map(other -> network.ask(new ChassisKey(other))).toList();
+    /** The session that shows whether another gateway works in this physical network. */
+    Session session(UUID other, Reads network) {
+      return LinkSessions.of(new Link(chassis(), other), path(network), network);
+    }
+
+    Path path(Reads network) {
+      return network.ask(new LinkSessions.PathOf(uplink.port()));
+    }
+
+    /** The ports of those sessions. */
+    List<Integer> sessions(List<UUID> others, Reads network) {
+      return others.stream().map(other -> session(other, network).port()).toList();
+    }
+
+    /** The other gateways whose links lead into the same physical network. */
+    List<UUID> lenders(Reads network) {
+      return partners().filter(other -> session(other, network).shared()).toList();
     }
 
     /** The gateways before this one. */
@@ -95,7 +111,7 @@ public final class GatewayPeers {
      * network.
      */
     public Action anyOverLink(Field to, Reads network) {
-      return first(others(network).stream().map(WatchPort::linkSession).toList(), to);
+      return first(sessions(partners().toList(), network), to);
     }
 
     /**
@@ -103,19 +119,13 @@ public final class GatewayPeers {
      * the physical network; empty if this is the first gateway.
      */
     public Optional<Action> earlierOverLink(Field to, Reads network) {
-      return own == 0
-          ? Optional.empty()
-          : Optional.of(
-              first(
-                  earlier().stream()
-                      .map(chassis -> WatchPort.linkSession(network.ask(new ChassisKey(chassis))))
-                      .toList(),
-                  to));
+      return own == 0 ? Optional.empty() : Optional.of(first(sessions(earlier(), network), to));
     }
 
-    /** The next gateway that answers by tunnel, as the number of its port. */
+    /** The next of the {@link #lenders} that answers by tunnel, as the number of its port. */
     public Action next(Field to, Reads network) {
-      return first(others(network).stream().map(WatchPort::session).toList(), to);
+      var keys = lenders(network).stream().map(other -> network.ask(new ChassisKey(other)));
+      return first(keys.map(WatchPort::session).toList(), to);
     }
   }
 
@@ -234,7 +244,7 @@ public final class GatewayPeers {
     }
   }
 
-  /** The switches that connect two gateways with the same physical network. The first is used. */
+  /** The switches that connect two gateways with the same physical network. */
   public static final Relation<Link, Way> LINKS =
       Relation.inOrder(ofSeats("GATEWAY_LINKS", GatewayPeers::links));
 

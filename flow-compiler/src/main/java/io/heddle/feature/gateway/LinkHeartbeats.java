@@ -23,9 +23,15 @@ import io.heddle.framework.topology.BoundPorts.Site;
 import io.heddle.framework.topology.Remotes;
 import io.heddle.framework.topology.Topology.ChassisKey;
 import io.heddle.framework.topology.Uplinks;
+import io.heddle.framework.topology.Uplinks.Uplink;
+import io.heddle.model.gateway.GatewayLink.Path;
 import io.heddle.model.net.WatchPort;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
@@ -34,8 +40,8 @@ import java.util.stream.Stream;
  * own questions and answers none, so that another gateway takes over. If neither of two gateways
  * reaches another host, the one with the lower key answers.
  *
- * <p>The source MAC address contains the keys of the sending and the receiving gateway, so that the
- * network learns where each gateway is.
+ * <p>The source MAC address contains the key of the asking gateway and the number of its session
+ * ({@link LinkSessions}), so that each network learns where each gateway is.
  */
 public final class LinkHeartbeats implements Feature {
   static final long PREFIX = 0x0afe_8000_0000L;
@@ -71,16 +77,51 @@ public final class LinkHeartbeats implements Feature {
   }
 
   private static void emit(Link link, Reads network, Emission.Sink out) {
-    var to = network.first(GatewayPeers.LINKS, link).orElseThrow().logicalSwitch();
+    if (Stream.of(link.from(), link.to()).anyMatch(one -> Remotes.isRemote(one, network))) {
+      return;
+    }
+    int peer = network.ask(new ChassisKey(link.to()));
+    var reported = network.ask(new LinkSessions.Reported(link.from()));
+    if (reported.isEmpty()) {
+      var first = network.first(GatewayPeers.LINKS, link).orElseThrow();
+      emit(link, peer, first.logicalSwitch(), network, out);
+      return;
+    }
+    var switches = new HashMap<Path, UUID>();
+    for (var way : new TreeSet<>(network.related(GatewayPeers.LINKS, link))) {
+      path(new Site(way.logicalSwitch(), link.from()), network)
+          .ifPresent(path -> switches.putIfAbsent(path, way.logicalSwitch()));
+    }
+    for (var session : reported) {
+      if (session.peer() == peer && switches.containsKey(session.path())) {
+        emit(link, session.number(), switches.get(session.path()), network, out);
+      }
+      if (session.peer() == peer && session.number() != peer) {
+        out.flow(
+            new Layer.Host(link.from()),
+            Flow.of(
+                Table.LINK_PEER,
+                10,
+                Action.FirstLive.found(Field.CHASSIS, WatchPort.linkSession(session.number())),
+                load(Field.CHASSIS, 0, Action.FirstLive.WIDTH, WatchPort.linkSession(peer))));
+      }
+    }
+  }
+
+  private static Optional<Path> path(Site site, Reads network) {
+    return network
+        .first(Uplinks.UPLINKS, site)
+        .map(uplink -> network.ask(new LinkSessions.PathOf(uplink.port())));
+  }
+
+  /** Emits the flows of the session with this number, which runs in this switch. */
+  private static void emit(Link link, int number, UUID to, Reads network, Emission.Sink out) {
     var here = network.first(Uplinks.UPLINKS, new Site(to, link.from()));
     var there = network.first(Uplinks.UPLINKS, new Site(to, link.to()));
-    boolean remote =
-        Stream.of(link.from(), link.to()).anyMatch(one -> Remotes.isRemote(one, network));
-    if (here.isPresent() && there.isPresent() && !remote) {
+    if (here.isPresent() && there.isPresent()) {
       int from = network.ask(new ChassisKey(link.from()));
-      int peer = network.ask(new ChassisKey(link.to()));
-      emitQuestion(link, from, peer, here.get().ofport(), network, out);
-      emitAnswer(link, from, peer, there.get().ofport(), network, out);
+      emitQuestion(link, from, number, here.get().ofport(), network, out);
+      emitAnswer(link, from, number, there.get(), network, out);
     }
   }
 
@@ -122,17 +163,21 @@ public final class LinkHeartbeats implements Feature {
 
   /** Flows of the gateway that answers. */
   private static void emitAnswer(
-      Link link, int from, int to, int uplink, Reads network, Emission.Sink out) {
+      Link link, int from, int to, Uplink there, Reads network, Emission.Sink out) {
     var layer = new Layer.Host(link.to());
+    int uplink = there.ofport();
+    int key = network.ask(new ChassisKey(link.to()));
+    var path = network.ask(new LinkSessions.PathOf(there.port()));
+    var back = LinkSessions.of(new Link(link.to(), link.from()), path, network);
     long answer = Kind.ANSWER.mac(to, from);
     for (var kind : List.of(Kind.QUESTION, Kind.CUT_OFF)) {
       var asked = Match.of(Field.IN_PORT, uplink).and(Field.ETH_SRC, kind.mac(from, to));
-      boolean always = kind == Kind.CUT_OFF && to < from;
+      boolean always = kind == Kind.CUT_OFF && key < from;
       var actions = new ArrayList<Action>();
       actions.add(Action.ctClear());
       actions.add(load(Field.DATAPATH, 0));
       // Only while the session is down, so that a later failure of the link is noticed at once.
-      var session = new Action.FirstLive(List.of(WatchPort.linkSession(from)), Field.CHASSIS);
+      var session = new Action.FirstLive(List.of(back.port()), Field.CHASSIS);
       actions.add(Action.clone(session, resubmit(Stage.HEARTBEATS)));
       out.flow(
           layer,
@@ -140,12 +185,12 @@ public final class LinkHeartbeats implements Feature {
               Table.LINK_HEARTBEAT,
               10,
               NOBODY.and(Field.ETH_SRC, kind.mac(from, to)),
-              ReturningGateways.heard(from, network)));
+              ReturningGateways.heard(from, back, network)));
       actions.add(Action.mayReturn());
       actions.add(load(Field.ETH_DST, kind.mac(from, to)));
       actions.add(load(Field.ETH_SRC, answer));
       if (always) {
-        actions.addAll(ReturningGateways.replace(from, to, network));
+        actions.addAll(ReturningGateways.replace(from, key, network));
         actions.add(output(uplink));
       } else {
         actions.addAll(ReplacedGateways.markSilence(Field.ETH_SRC, SILENT));
@@ -156,8 +201,8 @@ public final class LinkHeartbeats implements Feature {
     }
     var answers = Match.of(Field.ETH_SRC, answer);
     out.flow(layer, Flow.of(Table.LINK_HEARTBEAT, 10, answers, output(uplink)));
-    if (from < to) {
-      var replaces = new ArrayList<>(ReturningGateways.replace(from, to, network));
+    if (from < key) {
+      var replaces = new ArrayList<>(ReturningGateways.replace(from, key, network));
       replaces.add(output(uplink));
       var cutOff = answers.and(Field.ETH_DST, Kind.CUT_OFF.mac(from, to));
       out.flow(layer, Flow.of(Table.LINK_HEARTBEAT, 15, cutOff, replaces));

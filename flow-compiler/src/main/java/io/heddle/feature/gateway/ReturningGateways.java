@@ -7,6 +7,7 @@ import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.feature.gateway.GatewayPeers.Link;
 import io.heddle.feature.gateway.GatewayPeers.Seat;
+import io.heddle.feature.gateway.LinkSessions.Session;
 import io.heddle.framework.flow.Action;
 import io.heddle.framework.flow.ArrivalTables.TunnelInBands;
 import io.heddle.framework.flow.Bits;
@@ -110,16 +111,16 @@ public final class ReturningGateways implements Feature {
 
   /**
    * Remembers that another gateway's heartbeats arrive over the physical network, so that its
-   * frames need no second link. Lookups in {@link Stage#RETURNED} find this by its {@link
-   * WatchPort#linkPackets}.
+   * frames need no second link. Lookups in {@link Stage#RETURNED} find this by {@link
+   * Session#packets}.
    */
-  static List<Action> heard(int other, Reads network) {
+  static List<Action> heard(int other, Session session, Reads network) {
     var specs =
         List.<Spec>of(
             new Spec.MatchField(Field.CHASSIS, Field.CHASSIS, FirstLive.WIDTH),
             new Spec.LoadValue(Bits.of(other), Field.CHASSIS));
     return List.of(
-        load(Field.CHASSIS, 0, FirstLive.WIDTH, WatchPort.linkPackets(other)),
+        load(Field.CHASSIS, 0, FirstLive.WIDTH, session.packets()),
         new Action.Learn(Table.RETURNED, 0, stretched(ANSWERED_SECONDS, network), 0, specs));
   }
 
@@ -157,7 +158,7 @@ public final class ReturningGateways implements Feature {
       int key = network.ask(new ChassisKey(other));
       var claimed = seat.packets().and(Claims.by(key));
       var announced = claimed.and(Field.ANNOUNCED_LIST, seat.number());
-      var session = new FirstLive(List.of(WatchPort.linkSession(key)), Field.CHASSIS);
+      var session = new FirstLive(List.of(seat.session(other, network).port()), Field.CHASSIS);
       var by = load(Field.ANNOUNCER, key);
       out.flow(
           seat.layer(),

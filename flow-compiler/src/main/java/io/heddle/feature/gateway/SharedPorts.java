@@ -38,7 +38,6 @@ import io.heddle.framework.topology.Routing.RouterPortBehind;
 import io.heddle.framework.topology.Topology.ChassisKey;
 import io.heddle.framework.topology.Topology.DatapathKey;
 import io.heddle.framework.topology.Uplinks;
-import io.heddle.model.net.WatchPort;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -53,6 +52,7 @@ import java.util.stream.Stream;
  *       physical network.
  *   <li>If none of the others answers there, the link of this gateway may be broken, or theirs.
  *       Frames then leave by both links. So the connections that this gateway translates survive.
+ *       A gateway that has never answered there gets no frames: its link may lead elsewhere.
  * </ul>
  */
 public final class SharedPorts implements Feature {
@@ -114,6 +114,10 @@ public final class SharedPorts implements Feature {
 
   private static void emit(Seat seat, Reads network, Emission.Sink out) {
     emitSpeaker(seat, network, out);
+    emitCopies(seat, network, out);
+    if (seat.lenders(network).isEmpty()) {
+      return;
+    }
     var leaving = seat.packets();
     out.flow(
         seat.layer(),
@@ -124,7 +128,6 @@ public final class SharedPorts implements Feature {
         seat.layer(),
         Flow.of(Table.NO_LINK, 10, alone, seat.next(Field.LINK, network))
             .then(Table.TO_OTHER_LINK));
-    emitCopies(seat, network, out);
   }
 
   /** Only the gateway that speaks for a router's port replies from the MAC address of its proxy. */
@@ -200,11 +203,9 @@ public final class SharedPorts implements Feature {
       out.flow(seat.layer(), Flow.of(Table.GATEWAY_COPY, 10, seat.packets(), send));
       return;
     }
-    var keys =
-        seat.earlier().stream().map(chassis -> network.ask(new ChassisKey(chassis))).toList();
-    int silent = WatchPort.linkPackets(keys.get(0));
+    int silent = seat.session(seat.earlier().get(0), network).packets();
     var ports =
-        Stream.concat(keys.stream().map(WatchPort::linkSession), Stream.of(silent)).toList();
+        Stream.concat(seat.sessions(seat.earlier(), network).stream(), Stream.of(silent)).toList();
     var heard = List.of(new FirstLive(ports, Field.CHASSIS), resubmit(Stage.RETURNED));
     out.flow(
         seat.layer(),

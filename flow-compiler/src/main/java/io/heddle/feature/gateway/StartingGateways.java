@@ -3,6 +3,7 @@ package io.heddle.feature.gateway;
 import static io.heddle.framework.flow.Action.load;
 
 import io.heddle.engine.Reads;
+import io.heddle.feature.gateway.GatewayPeers.Link;
 import io.heddle.framework.flow.Action;
 import io.heddle.framework.flow.Bits;
 import io.heddle.framework.flow.Field;
@@ -45,7 +46,8 @@ final class StartingGateways {
     results.add((int) Bits.ones(FirstLive.WIDTH).low());
     results.add(WatchPort.session(network.ask(new ChassisKey(gateway))));
     network.related(GatewayPeers.PARTNERS, gateway).stream()
-        .map(other -> WatchPort.linkPackets(network.ask(new ChassisKey(other))))
+        .flatMap(other -> LinkSessions.numbers(new Link(gateway, other), network).stream())
+        .map(WatchPort::linkPackets)
         .sorted()
         .forEach(results::add);
     var specs =

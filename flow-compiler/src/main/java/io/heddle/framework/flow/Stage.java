@@ -92,7 +92,9 @@ public enum Stage {
   /** Gateways notice at once that one before them is back. */
   RETURN(2),
   /** Finds the gateway that is back. */
-  RETURNED(2),
+  RETURNED(1),
+  /** Finds the gateway that a session over a physical network watches. */
+  LINK_PEERS(1),
   /** Packets to other chassis are measured, and copied for each chassis. */
   TRANSMISSION(10),
   /** Packets leave by tunnels. */

@@ -119,6 +119,9 @@ public sealed interface TransmissionTables permits Table {
   Table RETURNED =
       Table.at(Stage.RETURNED, 0).matching(DATAPATH, ETH_SRC, CHASSIS).filledBySwitch();
 
+  /** Replaces a further session with a gateway by the one that has the gateway's key. */
+  Table LINK_PEER = Table.at(Stage.LINK_PEERS, 0).matching(CHASSIS).dropping(DropCause.NONE);
+
   /** Sends frames for other chassis into the physical network of their switch, if it has one. */
   Table UPLINK =
       Table.at(Stage.TRANSMISSION, 0)

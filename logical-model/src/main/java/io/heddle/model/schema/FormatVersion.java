@@ -231,6 +231,9 @@ public record FormatVersion(int version, String schema) {
   /** From this version on, probes find the MTU of a host that reports none. */
   public static final int PROBED_MTU = 10;
 
+  /** From this version on, gateways watch each other in each of their provider networks. */
+  public static final int GATEWAY_LINKS = 10;
+
   /** The oldest cluster version that this build can join. */
   public static final int OLDEST = 1;
 

@@ -65,6 +65,11 @@ public record ConcernedHosts(Map<UUID, Outdated> parts, boolean all) {
                             || changesGateways(change, before, after));
     var hosts = new ConcernedHosts(new HashMap<>(), all);
     changes.forEach(change -> hosts.add(change, after));
+    changes.stream()
+        .flatMap(change -> GatewayLinks.concerned(change, before, after))
+        .distinct()
+        .flatMap(name -> after.index(Chassis.class, "name", name).stream())
+        .forEach(gateway -> hosts.of(gateway).addInfrastructure());
     if (all) {
       after.rows(Chassis.class).keySet().forEach(chassis -> hosts.of(chassis).addInfrastructure());
     }

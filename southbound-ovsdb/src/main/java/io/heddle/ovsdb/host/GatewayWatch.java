@@ -1,8 +1,10 @@
 package io.heddle.ovsdb.host;
 
+import io.heddle.model.gateway.GatewayLink;
 import io.heddle.model.gateway.WatchTimers;
 import io.heddle.model.host.WatchedHosts;
 import io.heddle.model.net.WatchPort;
+import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
 import io.heddle.ovsdb.host.HostRows.Bridge;
@@ -17,12 +19,11 @@ import java.util.stream.Collectors;
 
 /**
  * Computes the patches by which a host watches others ({@link WatchPort}), one for each. A gateway
- * has one for itself too, which always answers and serves as a clock.
+ * has one for itself too, which always answers and serves as a clock, and one for each of its {@link GatewayLinks}.
  */
-public final class GatewayWatch {
+final class GatewayWatch {
   private static final String MARK_VALUE = "gateway";
-  private static final String BY_TUNNEL = "heddle-gw";
-  private static final String OVER_LINK = "heddle-link";
+  static final String BY_TUNNEL = "heddle-gw";
 
   private GatewayWatch() {}
 
@@ -55,34 +56,24 @@ public final class GatewayWatch {
       var pace = row.uuid().equals(chassis.uuid()) ? WatchTimers.DEFAULT : timers;
       patch(BY_TUNNEL + key, WatchPort.session(key), WatchPort.packets(key), pace, wanted);
     }
-    for (var row : watched.overLinks()) {
-      int key = row.as(Chassis.class).getChassisKey();
-      patch(
-          OVER_LINK + key, WatchPort.linkSession(key), WatchPort.linkPackets(key), timers, wanted);
+    var links =
+        FormatVersion.of(snapshot) < FormatVersion.GATEWAY_LINKS
+            ? watched.overLinks().stream().map(row -> row.as(Chassis.class).getChassisKey())
+            : GatewayLink.of(chassis.as(Chassis.class)).stream().map(GatewayLink::number);
+    for (int link : links.toList()) {
+      var name = GatewayLink.PREFIX + link;
+      patch(name, WatchPort.linkSession(link), WatchPort.linkPackets(link), timers, wanted);
     }
     return MarkedPorts.edits(MARK_VALUE, wanted, host, bridge, (end, row) -> {});
   }
 
-  /** The names of the gateways whose sessions over the provider network are not up. */
-  public static List<String> unheard(
-      Row chassis, JoinRequest request, HostState host, Snapshot snapshot) {
-    if (!WatchedHosts.isGateway(chassis.name(), snapshot)) {
-      return List.of();
-    }
-    var down =
-        request.bridge().flatMap(host::bridge).stream()
-            .flatMap(bridge -> host.infrastructureOf(bridge).stream())
-            .filter(port -> port.name().startsWith(OVER_LINK))
-            .flatMap(port -> host.interfacesOf(port).stream())
-            .filter(
-                row -> !row.bfd().isEmpty() && !"true".equals(row.bfdStatus().get("forwarding")))
-            .map(Interface::name)
-            .collect(Collectors.toSet());
-    return WatchedHosts.of(chassis, snapshot).overLinks().stream()
-        .filter(row -> down.contains(OVER_LINK + row.as(Chassis.class).getChassisKey()))
-        .map(Row::name)
-        .sorted()
-        .toList();
+  /** The ends of these patches that have a session, by name. */
+  static Map<String, Interface> sessions(JoinRequest request, HostState host) {
+    return request.bridge().flatMap(host::bridge).stream()
+        .flatMap(bridge -> host.marked(bridge, MARK_VALUE).stream())
+        .flatMap(port -> host.interfacesOf(port).stream())
+        .filter(row -> !row.bfd().isEmpty())
+        .collect(Collectors.toMap(Interface::name, row -> row, (one, other) -> one));
   }
 
   private static void patch(

@@ -84,7 +84,7 @@ final class LostGateways {
     return session != null && !(RemoteChassis.speaksOvn(gateway) && neverUp(session));
   }
 
-  private static boolean neverUp(Interface row) {
+  static boolean neverUp(Interface row) {
     return "0".equals(row.bfdStatus().getOrDefault("flap_count", "0"));
   }
 }

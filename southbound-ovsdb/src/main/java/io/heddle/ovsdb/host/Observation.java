@@ -1,5 +1,6 @@
 package io.heddle.ovsdb.host;
 
+import io.heddle.model.gateway.GatewayLink;
 import io.heddle.model.host.Mtu;
 import io.heddle.model.net.TunnelType;
 import io.heddle.model.schema.FormatVersion;
@@ -68,7 +69,8 @@ public record Observation(
     var comparison = new Comparison(row.get(), snapshot);
     comparison.chassis(observed(request, datapathId).build(), datapathId.isPresent());
     if (FormatVersion.of(snapshot) >= FormatVersion.SOUTHBOUND) {
-      comparison.otherConfig(OtherConfig.of(request, host));
+      comparison.otherConfig(
+          OtherConfig.of(request, host), GatewayLinks.observe(row.get(), request, host, snapshot));
     }
     if (FormatVersion.of(snapshot) >= FormatVersion.DATAPATH_CAPABILITIES
         && datapathId.isPresent()) {
@@ -139,10 +141,12 @@ public record Observation(
       }
     }
 
-    void otherConfig(OtherConfig observed) {
+    void otherConfig(OtherConfig observed, List<GatewayLink> links) {
       faults.addAll(observed.faults());
-      if (!chassis.as(Chassis.class).getOtherConfigMap().equals(observed.entries())) {
-        var next = Chassis.newBuilder().putAllOtherConfig(observed.entries()).build();
+      var entries = new TreeMap<>(observed.entries());
+      links.forEach(link -> entries.put(link.name(), link.text()));
+      if (!chassis.as(Chassis.class).getOtherConfigMap().equals(entries)) {
+        var next = Chassis.newBuilder().putAllOtherConfig(entries).build();
         operations.add(Edit.update(chassis.uuid(), next, "other_config"));
       }
     }
