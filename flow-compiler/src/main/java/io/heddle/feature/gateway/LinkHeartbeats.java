@@ -63,6 +63,11 @@ public final class LinkHeartbeats implements Feature {
     }
   }
 
+  /** The source address of the answers in one session of the gateway with this key. */
+  static long answers(int key, int session) {
+    return Kind.ANSWER.mac(session, key);
+  }
+
   /** No host answered by tunnel. */
   private static final Match NOBODY = Action.FirstLive.none(Field.CHASSIS);
 

@@ -54,13 +54,14 @@ public final class ReplacedGateways implements Feature {
   private static final int PACED_CLAIMING_SECONDS = 2;
 
   // Bits of Field.GATEWAY_STATE in which the table REPLACED says what this gateway does.
+  private static final int CLAIMS = 1;
   private static final int SILENT = 2;
   private static final int SPEAKS = 8;
 
   private static final int WAITING = 1 << SILENT;
 
   /** Also has the first byte of the MAC address from which it claims ports, a local address. */
-  private static final int CLAIMING = 1 << SPEAKS | 0xca;
+  private static final int CLAIMING = 1 << SPEAKS | 1 << CLAIMS | 0xca;
 
   /** Set in the field of chassis while the gateway waits. No key has this bit. */
   private static final int WAITS = FirstLive.WIDTH;
@@ -103,6 +104,14 @@ public final class ReplacedGateways implements Feature {
         resubmit(Stage.REPLACED),
         new Action.Move(Field.GATEWAY_STATE, SPEAKS, found, 0, 1),
         load(Field.OUTPORT, outport));
+  }
+
+  /** The same, and sets a bit of the field while this gateway claims its ports. */
+  static List<Action> unlessWaiting(Field found, int claimBit, int outport) {
+    var actions = new ArrayList<>(unlessWaiting(found, outport));
+    actions.add(
+        actions.size() - 1, new Action.Move(Field.GATEWAY_STATE, CLAIMS, found, claimBit, 1));
+    return actions;
   }
 
   /** Sends an announcement from a router's MAC address, or a claim while another gateway speaks. */

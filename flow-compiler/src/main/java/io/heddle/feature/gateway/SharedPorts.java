@@ -114,6 +114,7 @@ public final class SharedPorts implements Feature {
 
   private static void emit(Seat seat, Reads network, Emission.Sink out) {
     emitSpeaker(seat, network, out);
+    DirectAnnouncements.emit(seat, network, out);
     emitCopies(seat, network, out);
     if (seat.lenders(network).isEmpty()) {
       return;
@@ -226,21 +227,33 @@ public final class SharedPorts implements Feature {
         Flow.of(Table.TUNNEL_IN, TunnelInBands.FOR_GATEWAYS, copies, GatewayList.OF_SENDER)
             .then(Table.GATEWAY_COPY));
     var own = here.and(Claims.by(network.ask(new ChassisKey(site.chassis()))));
-    emitAnnounced(own.and(FirstLive.none(Field.CHASSIS)), uplink.ofport(), layer, out);
+    var announce = ReplacedGateways.announce(uplink.ofport());
+    var ofSecondMac = Stream.concat(Stream.of(load(Field.ETH_DST, UNUSED)), announce.stream());
+    emitAnnounced(
+        own.and(FirstLive.none(Field.CHASSIS)), 20, announce, ofSecondMac.toList(), layer, out);
+    DirectAnnouncements.emit(site, network, out);
   }
 
-  /** Sends the announcements for which this gateway speaks into the physical network. */
-  private static void emitAnnounced(Match speaking, int uplink, Layer layer, Emission.Sink out) {
-    var announce = ReplacedGateways.announce(uplink);
-    out.flow(layer, Flow.of(Table.SPEAK, 20, speaking, announce));
+  /**
+   * Sends the announcements for which this gateway speaks into the physical network.
+   *
+   * @param again sends the same frame from the port's {@link SecondMac}
+   */
+  static void emitAnnounced(
+      Match speaking,
+      int priority,
+      List<Action> announce,
+      List<Action> again,
+      Layer layer,
+      Emission.Sink out) {
+    out.flow(layer, Flow.of(Table.SPEAK, priority, speaking, announce));
     for (long bit = 0; bit < 2; bit++) {
       var first =
           speaking.and(Field.ETH_SRC, Bits.of(bit << SecondMac.BIT), Bits.of(1L << SecondMac.BIT));
       var both = new ArrayList<>(announce);
       both.add(load(Field.ETH_SRC, SecondMac.BIT, 1, 1 - bit));
-      both.add(load(Field.ETH_DST, UNUSED));
-      both.addAll(announce);
-      out.flow(layer, Flow.of(Table.SPEAK, 30, first.and(Flag.SECOND_MAC, true), both));
+      both.addAll(again);
+      out.flow(layer, Flow.of(Table.SPEAK, priority + 10, first.and(Flag.SECOND_MAC, true), both));
     }
   }
 }

@@ -82,7 +82,7 @@ public sealed interface TransmissionTables permits Table {
   /** Finds out whether another gateway speaks for a router in the physical network. */
   Table SPEAKER =
       Table.at(Stage.SPEECH, 0)
-          .matching(Field.GATEWAY_LIST, CHASSIS)
+          .matching(Field.GATEWAY_LIST, CHASSIS, ETH_DST)
           .otherwise(Stage.EGRESS)
           .dropping(DropCause.NONE);
 
