@@ -163,6 +163,7 @@ public final class TestScene {
 
   /** Pairs of hosts whose tunnel does not work. */
   private final Set<Set<String>> separated = new HashSet<>();
+
   private final Set<Failures.Cut> cut = new HashSet<>();
 
   private Snapshot snapshot = Snapshot.empty();

@@ -1,10 +1,14 @@
 package io.heddle.it;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.it.lab.Host;
 import io.heddle.it.lab.Vm;
+import io.heddle.v1.Chassis;
 import java.time.Duration;
+import java.util.Comparator;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -12,6 +16,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(300)
 class VlanRoutingIT extends LabTest {
   private static final Duration PAUSE = Duration.ofMillis(20);
+  private static final Duration TAKEOVER = Duration.ofSeconds(20);
   private static final String MACHINE = "10.0.1.9";
 
   private static final String NETWORK =
@@ -77,5 +82,43 @@ class VlanRoutingIT extends LabTest {
     }
     assertLossless(vm1, "10.0.1.2", "fd00:1::2");
     assertLossless(vm3, "10.0.1.1", "10.0.1.2", "fd00:1::1", "fd00:1::2");
+  }
+
+  @Test
+  void anotherHostRoutesForMachinesWhenTheFirstOneFails() {
+    Host first = host();
+    Host second = host();
+    Host centre = host();
+    connect(centre, first, second);
+    connect(first, centre);
+    connect(second, centre);
+    northbound.commit(NETWORK);
+    vm(3, hv1, "10.0.2.3/24,fd00:2::3/64", "10.0.2.254", "fd00:2::fe");
+    var machine = outside(centre, MACHINE + "/24,fd00:1::9/64", "10.0.1.254", "fd00:1::fe");
+    centre.vsctl("set", "Port", "tap-vm9", "tag=100");
+    northbound.awaitUp("p3");
+    machine.assertReaches("10.0.2.3");
+    machine.assertReaches("fd00:2::3");
+    awaitSessions(first, second, centre);
+
+    var lowest =
+        northbound.rows(Chassis.class).stream()
+            .filter(
+                row -> Set.of(first.name(), second.name(), centre.name()).contains(row.getName()))
+            .min(Comparator.comparingInt(Chassis::getChassisKey));
+    assertEquals(first.name(), lowest.orElseThrow().getName());
+    first.killVswitchd();
+    Northbound.await("the failover", TAKEOVER, this::isReplaced);
+    machine.awaitReaches("10.0.2.3", TAKEOVER);
+    machine.awaitReaches("fd00:2::3", TAKEOVER);
+
+    first.startVswitchd();
+    Northbound.await("the return", Duration.ofSeconds(60), () -> !isReplaced());
+    machine.awaitReaches("10.0.2.3", TAKEOVER);
+  }
+
+  private boolean isReplaced() {
+    return northbound.problems().stream()
+        .anyMatch(problem -> problem.getMessage().contains("routes for its external machines"));
   }
 }

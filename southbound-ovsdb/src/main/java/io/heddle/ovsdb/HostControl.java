@@ -1,8 +1,10 @@
 package io.heddle.ovsdb;
 
+import io.heddle.model.gateway.SilentPeers;
 import io.heddle.model.problem.Impact;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
+import io.heddle.ovsdb.host.GatewayWatch;
 import io.heddle.ovsdb.host.HostComparison;
 import io.heddle.ovsdb.host.HostConfiguration;
 import io.heddle.ovsdb.host.HostEdit;
@@ -11,7 +13,6 @@ import io.heddle.ovsdb.host.Managers;
 import io.heddle.ovsdb.host.MemberTargets;
 import io.heddle.ovsdb.host.Observation;
 import io.heddle.ovsdb.host.SampleExport;
-import io.heddle.ovsdb.host.SilentPeers;
 import io.heddle.ovsdb.wire.OvsdbConnection;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -193,7 +194,7 @@ final class HostControl {
           editsManagers() ? Managers.all(comparison.host(), members, self) : List.<HostEdit>of();
       var configuration = configure(chassis.get(), request, snapshot, members, edits, problems);
       tunnels = configuration.tunnels();
-      report(SilentPeers.of(chassis.get(), request, comparison.host(), snapshot), problems);
+      report(GatewayWatch.silent(chassis.get(), request, comparison.host(), snapshot), problems);
       agrees = configuration.isComplete() && configurator.isApplied();
     }
     if (agrees) {

@@ -12,7 +12,6 @@ import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.Stage;
 import io.heddle.framework.plan.Layer;
 import io.heddle.framework.topology.BoundPorts.Site;
-import io.heddle.framework.topology.Remotes;
 import io.heddle.framework.topology.Topology.ChassisKey;
 import io.heddle.framework.topology.Topology.DatapathKey;
 import io.heddle.framework.topology.Uplinks;
@@ -20,7 +19,6 @@ import io.heddle.framework.topology.Uplinks.Uplink;
 import io.heddle.model.gateway.GatewayChoice;
 import io.heddle.model.net.WatchPort;
 import io.heddle.v1.Chassis;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -117,7 +115,8 @@ public record GatewayList(Optional<UUID> logicalSwitch, List<String> names, bool
     @Override
     public List<UUID> answer(Reads network) {
       if (list.designated) {
-        return designated(network).stream().toList();
+        return DesignatedGateways.active(list.logicalSwitch.orElseThrow(), network).stream()
+            .toList();
       }
       var all =
           GatewayChoice.drainedLast(list.names, network).stream()
@@ -126,15 +125,6 @@ public record GatewayList(Optional<UUID> logicalSwitch, List<String> names, bool
       boolean watched =
           all.stream().allMatch(c -> network.ask(new ChassisKey(c)) <= WatchPort.MOST);
       return watched ? all : List.of(all.get(0));
-    }
-
-    /** The connected chassis with the least key; drained and then remote ones come last. */
-    private Optional<UUID> designated(Reads network) {
-      return network.related(Uplinks.CONNECTED_CHASSIS, list.logicalSwitch.orElseThrow()).stream()
-          .min(
-              Comparator.comparing((UUID chassis) -> Remotes.isRemote(chassis, network))
-                  .thenComparing(chassis -> network.ask(new Gateways.Drained(chassis)))
-                  .thenComparingInt(chassis -> network.ask(new ChassisKey(chassis))));
     }
   }
 

@@ -82,6 +82,7 @@ public final class GatewayPorts implements Feature {
         Rule.forEach(Domain.keys(Passages.SWITCHES_BY_GATEWAY), GatewayPorts::emitGateway),
         Rule.forEach(Domain.rows(LogicalRouterPort.class), GatewayPorts::emit),
         Rule.forEach(Domain.keys(Passages.ANY_CHOICE), (once, network, out) -> emitChoice(out)),
+        Rule.forEach(Domain.keys(Passages.DESIGNATED), DesignatedGateways::report),
         Rule.forEach(Domain.keys(Passages.CHOICES_IN), GatewayPorts::emitSwitch),
         Rule.forEach(Domain.keys(Passages.CHOICES), GatewayPorts::emitList));
   }

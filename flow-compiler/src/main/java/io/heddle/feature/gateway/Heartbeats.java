@@ -129,7 +129,7 @@ public final class Heartbeats implements Feature {
             .first(GatewayPeers.WITNESSES, new Domain.Once())
             .filter(first -> first.key() == key && key <= WatchPort.MOST)
             .isPresent();
-    if (!gateway && !witness) {
+    if (!gateway && !witness && network.related(Passages.IN_GROUPS, chassis).isEmpty()) {
       return;
     }
     int port = WatchPort.packets(key);

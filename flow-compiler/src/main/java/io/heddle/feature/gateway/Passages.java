@@ -10,6 +10,7 @@ import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
 import io.heddle.feature.gateway.Gateways.PlaceOf;
 import io.heddle.feature.neighbour.SecondMac;
+import io.heddle.framework.pipeline.TunnelPeers;
 import io.heddle.framework.plan.Layer;
 import io.heddle.framework.topology.Addressing;
 import io.heddle.framework.topology.Addressing.Mac;
@@ -141,6 +142,26 @@ public final class Passages {
           (list, network) ->
               Lists.transform(list.chassis(network), chassis -> new Pair<>(list, chassis)));
 
+  /** The switches with ports on a designated chassis, each with the chassis of its group. */
+  static final Relation<UUID, UUID> DESIGNATED =
+      new Relation<>(
+          "DESIGNATED_GROUPS",
+          Domain.keys(EXITS),
+          (list, network) ->
+              list.logicalSwitch().filter(to -> list.designated()).stream()
+                  .flatMap(
+                      to ->
+                          DesignatedGateways.group(to, network).stream()
+                              .map(chassis -> new Pair<>(to, chassis)))
+                  .toList());
+
+  /** The chassis of these groups. They exchange heartbeats also if they share no domain. */
+  static final Relation<UUID, UUID> IN_GROUPS =
+      TunnelPeers.HUBS.part(
+          Relation.derived(
+              "CHASSIS_IN_DESIGNATED_GROUPS",
+              Derivation.each(DESIGNATED, (to, chassis) -> List.of(new Pair<>(chassis, chassis)))));
+
   /** The gateways of the routers' ports in a switch. */
   public static final Relation<UUID, UUID> GATEWAYS_OF =
       Relation.derived(
@@ -185,6 +206,8 @@ public final class Passages {
           ANY_CHOICE,
           LISTS_BY_HASH,
           MEMBERS,
+          DESIGNATED,
+          IN_GROUPS,
           GATEWAYS_OF,
           SWITCHES_BY_GATEWAY,
           ON_GATEWAYS,

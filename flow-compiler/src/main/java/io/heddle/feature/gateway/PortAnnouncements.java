@@ -42,7 +42,7 @@ import java.util.UUID;
  *
  * <p>The ports are divided into batches by their names, so that a new port changes one small flow.
  * A gateway with many ports gives each batch limits of its own in Open vSwitch, and announces them
- * only once a second, because each is a frame for another gateway to receive.
+ * only once a second, because the physical network floods these frames during a failure.
  */
 public final class PortAnnouncements implements Feature {
   /** The most ports for which Open vSwitch has look-ups in one pass. */

@@ -51,8 +51,8 @@ import java.util.stream.Stream;
  *       quickly where to send packets. It is the first gateway that answers the others over the
  *       physical network.
  *   <li>If none of the others answers there, the link of this gateway may be broken, or theirs.
- *       Frames then leave by both links. So the connections that this gateway translates survive.
- *       A gateway that has never answered there gets no frames: its link may lead elsewhere.
+ *       Frames then leave by both links. So the connections that this gateway translates survive. A
+ *       gateway that has never answered there gets no frames: its link may lead elsewhere.
  * </ul>
  */
 public final class SharedPorts implements Feature {

@@ -244,6 +244,52 @@ class SharedPortsTest {
     assertEquals(1, tick("gw1").size(), "the VM's address must not move");
   }
 
+  /** Lets both gateways report their session in the network. Their keys are 2 and 3. */
+  private void reportSessions() {
+    var state = " heard=true vlan=0 network=phys\"";
+    scene.perform("set Chassis gw1 \"other_config.heddle-link3=peer=3" + state);
+    scene.perform("set Chassis gw2 \"other_config.heddle-link2=peer=2" + state);
+  }
+
+  @Test
+  void announcementsGoToTheStandbyWhileItAnswers() {
+    scene.perform("host gw2 geneve 192.0.2.4 without nd_ext");
+    ports(1);
+    reportSessions();
+    var question =
+        Packet.parse(
+            "eth 0a:fe:80:00:40:03 > 0a:fe:88:00:60:02 ip 192.0.2.1 > 192.0.2.2 udp 3784 > 3784");
+    var answer = Tracer.trace(scene.fabric(), LearnedState.NOTHING, gw2(), 1, question);
+    var standby = TestScene.text(answer.deliveries().get(0)).split(" ", -1)[3];
+    var frames = tick("gw1");
+    assertEquals(2, frames.size(), frames.toString());
+    assertTrue(frames.get(0).contains("eth 0e:00 > " + standby), frames.toString());
+    assertTrue(frames.get(1).contains("eth 0e:80:00:00:00:00 > " + standby), frames.toString());
+
+    var rest = " ip 192.0.2.1 > 192.0.2.2 udp 3784 > 3784";
+    var gw1 = scene.snapshot().index(Chassis.class, "name", "gw1").iterator().next();
+    var ofStandby = Packet.parse("eth 0e:00 > 0a:fe:40:00:40:03" + rest);
+    var claiming = Tracer.trace(scene.fabric(), LearnedState.NOTHING, gw1, 1, ofStandby).learned();
+    assertTrue(tick("gw1", claiming).get(0).contains("eth ca:00 > 0a:fe:40:"), "a claim");
+
+    scene.perform("fail gw2 link");
+    assertTrue(tick("gw1").get(0).contains("eth 0e:00 > 0a:fe:40:"), "no standby answers");
+    assertEquals(2, replies("gw2", LearnedState.NOTHING), "by both uplinks");
+    var direct = Packet.parse("eth 0e:00 > " + standby + rest);
+    var heard = Tracer.trace(scene.fabric(), LearnedState.NOTHING, gw2(), 1, direct).learned();
+    assertEquals(0, replies("gw2", heard), "it gives way before its session is up");
+  }
+
+  @Test
+  @Thorough
+  void aGatewaySendsTheMostAnnouncementsOfOnePassToItsStandby() {
+    scene.perform("host gw2 geneve 192.0.2.4 without nd_ext");
+    ports(PortAnnouncements.AT_ONCE);
+    reportSessions();
+    var direct = tick("gw1").stream().filter(frame -> frame.contains(" > 0a:fe:88:"));
+    assertEquals(PortAnnouncements.AT_ONCE * 2, direct.distinct().count());
+  }
+
   @Test
   @Thorough
   void aGatewayAnnouncesManyPortsAtOneTick() {

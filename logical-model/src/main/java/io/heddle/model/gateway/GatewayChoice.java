@@ -13,6 +13,7 @@ import io.heddle.v1.HaChassis;
 import io.heddle.v1.HaChassisGroup;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
+import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.LostGateway;
 import io.heddle.v1.Nat;
 import java.util.ArrayList;
@@ -78,6 +79,13 @@ public record GatewayChoice(Origin origin, List<String> candidates) {
         own.origin() == Origin.NONE
             && port.getOptionsOrDefault("reside-on-redirect-chassis", "").equalsIgnoreCase("true");
     return elsewhere ? ofOtherPort(port, rows) : own;
+  }
+
+  /** The written choice of the router port behind a switch's port; empty if there is none. */
+  static Optional<GatewayChoice> behind(LogicalSwitchPort toRouter, RowSource rows) {
+    return AnnouncedAddresses.end(toRouter)
+        .flatMap(name -> rows.rowByName(LogicalRouterPort.class, name))
+        .map(row -> written(row.uuid(), row.as(LogicalRouterPort.class), rows));
   }
 
   /** The gateways that the port itself names, by their priorities alone. */
@@ -252,10 +260,14 @@ public record GatewayChoice(Origin origin, List<String> candidates) {
    * @param after the snapshot after the change
    */
   public static Set<UUID> affected(Snapshot after, Change change) {
+    return GatewayReports.dependOn(change.kind().type(), after)
+        ? all(after)
+        : reassigned(after, change);
+  }
+
+  /** The same without regard to failures: the ports whose candidates may have changed. */
+  public static Set<UUID> reassigned(Snapshot after, Change change) {
     var type = change.kind().type();
-    if (GatewayReports.dependOn(type, after)) {
-      return all(after);
-    }
     Stream<UUID> ports = Stream.of();
     if (type == LogicalRouterPort.class) {
       ports = Stream.of(change.uuid());

@@ -4,6 +4,7 @@ import io.heddle.model.gateway.GatewayChoice.Origin;
 import io.heddle.model.host.ProviderPort;
 import io.heddle.model.schema.AllRows;
 import io.heddle.model.schema.DerivedIndexes;
+import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.RowSource;
 import io.heddle.model.schema.Strictness;
@@ -13,7 +14,6 @@ import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.PortBinding;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -56,11 +56,19 @@ public final class PhysicalNetworks {
   }
 
   private static Optional<UUID> designate(String logicalSwitch, AllRows snapshot) {
-    return chassis(logicalSwitch, snapshot).stream()
-        .min(
-            Comparator.comparing((UUID chassis) -> Drain.is(chassis, snapshot))
-                .thenComparingInt(
-                    chassis -> snapshot.get(Chassis.class, chassis).orElseThrow().getChassisKey()));
+    var group =
+        FormatVersion.of(snapshot) < FormatVersion.DESIGNATED_FAILOVER
+            ? List.<UUID>of()
+            : group(logicalSwitch, snapshot);
+    return group.isEmpty()
+        ? chassis(logicalSwitch, snapshot).stream().min(DesignatedHosts.order(snapshot))
+        : Optional.of(DesignatedHosts.active(group, snapshot));
+  }
+
+  /** Returns the {@link DesignatedHosts} of a switch. */
+  public static List<UUID> group(String logicalSwitch, AllRows rows) {
+    var first = chassis(logicalSwitch, rows).stream().sorted(DesignatedHosts.order(rows));
+    return DesignatedHosts.group(first.limit(DesignatedHosts.MOST).toList(), rows);
   }
 
   /**

@@ -234,6 +234,9 @@ public record FormatVersion(int version, String schema) {
   /** From this version on, gateways watch each other in each of their provider networks. */
   public static final int GATEWAY_LINKS = 10;
 
+  /** From this version on, router ports without a gateway leave a host that has failed. */
+  public static final int DESIGNATED_FAILOVER = 10;
+
   /** The oldest cluster version that this build can join. */
   public static final int OLDEST = 1;
 

@@ -1,5 +1,10 @@
 package io.heddle.ovsdb.host;
 
+import io.heddle.model.gateway.DesignatedWatch;
+import io.heddle.model.gateway.Drain;
+import io.heddle.model.gateway.GatewayChoice;
+import io.heddle.model.gateway.GatewayLinks;
+import io.heddle.model.gateway.PhysicalNetworks;
 import io.heddle.model.gateway.WatchTimers;
 import io.heddle.model.host.Encryption;
 import io.heddle.model.host.HostNotes;
@@ -11,7 +16,9 @@ import io.heddle.model.host.TunnelPlan;
 import io.heddle.model.host.TunnelPorts;
 import io.heddle.model.host.WatchedHosts;
 import io.heddle.model.observation.ObservationOptions;
+import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
+import io.heddle.model.schema.SwitchPorts;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.Chassis;
@@ -22,6 +29,7 @@ import io.heddle.v1.GatewayChassis;
 import io.heddle.v1.HaChassis;
 import io.heddle.v1.KeptNumbers;
 import io.heddle.v1.KeptZone;
+import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.LostGateway;
@@ -32,6 +40,7 @@ import io.heddle.v1.PortBinding;
 import io.heddle.v1.PortGroup;
 import io.heddle.v1.SharedTunnel;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -65,11 +74,9 @@ public record ConcernedHosts(Map<UUID, Outdated> parts, boolean all) {
                             || changesGateways(change, before, after));
     var hosts = new ConcernedHosts(new HashMap<>(), all);
     changes.forEach(change -> hosts.add(change, after));
-    changes.stream()
-        .flatMap(change -> GatewayLinks.concerned(change, before, after))
-        .distinct()
-        .flatMap(name -> after.index(Chassis.class, "name", name).stream())
-        .forEach(gateway -> hosts.of(gateway).addInfrastructure());
+    if (FormatVersion.of(after) >= FormatVersion.GATEWAY_LINKS) {
+      hosts.addWatchers(changes, before, after);
+    }
     if (all) {
       after.rows(Chassis.class).keySet().forEach(chassis -> hosts.of(chassis).addInfrastructure());
     }
@@ -104,6 +111,60 @@ public record ConcernedHosts(Map<UUID, Outdated> parts, boolean all) {
       ports("logical_switch", change.uuid().toString(), after)
           .forEach(port -> addPort(port, after));
     }
+  }
+
+  /** Adds the hosts that watch each other because of a router port, before or after a commit. */
+  private void addWatchers(List<Change> changes, Snapshot before, Snapshot after) {
+    var gateways = new HashSet<String>();
+    var switches = new HashSet<String>();
+    for (var rows : List.of(before, after)) {
+      for (var change : changes) {
+        if (Drain.isToggledBy(change)) {
+          DesignatedWatch.switches(rows).forEach(switches::add);
+        } else if (change.kind().type() == PortBinding.class) {
+          change
+              .sides(PortBinding.class)
+              .flatMap(claim -> DesignatedWatch.switches(claim, rows))
+              .forEach(switches::add);
+        }
+        for (var port : toRouters(change, rows).toList()) {
+          GatewayLinks.gateways(port, rows).forEach(gateways::add);
+          if (DesignatedWatch.lacksGateway(port, rows)) {
+            switches.add(port.getLogicalSwitch());
+          }
+        }
+      }
+    }
+    Stream.concat(
+            gateways.stream().flatMap(name -> after.index(Chassis.class, "name", name).stream()),
+            Stream.of(before, after)
+                .flatMap(rows -> switches.stream().map(to -> PhysicalNetworks.group(to, rows)))
+                .flatMap(List::stream))
+        .forEach(chassis -> of(chassis).addInfrastructure());
+  }
+
+  /** The ports of switches that lead to router ports whose switch or gateways may have changed. */
+  private static Stream<LogicalSwitchPort> toRouters(Change change, Snapshot rows) {
+    var type = change.kind().type();
+    if (type == LogicalSwitchPort.class) {
+      return change.sides(LogicalSwitchPort.class).filter(port -> port.getType().equals("router"));
+    } else if (type == Chassis.class || (type == LogicalRouterPort.class && isOfStatus(change))) {
+      return Stream.of();
+    }
+    return GatewayChoice.reassigned(rows, change).stream()
+        .flatMap(port -> rows.row(LogicalRouterPort.class, port).stream())
+        .flatMap(port -> SwitchPorts.leadingTo(port.name(), rows))
+        .map(row -> row.as(LogicalSwitchPort.class));
+  }
+
+  /** A failover changes the status of all ports of a gateway. */
+  private static boolean isOfStatus(Change change) {
+    var sides =
+        change
+            .sides(LogicalRouterPort.class)
+            .map(port -> port.toBuilder().clearStatus().build())
+            .toList();
+    return sides.size() == 2 && sides.get(0).equals(sides.get(1));
   }
 
   /** Adds the chassis that have the same datapath ID, which is a problem of both. */

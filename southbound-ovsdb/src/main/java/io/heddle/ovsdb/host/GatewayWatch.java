@@ -1,6 +1,11 @@
 package io.heddle.ovsdb.host;
 
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Maps;
+import io.heddle.model.gateway.DesignatedWatch;
 import io.heddle.model.gateway.GatewayLink;
+import io.heddle.model.gateway.GatewayLinks;
+import io.heddle.model.gateway.SilentPeers;
 import io.heddle.model.gateway.WatchTimers;
 import io.heddle.model.host.WatchedHosts;
 import io.heddle.model.net.WatchPort;
@@ -19,11 +24,12 @@ import java.util.stream.Collectors;
 
 /**
  * Computes the patches by which a host watches others ({@link WatchPort}), one for each. A gateway
- * has one for itself too, which always answers and serves as a clock, and one for each of its {@link GatewayLinks}.
+ * has one for itself too, which always answers and serves as a clock, and one for each of its
+ * {@link GatewayLinks}.
  */
-final class GatewayWatch {
+public final class GatewayWatch {
   private static final String MARK_VALUE = "gateway";
-  static final String BY_TUNNEL = "heddle-gw";
+  private static final String BY_TUNNEL = "heddle-gw";
 
   private GatewayWatch() {}
 
@@ -51,7 +57,8 @@ final class GatewayWatch {
     var wanted = new TreeMap<String, End>();
     var watched = WatchedHosts.of(chassis, snapshot);
     var timers = WatchTimers.of(snapshot);
-    for (var row : watched.byTunnel()) {
+    var designated = DesignatedWatch.peers(chassis.uuid(), snapshot);
+    for (var row : Iterables.concat(watched.byTunnel(), designated)) {
       int key = row.as(Chassis.class).getChassisKey();
       var pace = row.uuid().equals(chassis.uuid()) ? WatchTimers.DEFAULT : timers;
       patch(BY_TUNNEL + key, WatchPort.session(key), WatchPort.packets(key), pace, wanted);
@@ -65,6 +72,26 @@ final class GatewayWatch {
       patch(name, WatchPort.linkSession(link), WatchPort.linkPackets(link), timers, wanted);
     }
     return MarkedPorts.edits(MARK_VALUE, wanted, host, bridge, (end, row) -> {});
+  }
+
+  /** The sessions over provider networks that the row of a chassis should report. */
+  static List<GatewayLink> links(
+      Row chassis, JoinRequest request, HostState host, Snapshot snapshot) {
+    var wereUp = Maps.transformValues(sessions(request, host), row -> !LostGateways.neverUp(row));
+    return GatewayLinks.of(chassis, request.bridgeMappings(), wereUp, snapshot);
+  }
+
+  public static SilentPeers silent(
+      Row chassis, JoinRequest request, HostState host, Snapshot snapshot) {
+    if (!WatchedHosts.isGateway(chassis.name(), snapshot)) {
+      return SilentPeers.NONE;
+    }
+    var up =
+        sessions(request, host).values().stream()
+            .filter(row -> "true".equals(row.bfdStatus().get("forwarding")))
+            .map(row -> row.ofport().orElse(0))
+            .collect(Collectors.toSet());
+    return SilentPeers.of(chassis, up, snapshot);
   }
 
   /** The ends of these patches that have a session, by name. */

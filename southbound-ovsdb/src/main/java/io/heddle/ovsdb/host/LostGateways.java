@@ -1,6 +1,8 @@
 package io.heddle.ovsdb.host;
 
+import com.google.common.collect.Sets;
 import io.heddle.model.host.RemoteChassis;
+import io.heddle.model.host.WatchedHosts;
 import io.heddle.model.net.WatchPort;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
@@ -12,6 +14,7 @@ import io.heddle.v1.LostGateway;
 import io.heddle.v1.Operation;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -34,7 +37,7 @@ final class LostGateways {
       stored.put(UUID.fromString(row.getGateway()), uuid);
     }
     var edits = new ArrayList<Operation>();
-    for (var gateway : lost(host, bridge, snapshot)) {
+    for (var gateway : lost(chassis, stored.keySet(), host, bridge, snapshot)) {
       if (stored.remove(gateway) == null) {
         edits.add(
             Edit.put(
@@ -48,12 +51,40 @@ final class LostGateways {
     return edits;
   }
 
-  private static Set<UUID> lost(HostState host, Bridge bridge, Snapshot snapshot) {
+  /**
+   * A session between designated hosts counts only once it has been up, because nothing else keeps
+   * the ports in place while it starts. After a restart, the stored report stands until then.
+   */
+  private static Set<UUID> lost(
+      Row chassis, Set<UUID> stored, HostState host, Bridge bridge, Snapshot snapshot) {
     var sessions =
         host.infrastructureOf(bridge).stream()
             .flatMap(port -> host.interfacesOf(port).stream())
-            .filter(row -> row.type().equals("patch") && !row.bfdStatus().isEmpty())
+            .filter(row -> row.type().equals("patch"))
             .toList();
+    var lost =
+        new HashSet<>(
+            lost(sessions.stream().filter(row -> !row.bfdStatus().isEmpty()).toList(), snapshot));
+    var unproven =
+        sessions.stream()
+            .filter(row -> !row.bfd().isEmpty() && neverUp(row))
+            .map(row -> row.ofportRequest().orElse(0))
+            .collect(Collectors.toSet());
+    for (var other : Set.copyOf(Sets.symmetricDifference(lost, stored))) {
+      var row = snapshot.row(Chassis.class, other).orElseThrow();
+      if (unproven.contains(WatchPort.session(row.as(Chassis.class).getChassisKey()))
+          && !WatchedHosts.of(chassis, snapshot).byTunnel().contains(row)) {
+        if (stored.contains(other)) {
+          lost.add(other);
+        } else {
+          lost.remove(other);
+        }
+      }
+    }
+    return lost;
+  }
+
+  private static Set<UUID> lost(List<Interface> sessions, Snapshot snapshot) {
     if (sessions.stream().allMatch(LostGateways::neverUp)) {
       return Set.of();
     }

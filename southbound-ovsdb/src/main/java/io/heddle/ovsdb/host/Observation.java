@@ -70,7 +70,7 @@ public record Observation(
     comparison.chassis(observed(request, datapathId).build(), datapathId.isPresent());
     if (FormatVersion.of(snapshot) >= FormatVersion.SOUTHBOUND) {
       comparison.otherConfig(
-          OtherConfig.of(request, host), GatewayLinks.observe(row.get(), request, host, snapshot));
+          OtherConfig.of(request, host), GatewayWatch.links(row.get(), request, host, snapshot));
     }
     if (FormatVersion.of(snapshot) >= FormatVersion.DATAPATH_CAPABILITIES
         && datapathId.isPresent()) {

@@ -1,23 +1,15 @@
-package io.heddle.ovsdb.host;
+package io.heddle.model.gateway;
 
-import io.heddle.model.gateway.AnnouncedAddresses;
-import io.heddle.model.gateway.GatewayChoice;
-import io.heddle.model.gateway.GatewayLink;
 import io.heddle.model.gateway.GatewayLink.Path;
 import io.heddle.model.host.ProviderPort;
 import io.heddle.model.host.WatchedHosts;
+import io.heddle.model.net.BridgeMappings;
 import io.heddle.model.net.WatchPort;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.SwitchPorts;
-import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
-import io.heddle.ovsdb.host.HostRows.Interface;
 import io.heddle.v1.Chassis;
-import io.heddle.v1.GatewayChassis;
-import io.heddle.v1.HaChassis;
-import io.heddle.v1.LogicalRouter;
-import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
 import java.util.ArrayList;
@@ -27,7 +19,6 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -40,12 +31,12 @@ import java.util.stream.Stream;
  * gateway that it shares a router port with, in each network and VLAN where it does. A session
  * keeps its number, so that other networks never disturb it.
  */
-final class GatewayLinks {
+public final class GatewayLinks {
   /** Limit on the sessions in further VLANs of a network. Each costs both hosts some CPU time. */
-  static final int FURTHER_VLANS = 32;
+  public static final int FURTHER_VLANS = 32;
 
-  private static final Set<Class<?>> OF_CHOICES =
-      Set.of(LogicalRouter.class, LogicalRouterPort.class, GatewayChassis.class, HaChassis.class);
+  /** Limit on all sessions, which must fit into the chassis' row. */
+  static final int MOST = 500;
 
   private record Wanted(int peer, Path path) {
     Wanted untagged() {
@@ -55,16 +46,19 @@ final class GatewayLinks {
 
   private GatewayLinks() {}
 
-  /** Returns the sessions that the row of the chassis should report. */
-  static List<GatewayLink> observe(
-      Row chassis, JoinRequest request, HostState host, Snapshot snapshot) {
+  /**
+   * Returns the sessions that the row of the chassis should report.
+   *
+   * @param sessions the host's interfaces with a session, and whether each has been up
+   */
+  public static List<GatewayLink> of(
+      Row chassis, BridgeMappings mappings, Map<String, Boolean> sessions, Snapshot snapshot) {
     if (FormatVersion.of(snapshot) < FormatVersion.GATEWAY_LINKS
         || !WatchedHosts.isGateway(chassis.name(), snapshot)) {
       return List.of();
     }
     var stored = GatewayLink.of(chassis.as(Chassis.class));
-    var wanted = wanted(chassis, request, snapshot);
-    var sessions = GatewayWatch.sessions(request, host);
+    var wanted = wanted(chassis, mappings, snapshot);
     var links = new ArrayList<GatewayLink>();
     for (var link : stored) {
       if (wanted.remove(new Wanted(link.peer(), link.path()))) {
@@ -78,7 +72,8 @@ final class GatewayLinks {
     var networks = new HashSet<Wanted>();
     links.forEach(link -> networks.add(new Wanted(link.peer(), link.path()).untagged()));
     for (var one : wanted) {
-      if (networks.add(one.untagged()) || links.size() - networks.size() < FURTHER_VLANS) {
+      boolean first = networks.add(one.untagged());
+      if (links.size() < MOST && (first || links.size() - networks.size() < FURTHER_VLANS)) {
         numbers(one.peer)
             .filter(number -> taken.add(GatewayLink.PREFIX + number))
             .findFirst()
@@ -98,16 +93,14 @@ final class GatewayLinks {
   }
 
   /** Open vSwitch forgets at a restart that a session has been up; the row does not. */
-  private static GatewayLink current(GatewayLink link, Map<String, Interface> sessions) {
+  private static GatewayLink current(GatewayLink link, Map<String, Boolean> sessions) {
     boolean heard =
-        Optional.ofNullable(sessions.get(link.name()))
-            .filter(row -> link.heard() || !LostGateways.neverUp(row))
-            .isPresent();
+        sessions.containsKey(link.name()) && (link.heard() || sessions.get(link.name()));
     return new GatewayLink(link.number(), link.peer(), link.path(), heard);
   }
 
   /** In the order of the switches' keys. */
-  private static Set<Wanted> wanted(Row chassis, JoinRequest request, Snapshot snapshot) {
+  private static Set<Wanted> wanted(Row chassis, BridgeMappings mappings, Snapshot snapshot) {
     var wanted = new LinkedHashSet<Wanted>();
     if (chassis.as(Chassis.class).getChassisKey() > WatchPort.MOST_OVER_LINK) {
       return wanted;
@@ -116,7 +109,7 @@ final class GatewayLinks {
     WatchedHosts.of(chassis, snapshot)
         .overLinks()
         .forEach(row -> peers.put(row.name(), row.as(Chassis.class).getChassisKey()));
-    for (var uplink : uplinks(request, snapshot).values()) {
+    for (var uplink : uplinks(mappings, snapshot).values()) {
       var partners = new TreeSet<Integer>();
       var ports = SwitchPorts.values(uplink.getLogicalSwitch(), "router", snapshot).iterator();
       while (partners.size() < peers.size() && ports.hasNext()) {
@@ -131,12 +124,13 @@ final class GatewayLinks {
   }
 
   /** The port by which the host is connected to each switch, by the key of the switch. */
-  private static Map<Integer, LogicalSwitchPort> uplinks(JoinRequest request, Snapshot snapshot) {
+  private static Map<Integer, LogicalSwitchPort> uplinks(
+      BridgeMappings mappings, Snapshot snapshot) {
     var uplinks = new TreeMap<Integer, LogicalSwitchPort>();
     snapshot
         .values(LogicalSwitchPort.class, "type", ProviderPort.LOCALNET)
         .filter(port -> !port.hasEnabled() || port.getEnabled())
-        .filter(port -> request.bridgeMappings().bridge(Path.of(port).network()).isPresent())
+        .filter(port -> mappings.bridge(Path.of(port).network()).isPresent())
         .sorted(Comparator.comparingInt(LogicalSwitchPort::getTunnelKey))
         .forEach(
             port ->
@@ -146,47 +140,11 @@ final class GatewayLinks {
     return uplinks;
   }
 
-  private static Stream<String> gateways(LogicalSwitchPort toRouter, Snapshot snapshot) {
-    return AnnouncedAddresses.end(toRouter).stream()
-        .flatMap(name -> snapshot.index(LogicalRouterPort.class, "name", name).stream())
-        .flatMap(port -> gateways(port, snapshot));
-  }
-
-  private static Stream<String> gateways(UUID routerPort, Snapshot snapshot) {
-    return snapshot.get(LogicalRouterPort.class, routerPort).stream()
-        .map(row -> GatewayChoice.written(routerPort, row, snapshot).candidates())
+  /** The names of the gateways that share the router port behind a switch's port. */
+  public static Stream<String> gateways(LogicalSwitchPort toRouter, Snapshot snapshot) {
+    return GatewayChoice.behind(toRouter, snapshot).stream()
+        .map(GatewayChoice::candidates)
         .filter(names -> names.size() > 1)
         .flatMap(List::stream);
-  }
-
-  /** Returns the names of the gateways whose sessions a change of a router's rows may alter. */
-  static Stream<String> concerned(Change change, Snapshot before, Snapshot after) {
-    var type = change.kind().type();
-    if (type == LogicalSwitchPort.class) {
-      return change
-          .sides(LogicalSwitchPort.class)
-          .filter(port -> port.getType().equals("router"))
-          .flatMap(port -> Stream.concat(gateways(port, before), gateways(port, after)));
-    } else if (!OF_CHOICES.contains(type) || isOfStatus(change)) {
-      return Stream.of();
-    }
-    return Stream.of(before, after)
-        .flatMap(
-            rows ->
-                GatewayChoice.affected(rows, change).stream()
-                    .flatMap(port -> gateways(port, rows)));
-  }
-
-  /** A failover changes the status of all ports of a gateway. */
-  private static boolean isOfStatus(Change change) {
-    if (change.kind().type() != LogicalRouterPort.class) {
-      return false;
-    }
-    var sides =
-        change
-            .sides(LogicalRouterPort.class)
-            .map(port -> port.toBuilder().clearStatus().build())
-            .toList();
-    return sides.size() == 2 && sides.get(0).equals(sides.get(1));
   }
 }

@@ -1,0 +1,125 @@
+package io.heddle.feature.gateway;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.heddle.model.MemoryStore;
+import io.heddle.packets.TestScene;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** The gateways gw1 and gw2 share a router's ports in the networks n1 and n2. */
+class LinkSessionsTest {
+  private static final List<String> FIRST = List.of("gw1");
+  private static final List<String> BOTH = List.of("gw1", "gw2");
+
+  private final TestScene scene = new TestScene(new MemoryStore(), TestScene.Witness.NOBODY);
+
+  @BeforeEach
+  void connect() {
+    """
+    host hv1 geneve 192.0.2.1
+    host gw1 geneve 192.0.2.3
+    host gw2 geneve 192.0.2.4
+    switch s
+    port a on s at hv1 addresses "0a:0a 10.0.0.10"
+    port b on s at gw2 addresses "0a:0b 10.0.0.11"
+    row LogicalRouter name=r
+    row LogicalRouterPort name=r-s logical_router=r mac=0e:09 networks=10.0.0.1/24
+    row LogicalSwitchPort name=s-r logical_switch=s type=router addresses=router options.router-port=r-s
+    """
+        .lines()
+        .forEach(scene::perform);
+    for (var number : List.of("1", "2")) {
+      """
+      switch pub#
+      port ln# on pub# at gw1 addresses unknown
+      set LogicalSwitchPort ln# type=localnet options.network_name=n#
+      bind ln# at gw2
+      row LogicalRouterPort name=r-# logical_router=r mac=0e:0# networks=10.0.#.1/24
+      row LogicalSwitchPort name=pub#-r logical_switch=pub# type=router addresses=router options.router-port=r-#
+      row GatewayChassis name=first# router_ports=r-# chassis_name=gw1 priority=20
+      row GatewayChassis name=second# router_ports=r-# chassis_name=gw2 priority=10
+      row StaticMacBinding logical_port=r-# ip=10.0.#.9 mac=0c:09
+      """
+          .replace("#", number)
+          .lines()
+          .forEach(scene::perform);
+    }
+  }
+
+  /** Reports the sessions of both gateways, whose keys are 2 and 3. */
+  private void report(boolean heardInFirst, boolean heardInSecond) {
+    for (int peer = 2; peer <= 3; peer++) {
+      scene.perform(
+          ("set Chassis gw" + (4 - peer))
+              + entry(peer, peer, heardInFirst, "n1")
+              + entry(4094, peer, heardInSecond, "n2"));
+    }
+  }
+
+  private static String entry(int number, int peer, boolean heard, String network) {
+    return " \"other_config.heddle-link%d=peer=%d heard=%b vlan=0 network=%s\""
+        .formatted(number, peer, heard, network);
+  }
+
+  /** The hosts at which a packet leaves by the uplink of a network. */
+  private List<String> exits(int network, String send) {
+    return scene.perform(send).stream()
+        .filter(line -> line.contains(" ln" + network + ": "))
+        .map(line -> line.substring(0, line.indexOf(' ')))
+        .sorted()
+        .toList();
+  }
+
+  private List<String> senders(int network) {
+    return exits(
+        network, "send a eth 0a:0a > 0e:09 ip 10.0.0.10 > 10.0." + network + ".9 udp 1 > 2");
+  }
+
+  private List<String> speakers(int network) {
+    var ask = "send ln# at HOST eth 0c:09 > broadcast arp request who-has 10.0.#.1 tell 10.0.#.9";
+    var here = ask.replace("#", String.valueOf(network));
+    return BOTH.stream()
+        .filter(host -> exits(network, here.replace("HOST", host)).contains(host))
+        .toList();
+  }
+
+  @Test
+  void aBrokenLinkConcernsOnlyItsOwnNetwork() {
+    report(true, true);
+    for (int broken = 1; broken <= 2; broken++) {
+      scene.perform("fail gw1 network n" + broken + " 0");
+      assertEquals(BOTH, senders(broken));
+      assertEquals(BOTH, speakers(broken));
+      assertEquals(FIRST, senders(3 - broken));
+      assertEquals(FIRST, speakers(3 - broken));
+      scene.perform("mend gw1");
+    }
+  }
+
+  @Test
+  void gatewaysThatHaveNeverHeardEachOtherSendEachFrameOnce() {
+    report(false, false);
+    assertEquals(FIRST, senders(1));
+    assertEquals(FIRST, senders(2));
+    scene.perform("fail gw1 switch");
+    assertEquals(List.of("gw2"), senders(1));
+  }
+
+  @Test
+  void anotherSessionServesANetworkUntilItsOwnHasBeenUp() {
+    report(true, false);
+    assertEquals(FIRST, speakers(2));
+    scene.perform("fail gw1 link");
+    assertEquals(BOTH, senders(1));
+    assertEquals(FIRST, senders(2));
+  }
+
+  @Test
+  void aFurtherSessionKeepsAGatewayActiveWhileOnlyItsTunnelToTheStandbyIsBroken() {
+    report(false, true);
+    scene.perform("fail gw1 tunnel gw2");
+    assertEquals(FIRST, exits(2, "send b eth 0a:0b > 0e:09 ip 10.0.0.11 > 10.0.2.9 udp 1 > 2"));
+  }
+}
