@@ -2,6 +2,7 @@ package io.heddle.northbound.authority;
 
 import io.heddle.model.apply.StateMachine;
 import io.heddle.model.state.Outcome;
+import io.heddle.model.state.RevisionJump;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Edit;
 import io.heddle.v1.AuthorityChange;
@@ -19,46 +20,56 @@ public final class RecoveredIdentities {
   private final Map<String, Identity> all = new TreeMap<>();
 
   /** That of the newest identities so far. */
-  private long revision = -1;
+  private long revision;
 
   public RecoveredIdentities(Snapshot rows) {
     this.rows = rows;
-    consider(rows);
-  }
-
-  /** Takes the identities of other rows if these are newer. */
-  public void consider(Snapshot other) {
-    take(other.revision(), new Identities(other).all());
+    this.revision = rows.revision();
+    new Identities(rows).all().forEach(identity -> all.put(identity.getName(), identity));
   }
 
   /**
-   * The same for those that a member has noted. Older versions have noted no revision; then the
-   * folder's count, but undo no revocation.
+   * Takes the identities of other rows if these are newer.
    *
    * @return the names whose newest key or role is not known
    */
+  public List<String> consider(Snapshot other) {
+    return take(other.revision(), new Identities(other).all());
+  }
+
+  /** The same for those that a member has noted. Older versions have noted no revision. */
   public List<String> consider(ClusterFolder folder) throws IOException {
     var noted = folder.identitiesRevision();
-    if (noted.isPresent()) {
-      take(noted.get(), folder.identities());
-      return List.of();
+    return noted.isPresent()
+        ? take(noted.get(), folder.identities())
+        : merge(folder.identities(), true);
+  }
+
+  private List<String> take(long at, List<Identity> identities) {
+    boolean newer = at > revision;
+    boolean unordered = RevisionJump.mayLieBetween(at, revision);
+    revision = Math.max(revision, at);
+    if (unordered) {
+      return merge(identities, newer);
     }
+    if (newer) {
+      identities.forEach(identity -> all.put(identity.getName(), identity));
+    }
+    return List.of();
+  }
+
+  /** Either side may lack changes of the other, so a revocation on either side counts. */
+  private List<String> merge(List<Identity> identities, boolean preferred) {
     var unclear = new ArrayList<String>();
-    for (var identity : folder.identities()) {
+    for (var identity : identities) {
       var old = all.getOrDefault(identity.getName(), identity);
-      all.put(identity.getName(), old.getRevoked() ? old : identity);
+      boolean wins = !old.getRevoked() && (preferred || identity.getRevoked());
+      all.put(identity.getName(), wins ? identity : old);
       if (!old.getKey().equals(identity.getKey()) || !old.getRole().equals(identity.getRole())) {
         unclear.add(identity.getName());
       }
     }
     return unclear;
-  }
-
-  private void take(long at, List<Identity> identities) {
-    if (at > revision) {
-      revision = at;
-      identities.forEach(identity -> all.put(identity.getName(), identity));
-    }
   }
 
   /**

@@ -4,6 +4,7 @@ import com.google.common.collect.Lists;
 import com.google.protobuf.Message;
 import io.heddle.model.apply.Restoration;
 import io.heddle.model.state.Outcome;
+import io.heddle.model.state.RevisionJump;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.state.SnapshotFile;
 import io.heddle.model.store.Edit;
@@ -15,6 +16,7 @@ import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Identity;
 import io.heddle.v1.Transaction;
 import java.io.BufferedInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -58,16 +60,20 @@ public record StoreSeed(Path folder) {
     flush(folder);
   }
 
-  /** Commits the rows, and deletes the file. After a crash, the next call completes that. */
+  /**
+   * Commits the rows after a {@link RevisionJump}, and deletes the file. After a crash, the next
+   * call completes that.
+   */
   public void commitTo(Store store, Scheduler scheduler) throws IOException {
     var rows = read();
     copy(ClusterVersion.class, rows, store, scheduler);
     if (store.snapshot().revision() <= rows.revision()) {
+      var file = new ByteArrayOutputStream();
+      SnapshotFile.write(
+          rows.at(RevisionJump.from(rows.revision(), scheduler.clock().instant())), file);
       // The history begins after this observation, so no rollback can delete all networks.
       commit(
-          Restoration.of(Files.readAllBytes(folder.resolve(FILE))).toBuilder()
-              .setObservation(true)
-              .build(),
+          Restoration.of(file.toByteArray()).toBuilder().setObservation(true).build(),
           store,
           scheduler);
     }

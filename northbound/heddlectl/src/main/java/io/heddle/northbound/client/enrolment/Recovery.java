@@ -105,7 +105,7 @@ final class Recovery {
                 members.self(),
                 new TreeMap<>(Map.of(members.self(), endpoint.orElseThrow())),
                 Instant.now());
-            installation.putStoreAside(out);
+            installation.seedStore(Snapshot.empty(), out);
             message.append(
                 "This member had no rows. Hosts are refused until \"heddlectl restore\" has brought the networks back.");
             return;
@@ -275,16 +275,9 @@ final class Recovery {
       throws IOException, GeneralSecurityException {
     var folder = installation.folder();
     var known = new RecoveredIdentities(rows);
-    authority.ifPresent(saved -> known.consider(saved.rows()));
+    authority.ifPresent(saved -> unclear(known.consider(saved.rows()), "the keys' backup", out));
     if (folder.exists()) {
-      for (var name : known.consider(folder)) {
-        out.println(
-            "The rows and "
-                + folder.path()
-                + " disagree about "
-                + name
-                + "; invite or revoke it again.");
-      }
+      unclear(known.consider(folder), folder.path().toString(), out);
       folder.keepSettings();
     } else {
       var saved = authority.orElseThrow();
@@ -298,6 +291,13 @@ final class Recovery {
     installation.seedStore(known.rowsFor(folder), out);
     folder.replaceMembers(new TreeMap<>(Map.of(members.self(), endpoint)));
     folder.endRecovery();
+  }
+
+  private static void unclear(List<String> names, String source, PrintWriter out) {
+    for (var name : names) {
+      out.println(
+          "The rows and " + source + " disagree about " + name + "; invite or revoke it again.");
+    }
   }
 
   private static List<Identity> identities(Snapshot rows) {

@@ -9,6 +9,7 @@ import io.heddle.model.Eventually;
 import io.heddle.model.Thorough;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
+import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Edit;
@@ -31,6 +32,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
@@ -145,6 +147,46 @@ class RecoveryTest {
     }
     heddle(0, "old", "recover --from @keys", "only member");
     assertEquals(key, known(commit("old"), "hv1").getKey());
+  }
+
+  @Test
+  void noRecoveryRepeatsARevisionOrAUuid() throws Exception {
+    var uuids = new HashSet<UUID>();
+    long highest = 0;
+    for (int round = 0; round < 3; round++) {
+      long first = commit("old").revision();
+      assertTrue(first > highest, first + " follows " + highest);
+      for (int i = 0; i < 5; i++) {
+        var rows = commit("old", network("lost" + i));
+        var kind = Schema.rows().kind(LogicalSwitch.class);
+        assertTrue(uuids.addAll(rows.named(kind, "lost" + i)));
+        highest = rows.revision();
+      }
+      heddle(0, "old", "recover --from @keys --discard-data", "rows of revision 2");
+    }
+    Files.move(top.resolve("old/store"), top.resolve("gone"));
+    for (var former : Installation.existing(top.resolve("old")).formerStores()) {
+      Files.move(former, top.resolve(former.getFileName()));
+    }
+    Files.createFile(top.resolve("old/cluster/identities"));
+    heddle(0, "old", "recover", "had no rows");
+    assertTrue(commit("old").revision() > highest, "also without any rows");
+  }
+
+  /** The first recovery took too old a backup, and its store has the higher revisions. */
+  @Test
+  void aRevocationOutlastsARecoveryFromAnOlderBackup() throws Exception {
+    var revoked = Identity.newBuilder().setName("hv1").setType("host").setRevoked(true);
+    commit("old", Edit.put(uuid("hv1"), revoked.build()));
+    heddle(0, "old", "backup @newer", "Wrote");
+    heddle(0, "old", "recover --from @keys --discard-data", "only member");
+    commit("old");
+    heddle(0, "old", "backup @recovered --with-keys", "Wrote");
+    heddle(0, "new", "recover --from @newer --keys @recovered", "disagree about hv1");
+    assertTrue(known(commit("new"), "hv1").getRevoked());
+    heddle(0, "old", "backup @rows", "Wrote");
+    heddle(0, "third", "recover --from @rows --keys @keys", "only member");
+    assertEquals("third", known(commit("third"), "hv1").getKey());
   }
 
   @Test
