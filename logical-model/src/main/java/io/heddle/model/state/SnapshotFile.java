@@ -41,7 +41,8 @@ public final class SnapshotFile {
   /** Format version; raised when older builds cannot read new files. */
   public static final int FORMAT = 1;
 
-  private static final int MAGIC = 0x48_45_44_4c; // "HEDL"
+  /** The first four bytes. */
+  public static final int MAGIC = 0x48_45_44_4c; // "HEDL"
 
   private SnapshotFile() {}
 

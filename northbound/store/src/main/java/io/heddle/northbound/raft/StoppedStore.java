@@ -3,7 +3,9 @@ package io.heddle.northbound.raft;
 import com.google.common.base.Throwables;
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
+import io.atomix.protocols.raft.partition.impl.RaftNamespaces;
 import io.heddle.model.schema.FormatVersion;
+import io.heddle.model.state.Configuration;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.StoreReader;
 import io.heddle.northbound.raft.cluster.ClusterIdentity;
@@ -17,6 +19,7 @@ import io.heddle.northbound.raft.settings.StoreSettings;
 import io.heddle.northbound.raft.state.Checkpoint;
 import io.heddle.northbound.raft.state.Checkpoints;
 import io.heddle.northbound.raft.state.Replica;
+import io.heddle.northbound.raft.state.Salvage;
 import io.heddle.northbound.raft.transport.Transport;
 import io.heddle.runtime.Scheduler;
 import java.io.IOException;
@@ -24,6 +27,8 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -44,30 +49,66 @@ public final class StoppedStore implements StoreReader {
     return Files.exists(folder.resolve(StoreFolder.RAFT).resolve(Divergence.FILE));
   }
 
+  @Override
+  public Salvaged salvage(Path folder) throws IOException {
+    return locked(folder, () -> wholeOrSalvaged(folder));
+  }
+
   /**
    * @throws IOException if the store runs, is damaged or is incomplete; the message names the cause
    */
   public static Snapshot read(Path folder) throws IOException {
-    var raft = folder.resolve(StoreFolder.RAFT);
-    var copy = Files.createTempDirectory("heddle-store");
+    return locked(folder, () -> new Salvaged(whole(folder), List.of())).rows();
+  }
+
+  private interface Reading {
+    Salvaged run() throws IOException;
+  }
+
+  private static Salvaged locked(Path folder, Reading reading) throws IOException {
     // A copy of a folder may lack this file.
     var lockFile = folder.resolve("lock");
     try (var lock = Files.exists(lockFile) ? FileChannel.open(lockFile) : null) {
       if (lock != null && lock.tryLock(0, Long.MAX_VALUE, true) == null) {
         throw new OverlappingFileLockException();
       }
+      var found = reading.run();
+      var refusal = FormatVersion.OWN.refuses(FormatVersion.of(found.rows()));
+      if (refusal.isPresent()) {
+        throw new IOException("the store in " + folder + " cannot be used: " + refusal.get());
+      }
+      return found;
+    } catch (OverlappingFileLockException e) {
+      throw new IOException("the store in " + folder + " is in use; stop Heddle first", e);
+    }
+  }
+
+  private static Salvaged wholeOrSalvaged(Path folder) throws IOException {
+    try {
+      return new Salvaged(whole(folder), List.of());
+    } catch (IOException e) {
+      var raft = folder.resolve(StoreFolder.RAFT);
+      var found =
+          new Salvage(raft, start -> replica(raft, start))
+              .run(RaftNamespaces.RAFT_STORAGE::deserialize);
+      if (Configuration.size(found.rows()) == 0) {
+        throw new LostException(e.getMessage() + ", and no networks can be salvaged", e);
+      }
+      var report = new ArrayList<>(List.of("Warning: " + e.getMessage() + "."));
+      report.addAll(found.report());
+      return new Salvaged(found.rows(), List.copyOf(report));
+    }
+  }
+
+  private static Snapshot whole(Path folder) throws IOException {
+    var raft = folder.resolve(StoreFolder.RAFT);
+    var copy = Files.createTempDirectory("heddle-store");
+    try {
       if (ClusterIdentity.read(folder).filter(identity -> !identity.founded()).isPresent()) {
         throw new LostException("the store in " + folder + " has not finished joining its cluster");
       }
       copy(raft, copy);
-      var rows = replay(copy);
-      var refusal = FormatVersion.OWN.refuses(FormatVersion.of(rows));
-      if (refusal.isPresent()) {
-        throw new IOException("the store in " + folder + " cannot be used: " + refusal.get());
-      }
-      return rows;
-    } catch (OverlappingFileLockException e) {
-      throw new IOException("the store in " + folder + " is in use; stop Heddle first", e);
+      return replay(copy);
     } catch (RuntimeException e) {
       var cause = Throwables.getRootCause(e);
       var why = String.valueOf(cause.getMessage()).replace(copy.toString(), raft.toString());
@@ -94,13 +135,17 @@ public final class StoppedStore implements StoreReader {
     }
   }
 
-  private static Snapshot replay(Path raft) {
-    var start = Checkpoint.read(raft);
+  private static Replica replica(Path raft, Checkpoint start) {
     var unwritten =
         new Checkpoints(raft, start, RaftLimits.CHECKPOINT_LOG_BYTES, Scheduler.system());
     unwritten.close();
-    var replica =
-        new Replica(start, unwritten, (batch, rows) -> Optional.empty(), (batch, outcomes) -> {});
+    return new Replica(
+        start, unwritten, (batch, rows) -> Optional.empty(), (batch, outcomes) -> {});
+  }
+
+  private static Snapshot replay(Path raft) {
+    var start = Checkpoint.read(raft);
+    var replica = replica(raft, start);
     if (LogCheck.check(raft, start.index(), false)) {
       replica.expectSnapshot();
     }

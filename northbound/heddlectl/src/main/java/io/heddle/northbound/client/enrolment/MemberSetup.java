@@ -197,12 +197,14 @@ public final class MemberSetup {
   }
 
   @Command(name = "backup", description = "Writes the rows of a stopped store to a file.")
-  void backup(@Mixin BackupOptions options) {
+  void backup(
+      @Mixin BackupOptions options,
+      @Option(names = "--salvage", description = SavedStore.SALVAGE) boolean salvage) {
     options.write(
         Optional.of(ClusterFolder.in(data)),
         () -> {
           var store = new SavedStore(data.resolve("store"));
-          var rows = store.read();
+          var rows = store.read(salvage, out);
           if (store.hasDiverged()) {
             out.println(
                 "Warning: this store has diverged from its cluster; prefer that of another member.");

@@ -54,8 +54,11 @@ final class Recovery {
 
   @Option(
       names = "--discard-data",
-      description = "accept a backup that is empty, or older than the store")
+      description = "accept a backup that is empty or older than the store; implies --salvage")
   private boolean discard;
+
+  @Option(names = "--salvage", description = SavedStore.SALVAGE)
+  private boolean salvage;
 
   @Mixin private PassphraseOption passphrase = new PassphraseOption();
 
@@ -68,9 +71,11 @@ final class Recovery {
       throw new IllegalArgumentException("--keys and --discard-data need --from");
     }
     var secret = passphrase.read();
-    var backup = from.map(file -> read(file, secret));
+    var backup = from.map(file -> read(file, secret, out));
     var authority =
-        keys.map(file -> read(file, secret)).or(() -> backup).filter(one -> !one.keys().isEmpty());
+        keys.map(file -> read(file, secret, out))
+            .or(() -> backup)
+            .filter(one -> !one.keys().isEmpty());
     var folder = installation.folder();
     var members = members(installation, authority);
     if (folder.exists() && installation.hasMajority()) {
@@ -98,7 +103,7 @@ final class Recovery {
           var rows =
               backup.isPresent()
                   ? Optional.of(newer(backup.get().rows(), installation, out))
-                  : own(installation);
+                  : own(installation, out);
           if (rows.isEmpty()) {
             folder.recover();
             folder.configure(
@@ -129,10 +134,10 @@ final class Recovery {
     return message.toString();
   }
 
-  private static Backup read(Path file, Optional<String> secret) {
+  private Backup read(Path file, Optional<String> secret, PrintWriter out) {
     try {
       if (Files.isDirectory(file)) {
-        return new Backup(new SavedStore(file).read(), Map.of());
+        return new Backup(new SavedStore(file).read(salvage || discard, out), Map.of());
       }
       var content = BackupFile.read(file, secret);
       var rows = SnapshotFile.read(content.rows().newInput());
@@ -221,6 +226,15 @@ final class Recovery {
       present = new SavedStore(installation.store()).read();
     } catch (StoreReader.LostException e) {
       out.println("The backup is needed: " + e.getMessage() + ".");
+      new SavedStore(installation.store())
+          .readable()
+          .filter(rows -> rows.revision() > backup.revision())
+          .ifPresent(
+              rows ->
+                  out.println(
+                      "Its readable part is newer, with revision "
+                          + rows.revision()
+                          + ". To use that instead, name the former data with --from and --discard-data."));
       return backup;
     }
     if (present.revision() > backup.revision() && Configuration.size(present) > 0) {
@@ -234,7 +248,7 @@ final class Recovery {
   /**
    * Empty if only the folder "cluster" has survived. The package starts an empty store by itself.
    */
-  private static Optional<Snapshot> own(Installation installation) throws IOException {
+  private Optional<Snapshot> own(Installation installation, PrintWriter out) throws IOException {
     boolean created = installation.folder().exists();
     var store = new SavedStore(installation.store());
     if (created && !Files.exists(store.folder())) {
@@ -252,7 +266,7 @@ final class Recovery {
               + " with --from");
     }
     try {
-      return Optional.of(store.read())
+      return Optional.of(store.read(salvage, out))
           .filter(
               rows ->
                   !created

@@ -211,6 +211,21 @@ class RecoveryTest {
   }
 
   @Test
+  void aDamagedStoreIsSalvagedOnlyOnRequest() throws Exception {
+    commit("old", network("db"));
+    var log = top.resolve("old/store/raft/heddle-1.log");
+    var bytes = Files.readAllBytes(log);
+    bytes[new String(bytes, 0, 1 << 16, StandardCharsets.ISO_8859_1).indexOf("web")] = 'X';
+    Files.write(log, bytes);
+    heddle(1, "old", "backup @rows", "--salvage takes revision 3");
+    heddle(1, "old", "recover", "--salvage takes revision 3");
+    heddle(0, "old", "backup @rows --salvage", "Commits after revision 3 may be missing");
+    heddle(0, "new", "recover --from @old/store --keys @keys --discard-data", "is damaged");
+    heddle(0, "old", "recover --salvage", "rows of revision 3");
+    assertEquals(List.of("db", "web"), networks(commit("old")));
+  }
+
+  @Test
   void mistakesChangeNothing() throws Exception {
     commit("old", network("db"));
     Files.write(top.resolve("cut"), Arrays.copyOf(Files.readAllBytes(top.resolve("keys")), 900));

@@ -114,16 +114,43 @@ public record LogSegment(Path path, long index, int capacity) {
 
     /** Moves to the next entry; returns false if there is no complete one. */
     boolean advance() throws IOException {
+      return read().isPresent();
+    }
+
+    long position() {
+      return position;
+    }
+
+    /** Like {@link #advance}, but returns the bytes of the entry. */
+    Optional<byte[]> read() throws IOException {
       if (channel.read(head.clear(), position) < ENTRY_HEAD) {
-        return false;
+        return Optional.empty();
       }
       int length = head.getInt(0);
       if (length <= 0 || length > RaftLimits.ENTRY_BYTES) {
-        return false;
+        return Optional.empty();
       }
       var body = ByteBuffer.allocate(length);
       if (!fill(channel, body, position + ENTRY_HEAD)
           || head.getInt(Integer.BYTES) != checksum(body.array(), 0, length)) {
+        return Optional.empty();
+      }
+      position += ENTRY_HEAD + length;
+      next++;
+      return Optional.of(body.array());
+    }
+
+    /**
+     * Moves past an entry that {@link #read} has refused. Returns false unless its length or its
+     * checksum proves that the next readable entry follows it directly.
+     */
+    boolean skipDamaged() throws IOException {
+      var rest = ByteBuffer.allocate(2 * (ENTRY_HEAD + RaftLimits.ENTRY_BYTES));
+      fill(channel, rest, position);
+      long length = findEntry(rest, 0).orElse(0) - ENTRY_HEAD;
+      if (length <= 0
+          || (length != rest.getInt(0)
+              && checksum(rest.array(), ENTRY_HEAD, (int) length) != rest.getInt(Integer.BYTES))) {
         return false;
       }
       position += ENTRY_HEAD + length;

@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.Optional;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedInputStream;
 import java.util.zip.CheckedOutputStream;
@@ -92,6 +93,16 @@ public record Checkpoint(
 
   static void publish(Path folder) throws IOException {
     Files.move(folder.resolve(FILE + ".new"), folder.resolve(FILE), StandardCopyOption.ATOMIC_MOVE);
+  }
+
+  /** Only the rows, which have a checksum of their own. */
+  static Optional<Snapshot> rows(Path folder) {
+    try (var in = new BufferedInputStream(Files.newInputStream(folder.resolve(FILE)))) {
+      in.skipNBytes(Long.BYTES);
+      return Optional.of(SnapshotFile.read(in));
+    } catch (IOException | RuntimeException unreadable) {
+      return Optional.empty();
+    }
   }
 
   /** The checkpoint in the folder, or {@link #NOTHING}. */

@@ -20,7 +20,9 @@ import io.atomix.utils.serializer.Namespace;
 import io.atomix.utils.serializer.Namespaces;
 import io.atomix.utils.serializer.Serializer;
 import io.atomix.utils.time.WallClockTimestamp;
+import io.heddle.model.state.SnapshotFile;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -81,6 +83,24 @@ public final class RowsPrimitive
 
   public static long revision(byte[] answer) {
     return ByteBuffer.wrap(answer).getLong();
+  }
+
+  /**
+   * Searches the bytes of a snapshot's file for the state that {@code backup} has written. The
+   * library's data around it may be damaged.
+   */
+  static Optional<Replica.Saved> find(byte[] file) {
+    var bytes = ByteBuffer.wrap(file);
+    for (int at = 3 * Long.BYTES; at + Integer.BYTES <= file.length; at++) {
+      long length = bytes.getLong(at - 2 * Long.BYTES);
+      if (bytes.getInt(at) == SnapshotFile.MAGIC && length > 0 && length <= file.length - at) {
+        var state = Arrays.copyOfRange(file, at, at + (int) length);
+        if (Service.checksum(state) == bytes.getLong(at - Long.BYTES)) {
+          return Optional.of(new Replica.Saved(bytes.getLong(at - 3 * Long.BYTES), state));
+        }
+      }
+    }
+    return Optional.empty();
   }
 
   /** The settings with which a session is opened, encoded. */
