@@ -36,9 +36,16 @@ final class BackupEncryption {
         .concat(run(Cipher.ENCRYPT_MODE, passphrase, random, plain));
   }
 
-  /** Returns a file that is not encrypted as it is. */
+  /**
+   * Returns a file that is not encrypted as it is, but only without a passphrase. Otherwise a plain
+   * file could take the place of an authenticated one.
+   */
   static ByteString open(ByteString file, Optional<String> passphrase) throws IOException {
-    if (!file.startsWith(MAGIC)) {
+    if (!isSealed(file)) {
+      if (passphrase.isPresent()) {
+        throw new IOException(
+            "it is not encrypted, so it may have been replaced; if you trust it, leave out --passphrase-file");
+      }
       return file;
     }
     int content = MAGIC.size() + SALT_BYTES + NONCE_BYTES;
@@ -51,6 +58,10 @@ final class BackupEncryption {
             () -> new IOException("it is encrypted, and needs --passphrase-file")),
         file.substring(MAGIC.size(), content).toByteArray(),
         file.substring(content));
+  }
+
+  static boolean isSealed(ByteString file) {
+    return file.startsWith(MAGIC);
   }
 
   private static ByteString run(int mode, String passphrase, byte[] random, ByteString input)

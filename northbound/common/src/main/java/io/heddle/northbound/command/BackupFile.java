@@ -41,6 +41,10 @@ public record BackupFile(ByteString rows, Map<String, String> keys) {
     }
   }
 
+  public static boolean isEncrypted(Path file) {
+    return BackupEncryption.isSealed(UnsafeByteOperations.unsafeWrap(CommandFiles.read(file)));
+  }
+
   public static ByteString encode(Snapshot rows) throws IOException {
     var bytes = ByteString.newOutput();
     SnapshotFile.write(rows, bytes);

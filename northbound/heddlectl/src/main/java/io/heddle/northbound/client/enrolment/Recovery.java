@@ -71,7 +71,9 @@ final class Recovery {
       throw new IllegalArgumentException("--keys and --discard-data need --from");
     }
     var secret = passphrase.read();
-    var backup = from.map(file -> read(file, secret, out));
+    // Scheduled backups are not encrypted, so the passphrase may be only for the keys beside them.
+    boolean plainRows = keys.isPresent() && from.filter(Recovery::isEncrypted).isEmpty();
+    var backup = from.map(file -> read(file, secret.filter(given -> !plainRows), out));
     var authority =
         keys.map(file -> read(file, secret, out))
             .or(() -> backup)
@@ -134,9 +136,16 @@ final class Recovery {
     return message.toString();
   }
 
+  private static boolean isEncrypted(Path file) {
+    return !Files.isDirectory(file) && BackupFile.isEncrypted(file);
+  }
+
   private Backup read(Path file, Optional<String> secret, PrintWriter out) {
     try {
       if (Files.isDirectory(file)) {
+        if (secret.isPresent()) {
+          throw new IOException("a folder is not encrypted; leave out --passphrase-file");
+        }
         return new Backup(new SavedStore(file).read(salvage || discard, out), Map.of());
       }
       var content = BackupFile.read(file, secret);

@@ -108,6 +108,9 @@ class RecoveryTest {
         Files.readString(top.resolve("all"), StandardCharsets.ISO_8859_1).contains("ca-key.pem"));
     heddle(1, "new", "recover --from @all", "needs --passphrase-file");
     heddle(1, "new", "recover --from @all --passphrase-file @wrong", "passphrase is wrong");
+    heddle(1, "new", "recover --from @keys --passphrase-file @right", "is not encrypted");
+    heddle(1, "new", "recover --from @all --keys @keys --passphrase-file @right", "not encrypted");
+    heddle(0, "third", "recover --from @keys --keys @all --passphrase-file @right", "only member");
     heddle(
         0,
         "new",
