@@ -230,7 +230,11 @@ public final class Northbound {
 
   private static Optional<BackupSchedule> backups(Config config) {
     try {
-      var interval = Optional.ofNullable(config.backup_interval()).orElse("");
+      boolean single = config.cluster_members() == null || config.cluster_members().isBlank();
+      var interval =
+          Optional.ofNullable(config.backup_interval())
+              .filter(given -> !given.isEmpty())
+              .orElse(BackupSchedule.defaultInterval(single));
       return BackupSchedule.parse(
           interval, config.backup_folder(), config.backup_keep(), Path.of(config.data()));
     } catch (IllegalArgumentException e) {

@@ -16,25 +16,32 @@ public record BackupSchedule(Duration interval, Path folder, int keep) {
   public static final String DEFAULT_FOLDER = "backups";
   public static final String DEFAULT_KEEP = "7";
 
+  private static final String OFF = "off";
+
   private static final Pattern TIME = Pattern.compile("([1-9][0-9]{0,3})([mhd])");
   private static final Map<String, ChronoUnit> UNITS =
       Map.of("m", ChronoUnit.MINUTES, "h", ChronoUnit.HOURS, "d", ChronoUnit.DAYS);
 
+  /** The interval of an empty setting. A single controller has no other copy of its rows. */
+  public static String defaultInterval(boolean single) {
+    return single ? "24h" : OFF;
+  }
+
   /**
-   * Reads the settings. Without an interval there is no schedule.
+   * Reads the settings. There is no schedule if the interval is empty or "off".
    *
    * @param data the base of a relative folder
    * @throws IllegalArgumentException if a setting is invalid; the message names it
    */
   public static Optional<BackupSchedule> parse(
       String interval, String folder, String keep, Path data) {
-    if (interval.isEmpty()) {
+    if (interval.isEmpty() || interval.equals(OFF)) {
       return Optional.empty();
     }
     var time = TIME.matcher(interval);
     if (!time.matches()) {
       throw new IllegalArgumentException(
-          "backup.interval is not a time such as 30m, 24h or 7d: \"" + interval + "\"");
+          "backup.interval is not a time such as 30m, 24h or 7d, or off: \"" + interval + "\"");
     }
     if (!keep.matches("[1-9][0-9]{0,8}")) {
       throw new IllegalArgumentException("backup.keep is not a number above 0: \"" + keep + "\"");

@@ -158,6 +158,7 @@ class ScheduledBackupsTest {
   @Test
   void settings() {
     assertEquals(Optional.empty(), BackupSchedule.parse("", "backups", "7", data));
+    assertEquals(Optional.empty(), BackupSchedule.parse("off", "backups", "7", data));
     assertEquals(
         Optional.of(new BackupSchedule(Duration.ofHours(48), Path.of("/srv/b"), 3)),
         BackupSchedule.parse("2d", "/srv/b", "3", data));
