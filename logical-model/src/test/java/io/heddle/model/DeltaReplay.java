@@ -6,11 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.heddle.model.apply.StateDeltas;
 import io.heddle.model.apply.StateMachine;
+import io.heddle.model.state.Difference;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.state.TransactionResult;
 import io.heddle.model.store.AuditLog;
 import io.heddle.v1.Effect;
 import io.heddle.v1.Transaction;
+import java.util.Set;
 
 /** Applies transactions, and checks that their state deltas lead to the same result. */
 public final class DeltaReplay {
@@ -20,8 +22,16 @@ public final class DeltaReplay {
   public static TransactionResult apply(Snapshot before, Transaction transaction) {
     var applied = StateMachine.apply(before, transaction);
     StateDeltas.of(before, transaction, applied)
-        .ifPresent(effect -> assertSameEffect(before, transaction, applied, effect));
+        .ifPresentOrElse(
+            effect -> assertSameEffect(before, transaction, applied, effect),
+            () -> assertCompleteChanges(before, applied));
     return applied;
+  }
+
+  /** Members update the hash of their rows from the changes. */
+  private static void assertCompleteChanges(Snapshot before, TransactionResult applied) {
+    assertEquals(
+        Set.copyOf(Difference.between(before, applied.snapshot())), Set.copyOf(applied.changes()));
   }
 
   private static void assertSameEffect(

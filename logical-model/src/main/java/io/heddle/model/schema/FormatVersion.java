@@ -228,6 +228,9 @@ public record FormatVersion(int version, String schema) {
   /** From this version on, all members know the tenant networks and VMs of Kubernetes. */
   public static final int KUBERNETES_TENANTS = 9;
 
+  /** From this version on, OVSDB clients may write addresses with overlong parts. */
+  public static final int OVERLONG_ADDRESSES = 9;
+
   /** From this version on, probes find the MTU of a host that reports none. */
   public static final int PROBED_MTU = 10;
 
@@ -236,6 +239,9 @@ public record FormatVersion(int version, String schema) {
 
   /** From this version on, router ports without a gateway leave a host that has failed. */
   public static final int DESIGNATED_FAILOVER = 10;
+
+  /** From this version on, the hash that members compare covers the values of all rows. */
+  public static final int ROW_DIGESTS = 10;
 
   /** The oldest cluster version that this build can join. */
   public static final int OLDEST = 1;

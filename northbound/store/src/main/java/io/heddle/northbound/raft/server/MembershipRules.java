@@ -13,12 +13,16 @@ import java.util.concurrent.CompletableFuture;
 /** The leader's rules for changes of the members (Ongaro, chapter 4). */
 final class MembershipRules {
   private final DurableRaftContext raft;
+  private final JoinSnapshot snapshot;
 
   MembershipRules(DurableRaftContext raft) {
     this.raft = raft;
+    this.snapshot = new JoinSnapshot(raft);
   }
 
-  /** A member gets the committed list. A stranger may join only without a vote. */
+  /**
+   * A member gets the committed list. A stranger may join only without a vote, and from a snapshot.
+   */
   CompletableFuture<JoinResponse> onJoin(JoinRequest request) {
     var committed = raft.configurations().committed().orElseThrow();
     if (committed.members().contains(request.member())) {
@@ -31,9 +35,15 @@ final class MembershipRules {
               committed.time(),
               committed.members()));
     }
-    return request.member().getType() == RaftMember.Type.PASSIVE && mayChange()
-        ? raft.uninterrupted(() -> raft.libraryRole().onJoin(request))
-        : Replies.refusal(JoinResponse.builder());
+    if (request.member().getType() != RaftMember.Type.PASSIVE
+        || !mayChange()
+        || !raft.readIndex().isReady()
+        || !snapshot.isReady()) {
+      return Replies.refusal(JoinResponse.builder());
+    }
+    return raft.uninterrupted(() -> raft.libraryRole().onJoin(request))
+        .thenComposeAsync(
+            reply -> snapshot.publish().thenApply(nothing -> reply), raft.getThreadContext());
   }
 
   /**

@@ -4,10 +4,13 @@ import com.google.common.hash.HashFunction;
 import com.google.common.hash.Hashing;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Schema;
+import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
 import io.heddle.northbound.raft.settings.RaftLimits;
+import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /**
@@ -17,6 +20,9 @@ import java.util.TreeMap;
  * <p>The hash begins with the entry that raises the cluster to {@link
  * FormatVersion#HISTORY_HASHES}, since earlier snapshots lack it. Its first value covers the
  * versions of all rows, so it also shows differences from before.
+ *
+ * <p>From {@link FormatVersion#ROW_DIGESTS} on, members compare the sum of that hash and the {@link
+ * RowDigest}. The digest is never stored, but computed from the rows that a member has loaded.
  */
 public final class HistoryHashes {
   /** The value before the hash has begun. */
@@ -28,6 +34,10 @@ public final class HistoryHashes {
   public record Point(long entry, long hash) {}
 
   private final NavigableMap<Long, Long> recent = new TreeMap<>();
+
+  // Used only under the replica's lock.
+  private long running = NONE;
+  private OptionalLong digest = OptionalLong.empty();
 
   /** The newest hash, or {@link #NONE} at entry 0. */
   public synchronized Point last() {
@@ -43,22 +53,47 @@ public final class HistoryHashes {
         .map(own -> own.getValue() == other.hash());
   }
 
-  /** Continues from a checkpoint or a snapshot. */
-  synchronized void restart(long entry, long hash) {
-    recent.clear();
-    add(entry, hash);
+  /** The hash that checkpoints and snapshots store. */
+  long running() {
+    return running;
   }
 
-  /** Adds an entry, and returns the new hash. */
+  /** Continues from a checkpoint or a snapshot. */
+  void restart(long entry, long hash, Snapshot rows) {
+    running = hash;
+    digest = OptionalLong.empty();
+    long compared = compared(rows);
+    synchronized (this) {
+      recent.clear();
+      add(entry, compared);
+    }
+  }
+
+  /** Notes the changes of one transaction. */
+  void changed(List<Change> changes) {
+    if (digest.isPresent()) {
+      digest = OptionalLong.of(digest.getAsLong() + RowDigest.of(changes));
+    }
+  }
+
+  private long compared(Snapshot rows) {
+    if (running == NONE || FormatVersion.of(rows) < FormatVersion.ROW_DIGESTS) {
+      return running;
+    }
+    digest = OptionalLong.of(digest.orElseGet(() -> RowDigest.of(rows)));
+    return running + digest.getAsLong();
+  }
+
+  /** Adds an entry, and returns the new running hash. */
   long applied(long entry, byte[] bytes, Snapshot after) {
-    long before = last().hash();
+    long before = running;
     if (before == NONE && FormatVersion.of(after) < FormatVersion.HISTORY_HASHES) {
       return NONE;
     }
     var hasher = FUNCTION.newHasher().putLong(before == NONE ? ofRows(after) : before);
-    long hash = hasher.putLong(entry).putLong(after.revision()).putBytes(bytes).hash().asLong();
-    add(entry, hash);
-    return hash;
+    running = hasher.putLong(entry).putLong(after.revision()).putBytes(bytes).hash().asLong();
+    add(entry, compared(after));
+    return running;
   }
 
   private synchronized void add(long entry, long hash) {

@@ -85,7 +85,7 @@ public final class Replica {
     this.checkpoints = checkpoints;
     this.speculated = speculated;
     this.answers = answers;
-    hashes.restart(index, start.hash());
+    hashes.restart(index, start.hash(), current);
   }
 
   public HistoryHashes hashes() {
@@ -239,6 +239,7 @@ public final class Replica {
   private Outcome take(Transaction transaction, TransactionResult applied) {
     audit = audit.with(transaction, applied);
     publish(applied.snapshot(), applied.changes());
+    hashes.changed(applied.changes());
     return applied.outcome();
   }
 
@@ -310,8 +311,8 @@ public final class Replica {
       parts.write(rest);
       audit.write(rest);
       History.write(current, rest);
-      if (hashes.last().hash() != HistoryHashes.NONE) {
-        rest.writeLong(hashes.last().hash());
+      if (hashes.running() != HistoryHashes.NONE) {
+        rest.writeLong(hashes.running());
       }
       return new Saved(index, bytes.toByteArray());
     } catch (IOException e) {
@@ -338,7 +339,7 @@ public final class Replica {
       index = saved.index();
       lastEntry = index;
       jumps.incrementAndGet();
-      hashes.restart(index, in.available() > 0 ? in.readLong() : HistoryHashes.NONE);
+      hashes.restart(index, in.available() > 0 ? in.readLong() : HistoryHashes.NONE, restored);
       awaitsSnapshot = false;
       publish(restored, changes);
       commits = last;

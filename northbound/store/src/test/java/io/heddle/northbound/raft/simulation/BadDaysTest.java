@@ -6,6 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.model.apply.StateMachine;
+import io.heddle.model.schema.FormatVersion;
+import io.heddle.model.schema.Row;
+import io.heddle.model.state.Change;
+import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Edit;
 import io.heddle.model.store.LastCommits;
 import io.heddle.northbound.raft.settings.StoreOpenException;
@@ -15,10 +19,13 @@ import io.heddle.v1.LogicalSwitch;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -158,13 +165,53 @@ class BadDaysTest extends ThreeMembers {
     cluster.settle();
     one = cluster.follower(0);
     cluster.commit(one, 2);
-    one = withFurtherRows(one, 1);
+    one = withCheckpoint(one, BadDaysTest::withRow);
     if (beforeTheUpgrade) {
       cluster.found();
-    } else {
-      cluster.commit(cluster.leader(), 1);
     }
     assertStopsUntilItIsReplaced("its history differs from that of");
+  }
+
+  /** The revisions and versions agree, as after a state delta with a wrong value. */
+  @Test
+  void aMemberWithAnotherValueStops() {
+    begin(withStaleStarts());
+    cluster.damaged = true;
+    one = withCheckpoint(one, BadDaysTest::withOtherValue);
+    assertStopsUntilItIsReplaced("its history differs from that of");
+  }
+
+  /** Members of release 0.4.0 compare only the running hash, and must not take others as wrong. */
+  @Test
+  void valuesAreComparedOnlyAfterTheUpgrade() {
+    cluster = withStaleStarts();
+    cluster.damaged = true;
+    cluster.found(FormatVersion.ROW_DIGESTS - 1);
+    cluster.commit(cluster.leader(), 2);
+    one = withCheckpoint(cluster.follower(0), BadDaysTest::withOtherValue);
+    cluster.pass(5_000);
+    cluster.running().forEach(member -> assertEquals("", fault(member)));
+    cluster.found();
+    assertStopsUntilItIsReplaced("its history differs from that of");
+  }
+
+  /** The log is short, so only a join makes the leader take a snapshot. */
+  @Test
+  void aResyncCopiesTheRowsOfAMajorityThatDiffersFromTheLog() {
+    cluster = withStaleStarts();
+    cluster.snapshotPause = Duration.ofHours(1);
+    begin(cluster);
+    cluster.damaged = true;
+    cluster.names.forEach(cluster::stop);
+    editCheckpoint(leader.name, BadDaysTest::withOtherValue);
+    editCheckpoint(other.name, BadDaysTest::withOtherValue);
+    cluster.start(leader.name);
+    cluster.start(other.name);
+    cluster.leader();
+    assertStopsUntilItIsReplaced("its history differs from that of");
+    assertEquals(
+        cluster.leader().store().snapshot().allRows(),
+        cluster.member(one.name).store().snapshot().allRows());
   }
 
   /** Otherwise no member would be left to copy from. */
@@ -172,9 +219,12 @@ class BadDaysTest extends ThreeMembers {
   void threeDifferentMembersReportItAndContinue() {
     begin();
     cluster.damaged = true;
-    withFurtherRows(one, 1);
-    withFurtherRows(other, 2);
-    cluster.commit(leader, 1);
+    cluster.stop(one.name);
+    cluster.stop(other.name);
+    editCheckpoint(one.name, BadDaysTest::withRow);
+    editCheckpoint(other.name, rows -> withRow(withRow(rows)));
+    cluster.settle();
+    cluster.commit(cluster.leader(), 1);
     cluster.pass(5_000);
     assertTrue(cluster.isSettled());
     cluster
@@ -182,26 +232,38 @@ class BadDaysTest extends ThreeMembers {
         .forEach(member -> assertTrue(fault(member).startsWith("its history differs")));
   }
 
-  private MemberProcess withFurtherRows(MemberProcess member, int count) {
+  private MemberProcess withCheckpoint(MemberProcess member, UnaryOperator<Snapshot> change) {
+    cluster.pass(300);
     cluster.stop(member.name);
-    cluster.settle();
-    for (int i = 0; i < count; i++) {
-      cluster.await(cluster.member(member.name).loop.supply(BadDaysTest::addRowToCheckpoint));
-    }
-    cluster.crash(member.name, Disk.Crash.KEPT);
-    cluster.settle();
-    return cluster.member(member.name);
+    editCheckpoint(member.name, change);
+    return cluster.start(member.name);
   }
 
-  private static long addRowToCheckpoint() {
+  /** Only a process can reach its disk. This one has loaded the rows before they change. */
+  private void editCheckpoint(String name, UnaryOperator<Snapshot> change) {
+    cluster.await(cluster.start(name).loop.supply(() -> edit(change)));
+    cluster.crash(name, Disk.Crash.KEPT);
+  }
+
+  private static Snapshot withRow(Snapshot rows) {
+    var row = LogicalSwitch.newBuilder().putExternalIds("n", "0").build();
+    return StateMachine.apply(rows, Edit.transaction(Edit.put(row))).snapshot();
+  }
+
+  private static Snapshot withOtherValue(Snapshot rows) {
+    var row = Collections.min(rows.rows(LogicalSwitch.class).values(), Row.OLDEST_FIRST);
+    var value = row.as(LogicalSwitch.class).toBuilder().putExternalIds("other", "value").build();
+    var wrong = new Row(row.uuid(), value, row.created(), row.version());
+    return rows.undo(
+            rows.revision(),
+            List.of(new Change(row.kind(), row.uuid(), Optional.of(wrong), Optional.of(row))))
+        .with(rows.history);
+  }
+
+  private static long edit(UnaryOperator<Snapshot> change) {
     var folder = Path.of("/store/raft");
     var old = Checkpoint.read(folder);
-    var rows =
-        StateMachine.apply(
-                old.snapshot(),
-                Edit.transaction(
-                    Edit.put(LogicalSwitch.newBuilder().putExternalIds("n", "0").build())))
-            .snapshot();
+    var rows = change.apply(old.snapshot());
     return assertDoesNotThrow(
         () ->
             new Checkpoint(

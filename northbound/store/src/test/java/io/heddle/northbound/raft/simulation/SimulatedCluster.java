@@ -26,6 +26,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
@@ -57,6 +58,9 @@ final class SimulatedCluster {
   Optional<Repair> undone = Optional.empty();
   UnaryOperator<StoreSettings> settings = UnaryOperator.identity();
 
+  /** Begins to check the commits of a process. */
+  Consumer<MemberProcess> watcher = clients::watch;
+
   /** Whether the test breaks Raft's assumptions on purpose, which ends the checks. */
   boolean damaged;
 
@@ -84,10 +88,16 @@ final class SimulatedCluster {
 
   /** Starts all members, and raises the cluster to the newest format version. */
   SimulatedCluster found() {
+    return found(FormatVersion.VERSION);
+  }
+
+  SimulatedCluster found(int formatVersion) {
     settle();
+    var row = ClusterVersion.newBuilder().setVersion(formatVersion).build();
+    var present = leader().store().snapshot().rows(ClusterVersion.class).keySet();
     var version =
         Edit.observation(
-            Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build()));
+            present.isEmpty() ? Edit.put(row) : Edit.put(present.iterator().next(), row));
     assertInstanceOf(Outcome.Committed.class, await(leader().ask(store -> store.commit(version))));
     return this;
   }

@@ -37,7 +37,7 @@ class StoreSimulationTest {
   @ParameterizedTest
   @CsvSource({
     "LAST_ENTRY_BEFORE_AN_EMPTY_FILE, Votes, 12",
-    "REPEATED_FIRST_REQUEST, cannot remove the committed entry, 36",
+    "REPEATED_FIRST_REQUEST, cannot remove the committed entry, 51",
     "MEMBERS_OUTLAST_A_RESTART, Members, 11",
     "REPLACED_MEMBERS_END, Members, 5",
     "MEMBERS_OF_A_FORMER_LEADER, Members, 10",

@@ -1,0 +1,74 @@
+package io.heddle.northbound.raft.state;
+
+import com.google.common.hash.HashFunction;
+import com.google.common.hash.Hashing;
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.CodedOutputStream;
+import io.heddle.model.schema.Row;
+import io.heddle.model.schema.Schema;
+import io.heddle.model.state.Change;
+import io.heddle.model.state.Snapshot;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+
+/**
+ * A hash of all rows with their values. It is a sum over the rows, so a commit costs only what it
+ * changes. A row's hash is a sum over its encoded fields, so it depends neither on the order of
+ * maps and lists nor on the order in which a release of Protobuf writes fields.
+ */
+final class RowDigest {
+  private static final HashFunction FUNCTION = Hashing.farmHashFingerprint64();
+
+  private RowDigest() {}
+
+  static long of(Snapshot snapshot) {
+    return Schema.rows().kinds().stream()
+        .flatMap(kind -> snapshot.rows(kind).values().stream())
+        .mapToLong(RowDigest::of)
+        .sum();
+  }
+
+  /** What the changes add to the digest. */
+  static long of(List<Change> changes) {
+    long sum = 0;
+    for (var change : changes) {
+      sum += change.after().map(RowDigest::of).orElse(0L);
+      sum -= change.before().map(RowDigest::of).orElse(0L);
+    }
+    return sum;
+  }
+
+  private static long of(Row row) {
+    var all =
+        ByteBuffer.allocate(6 * Long.BYTES)
+            .putLong(row.kind().name().hashCode())
+            .putLong(row.uuid().getMostSignificantBits())
+            .putLong(row.uuid().getLeastSignificantBits())
+            .putLong(row.created())
+            .putLong(row.version())
+            .putLong(fields(row));
+    return FUNCTION.hashBytes(all.array()).asLong();
+  }
+
+  private static long fields(Row row) {
+    try {
+      var bytes = new byte[row.value().getSerializedSize()];
+      var out = CodedOutputStream.newInstance(bytes);
+      // For the maps of nested messages.
+      out.useDeterministicSerialization();
+      row.value().writeTo(out);
+      var in = CodedInputStream.newInstance(bytes);
+      long sum = 0;
+      while (!in.isAtEnd()) {
+        int from = in.getTotalBytesRead();
+        in.skipField(in.readTag());
+        sum += FUNCTION.hashBytes(bytes, from, in.getTotalBytesRead() - from).asLong();
+      }
+      return sum;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}
