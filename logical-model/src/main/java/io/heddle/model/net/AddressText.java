@@ -47,6 +47,8 @@ public final class AddressText {
   /** Length of the usual notation: two digits for each byte, separated by colons. */
   private static final int USUAL_MAC_LENGTH = 3 * MAC_BYTES - 1;
 
+  private static final ThreadLocal<Boolean> THROWS = ThreadLocal.withInitial(() -> false);
+
   private AddressText() {}
 
   /** Parses an IPv4 or IPv6 address (RFC 4291 section 2.2) without a prefix length or zone. */
@@ -140,7 +142,30 @@ public final class AddressText {
     try {
       return Optional.ofNullable(parser.get());
     } catch (RuntimeException invalid) {
+      if (THROWS.get()) {
+        throw new OverlongException(invalid);
+      }
       return Optional.empty();
+    }
+  }
+
+  /**
+   * Runs work for which an overlong part is an exception, as in releases up to 0.3.0. It is a mode
+   * of the thread, because those releases failed wherever they parsed such a text.
+   */
+  public static <T> T refusingOverlong(Supplier<T> work) {
+    THROWS.set(true);
+    try {
+      return work.get();
+    } finally {
+      THROWS.remove();
+    }
+  }
+
+  /** See {@link #refusingOverlong}. */
+  public static final class OverlongException extends RuntimeException {
+    private OverlongException(RuntimeException cause) {
+      super("an address has an overlong part", cause);
     }
   }
 

@@ -21,6 +21,7 @@ import io.heddle.v1.Acl;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.DhcpRelay;
 import io.heddle.v1.LogicalSwitch;
+import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Qos;
 import io.heddle.v1.Transaction;
 import io.vavr.collection.HashMap;
@@ -116,6 +117,26 @@ class OlderMembersTest {
   private static TransactionResult apply(Snapshot snapshot, List<Operation> operations) {
     var ovsdb = OperationMessages.write(operations);
     return StateMachine.apply(snapshot, Transaction.newBuilder().setOvsdb(ovsdb).build());
+  }
+
+  /** Release 0.3.0 has refused this commit in its log, and 0.4.0 has accepted it. */
+  @Test
+  void anOverlongAddressKeepsTheOutcomeOfItsRelease() {
+    var port = new UUID(1, 2);
+    List<Operation> operations =
+        List.of(
+            new Operation.Insert(
+                "Logical_Switch", new UUID(1, 3), HashMap.of("ports", Datum.of(Atom.of(port)))),
+            new Operation.Insert(
+                "Logical_Switch_Port",
+                port,
+                HashMap.of(
+                    "name", Datum.of(Atom.of("p")),
+                    "addresses", Datum.of(Atom.of("0ccccccccccccccccc:0:0:0:0:1")))));
+    var refused = apply(at(8), operations);
+    assertInstanceOf(Outcome.Refused.class, refused.outcome());
+    assertEquals(List.of(), refused.changes());
+    assertEquals(1, apply(at(9), operations).snapshot().rows(LogicalSwitchPort.class).size());
   }
 
   @Test
