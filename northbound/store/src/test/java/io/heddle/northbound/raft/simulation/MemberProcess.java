@@ -67,7 +67,7 @@ final class MemberProcess {
   private void start(StoreSettings settings) {
     try {
       store = Optional.of(RaftStore.start(settings, unused -> transport, scheduler));
-      cluster.clients.watch(this);
+      cluster.watcher.accept(this);
       BackgroundTasks.whenComplete(
           store().opened(),
           (nothing, failure) -> {

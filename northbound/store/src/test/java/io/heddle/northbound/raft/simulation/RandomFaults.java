@@ -71,11 +71,24 @@ final class RandomFaults {
 
   SimulatedCluster run() {
     cluster.found();
+    disturb(this::request);
+    cluster.verify();
+    return cluster;
+  }
+
+  /** The same faults under {@link MixedCommits}. */
+  void runMixed() {
+    var commits = new MixedCommits(cluster);
+    disturb(commits::request);
+    commits.verify();
+  }
+
+  private void disturb(Runnable request) {
     cluster.network.lost = any(List.of(0.0, 0.0, 0.005, 0.03));
     cluster.network.late = any(List.of(0.0, 0.01, 0.05, 0.1));
     cluster.network.repeated = any(List.of(0.0, 0.05, 0.3));
     cluster.loop.every(Duration.ofMillis(500), this::operate);
-    repeat(any(List.of(100, 200, 1_500)), this::request);
+    repeat(any(List.of(100, 200, 1_500)), request);
     repeat(any(List.of(1_500, 4_000)), () -> any(faults).run());
     cluster.time.runFor(LENGTH);
     cluster.tell("the faults end");
@@ -86,8 +99,6 @@ final class RandomFaults {
     cluster.until("the cluster recovers", cluster::isSettled);
     cluster.snapshotPause = Duration.ofSeconds(10);
     cluster.pass(2_000);
-    cluster.verify();
-    return cluster;
   }
 
   private void repeat(int longestMillis, Runnable task) {

@@ -26,6 +26,12 @@ class StoreSimulationTest {
     new RandomFaults(seed, Optional.empty()).run();
   }
 
+  @ParameterizedTest
+  @Seeds(value = 16, quick = 2, seconds = 8)
+  void allKindsOfCommitsGiveAllMembersTheSameRows(long seed) {
+    new RandomFaults(seed, Optional.empty()).runMixed();
+  }
+
   @Test
   void aSeedRepeatsItsRun() {
     assertEquals(
