@@ -18,6 +18,7 @@ nav:
   - Start:
       - getting-started.md
       - everyday.md
+      - files.md
       - libvirt.md
       - concepts.md
       - packet-walks.md

@@ -1,2 +1,3 @@
 heddle_resources: []
 heddle_absent_resources: []
+heddle_prune: false

@@ -1,7 +1,7 @@
 - name: Plan
   ansible.builtin.command:
-    cmd: "{{ item.command }} --plan"
-    stdin: "{{ item.resources | to_json }}"
+    cmd: heddlectl declare - --plan
+    stdin: "{{ heddle_file | to_json }}"
   check_mode: false
   register: heddle_plan
   changed_when: heddle_plan.rc == 7
@@ -14,7 +14,7 @@
 
 - name: Commit
   ansible.builtin.command:
-    cmd: "{{ item.command }}"
-    stdin: "{{ item.resources | to_json }}"
+    cmd: heddlectl declare -
+    stdin: "{{ heddle_file | to_json }}"
   changed_when: true
   when: heddle_plan.rc == 7

@@ -3,11 +3,14 @@
     path: /var/lib/heddle/cluster/settings
   register: heddle_folder
 
-- name: Remove resources, and then declare the others
+- name: Declare and remove resources in one commit
   ansible.builtin.include_tasks: declare.yml
-  loop:
-    - {command: heddlectl declare - --absent, resources: "{{ heddle_absent_resources }}"}
-    - {command: heddlectl declare -, resources: "{{ heddle_resources }}"}
-  loop_control:
-    label: "{{ item.command }}"
-  when: item.resources | length > 0 and (heddle_folder.stat.exists or not ansible_check_mode)
+  vars:
+    heddle_file: >-
+      {{ heddle_resources
+         + ([{'owner': heddle_owner}] if heddle_owner is defined else [])
+         + ([{'prune': true}] if heddle_prune | bool else [])
+         + ([{'absent': heddle_absent_resources}] if heddle_absent_resources | length > 0 else []) }}
+  when:
+    - (heddle_resources + heddle_absent_resources) | length > 0
+    - heddle_folder.stat.exists or not ansible_check_mode

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import com.google.protobuf.Message;
+import io.heddle.model.SourceTree;
 import io.heddle.model.Thorough;
 import io.heddle.model.schema.Kind;
 import io.heddle.model.schema.Schema;
@@ -79,6 +80,10 @@ class EverydayCommandsTest {
 
   private void plug(String network, String port) {
     run("port add " + network + " " + port);
+    bind(port);
+  }
+
+  private void bind(String port) {
     interfaces++;
     observe(
         PortBinding.newBuilder()
@@ -306,6 +311,29 @@ class EverydayCommandsTest {
   }
 
   @Test
+  void theFileOfTheManualProtectsItsPortsAndIsPruned() throws Exception {
+    var page = Files.readString(SourceTree.path("docs/files.md"));
+    var text = page.replaceFirst("(?s).*?```yaml\n(.*?)```.*", "$1");
+    var file =
+        Files.writeString(
+            folder.resolve("shop.yaml"),
+            text.replace("web", "own").replace("vm", "w").replace("db1", "sql1"));
+    heddlectl.prints(7, "declare --plan " + file, "Plan for owner shop");
+    heddlectl.run(0, "declare " + file);
+    List.of("w1", "w2", "sql1").forEach(this::bind);
+    passes("w1 sql1 tcp 5432");
+    passes("sql1 w2 tcp 443");
+    stops("w1 sql1 tcp 443", "closed");
+    Files.writeString(
+        file,
+        Files.readString(file).replace("ports: [w1, w2]", "ports: [w2]").replace("closed", "rest"));
+    heddlectl.run(0, "declare --wait compiled " + file);
+    stops("w1 sql1 tcp 5432", "rest");
+    passes("w2 sql1 tcp 5432");
+    assertFalse(heddlectl.run(0, "rule list").contains("closed"));
+  }
+
+  @Test
   void aRepeatedRequestGetsItsFirstAnswer() {
     var change = port("p").setRequestId("once").build();
     try (var client = new HeddleClient("127.0.0.1:" + ports.grpc())) {
@@ -368,7 +396,9 @@ class EverydayCommandsTest {
                     text.startsWith("+")
                         ? ResourceChange.Action.CREATE
                         : ResourceChange.Action.DELETE)
-                .addAllResources(ResourceFile.parse("", text.substring(2)));
+                .addAllResources(
+                    ResourceFile.parse("", text.substring(2), ResourceFile.Options.NONE)
+                        .getResourcesList());
         var commit = ResourceCommit.of(change.build(), rows, UUID::randomUUID);
         committed.add(
             controller.store().commit(commit.transaction()).join() instanceof Outcome.Committed);
@@ -402,6 +432,7 @@ class EverydayCommandsTest {
         2 | network add x 10.0.5.255/24 | is the last address
         2 | network add x 0.0.0.0/0 | reserved addresses
         2 | network add x 10.0.5.0/24 10.0.6.0/24 | the same IP version
+        2 | network add x 10.0.5.0/24 fd00:5::/64 10.0.6.0/24 | 10.0.6.0/24
         2 | network add x"y 10.0.5.0/24 | no valid name
         1 | network add x 10.0.0.0/16 --router web | overlaps 10.0.2.0/24
         1 | network add x 10.0.5.0/24 --uplink pubilc | similar names: public

@@ -1,8 +1,7 @@
 package io.heddle.console;
 
 import io.heddle.northbound.command.CommandFiles;
-import io.heddle.v1.ResourceChange;
-import io.heddle.v1.ResourceChange.Action;
+import io.heddle.northbound.rowfile.ResourceFile;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -38,6 +37,15 @@ public final class DeclareCommand extends HeddleCommand {
   @Option(name = "--absent", description = "Remove them instead")
   private boolean absent;
 
+  @Option(name = "--prune", description = "Also remove the owner's other resources")
+  private boolean prune;
+
+  @Option(name = "--owner", description = "The name that marks the file's resources")
+  private String owner = "";
+
+  @Option(name = "--take-over", description = "Also accept resources of other owners")
+  private boolean takeOver;
+
   @Option(name = "--plan", description = "Show what would change, and change nothing")
   private boolean plan;
 
@@ -48,11 +56,8 @@ public final class DeclareCommand extends HeddleCommand {
 
   @Override
   void run(Session session) {
-    var change =
-        ResourceChange.newBuilder()
-            .setAction(absent ? Action.DELETE_IF_PRESENT : Action.CREATE_OR_UPDATE)
-            .addAllResources(CommandFiles.resources(Optional.of(Path.of(file))))
-            .build();
+    var options = new ResourceFile.Options(ConsoleChanges.given(owner), prune, absent, takeOver);
+    var change = CommandFiles.resources(Optional.of(Path.of(file)), options);
     if (!plan) {
       changes().change(change, Optional.empty());
     } else if (changes().planChange(change).isRefused()) {

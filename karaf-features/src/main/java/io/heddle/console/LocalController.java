@@ -128,11 +128,9 @@ record LocalController(HeddleCommand command, Session session) implements Contro
 
   @Override
   public ChangePlan planResources(ResourceChange change) {
-    return ConsoleChanges.plan(
-            command,
-            ResourceCommit.of(change, ConsoleChanges.past(command).snapshot(), UUID::randomUUID)
-                .planned())
-        .plan();
+    var commit =
+        ResourceCommit.of(change, ConsoleChanges.past(command).snapshot(), UUID::randomUUID);
+    return commit.explained(ConsoleChanges.plan(command, commit.planned()).plan(), change);
   }
 
   private Outcome submit(Transaction transaction) {

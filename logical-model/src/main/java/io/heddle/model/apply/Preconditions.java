@@ -18,7 +18,11 @@ import java.util.ArrayList;
 import java.util.Optional;
 
 /** Checks the preconditions of transactions against a snapshot. */
-record Preconditions(Snapshot before) {
+record Preconditions(Snapshot before, SelectedRows selected) {
+  Preconditions(Snapshot before) {
+    this(before, new SelectedRows(before));
+  }
+
   Optional<Outcome> unmet(Transaction transaction) {
     var unmet = new ArrayList<Violation>();
     for (int i = 0; i < transaction.getPreconditionsCount(); i++) {
@@ -83,7 +87,7 @@ record Preconditions(Snapshot before) {
     if (FormatVersion.of(before) < FormatVersion.UNCHANGED_ROWS) {
       return Optional.of("a precondition about several rows " + NewerParts.CAUSE);
     }
-    var rows = SelectedRows.of(read, before);
+    var rows = selected.of(read);
     if (rows.isEmpty()) {
       return Optional.of("rows of kind " + read.getKind() + " cannot be selected in this way");
     }

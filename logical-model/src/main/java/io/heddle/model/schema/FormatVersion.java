@@ -216,6 +216,9 @@ public record FormatVersion(int version, String schema) {
   /** From this version on, a precondition can be about all rows with a value. */
   public static final int UNCHANGED_ROWS = 9;
 
+  /** From this version on, a transaction can ask for higher limits. */
+  public static final int LARGE_TRANSACTIONS = 10;
+
   /** From this version on, one invitation can admit many hosts. */
   public static final int SHARED_INVITATIONS = 9;
 

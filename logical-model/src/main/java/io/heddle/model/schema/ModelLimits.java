@@ -27,6 +27,12 @@ public final class ModelLimits {
   /** Preconditions in one transaction. */
   public static final int PRECONDITIONS_PER_TRANSACTION = 1_000;
 
+  /** Operations in a transaction with the flag {@code large}. */
+  public static final int OPERATIONS_PER_LARGE_TRANSACTION = 100_000;
+
+  /** Preconditions in a transaction with the flag {@code large}. */
+  public static final int PRECONDITIONS_PER_LARGE_TRANSACTION = 250_000;
+
   /** Characters of a request ID. */
   public static final int REQUEST_ID_LENGTH = 128;
 
@@ -62,12 +68,17 @@ public final class ModelLimits {
   /** Returns the limits that a transaction exceeds. */
   public static List<Violation> exceeded(Transaction transaction) {
     var tooMuch = new ArrayList<Violation>();
-    bound(tooMuch, "operations", transaction.getOperationsCount(), OPERATIONS_PER_TRANSACTION);
+    boolean large = transaction.getLarge();
+    bound(
+        tooMuch,
+        "operations",
+        transaction.getOperationsCount(),
+        large ? OPERATIONS_PER_LARGE_TRANSACTION : OPERATIONS_PER_TRANSACTION);
     bound(
         tooMuch,
         "preconditions",
         transaction.getPreconditionsCount(),
-        PRECONDITIONS_PER_TRANSACTION);
+        large ? PRECONDITIONS_PER_LARGE_TRANSACTION : PRECONDITIONS_PER_TRANSACTION);
     bound(tooMuch, "request_id", transaction.getRequestId().length(), REQUEST_ID_LENGTH);
     return tooMuch;
   }

@@ -36,10 +36,12 @@ public final class NewerParts {
   }
 
   private static List<FieldDescriptor> newer(Transaction transaction, int formatVersion) {
-    if (formatVersion >= FormatVersion.HISTORY) {
+    if (formatVersion >= FormatVersion.LARGE_TRANSACTIONS) {
       return List.of();
     }
-    return Stream.of("owner", "confirm_within_seconds", "rollback", "confirm")
+    return (formatVersion >= FormatVersion.HISTORY
+            ? Stream.of("large")
+            : Stream.of("owner", "confirm_within_seconds", "rollback", "confirm", "large"))
         .map(Transaction.getDescriptor()::findFieldByName)
         .filter(transaction::hasField)
         .toList();

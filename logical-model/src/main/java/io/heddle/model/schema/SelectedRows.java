@@ -4,7 +4,10 @@ import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.UnchangedRows;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -12,10 +15,20 @@ import java.util.stream.Stream;
 public final class SelectedRows {
   private static final String EXTERNAL_IDS = "external_ids:";
 
-  private SelectedRows() {}
+  private final RowSource rows;
+
+  /** Ports by their addresses, so that many selections in one switch read its ports only once. */
+  private final Map<IndexKey, Map<Address, List<Row>>> ports = new HashMap<>();
+
+  /**
+   * @param rows must not change
+   */
+  public SelectedRows(RowSource rows) {
+    this.rows = rows;
+  }
 
   /** Empty if the kind cannot be selected in this way. */
-  public static Optional<List<Row>> of(UnchangedRows selection, RowSource rows) {
+  public Optional<List<Row>> of(UnchangedRows selection) {
     var address = parse(selection.getAddress());
     return Schema.rows()
         .kind(selection.getKind())
@@ -27,13 +40,25 @@ public final class SelectedRows {
         .filter(key -> key.kind().indexes().contains(key.index()))
         .map(
             key ->
-                rows.streamRows(key.kind().type(), key.index(), key.value())
-                    .filter(
-                        row ->
-                            address.isEmpty()
-                                || addresses(row.as(LogicalSwitchPort.class))
-                                    .anyMatch(address.get()::equals))
-                    .toList());
+                address.isEmpty()
+                    ? all(key)
+                    : ports
+                        .computeIfAbsent(key, this::byAddress)
+                        .getOrDefault(address.get(), List.of()));
+  }
+
+  private List<Row> all(IndexKey key) {
+    return rows.rows(key.kind().type(), key.index(), key.value());
+  }
+
+  private Map<Address, List<Row>> byAddress(IndexKey key) {
+    var found = new HashMap<Address, List<Row>>();
+    for (var row : all(key)) {
+      addresses(row.as(LogicalSwitchPort.class))
+          .distinct()
+          .forEach(address -> found.computeIfAbsent(address, any -> new ArrayList<>()).add(row));
+    }
+    return found;
   }
 
   /**

@@ -17,7 +17,6 @@ import io.heddle.v1.ResourceList;
 import io.heddle.v1.ResourceResult;
 import io.heddle.v1.Transaction;
 import io.heddle.v1.api.PlanRequest;
-import io.heddle.v1.api.PlanResponse;
 import io.heddle.v1.api.ResourcesGrpc;
 import java.util.Map;
 import java.util.UUID;
@@ -98,14 +97,15 @@ final class ResourceService extends ResourcesGrpc.ResourcesImplBase {
         client,
         Code.FAILED_PRECONDITION,
         () ->
-            read(rows -> ResourceCommit.of(change, rows, UUID::randomUUID).planned())
+            read(rows -> ResourceCommit.of(change, rows, UUID::randomUUID))
                 .thenCompose(
-                    planned ->
-                        changes.plan(
-                            PlanRequest.newBuilder().setTransaction(planned).build(),
-                            caller,
-                            call::isCancelled))
-                .thenApply(PlanResponse::getPlan));
+                    commit ->
+                        changes
+                            .plan(
+                                PlanRequest.newBuilder().setTransaction(commit.planned()).build(),
+                                caller,
+                                call::isCancelled)
+                            .thenApply(response -> commit.explained(response.getPlan(), change))));
   }
 
   @Override
@@ -150,7 +150,10 @@ final class ResourceService extends ResourcesGrpc.ResourcesImplBase {
       return GrpcErrors.withInfo(
           fault.isRefused() ? refused : Code.INVALID_ARGUMENT,
           fault.getMessage(),
-          "RESOURCE",
+          switch (fault.reason()) {
+            case INVALID, OTHER -> "RESOURCE";
+            default -> "RESOURCE_" + fault.reason();
+          },
           Map.of());
     }
     return failure.getCause() instanceof CancellationException

@@ -95,6 +95,13 @@ class HttpApiTest {
         post(admin, "Resources/ChangeResources", "{" + both.replace("/24", "")));
     expect(200, "10.0.1.2", post(admin, "Resources/ChangeResources", "{" + both));
     expect(400, "exists already", post(admin, "Resources/ChangeResources", "{" + both));
+    expect(400, "RESOURCE_EXISTS", post(admin, "Resources/ChangeResources", "{" + both));
+    var delete = "{\"action\": \"DELETE\", \"resources\": [";
+    expect(400, "RESOURCE_IN_USE", post(admin, "Resources/ChangeResources", delete + web + "]}"));
+    expect(
+        400,
+        "RESOURCE_NOT_FOUND",
+        post(admin, "Resources/ChangeResources", delete + vm.replace("vm1", "vm2") + "]}"));
     expect(200, "10.0.1.2", post(reader, "Resources/GetResource", vm));
     expect(200, "vm1", post(reader, "Resources/ListResources", "{}"));
     expect(

@@ -4,18 +4,39 @@ import java.util.List;
 
 /** Ends a command with a message for the user. */
 public final class CommandFailure extends IllegalArgumentException {
-  private final boolean refused;
+  private final Reason reason;
   private final transient List<String> lines;
 
-  private CommandFailure(boolean refused, List<String> lines) {
+  /** The sort of cause, for programs. All but the first are in the controller's state. */
+  public enum Reason {
+    INVALID,
+    EXISTS,
+    NOT_FOUND,
+    IN_USE,
+    OWNED,
+    OTHER
+  }
+
+  private CommandFailure(Reason reason, List<String> lines) {
     super(String.join("\n", lines));
-    this.refused = refused;
+    this.reason = reason;
     this.lines = lines;
   }
 
   /** Whether the controller's state is the cause, and not the command line or a file. */
   public boolean isRefused() {
-    return refused;
+    return reason != Reason.INVALID;
+  }
+
+  public Reason reason() {
+    return reason;
+  }
+
+  /** Begins each line with the place of the fault, unless that is empty. */
+  public CommandFailure at(String place) {
+    return place.isEmpty()
+        ? this
+        : new CommandFailure(reason, lines.stream().map(line -> place + ": " + line).toList());
   }
 
   public List<String> lines() {
@@ -23,7 +44,11 @@ public final class CommandFailure extends IllegalArgumentException {
   }
 
   public static CommandFailure refused(String why) {
-    return new CommandFailure(true, List.of(why));
+    return refused(Reason.OTHER, why);
+  }
+
+  public static CommandFailure refused(Reason reason, String why) {
+    return new CommandFailure(reason, List.of(why));
   }
 
   public static CommandFailure invalid(String fault) {
@@ -31,6 +56,6 @@ public final class CommandFailure extends IllegalArgumentException {
   }
 
   static CommandFailure invalid(List<String> faults) {
-    return new CommandFailure(false, faults);
+    return new CommandFailure(Reason.INVALID, faults);
   }
 }

@@ -4,12 +4,11 @@ import io.heddle.northbound.rowfile.PrivateFile;
 import io.heddle.northbound.rowfile.ResourceFile;
 import io.heddle.northbound.rowfile.RowFile;
 import io.heddle.northbound.rowfile.UnusableFile;
-import io.heddle.v1.Resource;
+import io.heddle.v1.ResourceChange;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 
 /** Reads and writes the files of commands. Each fault is a {@link CommandFailure}. */
@@ -38,9 +37,9 @@ public final class CommandFiles {
   /**
    * @param file empty for standard input
    */
-  public static List<Resource> resources(Optional<Path> file) {
+  public static ResourceChange resources(Optional<Path> file, ResourceFile.Options options) {
     try {
-      return ResourceFile.read(file);
+      return ResourceFile.read(file, options);
     } catch (RowFile.MalformedException e) {
       throw CommandFailure.invalid(e.faults());
     }

@@ -1,76 +1,138 @@
 package io.heddle.northbound.resource;
 
+import com.google.common.collect.Iterators;
 import io.heddle.model.net.Address;
 import io.heddle.northbound.command.CommandFailure;
+import io.heddle.northbound.command.CommandFailure.Reason;
 import io.heddle.v1.LoadBalancer;
-import io.heddle.v1.LogicalSwitchPort;
-import java.util.Collection;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
-/** The addresses that can be given out in a network or an uplink, and their present users. */
+/** The addresses that can be given out in a network or an uplink. */
 final class AddressBook {
   private final String place;
-  private final Consumer<Address> taken;
+  private final String name;
   private final List<Range> ranges;
-  private final Map<Address, String> users = new HashMap<>();
+  private final List<Gateway> gateways;
+  private final Function<Address, Stream<User>> users;
+  private final Consumer<Address> taken;
+
+  /** The addresses that no choice has passed yet, by whether they are IPv6. */
+  private final Map<Boolean, Iterator<Address>> candidates = new HashMap<>();
 
   /**
-   * @param place its name in messages
+   * A row with an address.
+   *
+   * @param holder equal for rows that may share the address
+   * @param text its name in messages
+   */
+  record User(String holder, String text) {
+    static User of(Port port) {
+      return new User("port " + port.name(), "port " + port.name());
+    }
+
+    static User ofService(Stored<LoadBalancer> service) {
+      return new User(services(service.id(Mark.ROUTER)), "service " + service.row().getName());
+    }
+
+    /** The holder of all services of a router. */
+    static String services(String router) {
+      return "services " + router;
+    }
+  }
+
+  /**
    * @param taken gets each address that is given out
    */
-  AddressBook(String place, List<Range> ranges, List<Gateway> gateways, Consumer<Address> taken) {
-    this.taken = taken;
-    this.place = place;
+  AddressBook(
+      Mark sort,
+      String name,
+      List<Range> ranges,
+      List<Gateway> gateways,
+      Function<Address, Stream<User>> users,
+      Consumer<Address> taken) {
+    this.place = sort + " " + name;
+    this.name = name;
     this.ranges = ranges;
-    gateways.forEach(gateway -> users.put(gateway.address(), "the router"));
+    this.gateways = gateways;
+    this.users = users;
+    this.taken = taken;
   }
 
-  void add(Collection<String> values, String user) {
-    Addresses.in(values).forEach(address -> users.putIfAbsent(address, user));
-  }
-
-  void addPorts(List<Stored<LogicalSwitchPort>> ports) {
-    for (var stored : ports) {
-      var port = new Port(stored);
-      port.addresses().forEach(address -> users.putIfAbsent(address, "port " + port.name()));
+  /** Gives out the lowest address that is free, and that the change does not ask for. */
+  Address free(boolean ipv6, Draft draft) {
+    var rest =
+        candidates.computeIfAbsent(
+            ipv6,
+            any ->
+                Iterators.concat(
+                    ranges.stream()
+                        .filter(range -> range.first().isIpv6() == ipv6)
+                        .map(range -> range.addresses().iterator())
+                        .iterator()));
+    while (rest.hasNext()) {
+      var address = rest.next();
+      if (!draft.whole().claims().contains(name, address) && rival(address, "").isEmpty()) {
+        taken.accept(address);
+        return address;
+      }
     }
+    throw CommandFailure.refused(
+        "%s has no free %s address in %s"
+            .formatted(place, Addresses.version(ipv6), Addresses.text(ranges)));
   }
 
-  void addServices(List<Stored<LoadBalancer>> services) {
-    services.forEach(
-        service -> add(service.row().getVipsMap().keySet(), "service " + service.row().getName()));
-  }
-
-  /** Returns the lowest free address. */
-  Address free(boolean ipv6) {
-    var own = ranges.stream().filter(range -> range.first().isIpv6() == ipv6).toList();
-    var free =
-        own.stream()
-            .flatMap(range -> range.firstFree(users.keySet()).stream())
-            .findFirst()
-            .orElseThrow(
-                () ->
-                    CommandFailure.refused(
-                        "%s has no free %s address in %s"
-                            .formatted(place, Addresses.version(ipv6), Addresses.text(ranges))));
-    taken.accept(free);
-    return free;
-  }
-
-  /** Refuses an address that cannot be given out. */
-  void check(Address address) {
+  /** Gives out an address. It must be free when the change ends. */
+  void take(Address address, String holder, Draft draft) {
     taken.accept(address);
-    if (users.containsKey(address)) {
-      throw CommandFailure.refused(
-          "%s already belongs to %s in %s".formatted(address, users.get(address), place));
-    }
-    if (ranges.stream().noneMatch(range -> range.contains(address))) {
+    if (!offers(address) && users.apply(address).noneMatch(user -> user.holder.equals(holder))) {
+      refuseRival(address, holder);
       throw CommandFailure.refused(
           "%s is not among the addresses of %s: %s"
               .formatted(address, place, Addresses.text(ranges)));
+    }
+    draft.later(Phase.CHECKS, () -> refuseRival(address, holder));
+  }
+
+  boolean isFree(Address address, String holder) {
+    return offers(address) && rival(address, holder).isEmpty();
+  }
+
+  /** Whether a resource can keep the address, even if a pool has shrunk. */
+  boolean fits(Address address) {
+    return gateways.stream().anyMatch(gateway -> gateway.subnet().contains(address))
+        && !isGateway(address);
+  }
+
+  private boolean offers(Address address) {
+    return ranges.stream().anyMatch(range -> range.contains(address));
+  }
+
+  private boolean isGateway(Address address) {
+    return gateways.stream().anyMatch(gateway -> gateway.address().equals(address));
+  }
+
+  private Optional<String> rival(Address address, String holder) {
+    return isGateway(address)
+        ? Optional.of("the router")
+        : users
+            .apply(address)
+            .filter(user -> !user.holder.equals(holder))
+            .findFirst()
+            .map(User::text);
+  }
+
+  private void refuseRival(Address address, String holder) {
+    var rival = rival(address, holder);
+    if (rival.isPresent()) {
+      throw CommandFailure.refused(
+          Reason.EXISTS, "%s already belongs to %s in %s".formatted(address, rival.get(), place));
     }
   }
 }

@@ -2,6 +2,7 @@ package io.heddle.northbound.resource;
 
 import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
+import io.heddle.model.net.Subnet;
 import io.heddle.northbound.command.CommandFailure;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
@@ -37,6 +38,11 @@ public final class Addresses {
             word ->
                 AddressText.address(AddressText.withoutPort(word.replaceFirst("/.*", ""))).stream())
         .toList();
+  }
+
+  /** Returns the subnets among a row's values, which may be invalid. */
+  static Stream<Subnet> subnets(Collection<String> values) {
+    return values.stream().flatMap(value -> Subnet.parse(value).stream());
   }
 
   static Optional<Address> ofVersion(Collection<Address> addresses, boolean ipv6) {

@@ -3,8 +3,11 @@ package io.heddle.northbound.resource;
 import io.heddle.model.net.Address;
 import io.heddle.northbound.command.CommandFailure;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -12,8 +15,9 @@ import java.util.stream.Stream;
  * The back ends of a service, which share a router.
  *
  * @param router its name
+ * @param others endpoints that other clients have added, and that belong to no port
  */
-record Backends(String router, List<Backend> all) {
+record Backends(String router, List<Backend> all, List<String> others) {
 
   record Backend(Port port, Optional<Integer> number) {}
 
@@ -40,19 +44,56 @@ record Backends(String router, List<Backend> all) {
       throw CommandFailure.refused(
           "the back ends are behind different routers: " + String.join(", ", routers));
     }
-    return new Backends(routers.get(0), all);
+    return new Backends(routers.get(0), all, List.of());
+  }
+
+  /** Like {@link #read}, for the back ends that a service has. */
+  static Backends kept(Rows rows, List<String> words, String router) {
+    var others = words.stream().filter(word -> !Addresses.in(List.of(word)).isEmpty()).toList();
+    var ports = words.stream().filter(word -> !others.contains(word)).toList();
+    if (ports.isEmpty()) {
+      return new Backends(router, List.of(), others);
+    }
+    var read = read(rows, ports);
+    return new Backends(read.router, read.all, others);
+  }
+
+  boolean lacksIpv4() {
+    return !all.isEmpty() && all.get(0).port.lacksIpv4();
+  }
+
+  /**
+   * Returns entries for ip_port_mappings. Probes come from the router's address.
+   *
+   * @param mapped the back ends that have an entry
+   */
+  Map<String, String> probes(Rows rows, boolean ipv6, Set<Address> mapped) {
+    var entries = new LinkedHashMap<String, String>();
+    for (var backend : all) {
+      var address = backend.port.address(ipv6);
+      Gateway.ofVersion(Network.read(rows, backend.port.network()).gateways(), ipv6)
+          .filter(any -> !mapped.contains(address))
+          .ifPresent(
+              own ->
+                  entries.put(host(address), backend.port.ifaceId() + ":" + host(own.address())));
+    }
+    return entries;
+  }
+
+  private static String host(Address address) {
+    return address.isIpv6() ? "[" + address + "]" : address.toString();
   }
 
   static String endpoint(Address address, int number) {
-    return (address.isIpv6() ? "[" + address + "]" : address.toString()) + ":" + number;
+    return host(address) + ":" + number;
   }
 
   /** Lists the back ends for the {@link #endpoint} of a service, as its row has them. */
   String of(String vip) {
     int usual = Addresses.portNumber(vip.substring(vip.lastIndexOf(':') + 1));
-    return all.stream()
-        .map(one -> endpoint(one.port.address(vip.startsWith("[")), one.number.orElse(usual)))
-        .distinct()
-        .collect(Collectors.joining(","));
+    var own =
+        all.stream()
+            .map(one -> endpoint(one.port.address(vip.startsWith("[")), one.number.orElse(usual)));
+    return Stream.concat(own, others.stream()).distinct().collect(Collectors.joining(","));
   }
 }

@@ -1,7 +1,7 @@
 package io.heddle.northbound.resource;
 
 import io.heddle.northbound.command.CommandFailure;
-import io.heddle.v1.Acl;
+import io.heddle.northbound.command.CommandFailure.Reason;
 import java.util.stream.Stream;
 
 /** Refuses to remove what other things still need. */
@@ -14,20 +14,28 @@ final class Dependents {
    * @param cause such as "network web still has ports"
    */
   static void refuse(String cause, Stream<String> names, String remedy) {
+    refuse(Reason.IN_USE, cause, names, remedy);
+  }
+
+  static void refuse(Reason reason, String cause, Stream<String> names, String remedy) {
     var all = names.distinct().sorted().toList();
     if (!all.isEmpty()) {
       var some = String.join(", ", all.subList(0, Math.min(NAMED, all.size())));
       throw CommandFailure.refused(
-          cause + ": " + some + (all.size() > NAMED ? ", …; " : "; ") + remedy);
+          reason, cause + ": " + some + (all.size() > NAMED ? ", …; " : "; ") + remedy);
     }
   }
 
   /** Rules contain the addresses of their other end, which the next port or network would get. */
-  static void refuseRules(Rows rows, Mark mark, String name) {
-    var rules =
-        rows.where(Acl.class, "external_ids:" + Rule.PEER, name).stream()
-            .map(Stored::row)
-            .filter(acl -> !acl.getExternalIdsOrDefault(mark.key(), "").equals(name));
-    refuse("rules name " + mark + " " + name, rules.map(Acl::getName), "remove them first");
+  static void refuseRules(Draft draft, Mark mark, String name) {
+    draft.later(
+        Phase.CHECKS,
+        () -> {
+          var rules =
+              Rules.naming(draft.rows(), name).stream()
+                  .map(acl -> acl.id(Mark.RULE))
+                  .filter(rule -> !draft.whole().request().writes("rule " + rule));
+          refuse("rules name " + mark + " " + name, rules, "remove them first");
+        });
   }
 }

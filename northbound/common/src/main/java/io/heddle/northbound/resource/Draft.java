@@ -1,45 +1,144 @@
 package io.heddle.northbound.resource;
 
 import com.google.protobuf.Message;
-import io.heddle.model.schema.Column;
+import io.heddle.model.schema.ExternalIds;
 import io.heddle.model.schema.Schema;
-import io.heddle.model.store.Edit;
-import io.heddle.v1.Operation;
-import java.util.List;
-import java.util.UUID;
-import java.util.function.Supplier;
+import io.heddle.northbound.command.CommandFailure;
+import java.util.Optional;
 
-/** Collects the operations for one resource, and the lines for its user. */
-record Draft(Rows rows, Supplier<UUID> uuids, List<Operation> operations, List<String> notes) {
-  /** Adds a row with an unused name, and returns its UUID. */
-  String create(Message.Builder builder) {
-    var row = builder.build();
-    var kind = Schema.rows().kind(row);
-    kind.nameOf(row).ifPresent(own -> rows.checkUnused(kind.type(), own));
-    var uuid = uuids.get();
-    operations.add(Edit.put(uuid, row));
-    return uuid.toString();
+/** The part of a {@link Declaration} that belongs to one resource. */
+final class Draft {
+  private final Declaration whole;
+  private final String label;
+  private final Rights rights;
+  private boolean changed;
+
+  /**
+   * What a change may do to a resource.
+   *
+   * @param owner marks the written rows; empty to leave the marks
+   * @param former the owner before the change
+   * @param exact whether fields that are left out get their defaults
+   * @param rebuilds whether fixed fields can change
+   * @param follows whether the request does not name the resource, but one that it depends on
+   * @param frozen the refusal if the rows must stay as they are
+   */
+  record Rights(
+      String owner,
+      String former,
+      boolean exact,
+      boolean rebuilds,
+      boolean follows,
+      Optional<CommandFailure> frozen) {}
+
+  /**
+   * @param label begins error messages, unless it is empty
+   */
+  Draft(Declaration whole, String label, Rights rights) {
+    this.whole = whole;
+    this.label = label;
+    this.rights = rights;
   }
 
-  /** Writes the fields in which a changed copy differs from its row. */
-  void update(Stored<?> old, Message.Builder changed) {
-    var row = changed.build();
-    var fields =
-        Schema.rows().kind(row).columns().stream()
-            .filter(column -> !column.same(old.row(), row))
-            .map(Column::name)
-            .toArray(String[]::new);
-    if (fields.length > 0) {
-      operations.add(Edit.update(UUID.fromString(old.uuid()), row, fields));
+  String label() {
+    return label;
+  }
+
+  Rights rights() {
+    return rights;
+  }
+
+  Declaration whole() {
+    return whole;
+  }
+
+  /** The rows with all earlier steps of the change. */
+  Rows rows() {
+    return whole.rows();
+  }
+
+  /** The rows before the change. */
+  Rows base() {
+    return whole.base();
+  }
+
+  /** Whether the resource has written a row. */
+  boolean changed() {
+    return changed;
+  }
+
+  /** Like {@link #saveShared}, for a row that gets the owner's mark. */
+  String save(Stored<?> old, Message.Builder wanted) {
+    var row = wanted.build();
+    var owner = rights.owner;
+    boolean marked = owner.isEmpty() || owner.equals(ExternalIds.of(row).get(ExternalIds.OWNER));
+    return write(old, marked ? row : ExternalIds.with(row, ExternalIds.OWNER, owner));
+  }
+
+  /** Creates a row with an unused name, or updates it if it differs. Returns its UUID. */
+  String saveShared(Stored<?> old, Message.Builder wanted) {
+    return write(old, wanted.build());
+  }
+
+  private String write(Stored<?> old, Message row) {
+    if (old.exists() && old.row().equals(row)) {
+      return old.uuid();
     }
+    var kind = Schema.rows().kind(row);
+    kind.nameOf(row)
+        .filter(name -> !kind.nameOf(old.row()).equals(Optional.of(name)))
+        .ifPresent(name -> rows().checkUnused(kind.type(), name));
+    touch();
+    return whole.put(old, row);
   }
 
   void delete(Stored<?> old) {
-    operations.add(Edit.delete(old.row().getClass(), UUID.fromString(old.uuid())));
+    touch();
+    whole.delete(old);
   }
 
-  /** Adds a line to the output after the commit. */
+  /** Deletes the row of another resource, such as a rule of a deleted port. */
+  void deleteOther(String subject, Stored<?> old) {
+    whole.checkOwner(subject, old.owner(), rights.owner);
+    delete(old);
+  }
+
+  private void touch() {
+    if (rights.frozen.isPresent()) {
+      throw rights.frozen.get();
+    }
+    changed = true;
+  }
+
+  /**
+   * Whether a row records a setting under this key, so that a later change can tell it from drift.
+   * Older rows get the key only with an owner, because their files must plan no changes.
+   */
+  boolean records(Stored<?> old, String key) {
+    return !old.exists() || !rights.owner.isEmpty() || ExternalIds.of(old.row()).containsKey(key);
+  }
+
+  /** Refuses to change a fixed field, unless the change may rebuild the resource. */
+  void keep(String subject, String field, Object present, Object wanted) {
+    if (!rights.rebuilds && !present.equals(wanted)) {
+      throw CommandFailure.refused(
+          "%s exists with %s %s, which cannot change; remove it first, or change it in the file of its owner"
+              .formatted(subject, field, present));
+    }
+  }
+
+  /** Continues in a later phase. */
+  void later(Phase phase, Runnable step) {
+    whole.schedule(phase, this, step);
+  }
+
+  /** Writes a resource that depends on this one again, unless the request names it anyway. */
+  void follow(Message dependent) {
+    whole.follow(this, Resources.typed(dependent));
+  }
+
+  /** Adds a line to the plan, and to the output after the commit. */
   void note(String line) {
-    notes.add(line);
+    whole.note(line);
   }
 }

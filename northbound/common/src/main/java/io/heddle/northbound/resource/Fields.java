@@ -1,6 +1,6 @@
 package io.heddle.northbound.resource;
 
-import com.google.protobuf.Message;
+import com.google.common.base.Splitter;
 import io.heddle.northbound.command.CommandFailure;
 import java.util.List;
 import java.util.Locale;
@@ -30,21 +30,29 @@ final class Fields {
                         .formatted(field, text, all.toString().toLowerCase(Locale.ROOT))));
   }
 
-  /**
-   * Refuses a request that gives one of these fields another value. Both messages must spell values
-   * alike.
-   */
-  static void keep(String subject, Message wanted, Message present, String... fields) {
-    wanted
-        .getAllFields()
-        .forEach(
-            (field, value) -> {
-              if (List.of(fields).contains(field.getName())
-                  && !value.equals(present.getField(field))) {
-                throw CommandFailure.refused(
-                    "%s exists with %s %s, which cannot change; remove it first"
-                        .formatted(subject, field.getName(), present.getField(field)));
-              }
-            });
+  /** Returns the values of a list, in which one empty text stands for none. */
+  static List<String> nonEmpty(String field, List<String> list) {
+    if (list.size() > 1 && list.contains("")) {
+      throw CommandFailure.invalid(field + ": the list has an empty value");
+    }
+    return list.contains("") ? List.of() : list;
+  }
+
+  /** Returns the values that commas separate. */
+  static List<String> split(String field, String text) {
+    var values = Splitter.on(',').trimResults().splitToList(text);
+    if (values.contains("")) {
+      throw CommandFailure.invalid(field + ": a value is empty");
+    }
+    return values.stream().distinct().toList();
+  }
+
+  /** Refuses a deletion that gives a field, but not with the resource's value. */
+  static void checkPlace(String subject, String field, String wanted, String present) {
+    if (!wanted.isEmpty() && !wanted.equals(present)) {
+      throw CommandFailure.refused(
+          "%s has the %s %s, not %s; leave the field out to remove it anyway"
+              .formatted(subject, field, given(present).orElse("\"\""), wanted));
+    }
   }
 }

@@ -5,6 +5,7 @@ import io.heddle.model.net.Subnet;
 import io.heddle.northbound.command.CommandFailure;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** A router's address in a subnet, such as 10.0.1.1/24. */
@@ -62,6 +63,51 @@ record Gateway(Address address, Subnet subnet) {
           given + " is the last address of " + subnet + ", which no router can have");
     }
     return gateway;
+  }
+
+  /** Returns the valid ones among a row's values. */
+  static List<Gateway> in(List<String> texts) {
+    return texts.stream()
+        .flatMap(
+            text ->
+                Subnet.parse(text).stream()
+                    .flatMap(
+                        subnet ->
+                            Addresses.in(List.of(text)).stream()
+                                .map(address -> new Gateway(address, subnet))))
+        .sorted(Comparator.comparing(Gateway::subnet))
+        .toList();
+  }
+
+  /**
+   * Like {@link #parse(List)}, for a change. A subnet without host bits leaves the router where its
+   * clients know it.
+   */
+  static List<Gateway> parse(List<String> texts, List<Gateway> present) {
+    var given = Addresses.in(texts);
+    return parse(texts).stream()
+        .map(
+            wanted ->
+                ofVersion(present, wanted.isIpv6())
+                    .filter(old -> !given.contains(wanted.address))
+                    .filter(old -> Range.hosts(wanted.subnet).contains(old.address))
+                    .map(old -> new Gateway(old.address, wanted.subnet))
+                    .orElse(wanted))
+        .toList();
+  }
+
+  /** Whether each present gateway stays, in the same subnet or a larger one. */
+  static boolean extend(List<Gateway> wanted, List<Gateway> present) {
+    return present.stream()
+        .allMatch(
+            old ->
+                wanted.stream()
+                    .anyMatch(
+                        own -> own.address.equals(old.address) && own.subnet.contains(old.subnet)));
+  }
+
+  static Optional<Gateway> ofVersion(List<Gateway> gateways, boolean ipv6) {
+    return gateways.stream().filter(gateway -> gateway.isIpv6() == ipv6).findFirst();
   }
 
   boolean isIpv6() {

@@ -31,7 +31,7 @@ record Leases(List<Address> servers, int mtu) {
   }
 
   static int size(Optional<Integer> mtu, Rows rows, List<Gateway> gateways) {
-    int carried = Mtu.carried(rows.snapshot()).orElse(0);
+    int carried = rows.cached(Integer.class, "mtu", () -> Mtu.carried(rows.snapshot()).orElse(0));
     int size = mtu.orElse(carried == 0 ? USUAL_MTU : Math.min(carried, Mtu.USUAL_UNDERLAY));
     int least = gateways.stream().anyMatch(Gateway::isIpv6) ? Mtu.LEAST_IPV6 : Mtu.LEAST_IPV4;
     int most = carried == 0 ? Mtu.LARGEST : carried;
@@ -43,25 +43,30 @@ record Leases(List<Address> servers, int mtu) {
     return size;
   }
 
-  DhcpOptions.Builder create(Gateway gateway, String mac) {
-    var row = update(DhcpOptions.newBuilder().setCidr(gateway.subnet().toString()));
+  /** Other options stay, and so does another lease time. */
+  DhcpOptions.Builder row(DhcpOptions old, Gateway gateway, String mac) {
+    boolean ipv6 = gateway.isIpv6();
+    var row = old.toBuilder().setCidr(gateway.subnet().toString());
     var address = gateway.address().toString();
-    return gateway.isIpv6()
-        ? row.putOptions("server_id", mac)
-        : row.putOptions("server_id", address)
-            .putOptions("server_mac", mac)
-            .putOptions("router", address)
-            .putOptions("lease_time", String.valueOf(LEASE.toSeconds()));
+    if (ipv6) {
+      row.putOptions("server_id", mac);
+    } else {
+      row.putOptions("server_id", address)
+          .putOptions("server_mac", mac)
+          .putOptions("router", address)
+          .putOptions("mtu", String.valueOf(mtu))
+          .putOptions("lease_time", old.getOptionsOrDefault("lease_time", "" + LEASE.toSeconds()));
+    }
+    var own = servers.stream().filter(server -> server.isIpv6() == ipv6).toList();
+    if (own.isEmpty()) {
+      return row.removeOptions("dns_server");
+    }
+    return own.equals(servers(old))
+        ? row
+        : row.putOptions("dns_server", "{" + String.join(",", Addresses.texts(own)) + "}");
   }
 
-  DhcpOptions.Builder update(DhcpOptions.Builder row) {
-    boolean ipv6 = row.getCidr().contains(":");
-    var own = Addresses.texts(servers.stream().filter(server -> server.isIpv6() == ipv6).toList());
-    if (!ipv6 && mtu != 0) {
-      row.putOptions("mtu", String.valueOf(mtu));
-    }
-    return own.isEmpty()
-        ? row.removeOptions("dns_server")
-        : row.putOptions("dns_server", "{" + String.join(",", own) + "}");
+  static List<Address> servers(DhcpOptions row) {
+    return Addresses.in(List.of(row.getOptionsOrDefault("dns_server", "").replaceAll("[{}]", "")));
   }
 }

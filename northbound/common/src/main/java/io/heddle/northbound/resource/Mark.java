@@ -2,6 +2,7 @@ package io.heddle.northbound.resource;
 
 import io.heddle.model.net.AddressText;
 import io.heddle.northbound.command.CommandFailure;
+import java.util.List;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
@@ -14,6 +15,7 @@ public enum Mark {
   ROUTER,
   NETWORK,
   PORT,
+  GROUP,
   RULE,
   SERVICE;
 
@@ -22,8 +24,19 @@ public enum Mark {
    */
   private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][\\w.-]{0,62}");
 
+  private final String key = "heddle-" + name().toLowerCase(Locale.ROOT);
+
   public String key() {
-    return "heddle-" + this;
+    return key;
+  }
+
+  /**
+   * Returns the usual name of a thing's port group, and the one for collisions. Matches allow no
+   * hyphen there, so "a-b" and "a_b" have the same usual name.
+   */
+  List<String> groupNames(String name) {
+    var usual = this + "_" + name.replace('-', '_');
+    return List.of(usual, usual + "_" + Integer.toHexString(name.hashCode()));
   }
 
   /** Refuses a name that a new thing of this sort cannot have. */

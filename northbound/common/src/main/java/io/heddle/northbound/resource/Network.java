@@ -3,8 +3,9 @@ package io.heddle.northbound.resource;
 import io.heddle.v1.LoadBalancer;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitch;
-import io.heddle.v1.LogicalSwitchPort;
+import io.heddle.v1.PortGroup;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * A switch with DHCP, behind a router.
@@ -14,33 +15,46 @@ import java.util.List;
  */
 record Network(String name, String uuid, String router, List<Gateway> gateways) {
   static Network read(Rows rows, String name) {
-    var uuid = rows.named(LogicalSwitch.class, Mark.NETWORK, name).uuid();
-    var port = rows.part(LogicalRouterPort.class, Mark.NETWORK, name).row();
-    return new Network(
+    return rows.cached(
+        Network.class,
         name,
+        () -> {
+          var uuid = rows.named(LogicalSwitch.class, Mark.NETWORK, name).uuid();
+          var port = rows.part(LogicalRouterPort.class, Mark.NETWORK, name);
+          return new Network(
+              name, uuid, port.id(Mark.ROUTER), Gateway.parse(port.row().getNetworksList()));
+        });
+  }
+
+  /** The name of a network's router; empty if rows are lost. */
+  static String router(Rows rows, String name) {
+    var ports = rows.marked(LogicalRouterPort.class, Mark.NETWORK, name);
+    return ports.isEmpty() ? "" : ports.get(0).id(Mark.ROUTER);
+  }
+
+  Stored<PortGroup> group(Rows rows) {
+    return rows.part(PortGroup.class, Mark.NETWORK, name);
+  }
+
+  AddressBook book(Rows rows) {
+    return rows.cached(
+        AddressBook.class,
         uuid,
-        port.getExternalIdsOrDefault(Mark.ROUTER.key(), ""),
-        Gateway.parse(port.getNetworksList()));
-  }
-
-  /** Returns the name of the group of its ports. Matches allow no hyphen there. */
-  static String group(String network) {
-    return "network_" + network.replace('-', '_');
-  }
-
-  List<Stored<LogicalSwitchPort>> ports(Rows rows) {
-    return rows.unrecorded().where(LogicalSwitchPort.class, "logical_switch", uuid);
-  }
-
-  AddressBook book(Rows rows, List<Stored<LogicalSwitchPort>> ports) {
-    var book =
-        new AddressBook(
-            "network " + name,
-            gateways.stream().map(gateway -> Range.hosts(gateway.subnet())).toList(),
-            gateways,
-            address -> rows.reserve(uuid, address));
-    book.addPorts(ports);
-    book.addServices(rows.marked(LoadBalancer.class, Mark.ROUTER, router));
-    return book;
+        () ->
+            new AddressBook(
+                Mark.NETWORK,
+                name,
+                gateways.stream().map(gateway -> Range.hosts(gateway.subnet())).toList(),
+                gateways,
+                address ->
+                    Stream.concat(
+                        rows.ports(uuid, address).map(AddressBook.User::of),
+                        rows.unrecorded().having(LoadBalancer.class, address).stream()
+                            .filter(service -> service.id(Mark.ROUTER).equals(router))
+                            .map(AddressBook.User::ofService)),
+                address -> {
+                  rows.reserve(uuid, address);
+                  rows.having(LoadBalancer.class, address);
+                }));
   }
 }

@@ -1,11 +1,12 @@
 package io.heddle.northbound.resource;
 
+import com.google.common.base.Splitter;
 import com.google.common.collect.Sets;
 import com.google.common.primitives.Ints;
 import io.heddle.model.net.Address;
 import io.heddle.northbound.command.CommandFailure;
+import io.heddle.v1.Acl;
 import io.heddle.v1.DhcpOptions;
-import io.heddle.v1.LoadBalancer;
 import io.heddle.v1.LoadBalancerGroup;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
@@ -15,23 +16,46 @@ import io.heddle.v1.Nat;
 import io.heddle.v1.NetworkResource;
 import io.heddle.v1.NetworkResourceOrBuilder;
 import io.heddle.v1.PortGroup;
+import io.heddle.v1.PortResource;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
 /** Switches with DHCP behind routers. */
 final class Networks implements ResourceKind<NetworkResource> {
+  /** Keys of the switch's external_ids, with settings that lost rows would hide. */
+  private static final String SUBNETS = "heddle-subnets";
+
+  private static final String ROUTED = "heddle-routed";
+
+  @Override
+  public Phase phase() {
+    return Phase.NETWORKS;
+  }
+
+  @Override
+  public String name(NetworkResource wanted) {
+    return wanted.getName();
+  }
+
+  @Override
+  public Stream<NetworkResource> remains(NetworkResource selection, Rows rows) {
+    return Stream.concat(
+            rows.all(LogicalSwitch.class).stream(), rows.all(LogicalRouterPort.class).stream())
+        .flatMap(row -> Fields.given(row.id(Mark.NETWORK)).stream())
+        .distinct()
+        .map(name -> NetworkResource.newBuilder().setName(name).build());
+  }
+
   @Override
   public Stream<NetworkResource> all(NetworkResource selection, Rows rows) {
     return rows.all(LogicalRouterPort.class).stream()
         .filter(one -> one.row().containsExternalIds(Mark.NETWORK.key()))
         .map(one -> describe(one, rows))
-        // In a file, a router must exist before other networks share it.
         .sorted(Comparator.comparing(one -> !one.getRouter().equals(one.getName())));
   }
 
@@ -55,22 +79,26 @@ final class Networks implements ResourceKind<NetworkResource> {
             .setName(name)
             .addAllSubnets(port.getNetworksList())
             .setRouter(port.getExternalIdsOrDefault(Mark.ROUTER.key(), ""));
-    var mtu = port.getIpv6RaConfigsOrDefault("mtu", "");
-    var servers = new ArrayList<String>();
-    for (var dhcp : rows.marked(DhcpOptions.class, Mark.NETWORK, name)) {
-      mtu = dhcp.row().getOptionsOrDefault("mtu", mtu);
-      servers.add(dhcp.row().getOptionsOrDefault("dns_server", "").replaceAll("[{}]", ""));
-    }
-    Optional.ofNullable(Ints.tryParse(mtu)).ifPresent(network::setMtu);
-    network.addAllDns(
-        Addresses.texts(
-            Addresses.in(servers).stream().sorted(Comparator.comparing(Address::isIpv6)).toList()));
-    for (var out : rows.where(LogicalRouterPort.class, "logical_router", port.getLogicalRouter())) {
-      if (out.row().containsExternalIds(Mark.UPLINK.key())) {
-        network
-            .setUplink(out.row().getExternalIdsOrThrow(Mark.UPLINK.key()))
-            .addAllOutside(Addresses.texts(Addresses.in(out.row().getNetworksList())));
-      }
+    network.setCreateRouter(!Network.router(rows, network.getRouter()).equals(network.getRouter()));
+    mtu(port, name, rows).ifPresent(network::setMtu);
+    network.addAllDns(dns(name, rows));
+    var out =
+        rows.cached(
+            LogicalRouterPort.class,
+            port.getLogicalRouter(),
+            () ->
+                Router.outside(
+                        rows.where(
+                            LogicalRouterPort.class, "logical_router", port.getLogicalRouter()))
+                    .row());
+    network
+        .setUplink(out.getExternalIdsOrDefault(Mark.UPLINK.key(), ""))
+        .addAllOutside(Addresses.texts(Addresses.in(out.getNetworksList())));
+    var own = rows.first(LogicalSwitch.getDefaultInstance(), Mark.NETWORK, name);
+    if (own.row().containsExternalIds(ROUTED) && !network.getUplink().isEmpty()) {
+      return network
+          .addAllRouted(Splitter.on(' ').omitEmptyStrings().split(own.id(ROUTED)))
+          .build();
     }
     var translated =
         rows.unrecorded().marked(Nat.class, Mark.NETWORK, name).stream()
@@ -95,190 +123,366 @@ final class Networks implements ResourceKind<NetworkResource> {
         .collect(Sets.toImmutableEnumSet());
   }
 
-  private static Set<IpVersion> routed(NetworkResource network) {
-    return network.getRoutedList().stream()
+  private static Optional<Integer> mtu(LogicalRouterPort port, String name, Rows rows) {
+    var mtu = port.getIpv6RaConfigsOrDefault("mtu", "");
+    for (var dhcp : rows.marked(DhcpOptions.class, Mark.NETWORK, name)) {
+      mtu = dhcp.row().getOptionsOrDefault("mtu", mtu);
+    }
+    return Optional.ofNullable(Ints.tryParse(mtu));
+  }
+
+  private static List<String> dns(String name, Rows rows) {
+    return Addresses.texts(
+        rows.marked(DhcpOptions.class, Mark.NETWORK, name).stream()
+            .flatMap(dhcp -> Leases.servers(dhcp.row()).stream())
+            .sorted(Comparator.comparing(Address::isIpv6))
+            .toList());
+  }
+
+  private static Set<IpVersion> routed(List<String> texts) {
+    return Fields.nonEmpty("routed", texts).stream()
         .map(text -> Fields.choice(IpVersion.class, "routed", text))
         .collect(Sets.toImmutableEnumSet());
   }
 
+  static boolean createsRouter(NetworkResource wanted) {
+    return wanted.getCreateRouter()
+        || wanted.getRouter().isEmpty()
+        || wanted.getRouter().equals(wanted.getName());
+  }
+
   @Override
-  public void create(NetworkResource wanted, Rows rows, Draft draft) {
+  public List<Stored<?>> mainRows(NetworkResource wanted, Rows rows) {
+    var all =
+        new ArrayList<Stored<?>>(rows.marked(LogicalSwitch.class, Mark.NETWORK, wanted.getName()));
+    all.addAll(rows.marked(LogicalRouterPort.class, Mark.NETWORK, wanted.getName()));
+    return all;
+  }
+
+  @Override
+  public CommandFailure taken(NetworkResource wanted) {
+    return Rows.taken("network", wanted.getName());
+  }
+
+  @Override
+  public void claim(NetworkResource wanted, Rows rows, Claims claims) {
+    claims.add(Claims.ANYWHERE, wanted.getOutsideList());
+  }
+
+  @Override
+  public void write(NetworkResource wanted, Draft draft) {
+    var rows = draft.rows();
     var name = wanted.getName();
-    Mark.NETWORK.checkName(name);
-    var gateways = Gateway.parse(wanted.getSubnetsList());
-    rows.checkUnused(LogicalSwitch.class, name);
-    if (!rows.marked(LogicalSwitchPort.class, Mark.PORT, name).isEmpty()) {
-      throw CommandFailure.refused("a port is called " + name + "; choose another name");
+    var old =
+        rows.only(LogicalSwitch.class, LogicalSwitch.getDefaultInstance(), Mark.NETWORK, name);
+    var oldPort = rows.first(LogicalRouterPort.getDefaultInstance(), Mark.NETWORK, name);
+    if (!old.exists()) {
+      Mark.NETWORK.checkName(name);
+      rows.checkUnused(LogicalSwitch.class, name);
+      Ports.checkUnused(rows, name);
     }
-    var shared =
-        Fields.given(wanted.getRouter())
-            .filter(
-                other ->
-                    !other.equals(name)
-                        || !rows.marked(LogicalRouter.class, Mark.ROUTER, other).isEmpty());
-    var router =
-        shared.map(other -> Router.read(rows, other)).orElseGet(() -> Router.create(draft, name));
-    router.checkApart(gateways);
-    var mark = Map.of(Mark.NETWORK.key(), name);
-    var uuid =
-        draft.create(
-            LogicalSwitch.newBuilder()
-                .setName(name)
-                .addLoadBalancerGroup(router.services().uuid())
-                .putAllExternalIds(mark));
+    var gateways = gateways(wanted, old, oldPort, draft);
+    var formerRouter = oldPort.id(Mark.ROUTER);
+    var router = router(wanted, formerRouter, draft);
+    var row = old.row().toBuilder().setName(name).putExternalIds(Mark.NETWORK.key(), name);
+    var formerServices =
+        rows.first(LoadBalancerGroup.getDefaultInstance(), Mark.ROUTER, formerRouter);
+    if (!row.getLoadBalancerGroupList().contains(router.services())) {
+      var others =
+          old.row().getLoadBalancerGroupList().stream()
+              .filter(one -> !one.equals(formerServices.uuid()));
+      row.clearLoadBalancerGroup()
+          .addAllLoadBalancerGroup(others.toList())
+          .addLoadBalancerGroup(router.services());
+    }
+    if (draft.records(old, SUBNETS)) {
+      row.putExternalIds(SUBNETS, Addresses.text(gateways));
+    }
+    var network = new Network(name, draft.save(old, row), router.name(), gateways);
+    writeGateway(wanted, network, oldPort, router, draft);
+    var oldGroup = rows.first(PortGroup.getDefaultInstance(), Mark.NETWORK, name);
+    var groupRow = Groups.rowFor(oldGroup, Mark.NETWORK, name, rows);
+    var group = draft.save(oldGroup, groupRow);
+    var acls = rows.marked(Acl.class, Mark.NETWORK, name);
+    var dhcp =
+        Stored.first(
+            acls.stream().filter(acl -> acl.id(Mark.RULE).isEmpty()).toList(),
+            Acl.getDefaultInstance());
+    draft.save(
+        dhcp, Rule.onto(dhcp.row(), Rule.forDhcp(name, gateways).addSwitches(network.uuid())));
+
+    boolean moved = !router.name().equals(formerRouter);
+    boolean reshaped = moved || !gateways.equals(Gateway.in(oldPort.row().getNetworksList()));
+    if (reshaped) {
+      draft.note(
+          "network %s has the router %s at %s"
+              .formatted(name, router.name(), Addresses.text(gateways)));
+      Router.followServices(draft, formerRouter);
+    }
+    if (moved && oldPort.exists()) {
+      Router.release(draft, formerRouter);
+    }
+    if (reshaped || !groupRow.getName().equals(oldGroup.row().getName())) {
+      Rules.follow(draft, name, acls);
+    }
+    // The rules of the network protect only the ports in its group.
+    for (var port :
+        (reshaped ? rows : rows.unrecorded())
+            .where(LogicalSwitchPort.class, "logical_switch", old.uuid())) {
+      if (!port.id(Mark.PORT).isEmpty()
+          && (reshaped || !port.row().getPortGroupsList().contains(group))) {
+        draft.follow(PortResource.newBuilder().setName(port.id(Mark.PORT)).build());
+      }
+    }
+    draft.later(Phase.SNAT, () -> leadOut(wanted, network, router, draft));
+    draft.later(
+        Phase.CHECKS,
+        () -> {
+          if (draft.changed() || draft.rights().follows()) {
+            Router.read(rows, router.name()).checkApart(rows, name + "-gateway", gateways);
+          }
+        });
+  }
+
+  private static List<Gateway> gateways(
+      NetworkResource wanted,
+      Stored<LogicalSwitch> old,
+      Stored<LogicalRouterPort> port,
+      Draft draft) {
+    var actual = Gateway.in(port.row().getNetworksList());
+    var recorded = Gateway.in(List.of(old.id(SUBNETS).split(" ", -1)));
+    var present = recorded.isEmpty() ? actual : recorded;
+    if (wanted.getSubnetsCount() == 0) {
+      return Gateway.parse(Addresses.texts(actual.isEmpty() ? recorded : actual));
+    }
+    var gateways = Gateway.parse(wanted.getSubnetsList(), present);
+    if (!Gateway.extend(gateways, present) && !gateways.equals(actual)) {
+      draft.keep("network " + wanted.getName(), "subnets", present, gateways);
+    }
+    return gateways;
+  }
+
+  private static RouterPlan router(NetworkResource wanted, String former, Draft draft) {
+    var rows = draft.rows();
+    var given = Fields.given(wanted.getRouter());
+    var name = given.orElse(draft.rights().exact() || former.isEmpty() ? wanted.getName() : former);
+    if (!former.isEmpty()) {
+      draft.keep("network " + wanted.getName(), "router", former, name);
+    }
+    if (!name.equals(former)) {
+      var router =
+          rows.only(LogicalRouter.class, LogicalRouter.getDefaultInstance(), Mark.ROUTER, name);
+      if (!router.exists() && !createsRouter(wanted)) {
+        throw rows.absent(LogicalRouter.class, Mark.ROUTER, name);
+      }
+      Mark.ROUTER.checkName(name);
+      // A network joins others only if the request says so.
+      if (given.isEmpty()
+          && (!former.isEmpty()
+              || draft.base().marked(LogicalSwitch.class, Mark.NETWORK, name).isEmpty())
+          && rows.where(LogicalRouterPort.class, "logical_router", router.uuid()).stream()
+              .flatMap(port -> Fields.given(port.id(Mark.NETWORK)).stream())
+              .anyMatch(other -> !draft.whole().request().writes("network " + other))) {
+        throw Rows.taken("router", name);
+      }
+    }
+    var plan = draft.whole().router(name);
+    plan.add(wanted, draft);
+    return plan;
+  }
+
+  /** Writes the router's port in the network, and the DHCP options. */
+  private static void writeGateway(
+      NetworkResource wanted,
+      Network network,
+      Stored<LogicalRouterPort> old,
+      RouterPlan router,
+      Draft draft) {
+    var rows = draft.rows();
+    var name = network.name();
+    var gateways = network.gateways();
+    boolean exact = draft.rights().exact();
+    var kept = mtu(old.row(), name, rows);
+    var mtu = wanted.hasMtu() ? Optional.of(wanted.getMtu()) : kept;
+    boolean checked =
+        mtu.isPresent() && mtu.equals(kept) && gateways.size() == old.row().getNetworksCount();
+    var leases =
+        new Leases(
+            Leases.servers(
+                wanted.getDnsCount() > 0 || exact ? wanted.getDnsList() : dns(name, rows),
+                gateways),
+            checked ? mtu.get() : Leases.size(mtu, rows, gateways));
     var port =
-        LogicalRouterPort.newBuilder()
+        old.row().toBuilder()
             .setName(name + "-gateway")
             .setLogicalRouter(router.uuid())
-            .setMac(Addresses.mac(name + gateways))
-            .putAllExternalIds(mark)
+            .setMac(old.exists() ? old.row().getMac() : Addresses.mac(name + gateways))
+            .putExternalIds(Mark.NETWORK.key(), name)
             .putExternalIds(Mark.ROUTER.key(), router.name());
-    var leases =
-        new Leases(
-            Leases.servers(wanted.getDnsList(), gateways),
-            Leases.size(Fields.given(wanted.hasMtu(), wanted.getMtu()), rows, gateways));
-    for (var gateway : gateways) {
+    if (!Set.copyOf(port.getNetworksList()).equals(Set.copyOf(Addresses.texts(gateways)))) {
+      port.clearNetworks().addAllNetworks(Addresses.texts(gateways));
+    }
+    if (exact && !port.getEnabled()) {
+      port.clearEnabled();
+    }
+    if (Gateway.ofVersion(gateways, true).isPresent()) {
+      // With SLAAC, VMs would choose addresses that port security drops.
+      port.putIpv6RaConfigs("address_mode", "dhcpv6_stateful")
+          .putIpv6RaConfigs("send_periodic", "true")
+          .putIpv6RaConfigs("mtu", "" + leases.mtu());
+    } else {
+      port.clearIpv6RaConfigs();
+    }
+    draft.save(old, port);
+    var options = rows.marked(DhcpOptions.class, Mark.NETWORK, name);
+    for (boolean ipv6 : List.of(false, true)) {
+      var own = options.stream().filter(one -> one.row().getCidr().contains(":") == ipv6).toList();
+      var dhcp = Stored.first(own, DhcpOptions.getDefaultInstance());
+      Gateway.ofVersion(gateways, ipv6)
+          .ifPresentOrElse(
+              gateway ->
+                  draft.save(
+                      dhcp,
+                      leases
+                          .row(dhcp.row(), gateway, port.getMac())
+                          .putExternalIds(Mark.NETWORK.key(), name)),
+              () -> own.forEach(draft::delete));
+    }
+    var link = link(name, network.uuid(), rows);
+    draft.save(link, Router.link(link, name + "-router", network.uuid(), port.getName(), draft));
+  }
 
-      port.addNetworks(gateway.toString());
-      draft.create(leases.create(gateway, port.getMac()).putAllExternalIds(mark));
-      if (gateway.isIpv6()) {
-        // With SLAAC, VMs would choose addresses that port security drops.
-        port.putAllIpv6RaConfigs(
-            Map.of(
-                "address_mode",
-                "dhcpv6_stateful",
-                "send_periodic",
-                "true",
-                "mtu",
-                "" + leases.mtu()));
+  private static Stored<LogicalSwitchPort> link(String name, String logicalSwitch, Rows rows) {
+    return Stored.first(
+        rows.where(LogicalSwitchPort.class, "name", name + "-router").stream()
+            .filter(port -> port.row().getLogicalSwitch().equals(logicalSwitch))
+            .toList(),
+        LogicalSwitchPort.getDefaultInstance());
+  }
+
+  /** Writes the SNAT rules. */
+  private void leadOut(NetworkResource wanted, Network network, RouterPlan router, Draft draft) {
+    var rows = draft.rows();
+    var name = network.name();
+    var outside = router.outside();
+    var uplink = outside.id(Mark.UPLINK);
+    if (!wanted.getUplink().isEmpty() && !wanted.getUplink().equals(uplink)) {
+      throw CommandFailure.refused(
+          "router %s has the uplink %s; leave out --uplink or --router"
+              .formatted(router.name(), uplink));
+    }
+    if (!outside.exists() && !routed(wanted.getRoutedList()).isEmpty()) {
+      throw CommandFailure.invalid("--routed needs --uplink");
+    }
+    var before = draft.base().first(LogicalSwitch.getDefaultInstance(), Mark.NETWORK, name);
+    var routed = routed(outside.exists() ? routed(wanted, before, router, draft) : List.of());
+    if (draft.records(before, ROUTED)) {
+      var own = rows.named(LogicalSwitch.class, Mark.NETWORK, name);
+      draft.save(
+          own,
+          own.row().toBuilder()
+              .putExternalIds(ROUTED, Addresses.text(routed).toLowerCase(Locale.ROOT)));
+    }
+    var rules = translations(name, rows);
+    for (var version : IpVersion.values()) {
+      boolean ipv6 = version == IpVersion.IPV6;
+      var old = new ArrayList<>(rules);
+      old.removeIf(nat -> nat.row().getLogicalIp().contains(":") != ipv6);
+      var subnet = Gateway.ofVersion(network.gateways(), ipv6).map(Gateway::subnet);
+      var source = Addresses.ofVersion(Addresses.in(outside.row().getNetworksList()), ipv6);
+      if (subnet.isPresent() && source.isPresent() && !routed.contains(version)) {
+        var nat = Stored.first(old, Nat.getDefaultInstance());
+        old.remove(nat);
+        draft.save(
+            nat,
+            FloatingIps.rule(
+                    nat, router.uuid(), "snat", source.get(), subnet.get().toString(), draft)
+                .putExternalIds(Mark.NETWORK.key(), name));
+      }
+      old.forEach(draft::delete);
+      if (subnet.isPresent() && outside.exists() && draft.changed()) {
+        draft.note(
+            source.isEmpty()
+                ? subnet.get()
+                    + " has no way out, because the uplink has no "
+                    + Addresses.version(ipv6)
+                : routed.contains(version)
+                    ? "the outside needs a route to " + subnet.get() + " via " + source.get()
+                    : subnet.get() + " reaches the outside as " + source.get());
       }
     }
-    draft.create(port);
-    draft.create(Router.link(name + "-router", uuid, port.getName()));
-    draft.create(PortGroup.newBuilder().setName(Network.group(name)).putAllExternalIds(mark));
-    draft.create(Rule.forDhcp(name, gateways).addSwitches(uuid));
-    draft.note(
-        "network %s has the router %s at %s"
-            .formatted(name, router.name(), Addresses.text(gateways)));
-    outside(wanted, shared.isPresent(), rows, draft, router)
-        .ifPresent(out -> router.leadOut(draft, out, name, gateways, routed(wanted)));
   }
 
-  private static Optional<LogicalRouterPort> outside(
-      NetworkResource wanted, boolean shared, Rows rows, Draft draft, Router router) {
-    var uplink = Fields.given(wanted.getUplink());
-    if (uplink.isEmpty() || uplink.equals(router.uplinkName())) {
-      if (router.outside().isEmpty() && wanted.getRoutedCount() > 0) {
-        throw CommandFailure.invalid("--routed needs --uplink");
-      }
-      return router.outside();
+  private List<String> routed(
+      NetworkResource wanted, Stored<LogicalSwitch> before, RouterPlan router, Draft draft) {
+    if (wanted.getRoutedCount() > 0 || draft.rights().exact() || !before.exists()) {
+      return wanted.getRoutedList();
     }
-    if (shared) {
-      throw CommandFailure.refused(
-          "router "
-              + router.name()
-              + router
-                  .uplinkName()
-                  .map(other -> " has the uplink " + other + "; leave out --uplink or --router")
-                  .orElse(
-                      " has no uplink; heddlectl network connect adds one for all its networks"));
+    var present = find(wanted, draft.base()).orElse(wanted);
+    if (present.getUplink().isEmpty()
+        && router.connector().filter(one -> one.getRoutedCount() > 0).isPresent()) {
+      return router.connector().get().getRoutedList();
     }
-    return Optional.of(router.connect(rows, draft, Uplink.read(rows, uplink.get())));
+    return before.row().containsExternalIds(ROUTED)
+        ? List.of(before.id(ROUTED).split(" ", -1))
+        : present.getRoutedList();
+  }
+
+  /** Floating IPs have the network's mark too. */
+  private static List<Stored<Nat>> translations(String name, Rows rows) {
+    return rows.marked(Nat.class, Mark.NETWORK, name).stream()
+        .filter(nat -> nat.id(Mark.PORT).isEmpty())
+        .toList();
   }
 
   @Override
-  public void update(NetworkResource wanted, NetworkResource present, Rows rows, Draft draft) {
-    var name = wanted.getName();
-    var gateways = Network.read(rows, name).gateways();
-    boolean same =
-        wanted.getSubnetsCount() == 0 || Gateway.parse(wanted.getSubnetsList()).equals(gateways);
-    Fields.keep(
-        "network " + name,
-        same ? wanted.toBuilder().clearSubnets().build() : wanted,
-        present,
-        "subnets",
-        "router");
-    if (present.getUplink().isEmpty()) {
-      var router = Router.read(rows, present.getRouter());
-      outside(wanted, false, rows, draft, router)
-          .ifPresent(
-              out ->
-                  router
-                      .networks()
-                      .forEach(
-                          (network, own) ->
-                              router.leadOut(draft, out, network, own, routed(wanted))));
-    } else if (Fields.given(wanted.getUplink())
-        .filter(other -> !other.equals(present.getUplink()))
-        .isPresent()) {
-      throw CommandFailure.refused(
-          "network " + name + " has the uplink " + present.getUplink() + " already");
-    } else if (!Sets.intersection(routed(wanted), leaving(present)).equals(routed(present))) {
-      Fields.keep("network " + name, wanted, present, "routed");
-    }
-    boolean resized = wanted.hasMtu() && wanted.getMtu() != present.getMtu();
-    var leases =
-        new Leases(
-            Leases.servers((wanted.getDnsCount() > 0 ? wanted : present).getDnsList(), gateways),
-            resized ? Leases.size(Optional.of(wanted.getMtu()), rows, gateways) : present.getMtu());
-    if (resized || wanted.getDnsCount() > 0) {
-      rows.marked(DhcpOptions.class, Mark.NETWORK, name)
-          .forEach(dhcp -> draft.update(dhcp, leases.update(dhcp.row().toBuilder())));
-    }
-    var port = rows.part(LogicalRouterPort.class, Mark.NETWORK, name);
-    if (resized && port.row().containsIpv6RaConfigs("mtu")) {
-      draft.update(port, port.row().toBuilder().putIpv6RaConfigs("mtu", "" + leases.mtu()));
+  public void checkPlace(NetworkResource wanted, NetworkResource present, Rows rows) {
+    var subject = "network " + wanted.getName();
+    Fields.checkPlace(subject, "router", wanted.getRouter(), present.getRouter());
+    checkSubnets(subject, wanted.getSubnetsList(), present.getSubnetsList());
+  }
+
+  /** Refuses a deletion whose subnets have no address in common with the present ones. */
+  static void checkSubnets(String subject, List<String> wanted, List<String> present) {
+    if (Addresses.subnets(wanted)
+        .noneMatch(subnet -> Gateway.in(present).stream().anyMatch(own -> own.overlaps(subnet)))) {
+      Fields.checkPlace(subject, "subnets", Addresses.text(wanted), Addresses.text(present));
     }
   }
 
   @Override
-  public boolean hasRows(NetworkResource wanted, Rows rows) {
-    return find(wanted, rows).isPresent()
-        || !rows.marked(LogicalSwitch.class, Mark.NETWORK, wanted.getName()).isEmpty();
-  }
-
-  @Override
-  public void delete(NetworkResource wanted, Rows rows, Draft draft) {
+  public void delete(NetworkResource wanted, Draft draft) {
+    var rows = draft.rows();
     var name = wanted.getName();
     // Other clients may have deleted some of the rows.
-    var switches = rows.marked(LogicalSwitch.class, Mark.NETWORK, name);
-    var gateways = rows.marked(LogicalRouterPort.class, Mark.NETWORK, name);
-    if (!switches.isEmpty() || gateways.isEmpty()) {
-      var own = rows.named(LogicalSwitch.class, Mark.NETWORK, name);
-      var ports =
-          rows.where(LogicalSwitchPort.class, "logical_switch", own.uuid()).stream()
-              .map(port -> new Port(port).name())
-              .filter(port -> !port.equals(name + "-router"));
-      Dependents.refuse("network " + name + " still has ports", ports, "remove them first");
-      draft.delete(own);
+    var own =
+        rows.only(LogicalSwitch.class, LogicalSwitch.getDefaultInstance(), Mark.NETWORK, name);
+    if (own.exists()) {
+      // The switch gives up its name now. It holds the ports until they have moved.
+      draft.saveShared(own, own.row().toBuilder().clearName().clearExternalIds());
+      Optional.of(link(name, own.uuid(), rows)).filter(Stored::exists).ifPresent(draft::delete);
+      draft.later(
+          Phase.LEFTOVERS,
+          () -> {
+            var ports =
+                rows.where(LogicalSwitchPort.class, "logical_switch", own.uuid()).stream()
+                    .map(port -> new Port(port).name());
+            Dependents.refuse("network " + name + " still has ports", ports, "remove them first");
+            draft.delete(own);
+          });
     }
-    Dependents.refuseRules(rows, Mark.NETWORK, name);
+    Rules.deleteWithTarget(
+        draft,
+        rows.marked(Acl.class, Mark.NETWORK, name).stream()
+            .filter(acl -> acl.id(Mark.PORT).isEmpty())
+            .toList());
+    Dependents.refuseRules(draft, Mark.NETWORK, name);
     rows.marked(DhcpOptions.class, Mark.NETWORK, name).forEach(draft::delete);
     rows.marked(PortGroup.class, Mark.NETWORK, name).forEach(draft::delete);
-    rows.marked(Nat.class, Mark.NETWORK, name).forEach(draft::delete);
-    for (var gateway : gateways) {
+    translations(name, rows).forEach(draft::delete);
+    for (var gateway : rows.marked(LogicalRouterPort.class, Mark.NETWORK, name)) {
       draft.delete(gateway);
-      boolean last =
-          rows
-              .where(LogicalRouterPort.class, "logical_router", gateway.row().getLogicalRouter())
-              .stream()
-              .allMatch(
-                  port ->
-                      port.uuid().equals(gateway.uuid())
-                          || port.row().containsExternalIds(Mark.UPLINK.key()));
-      if (last) {
-        removeRouter(rows, draft, gateway.row().getExternalIdsOrDefault(Mark.ROUTER.key(), ""));
-      }
+      Router.release(draft, gateway.id(Mark.ROUTER));
     }
-  }
-
-  private static void removeRouter(Rows rows, Draft draft, String router) {
-    var services =
-        rows.marked(LoadBalancer.class, Mark.ROUTER, router).stream()
-            .map(service -> service.row().getName());
-    Dependents.refuse("router " + router + " still has services", services, "remove them first");
-    rows.marked(LogicalSwitchPort.class, Mark.ROUTER, router).forEach(draft::delete);
-    rows.marked(LogicalRouter.class, Mark.ROUTER, router).forEach(draft::delete);
-    rows.marked(LoadBalancerGroup.class, Mark.ROUTER, router).forEach(draft::delete);
   }
 }

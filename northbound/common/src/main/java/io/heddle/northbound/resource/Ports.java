@@ -1,11 +1,11 @@
 package io.heddle.northbound.resource;
 
 import io.heddle.model.net.Address;
-import io.heddle.model.net.AddressText;
-import io.heddle.model.net.PortAddresses;
 import io.heddle.northbound.command.CommandFailure;
+import io.heddle.northbound.command.CommandFailure.Reason;
 import io.heddle.v1.Acl;
 import io.heddle.v1.DhcpOptions;
+import io.heddle.v1.GroupResource;
 import io.heddle.v1.LoadBalancer;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitch;
@@ -13,9 +13,10 @@ import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Nat;
 import io.heddle.v1.PortGroup;
 import io.heddle.v1.PortResource;
+import io.heddle.v1.ServiceResource;
 import java.nio.charset.StandardCharsets;
-import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -25,10 +26,28 @@ final class Ports implements ResourceKind<PortResource> {
   /** Traces and ovn-nbctl know this as the second name of a port. */
   private static final String ALIAS = "neutron:port_name";
 
+  /** Keys of external_ids, with the settings that were written last. */
+  private static final String ADDRESSES = "heddle-addresses";
+
+  private static final String SECURITY = "heddle-port-security";
+
+  @Override
+  public Phase phase() {
+    return Phase.PORTS;
+  }
+
+  @Override
+  public String name(PortResource wanted) {
+    return wanted.getName();
+  }
+
   @Override
   public Stream<PortResource> all(PortResource selection, Rows rows) {
     return Fields.given(selection.getNetwork())
-        .map(name -> Network.read(rows, name).ports(rows))
+        .map(
+            name ->
+                rows.where(
+                    LogicalSwitchPort.class, "logical_switch", Network.read(rows, name).uuid()))
         .orElseGet(() -> rows.all(LogicalSwitchPort.class))
         .stream()
         .filter(one -> one.row().containsExternalIds(Mark.PORT.key()))
@@ -62,138 +81,231 @@ final class Ports implements ResourceKind<PortResource> {
   }
 
   @Override
-  public void create(PortResource wanted, Rows rows, Draft draft) {
-    var name = wanted.getName();
-    var networkName = wanted.getNetwork();
-    Mark.PORT.checkName(name);
-    var network = Network.read(rows, networkName);
-    rows.checkUnused(LogicalSwitch.class, name);
-    rows.checkUnused(LogicalSwitchPort.class, name);
-    rows.checkUnused(LogicalRouterPort.class, name);
+  public List<Stored<LogicalSwitchPort>> mainRows(PortResource wanted, Rows rows) {
+    return rows.marked(LogicalSwitchPort.class, Mark.PORT, wanted.getName());
+  }
+
+  @Override
+  public CommandFailure taken(PortResource wanted) {
+    return Rows.taken("port", wanted.getName());
+  }
+
+  /** Refuses the name of a port or group, because rules could not tell them apart. */
+  static void checkUnused(Rows rows, String name) {
     if (!rows.marked(LogicalSwitchPort.class, Mark.PORT, name).isEmpty()) {
-      throw CommandFailure.refused("the port " + name + " exists already; choose another name");
+      throw CommandFailure.refused(
+          Reason.EXISTS, "a port is called " + name + "; choose another name");
     }
-    var others = network.ports(rows);
-    var addresses =
-        mac(wanted, network, others, rows)
-            + " "
-            + Addresses.text(ips(wanted.getAddressesList(), network, network.book(rows, others)));
-    var port =
-        LogicalSwitchPort.newBuilder()
-            .setName(name)
-            .setLogicalSwitch(network.uuid())
-            .addAddresses(addresses)
-            .addPortGroups(rows.part(PortGroup.class, Mark.NETWORK, networkName).uuid())
-            .putExternalIds(Mark.PORT.key(), name)
-            .putExternalIds(Mark.NETWORK.key(), networkName);
-    if (!wanted.hasPortSecurity() || wanted.getPortSecurity()) {
-      port.addPortSecurity(addresses);
+    if (Groups.row(rows.unrecorded(), name).isPresent()) {
+      throw CommandFailure.refused(
+          Reason.EXISTS, "a group is called " + name + "; choose another name");
     }
-    if (wanted.getLibvirt()) {
-      var uuid = UUID.nameUUIDFromBytes((network.uuid() + name).getBytes(StandardCharsets.UTF_8));
-      port.setName(uuid.toString()).putExternalIds(ALIAS, name);
-    }
-    for (var dhcp : rows.marked(DhcpOptions.class, Mark.NETWORK, networkName)) {
-      if (dhcp.row().getCidr().contains(":")) {
-        port.setDhcpv6Options(dhcp.uuid());
-      } else {
-        port.setDhcpv4Options(dhcp.uuid());
+  }
+
+  @Override
+  public void claim(PortResource wanted, Rows rows, Claims claims) {
+    claims.add(wanted.getNetwork(), wanted.getAddressesList());
+    for (var old : mainRows(wanted, rows)) {
+      if (!old.row().getAddressesList().contains(old.id(ADDRESSES))) {
+        claims.add(old.id(Mark.NETWORK), List.of(old.id(ADDRESSES).split(" ", -1)));
       }
     }
-    draft.create(port);
-    draft.note("port " + name + " has " + addresses);
   }
 
   @Override
-  public void update(PortResource wanted, PortResource present, Rows rows, Draft draft) {
+  public void write(PortResource wanted, Draft draft) {
+    var rows = draft.rows();
     var name = wanted.getName();
-    var port = Port.read(rows, name);
-    boolean same =
-        wanted.getAddressesList().stream()
-            .map(Addresses::parse)
-            .allMatch(port.addresses()::contains);
-    Fields.keep(
-        "port " + name,
-        same ? wanted.toBuilder().clearAddresses().build() : wanted,
-        present,
-        "network",
-        "addresses",
-        "libvirt");
-    var old = port.stored().row();
-    var row = old.toBuilder();
-    if (!wanted.getMac().isEmpty() && !AddressText.mac(wanted.getMac()).equals(port.mac())) {
-      var network = Network.read(rows, port.network());
-      var mac = mac(wanted, network, network.ports(rows), rows).toString();
-      row.clearAddresses().clearPortSecurity();
-      old.getAddressesList().forEach(text -> row.addAddresses(withMac(text, port, mac)));
-      old.getPortSecurityList().forEach(text -> row.addPortSecurity(withMac(text, port, mac)));
+    var old =
+        rows.only(LogicalSwitchPort.class, LogicalSwitchPort.getDefaultInstance(), Mark.PORT, name);
+    var present = new Port(old);
+    boolean exact = draft.rights().exact();
+    var networkName = Fields.given(wanted.getNetwork()).orElse(present.network());
+    if (old.exists()) {
+      draft.keep("port " + name, "network", present.network(), networkName);
+    } else {
+      Mark.PORT.checkName(name);
+      rows.checkUnused(LogicalSwitch.class, name);
+      rows.checkUnused(LogicalSwitchPort.class, name);
+      rows.checkUnused(LogicalRouterPort.class, name);
+      checkUnused(rows, name);
     }
-    if (wanted.hasPortSecurity() && wanted.getPortSecurity() != present.getPortSecurity()) {
-      row.clearPortSecurity()
-          .addAllPortSecurity(wanted.getPortSecurity() ? row.getAddressesList() : List.of());
+    if (draft.rights().follows()
+        && rows.marked(LogicalSwitch.class, Mark.NETWORK, networkName).isEmpty()) {
+      return;
     }
-    draft.update(port.stored(), row);
+    var network = Network.read(rows, networkName);
+    var leased = new PortAddressing(name, present, network, old.id(ADDRESSES), draft);
+    var lease = leased.choose(wanted);
+    var port =
+        old.row().toBuilder()
+            .setLogicalSwitch(network.uuid())
+            .putExternalIds(Mark.PORT.key(), name)
+            .putExternalIds(Mark.NETWORK.key(), networkName)
+            .clearAddresses()
+            .addAllAddresses(leased.entries(old.row().getAddressesList(), lease))
+            .clearPortSecurity();
+    boolean secure =
+        wanted.hasPortSecurity()
+            ? wanted.getPortSecurity()
+            : exact
+                || !old.exists()
+                || old.id(SECURITY).equals("true")
+                || old.row().getPortSecurityCount() > 0;
+    if (secure) {
+      port.addAllPortSecurity(
+          old.row().getPortSecurityCount() == 0
+              ? port.getAddressesList()
+              : leased.entries(old.row().getPortSecurityList(), lease));
+    }
+    if (draft.records(old, ADDRESSES)) {
+      port.putExternalIds(ADDRESSES, Addresses.text(lease)).putExternalIds(SECURITY, "" + secure);
+    }
+    if (exact) {
+      port.clearType();
+      if (!port.getEnabled()) {
+        port.clearEnabled();
+      }
+    } else if (port.hasEnabled() && !port.getEnabled()) {
+      draft.note("port " + name + " stays disabled");
+    }
+    setIfaceId(wanted, present, network, port, draft);
+    join(network, present, port, draft);
+    draft.save(old, port);
+    boolean readdressed = !port.getAddressesList().equals(old.row().getAddressesList());
+    if (readdressed) {
+      draft.note("port " + name + " has " + Addresses.text(lease));
+    }
+    if (readdressed
+        || !port.getName().equals(present.ifaceId())
+        || !port.getLogicalSwitch().equals(old.row().getLogicalSwitch())
+        || !Network.router(draft.base(), networkName).equals(network.router())) {
+      followDependents(name, present, draft);
+    }
   }
 
-  /** Keeps the addresses that other clients have added. */
-  private static String withMac(String text, Port port, String mac) {
-    var first = text.split(" ", 2)[0];
-    return port.mac().isPresent() && AddressText.mac(first).equals(port.mac())
-        ? mac + text.substring(first.length())
-        : text;
+  private static void setIfaceId(
+      PortResource wanted,
+      Port present,
+      Network network,
+      LogicalSwitchPort.Builder port,
+      Draft draft) {
+    var name = wanted.getName();
+    boolean exists = present.stored().exists();
+    boolean was = exists && !present.ifaceId().equals(name);
+    boolean libvirt = wanted.hasLibvirt() ? wanted.getLibvirt() : was && !draft.rights().exact();
+    if (exists) {
+      draft.keep("port " + name, "libvirt", was, libvirt);
+    }
+    if (!libvirt) {
+      port.setName(name);
+      if (was) {
+        port.removeExternalIds(ALIAS);
+      }
+      return;
+    }
+    if (!was) {
+      var seed = (network.uuid() + name).getBytes(StandardCharsets.UTF_8);
+      port.setName(UUID.nameUUIDFromBytes(seed).toString()).putExternalIds(ALIAS, name);
+    }
+    var asked = wanted.getIfaceId().toLowerCase(Locale.ROOT);
+    if (asked.isEmpty() || asked.equalsIgnoreCase(name) || asked.equalsIgnoreCase(port.getName())) {
+      return;
+    }
+    boolean valid = asked.matches("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
+    if (!draft.rights().owner().isEmpty()) {
+      if (!valid) {
+        throw CommandFailure.invalid("iface_id: libvirt needs a UUID, not \"" + asked + "\"");
+      } else if (was) {
+        draft.keep("port " + name, "iface_id", present.ifaceId(), asked);
+      }
+    } else if (was
+        || !valid
+        || !draft.rows().where(LogicalSwitchPort.class, "name", asked).isEmpty()) {
+      draft.note("port " + name + " does not get the iface-id " + asked);
+      return;
+    }
+    port.setName(asked);
+  }
+
+  /** Sets the port group and the DHCP options of the network. */
+  private static void join(
+      Network network, Port present, LogicalSwitchPort.Builder port, Draft draft) {
+    var rows = draft.rows();
+    var group = network.group(rows).uuid();
+    if (!port.getPortGroupsList().contains(group)) {
+      var former =
+          rows.first(PortGroup.getDefaultInstance(), Mark.NETWORK, present.network()).uuid();
+      var others = port.getPortGroupsList().stream().filter(one -> !one.equals(former)).toList();
+      port.clearPortGroups().addAllPortGroups(others).addPortGroups(group);
+    }
+    boolean moved = !present.network().equals(network.name());
+    if (moved) {
+      port.clearDhcpv4Options().clearDhcpv6Options();
+    }
+    boolean exact = draft.rights().exact();
+    var own = Addresses.in(port.getAddressesList());
+    // Other clients may have given the port options of its own.
+    for (var dhcp : rows.marked(DhcpOptions.class, Mark.NETWORK, network.name())) {
+      if (!dhcp.row().getCidr().contains(":")) {
+        port.setDhcpv4Options(
+            port.hasDhcpv4Options() && !exact ? port.getDhcpv4Options() : dhcp.uuid());
+      } else if (Addresses.ofVersion(own, true).isPresent()) {
+        port.setDhcpv6Options(
+            port.hasDhcpv6Options() && !exact ? port.getDhcpv6Options() : dhcp.uuid());
+      }
+    }
+  }
+
+  /** Rules, floating IPs and services contain the port's addresses, also if it was lost. */
+  private static void followDependents(String name, Port present, Draft draft) {
+    var rows = present.stored().exists() ? draft.rows() : draft.rows().unrecorded();
+    Rules.follow(draft, rows.marked(Acl.class, Mark.PORT, name));
+    Rules.follow(draft, Rules.naming(rows, name));
+    rows.marked(Nat.class, Mark.PORT, name).forEach(nat -> draft.follow(FloatingIps.key(nat)));
+    Services.using(present, draft.base())
+        .forEach(service -> draft.follow(ServiceResource.newBuilder().setName(service).build()));
+    for (var uuid : present.stored().row().getPortGroupsList()) {
+      rows.snapshot()
+          .get(PortGroup.class, UUID.fromString(uuid))
+          .flatMap(group -> Fields.given(group.getExternalIdsOrDefault(Mark.GROUP.key(), "")))
+          .ifPresent(group -> draft.follow(GroupResource.newBuilder().setName(group).build()));
+    }
   }
 
   @Override
-  public void delete(PortResource wanted, Rows rows, Draft draft) {
+  public void checkPlace(PortResource wanted, PortResource present, Rows rows) {
+    Fields.checkPlace(
+        "port " + wanted.getName(), "network", wanted.getNetwork(), present.getNetwork());
+  }
+
+  @Override
+  public void delete(PortResource wanted, Draft draft) {
+    var rows = draft.rows();
     var name = wanted.getName();
     var port = Port.read(rows, name);
-    Dependents.refuseRules(rows, Mark.PORT, name);
+    Dependents.refuseRules(draft, Mark.PORT, name);
+    var request = draft.whole().request();
     var services =
-        rows.marked(LogicalRouterPort.class, Mark.NETWORK, port.network()).stream()
-            .map(gateway -> gateway.row().getExternalIdsOrDefault(Mark.ROUTER.key(), ""))
-            .flatMap(router -> rows.marked(LoadBalancer.class, Mark.ROUTER, router).stream())
-            .map(Stored::row)
+        Services.using(port, draft.base()).stream()
+            .filter(service -> !rows.marked(LoadBalancer.class, Mark.SERVICE, service).isEmpty())
             .filter(
                 service ->
-                    !Collections.disjoint(
-                        Addresses.in(service.getVipsMap().values()), port.addresses()));
+                    request
+                        .wanted("service " + service)
+                        .filter(own -> ((ServiceResource) own).getBackendsCount() > 0)
+                        .isEmpty());
     Dependents.refuse(
         "port " + name + " is a back end of services",
-        services.map(LoadBalancer::getName),
+        services,
         "change them with heddlectl service set, or remove them");
-    rows.marked(Acl.class, Mark.PORT, name).forEach(draft::delete);
-    rows.marked(Nat.class, Mark.PORT, name).forEach(draft::delete);
-    draft.delete(port.stored());
-  }
-
-  private static Address mac(
-      PortResource wanted, Network network, List<Stored<LogicalSwitchPort>> others, Rows rows) {
-    var text =
-        Fields.given(wanted.getMac())
-            .orElseGet(() -> Addresses.mac(network.uuid() + wanted.getName()));
-    var mac =
-        AddressText.mac(text)
-            .filter(own -> own.low() != 0 && (own.low() & PortAddresses.GROUP) == 0)
-            .orElseThrow(
-                () ->
-                    CommandFailure.invalid(
-                        "\"" + text + "\" is no unicast MAC address such as 52:54:00:12:34:56"));
-    var users = others.stream().map(Port::new).filter(port -> port.mac().equals(Optional.of(mac)));
     Dependents.refuse(
-        mac + " belongs to another port", users.map(Port::name), "give another --mac");
-    rows.reserve(network.uuid(), mac);
-    return mac;
-  }
-
-  private static List<Address> ips(List<String> wanted, Network network, AddressBook book) {
-    var given = wanted.stream().map(Addresses::parse).toList();
-    if (given.stream().map(Address::bits).distinct().count() < given.size()) {
-      throw CommandFailure.invalid("give one address of each IP version at most");
-    }
-    given.forEach(book::check);
-    return network.gateways().stream()
-        .map(Gateway::isIpv6)
-        .map(ipv6 -> Addresses.ofVersion(given, ipv6).orElseGet(() -> book.free(ipv6)))
-        .toList();
+        "other clients translate addresses to port " + name,
+        FloatingIps.foreign(port, draft.base()),
+        "delete these Nat rows first");
+    Rules.deleteWithTarget(draft, rows.marked(Acl.class, Mark.PORT, name));
+    rows.marked(Nat.class, Mark.PORT, name)
+        .forEach(nat -> draft.deleteOther("the floating IP " + nat.row().getExternalIp(), nat));
+    draft.delete(port.stored());
   }
 }

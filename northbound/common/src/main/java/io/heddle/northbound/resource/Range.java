@@ -4,8 +4,6 @@ import io.heddle.model.net.Address;
 import io.heddle.model.net.Prefix;
 import io.heddle.model.net.Subnet;
 import io.heddle.northbound.command.CommandFailure;
-import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /** Consecutive IP addresses, including both ends. */
@@ -33,10 +31,8 @@ record Range(Address first, Address last) {
     return Subnet.of(first).compareTo(own) <= 0 && own.compareTo(Subnet.of(last)) <= 0;
   }
 
-  Optional<Address> firstFree(Set<Address> used) {
-    return Stream.iterate(first, this::contains, Range::next)
-        .filter(address -> !used.contains(address))
-        .findFirst();
+  Stream<Address> addresses() {
+    return Stream.iterate(first, this::contains, Range::next);
   }
 
   private static Address next(Address address) {

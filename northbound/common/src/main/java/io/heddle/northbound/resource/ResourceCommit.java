@@ -1,25 +1,19 @@
 package io.heddle.northbound.resource;
 
-import com.google.common.collect.Lists;
-import com.google.protobuf.Message;
-import io.heddle.model.apply.StateMachine;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.ModelLimits;
 import io.heddle.model.schema.SelectedRows;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
-import io.heddle.model.store.Edit;
 import io.heddle.northbound.command.CommandFailure;
+import io.heddle.v1.ChangePlan;
 import io.heddle.v1.Precondition;
 import io.heddle.v1.Receipt;
 import io.heddle.v1.ResourceChange;
-import io.heddle.v1.ResourceChange.Action;
 import io.heddle.v1.ResourceResult;
 import io.heddle.v1.Transaction;
-import io.heddle.v1.UnchangedRows;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -35,7 +29,7 @@ public record ResourceCommit(Transaction transaction, ResourceResult result) {
   public static final int ATTEMPTS = 50;
 
   /** Maximum number of resources in one change. */
-  public static final int RESOURCES = 2_000;
+  public static final int RESOURCES = 20_000;
 
   /**
    * Commits a change, and starts again after a conflict.
@@ -73,104 +67,91 @@ public record ResourceCommit(Transaction transaction, ResourceResult result) {
   }
 
   public static ResourceCommit of(ResourceChange change, Snapshot base, Supplier<UUID> uuids) {
-    if (change.getResourcesCount() > RESOURCES) {
-      throw CommandFailure.invalid("one change has at most " + RESOURCES + " resources; divide it");
-    }
+    var rows = new Rows(base);
+    var declaration = new Declaration(new Request(change, rows), rows, uuids);
     var transaction =
         Transaction.newBuilder()
             .setRequestId(change.getRequestId())
-            .setConfirmWithinSeconds(change.getConfirmWithinSeconds());
-    var notes = new ArrayList<String>();
-    var rows = new Rows(base);
-    for (var one :
-        deletes(change) ? Lists.reverse(change.getResourcesList()) : change.getResourcesList()) {
-      var draft = new Draft(rows, uuids, new ArrayList<>(), notes);
-      draft(change.getAction(), Resources.typed(one), draft);
-      var next = StateMachine.preview(rows.snapshot(), Edit.transaction(draft.operations()));
-      if (next.outcome() instanceof Outcome.Refused refused) {
-        throw CommandFailure.refused(refused.violations().get(0).toString());
-      }
-      transaction.addAllOperations(draft.operations());
-      rows = new Rows(next.snapshot(), rows.read());
+            .setConfirmWithinSeconds(change.getConfirmWithinSeconds())
+            .addAllOperations(declaration.operations());
+    boolean large = FormatVersion.of(base) >= FormatVersion.LARGE_TRANSACTIONS;
+    int operations = transaction.getOperationsCount();
+    int most =
+        large
+            ? ModelLimits.OPERATIONS_PER_LARGE_TRANSACTION
+            : ModelLimits.OPERATIONS_PER_TRANSACTION;
+    if (operations > most) {
+      throw CommandFailure.refused(
+          "the change writes %d rows, but one commit has at most %d; divide it"
+              .formatted(operations, most));
     }
+    if (operations > 0) {
+      transaction.addAllPreconditions(preconditions(declaration, large));
+    }
+    transaction.setLarge(
+        operations > ModelLimits.OPERATIONS_PER_TRANSACTION
+            || transaction.getPreconditionsCount() > ModelLimits.PRECONDITIONS_PER_TRANSACTION);
     return new ResourceCommit(
-        transaction.addAllPreconditions(preconditions(rows.read(), base)).build(),
-        result(change, rows.snapshot()).addAllNotes(notes).build());
+        transaction.build(),
+        result(change, declaration.rows().snapshot()).addAllNotes(declaration.notes()).build());
   }
 
   /** The transaction for a plan, which other commits must not make fail. */
   public Transaction planned() {
-    return Edit.transaction(transaction.getOperationsList());
+    return Transaction.newBuilder()
+        .addAllOperations(transaction.getOperationsList())
+        .setLarge(transaction.getLarge())
+        .build();
   }
 
-  private static boolean deletes(ResourceChange change) {
-    return change.getAction() == Action.DELETE || change.getAction() == Action.DELETE_IF_PRESENT;
-  }
-
-  private static <R extends Message> void draft(
-      Action action, Resources.Typed<R> typed, Draft draft) {
-    var kind = typed.kind();
-    var wanted = typed.wanted();
-    var rows = draft.rows();
-    switch (action) {
-      case CREATE -> kind.create(wanted, rows, draft);
-      case UPDATE ->
-          kind.update(
-              wanted,
-              kind.find(wanted, rows).orElseThrow(() -> kind.absent(wanted, rows)),
-              rows,
-              draft);
-      case CREATE_IF_MISSING, CREATE_OR_UPDATE -> {
-        var present = kind.find(wanted, rows);
-        present.ifPresentOrElse(
-            old -> kind.update(wanted, old, rows, draft), () -> kind.create(wanted, rows, draft));
-        if (action == Action.CREATE_IF_MISSING
-            && present.isPresent()
-            && !draft.operations().isEmpty()) {
-          throw CommandFailure.refused(
-              wanted.getAllFields().values().iterator().next()
-                  + " exists with other settings; --update changes them");
-        }
-      }
-      case DELETE, DELETE_IF_PRESENT -> {
-        if (kind.hasRows(wanted, rows)) {
-          kind.delete(wanted, rows, draft);
-        } else if (action == Action.DELETE) {
-          throw kind.absent(wanted, rows);
-        }
-      }
-      case UNRECOGNIZED -> throw CommandFailure.invalid("this release does not know the action");
-    }
+  /** Adds the owner and the notes to the plan of {@link #planned}. */
+  public ChangePlan explained(ChangePlan plan, ResourceChange change) {
+    return plan.toBuilder().setOwner(change.getOwner()).addAllNotes(result.getNotesList()).build();
   }
 
   private static ResourceResult.Builder result(ResourceChange change, Snapshot after) {
     var result = ResourceResult.newBuilder();
-    if (!deletes(change)) {
+    var rows = new Rows(after).unrecorded();
+    if (!Request.deletes(change)) {
       change
           .getResourcesList()
-          .forEach(
-              one -> Resources.typed(one).find(new Rows(after)).ifPresent(result::addResources));
+          .forEach(one -> Resources.typed(one).find(rows).ifPresent(result::addResources));
     }
     return result;
   }
 
-  private static List<Precondition> preconditions(Set<UnchangedRows> read, Snapshot base) {
-    if (FormatVersion.of(base) < FormatVersion.UNCHANGED_ROWS
-        || read.size() > ModelLimits.PRECONDITIONS_PER_TRANSACTION) {
+  private static List<Precondition> preconditions(Declaration declaration, boolean large) {
+    var base = declaration.base().snapshot();
+    // No other client can refer to a row that this change creates.
+    var read =
+        declaration.base().read().stream()
+            .filter(some -> !declaration.creates(some.getValue()))
+            .toList();
+    int most =
+        large
+            ? ModelLimits.PRECONDITIONS_PER_LARGE_TRANSACTION
+            : ModelLimits.PRECONDITIONS_PER_TRANSACTION;
+    if (FormatVersion.of(base) < FormatVersion.UNCHANGED_ROWS || read.size() > most) {
       return List.of(
           Precondition.newBuilder().setConfigurationRevision(base.history.newest()).build());
     }
-    return read.stream()
-        .map(some -> some.toBuilder().setCount(SelectedRows.of(some, base).orElseThrow().size()))
-        // Only the existence of a switch matters, and a row that refers to a replaced one is
-        // refused.
-        .map(
-            some ->
-                some.getKind().equals("LogicalSwitch")
-                        && !some.getField().endsWith(Mark.UPLINK.key())
-                    ? some
-                    : some.setRevision(base.revision()))
-        .map(some -> Precondition.newBuilder().setRows(some).build())
-        .toList();
+    boolean many = read.size() > ModelLimits.PRECONDITIONS_PER_TRANSACTION;
+    var selected = new SelectedRows(base);
+    var preconditions = new ArrayList<Precondition>();
+    for (var some : read) {
+      var rows = selected.of(some).orElseThrow();
+      var unchanged = some.toBuilder().setCount(rows.size());
+      // Only the existence of a switch matters, and a row that refers to a replaced one is refused.
+      // Of thousands of ports, some always go up or down.
+      boolean counted =
+          some.getKind().equals("LogicalSwitch")
+              ? !some.getField().endsWith(Mark.UPLINK.key())
+              : many && some.getKind().equals("LogicalSwitchPort");
+      if (!counted || rows.stream().anyMatch(row -> declaration.touches(row.uuid()))) {
+        unchanged.setRevision(base.revision());
+      }
+      preconditions.add(Precondition.newBuilder().setRows(unchanged).build());
+    }
+    return preconditions;
   }
 }

@@ -3,10 +3,16 @@ package io.heddle.northbound.resource;
 import com.google.protobuf.Message;
 import io.heddle.model.state.Snapshot;
 import io.heddle.northbound.command.CommandFailure;
+import io.heddle.v1.FloatingResource;
+import io.heddle.v1.GroupResource;
+import io.heddle.v1.NetworkResource;
+import io.heddle.v1.PortResource;
 import io.heddle.v1.Resource;
+import io.heddle.v1.RuleResource;
+import io.heddle.v1.ServiceResource;
+import io.heddle.v1.UplinkResource;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
 /**
@@ -16,56 +22,117 @@ import java.util.stream.Stream;
 public final class Resources {
   private Resources() {}
 
-  /** A resource of a request, with the code for its kind. */
-  record Typed<R extends Message>(
-      ResourceKind<R> kind, R wanted, BiFunction<Resource.Builder, R, Resource.Builder> setter) {
-    Resource wrap(R found) {
-      return setter.apply(Resource.newBuilder(), found).build();
+  /**
+   * A resource of a request, with the code for its kind.
+   *
+   * @param field its field in {@link Resource}
+   */
+  record Typed<R extends Message>(String field, ResourceKind<R> kind, R wanted) {
+    /** Identifies the resource, such as "port vm1". */
+    String subject() {
+      return field + " " + kind.name(wanted);
+    }
+
+    /** Like {@link #subject}, but also for a resource that is too invalid to have a name. */
+    String called() {
+      try {
+        return subject().strip();
+      } catch (CommandFailure reportedLater) {
+        return field;
+      }
+    }
+
+    boolean exists(Rows rows) {
+      return !kind.mainRows(wanted, rows).isEmpty();
+    }
+
+    String owner(Rows rows) {
+      return kind.mainRows(wanted, rows).stream()
+          .flatMap(row -> Fields.given(row.owner()).stream())
+          .findFirst()
+          .orElse("");
+    }
+
+    CommandFailure absent(Rows rows) {
+      return kind.absent(wanted, rows);
     }
 
     Optional<Resource> find(Rows rows) {
-      return kind.find(wanted, rows).map(this::wrap);
-    }
-
-    Resource get(Rows rows) {
-      return find(rows).orElseThrow(() -> kind.absent(wanted, rows));
+      return kind.find(wanted, rows).map(found -> wrap(found, rows));
     }
 
     Stream<Resource> all(Rows rows) {
-      return kind.all(wanted, rows).map(this::wrap);
+      return kind.all(wanted, rows).map(found -> wrap(found, rows));
+    }
+
+    Stream<Typed<R>> remains(Rows rows) {
+      return kind.remains(wanted, rows.unrecorded()).map(this::with);
+    }
+
+    List<Typed<R>> selected(Rows rows) {
+      return kind.selected(wanted, rows).stream().map(this::with).toList();
+    }
+
+    private Typed<R> with(R other) {
+      return new Typed<>(field, kind, other);
+    }
+
+    private Resource wrap(R found, Rows rows) {
+      return Resource.newBuilder()
+          .setField(Resource.getDescriptor().findFieldByName(field), found)
+          .setOwner(with(found).owner(rows))
+          .build();
     }
   }
 
-  static Typed<?> typed(Resource one) {
-    return switch (one.getKindCase()) {
-      case UPLINK -> new Typed<>(new Uplinks(), one.getUplink(), Resource.Builder::setUplink);
-      case NETWORK -> new Typed<>(new Networks(), one.getNetwork(), Resource.Builder::setNetwork);
-      case PORT -> new Typed<>(new Ports(), one.getPort(), Resource.Builder::setPort);
-      case RULE -> new Typed<>(new Rules(), one.getRule(), Resource.Builder::setRule);
-      case FLOATING ->
-          new Typed<>(new FloatingIps(), one.getFloating(), Resource.Builder::setFloating);
-      case SERVICE -> new Typed<>(new Services(), one.getService(), Resource.Builder::setService);
-      case KIND_NOT_SET ->
-          throw CommandFailure.invalid(
-              "a resource is one of uplink, network, port, rule, floating and service");
-    };
+  /**
+   * @param one a {@link Resource}, or the message in it
+   */
+  static Typed<?> typed(Message one) {
+    if (one instanceof Resource resource
+        && resource.getKindCase() != Resource.KindCase.KIND_NOT_SET) {
+      var field = Resource.getDescriptor().findFieldByNumber(resource.getKindCase().getNumber());
+      return typed((Message) resource.getField(field));
+    } else if (one instanceof UplinkResource uplink) {
+      return new Typed<>("uplink", new Uplinks(), uplink);
+    } else if (one instanceof NetworkResource network) {
+      return new Typed<>("network", new Networks(), network);
+    } else if (one instanceof PortResource port) {
+      return new Typed<>("port", new Ports(), port);
+    } else if (one instanceof GroupResource group) {
+      return new Typed<>("group", new Groups(), group);
+    } else if (one instanceof RuleResource rule) {
+      return new Typed<>("rule", new Rules(), rule);
+    } else if (one instanceof FloatingResource floating) {
+      return new Typed<>("floating", new FloatingIps(), floating);
+    } else if (one instanceof ServiceResource service) {
+      return new Typed<>("service", new Services(), service);
+    }
+    throw CommandFailure.invalid(
+        "a resource is one of uplink, network, port, group, rule, floating and service");
+  }
+
+  /** An empty resource of each kind. */
+  static Stream<Typed<?>> kinds() {
+    return Resource.getDescriptor().getRealOneofs().get(0).getFields().stream()
+        .map(field -> typed((Message) Resource.getDefaultInstance().getField(field)));
   }
 
   public static Resource get(Resource wanted, Snapshot snapshot) {
-    return typed(wanted).get(new Rows(snapshot));
+    var typed = typed(wanted);
+    var rows = new Rows(snapshot).unrecorded();
+    return typed.find(rows).orElseThrow(() -> typed.absent(rows));
   }
 
   /**
    * @param selection has the kind; all kinds if it is empty
    */
   public static List<Resource> list(Resource selection, Snapshot snapshot) {
-    var kinds =
-        selection.getKindCase() != Resource.KindCase.KIND_NOT_SET
-            ? Stream.of(selection)
-            : Resource.getDescriptor().getFields().stream()
-                .map(
-                    field ->
-                        Resource.newBuilder().setField(field, selection.getField(field)).build());
-    return kinds.flatMap(one -> typed(one).all(new Rows(snapshot))).toList();
+    var rows = new Rows(snapshot).unrecorded();
+    Stream<Typed<?>> kinds =
+        selection.getKindCase() == Resource.KindCase.KIND_NOT_SET
+            ? kinds()
+            : Stream.of(typed(selection));
+    return kinds.flatMap(kind -> kind.all(rows)).toList();
   }
 }

@@ -1,5 +1,6 @@
 package io.heddle.northbound.resource;
 
+import com.google.common.base.Splitter;
 import io.heddle.model.net.Subnet;
 import io.heddle.northbound.command.CommandFailure;
 import io.heddle.v1.Acl;
@@ -79,26 +80,56 @@ public record Rule(Verdict verdict, Protocol protocol, Optional<String> ports, b
   }
 
   /**
+   * The other end of an ACL.
+   *
+   * @param addresses a subnet, or the address set of a group
+   * @param length the prefix length, which ranks the ACL
+   */
+  record Peer(String addresses, boolean ipv6, int length) {
+    static Peer of(Subnet subnet) {
+      return new Peer(subnet.toString(), subnet.network().isIpv6(), subnet.length());
+    }
+
+    /** A group ranks like its ports. */
+    static Peer ofGroup(String row, boolean ipv6) {
+      return new Peer("$" + row + (ipv6 ? "_ip6" : "_ip4"), ipv6, ipv6 ? 128 : 32);
+    }
+  }
+
+  /** Returns a stored ACL with the decisive fields of a computed one. Its logging stays. */
+  static Acl.Builder onto(Acl stored, Acl.Builder wanted) {
+    return stored.toBuilder()
+        .clearSwitches()
+        .clearPortGroups()
+        .clearPriority()
+        .clearTier()
+        .removeOptions("apply-after-lb")
+        .removeExternalIds(Mark.NETWORK.key())
+        .removeExternalIds(Mark.PORT.key())
+        .removeExternalIds(Mark.GROUP.key())
+        .mergeFrom(wanted.build());
+  }
+
+  /**
    * @param target a quoted port, or a group with "@"
+   * @param network whether the target is a network
    * @param peer empty for any address
    */
-  Acl.Builder acl(String target, Optional<Subnet> peer) {
+  Acl.Builder acl(String target, boolean network, Optional<Peer> peer) {
     var match = new ArrayList<String>();
     match.add((outgoing ? "inport" : "outport") + " == " + target);
     peer.ifPresent(
-        subnet ->
+        end ->
             match.add(
-                (subnet.network().isIpv6() ? "ip6" : "ip4")
-                    + (outgoing ? ".dst == " : ".src == ")
-                    + subnet));
+                (end.ipv6 ? "ip6" : "ip4") + (outgoing ? ".dst == " : ".src == ") + end.addresses));
     match.add(
         ports
             .map(this::destinations)
             .orElse(protocol == Protocol.ALL ? "ip" : protocol.toString()));
     // The digits of a number, the most significant first.
-    int rank = peer.map(Subnet::length).orElse(0);
+    int rank = peer.map(Peer::length).orElse(0);
     rank = 3 * rank + (ports.isPresent() ? 2 : protocol == Protocol.ALL ? 0 : 1);
-    rank = 2 * rank + (target.startsWith("@") ? 0 : 1);
+    rank = 2 * rank + (network ? 0 : 1);
     rank = 3 * rank + verdict.rank;
     return direction(outgoing)
         .setPriority(LOWEST_PRIORITY + rank)
@@ -139,7 +170,7 @@ public record Rule(Verdict verdict, Protocol protocol, Optional<String> ports, b
       throw CommandFailure.invalid("only tcp, udp and sctp have port numbers");
     }
     var terms = new ArrayList<String>();
-    for (var range : list.split(",", -1)) {
+    for (var range : Splitter.on(',').trimResults().split(list)) {
       var ends = range.split("-", 2);
       int first = Addresses.portNumber(ends[0]);
       int last = Addresses.portNumber(ends[ends.length - 1]);

@@ -1,26 +1,34 @@
 package io.heddle.northbound.resource;
 
+import com.google.common.base.Splitter;
 import io.heddle.model.net.Subnet;
+import io.heddle.model.schema.ExternalIds;
 import io.heddle.northbound.command.CommandFailure;
+import io.heddle.northbound.command.CommandFailure.Reason;
 import io.heddle.v1.Acl;
 import io.heddle.v1.AclOrBuilder;
-import io.heddle.v1.LogicalSwitch;
-import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.RuleResource;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Rules that allow or deny connections. */
 final class Rules implements ResourceKind<RuleResource> {
-  private static final String ANY = "any";
+  static final String ANY = "any";
   private static final int NAME_LENGTH = 63;
+
+  @Override
+  public Phase phase() {
+    return Phase.RULES;
+  }
 
   @Override
   public Stream<RuleResource> all(RuleResource selection, Rows rows) {
@@ -43,11 +51,10 @@ final class Rules implements ResourceKind<RuleResource> {
     if (acls.isEmpty()) {
       return Optional.empty();
     }
-    var ids = acls.get(0).getExternalIdsMap();
     var found =
         RuleResource.newBuilder()
             .setName(name)
-            .setTarget(ids.getOrDefault(Mark.PORT.key(), ids.getOrDefault(Mark.NETWORK.key(), "")))
+            .setTarget(joined(acls, Rules::target))
             .addAllAcls(acls);
     Rule.of(acls.get(0))
         .ifPresent(
@@ -57,7 +64,7 @@ final class Rules implements ResourceKind<RuleResource> {
                     .orElse(found)
                     .setVerdict("" + rule.verdict())
                     .setProtocol("" + rule.protocol()));
-    var peer = ids.getOrDefault(Rule.PEER, ANY);
+    var peer = joined(acls, acl -> acl.getExternalIdsOrDefault(Rule.PEER, ANY));
     return Optional.of(
         (acls.get(0).getDirection().equals("from-lport") ? found.setTo(peer) : found.setFrom(peer))
             .build());
@@ -68,51 +75,173 @@ final class Rules implements ResourceKind<RuleResource> {
     return rows.absent(Acl.class, Mark.RULE, name(wanted));
   }
 
+  private static String joined(List<Acl> acls, Function<Acl, String> part) {
+    return acls.stream().map(part).distinct().sorted().collect(Collectors.joining(","));
+  }
+
+  private static String target(Acl acl) {
+    return Stream.of(Mark.PORT, Mark.GROUP, Mark.NETWORK)
+        .flatMap(mark -> Fields.given(acl.getExternalIdsOrDefault(mark.key(), "")).stream())
+        .findFirst()
+        .orElse("");
+  }
+
   @Override
-  public void create(RuleResource wanted, Rows rows, Draft draft) {
-    var acls = acls(wanted, rows);
-    var name = name(wanted);
-    if (hasRows(wanted, rows)) {
+  public List<Stored<Acl>> mainRows(RuleResource wanted, Rows rows) {
+    return rows.marked(Acl.class, Mark.RULE, name(wanted));
+  }
+
+  @Override
+  public CommandFailure taken(RuleResource wanted) {
+    return CommandFailure.refused(
+        Reason.EXISTS,
+        "the rule " + name(wanted) + " exists already; give a different rule another --name");
+  }
+
+  /** The ACLs whose other end has this name. */
+  static List<Stored<Acl>> naming(Rows rows, String name) {
+    return rows.where(Acl.class, "external_ids:" + Rule.PEER, name);
+  }
+
+  /** Writes the rules of these ACLs again, and those with this name as their other end. */
+  static void follow(Draft draft, String name, List<Stored<Acl>> acls) {
+    follow(draft, acls);
+    follow(draft, naming(draft.rows(), name));
+  }
+
+  static void follow(Draft draft, List<Stored<Acl>> acls) {
+    acls.stream()
+        .flatMap(acl -> Fields.given(acl.id(Mark.RULE)).stream())
+        .forEach(name -> draft.follow(RuleResource.newBuilder().setName(name).build()));
+  }
+
+  /** Deletes the ACLs of a deleted target. Rules that the change writes get their new one later. */
+  static void deleteWithTarget(Draft draft, List<Stored<Acl>> acls) {
+    for (var acl : acls) {
+      var rule = acl.id(Mark.RULE);
+      draft.deleteOther(rule.isEmpty() ? "the ACL " + acl.uuid() : "rule " + rule, acl);
+    }
+  }
+
+  @Override
+  public void write(RuleResource request, Draft draft) {
+    var rows = draft.rows();
+    var name = name(request);
+    var present = find(request, rows);
+    var wanted = draft.rights().follows() ? present.orElseThrow() : request;
+    var acls = acls(wanted, draft);
+    present.ifPresent(old -> checkMove(old, wanted, draft));
+    var stored = new LinkedHashMap<String, Stored<Acl>>();
+    var spare = new ArrayDeque<Stored<Acl>>();
+    var keys = acls.stream().map(Rules::key).collect(Collectors.toSet());
+    for (var acl : mainRows(request, rows)) {
+      if (!keys.contains(key(acl.row())) || stored.putIfAbsent(key(acl.row()), acl) != null) {
+        spare.add(acl);
+      }
+    }
+    var owner = draft.rights().former();
+    for (var acl : acls) {
+      var old = stored.containsKey(key(acl)) ? stored.get(key(acl)) : spare.poll();
+      if (old == null) {
+        old = new Stored<>("", Acl.getDefaultInstance());
+        Fields.given(owner).ifPresent(own -> acl.putExternalIds(ExternalIds.OWNER, own));
+      }
+      draft.save(old, Rule.onto(old.row(), acl));
+    }
+    spare.forEach(draft::delete);
+    if (present.isEmpty()) {
+      draft.note("the rule is called " + name);
+      if (rule(wanted).verdict() == Rule.Verdict.ALLOW) {
+        draft.later(Phase.CHECKS, () -> noteOpenTargets(wanted, draft));
+      }
+    }
+  }
+
+  private static String key(AclOrBuilder acl) {
+    return acl.getMatch() + " " + acl.getExternalIdsOrDefault(Rule.PEER, "");
+  }
+
+  /** Two files may use one name for different rules, and the second would remove the first. */
+  private static void checkMove(RuleResource present, RuleResource wanted, Draft draft) {
+    var left = new TreeSet<>(Splitter.on(',').omitEmptyStrings().splitToList(present.getTarget()));
+    Fields.split("target", wanted.getTarget()).forEach(left::remove);
+    if (left.isEmpty()) {
+      return;
+    }
+    var rights = draft.rights();
+    var former = String.join(", ", left);
+    if (!rights.rebuilds() && !(rights.owner() + rights.former()).isEmpty()) {
       throw CommandFailure.refused(
-          "the rule " + name + " exists already; give a different rule another --name");
+          Reason.EXISTS,
+          "the rule %s exists for %s; give this rule another name"
+              .formatted(present.getName(), former));
     }
-    acls.forEach(draft::create);
-    draft.note("the rule is called " + name);
-    if (rule(wanted).verdict() == Rule.Verdict.ALLOW
-        && !isRestricted(wanted.getTarget(), acls.get(0), rows)) {
-      draft.note(
-          "other connections pass too, until you run: heddlectl rule add "
-              + wanted.getTarget()
-              + " deny"
-              + (wanted.hasTo() ? " --to any" : ""));
+    var connections =
+        (present.getProtocol() + " " + present.getPorts()).strip()
+            + " connections "
+            + (present.hasTo() ? "to " + present.getTo() : "from " + present.getFrom());
+    draft.note(
+        "warning: the rule %s moves from %s to %s, which %s %s for %s, unless another rule decides"
+            .formatted(
+                present.getName(),
+                former,
+                wanted.getTarget(),
+                present.getVerdict().equals("allow") ? "can close" : "opens",
+                former,
+                connections));
+  }
+
+  private static void noteOpenTargets(RuleResource wanted, Draft draft) {
+    var rows = draft.rows().unrecorded();
+    var direction = wanted.hasTo() ? "from-lport" : "to-lport";
+    for (var name : Fields.split("target", wanted.getTarget())) {
+      if (!isRestricted(name, direction, rows)) {
+        draft.note(
+            "other connections pass too, until you run: heddlectl rule add "
+                + name
+                + " deny"
+                + (wanted.hasTo() ? " --to any" : ""));
+      }
+    }
+  }
+
+  /** Whether a rule denies anything for the target, or for the network or a group of its ports. */
+  private static boolean isRestricted(String name, String direction, Rows rows) {
+    return rows.cached(
+        Boolean.class,
+        direction + " " + name,
+        () -> {
+          var target = Party.read(rows, name);
+          return target.acls(rows).anyMatch(acl -> restricts(acl, direction))
+              || target
+                  .ports(rows)
+                  .anyMatch(
+                      port ->
+                          isRestricted(port.network(), direction, rows)
+                              || port.stored().row().getPortGroupsList().stream()
+                                  .flatMap(
+                                      group -> rows.where(Acl.class, "port_groups", group).stream())
+                                  .anyMatch(acl -> restricts(acl, direction)));
+        });
+  }
+
+  private static boolean restricts(Stored<Acl> acl, String direction) {
+    return acl.row().getDirection().equals(direction) && !acl.row().getAction().startsWith("allow");
+  }
+
+  @Override
+  public void checkPlace(RuleResource wanted, RuleResource present, Rows rows) {
+    var targets = Splitter.on(',').trimResults();
+    if (Collections.disjoint(
+        targets.splitToList(wanted.getTarget()), targets.splitToList(present.getTarget()))) {
+      Fields.checkPlace(
+          "rule " + present.getName(), "target", wanted.getTarget(), present.getTarget());
     }
   }
 
   @Override
-  public void update(RuleResource wanted, RuleResource present, Rows rows, Draft draft) {
-    var acls = acls(wanted, rows);
-    if (!meaning(acls).equals(meaning(present.getAclsList()))) {
-      delete(present, rows, draft);
-      acls.forEach(draft::create);
-    }
-  }
-
-  @Override
-  public void delete(RuleResource wanted, Rows rows, Draft draft) {
-    rows.marked(Acl.class, Mark.RULE, name(wanted)).forEach(draft::delete);
-  }
-
-  private static Set<List<?>> meaning(List<? extends AclOrBuilder> acls) {
-    return acls.stream()
-        .<List<?>>map(
-            acl ->
-                List.of(
-                    acl.getDirection(),
-                    acl.getPriority(),
-                    acl.getMatch(),
-                    acl.getAction(),
-                    acl.getExternalIdsOrDefault(Rule.PEER, "")))
-        .collect(Collectors.toSet());
+  public void delete(RuleResource wanted, Draft draft) {
+    mainRows(wanted, draft.rows()).forEach(draft::delete);
   }
 
   private static Rule rule(RuleResource wanted) {
@@ -124,46 +253,42 @@ final class Rules implements ResourceKind<RuleResource> {
         wanted.hasTo());
   }
 
-  private static List<Acl.Builder> acls(RuleResource wanted, Rows rows) {
-    var target = wanted.getTarget();
+  private List<Acl.Builder> acls(RuleResource wanted, Draft draft) {
+    var rows = draft.rows();
     if (wanted.hasFrom() && wanted.hasTo()) {
-      throw CommandFailure.invalid("give --from or --to, because " + target + " is the other end");
+      throw CommandFailure.invalid(
+          "give --from or --to, because " + wanted.getTarget() + " is the other end");
     }
-    var port = port(rows, target);
-    var network = Network.read(rows, port.map(Port::network).orElse(target));
-    var peer = wanted.hasTo() ? wanted.getTo() : wanted.hasFrom() ? wanted.getFrom() : ANY;
+    var rule = rule(wanted);
     var name = name(wanted);
-    Mark.RULE.checkName(name);
-    var ids =
-        new TreeMap<>(
-            Map.of(Mark.RULE.key(), name, Mark.NETWORK.key(), network.name(), Rule.PEER, peer));
-    port.ifPresent(own -> ids.put(Mark.PORT.key(), own.name()));
-    var selector = port.map(own -> '"' + own.ifaceId() + '"').orElse("@" + Network.group(target));
-    var ends =
-        peer.equals(ANY)
-            ? Stream.of(Optional.<Subnet>empty())
-            : subnets(rows, network, peer).stream().map(Optional::of);
-    return ends.map(
+    var peers =
+        wanted.hasTo()
+            ? Fields.split("to", wanted.getTo())
+            : wanted.hasFrom() ? Fields.split("from", wanted.getFrom()) : List.of(ANY);
+    var acls = new ArrayList<Acl.Builder>();
+    for (var text : Fields.split("target", wanted.getTarget())) {
+      var target = Party.read(rows, text);
+      for (var peer : peers) {
+        var ends =
+            peer.equals(ANY)
+                ? Stream.of(Optional.<Rule.Peer>empty())
+                : ends(target, peer, draft).stream().map(Optional::of);
+        ends.forEach(
             end ->
-                rule(wanted)
-                    .acl(selector, end)
-                    .setName(name)
-                    .addSwitches(network.uuid())
-                    .putAllExternalIds(ids))
-        .toList();
+                acls.add(
+                    target
+                        .attach(rule.acl(target.selector(), target.sort() == Mark.NETWORK, end))
+                        .setName(name)
+                        .putExternalIds(Mark.RULE.key(), name)
+                        .putExternalIds(Rule.PEER, peer)));
+      }
+    }
+    Mark.RULE.checkName(name);
+    return acls;
   }
 
-  private static boolean isRestricted(String target, Acl.Builder added, Rows rows) {
-    return rows.unrecorded().where(Acl.class, "switches", added.getSwitches(0)).stream()
-        .map(Stored::row)
-        .filter(acl -> acl.getExternalIdsOrDefault(Mark.PORT.key(), target).equals(target))
-        .anyMatch(
-            acl ->
-                acl.getDirection().equals(added.getDirection())
-                    && !acl.getAction().startsWith("allow"));
-  }
-
-  private static String name(RuleResource wanted) {
+  @Override
+  public String name(RuleResource wanted) {
     if (!wanted.getName().isEmpty()) {
       return wanted.getName();
     }
@@ -180,47 +305,49 @@ final class Rules implements ResourceKind<RuleResource> {
         : name.substring(0, NAME_LENGTH - hash.length()) + hash;
   }
 
-  /** Returns the port with this name, or nothing if a network has it. */
-  private static Optional<Port> port(Rows rows, String name) {
-    if (!rows.where(LogicalSwitch.class, "name", name).isEmpty()) {
-      return Optional.empty();
-    }
-    if (rows.marked(LogicalSwitchPort.class, Mark.PORT, name).isEmpty()) {
-      throw CommandFailure.refused(
-          "there is no network or port "
-              + name
-              + "; heddlectl network list and port list show their names");
-    }
-    return Optional.of(Port.read(rows, name));
-  }
-
-  private static List<Subnet> subnets(Rows rows, Network own, String peer) {
-    var subnets =
-        Subnet.parse(peer).map(List::of).orElseGet(() -> named(rows, own, peer)).stream()
-            .filter(
-                subnet ->
-                    own.gateways().stream()
-                        .anyMatch(gateway -> gateway.isIpv6() == subnet.network().isIpv6()))
+  private static List<Rule.Peer> ends(Party target, String peer, Draft draft) {
+    var subnet = Subnet.parse(peer);
+    subnet.ifPresent(own -> checkHostBits(peer, own, draft));
+    var ends =
+        subnet
+            .map(own -> List.of(Rule.Peer.of(own)))
+            .orElseGet(() -> named(draft.rows(), target, peer))
+            .stream()
+            .filter(end -> target.speaks(end.ipv6()))
             .toList();
-    if (subnets.isEmpty()) {
+    if (ends.isEmpty()) {
       throw CommandFailure.refused(
-          peer + " and network " + own.name() + " have no IP version in common");
+          peer
+              + " and network "
+              + target.network().map(Network::name).orElse("")
+              + " have no IP version in common");
     }
-    return subnets;
+    return ends;
   }
 
-  private static List<Subnet> named(Rows rows, Network own, String peer) {
+  /** A lost digit turns 10.1.0.5/32 into a quarter of all addresses. */
+  private static void checkHostBits(String peer, Subnet subnet, Draft draft) {
+    if (!Addresses.in(List.of(peer)).equals(List.of(subnet.network()))
+        && !draft.rights().follows()) {
+      var fault = peer + " has host bits, and means all of " + subnet;
+      if (!draft.rights().owner().isEmpty()) {
+        throw CommandFailure.invalid(fault + "; write that subnet, or the address alone");
+      }
+      draft.note("warning: " + (draft.label().isEmpty() ? "" : draft.label() + ": ") + fault);
+    }
+  }
+
+  private static List<Rule.Peer> named(Rows rows, Party target, String peer) {
     if (peer.matches(".*[:/].*")) {
       throw CommandFailure.invalid("\"" + peer + "\" is no address or subnet");
     }
-    var port = port(rows, peer);
-    var network = Network.read(rows, port.map(Port::network).orElse(peer));
-    if (!network.router().equals(own.router())) {
+    var other = Party.read(rows, peer);
+    if (!other.router().isEmpty()
+        && !target.router().isEmpty()
+        && !other.router().equals(target.router())) {
       throw CommandFailure.refused(
           peer + " is behind another router; give the address that it has outside");
     }
-    return port.map(one -> one.addresses().stream().map(Subnet::of))
-        .orElseGet(() -> network.gateways().stream().map(Gateway::subnet))
-        .toList();
+    return other.ends();
   }
 }

@@ -1,12 +1,14 @@
 package io.heddle.northbound.resource;
 
+import io.heddle.model.net.Address;
 import io.heddle.northbound.command.CommandFailure;
 import io.heddle.v1.LoadBalancer;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitch;
-import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Nat;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * A provider network, with the addresses that Heddle may use there.
@@ -21,35 +23,55 @@ record Uplink(String name, String uuid, List<Gateway> gateways, List<Range> pool
   static final String POOL = "heddle-pool";
 
   static Uplink read(Rows rows, String name) {
-    var stored = rows.named(LogicalSwitch.class, Mark.UPLINK, name);
-    return new Uplink(
+    return rows.cached(
+        Uplink.class,
         name,
-        stored.uuid(),
-        Gateway.parse(words(stored.row(), GATEWAYS)),
-        words(stored.row(), POOL).stream().map(Range::parse).toList());
+        () -> {
+          var stored = rows.named(LogicalSwitch.class, Mark.UPLINK, name);
+          return new Uplink(
+              name,
+              stored.uuid(),
+              Gateway.parse(words(stored.row(), GATEWAYS)),
+              words(stored.row(), POOL).stream().map(Range::parse).toList());
+        });
   }
 
-  /** Also counts the rows of other clients. */
   AddressBook book(Rows rows) {
-    var book =
-        new AddressBook(
-            "uplink " + name,
-            pool,
-            gateways,
-            address -> {
-              rows.reserve(uuid, address);
-              rows.reserve(address);
-            });
-    book.addPorts(rows.unrecorded().where(LogicalSwitchPort.class, "logical_switch", uuid));
-    for (var port : rows.all(LogicalRouterPort.class)) {
-      book.add(port.row().getNetworksList(), "router port " + port.row().getName());
+    return rows.cached(
+        AddressBook.class,
+        uuid,
+        () ->
+            new AddressBook(
+                Mark.UPLINK,
+                name,
+                pool,
+                gateways,
+                address -> users(rows.unrecorded(), address),
+                address -> {
+                  rows.reserve(uuid, address);
+                  rows.reserve(address);
+                }));
+  }
+
+  /** Also counts the rows of other clients. A router's UUID holds its port and its SNAT rules. */
+  private Stream<AddressBook.User> users(Rows rows, Address address) {
+    var users = new ArrayList<AddressBook.User>();
+    rows.ports(uuid, address).forEach(port -> users.add(AddressBook.User.of(port)));
+    for (var port : rows.having(LogicalRouterPort.class, address)) {
+      users.add(
+          new AddressBook.User(
+              port.row().getLogicalRouter(), "router port " + port.row().getName()));
     }
-    for (var nat : rows.all(Nat.class)) {
-      book.add(
-          List.of(nat.row().getExternalIp()), "the translation of " + nat.row().getLogicalIp());
+    for (var nat : rows.having(Nat.class, address)) {
+      var holder =
+          nat.row().getType().equals("snat")
+              ? String.join(",", nat.row().getRoutersList())
+              : FloatingIps.holder(nat.id(Mark.PORT));
+      users.add(new AddressBook.User(holder, "the translation of " + nat.row().getLogicalIp()));
     }
-    book.addServices(rows.all(LoadBalancer.class));
-    return book;
+    rows.having(LoadBalancer.class, address)
+        .forEach(service -> users.add(AddressBook.User.ofService(service)));
+    return users.stream();
   }
 
   private static List<String> words(LogicalSwitch row, String key) {

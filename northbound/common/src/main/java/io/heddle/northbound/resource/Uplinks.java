@@ -7,13 +7,16 @@ import io.heddle.northbound.command.CommandFailure;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.HaChassis;
 import io.heddle.v1.HaChassisGroup;
+import io.heddle.v1.LoadBalancer;
+import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
+import io.heddle.v1.Nat;
+import io.heddle.v1.NetworkResource;
 import io.heddle.v1.UplinkResource;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -23,6 +26,16 @@ public final class Uplinks implements ResourceKind<UplinkResource> {
   public static final int CHOSEN_HOSTS = 3;
 
   Uplinks() {}
+
+  @Override
+  public Phase phase() {
+    return Phase.UPLINKS;
+  }
+
+  @Override
+  public String name(UplinkResource wanted) {
+    return wanted.getName();
+  }
 
   @Override
   public Stream<UplinkResource> all(UplinkResource selection, Rows rows) {
@@ -71,97 +84,162 @@ public final class Uplinks implements ResourceKind<UplinkResource> {
   }
 
   @Override
-  public void create(UplinkResource wanted, Rows rows, Draft draft) {
+  public List<Stored<LogicalSwitch>> mainRows(UplinkResource wanted, Rows rows) {
+    return rows.marked(LogicalSwitch.class, Mark.UPLINK, wanted.getName());
+  }
+
+  @Override
+  public CommandFailure taken(UplinkResource wanted) {
+    return Rows.taken("uplink", wanted.getName());
+  }
+
+  @Override
+  public void write(UplinkResource wanted, Draft draft) {
+    var rows = draft.rows();
     var name = wanted.getName();
-    Mark.UPLINK.checkName(name);
-    var gateways = Gateway.parse(wanted.getNextHopsList());
-    var network = Fields.given(wanted.getPhysical()).orElse(name);
-    var mark = Map.of(Mark.UPLINK.key(), name);
+    var old = rows.only(LogicalSwitch.class, LogicalSwitch.getDefaultInstance(), Mark.UPLINK, name);
+    if (!old.exists()) {
+      Mark.UPLINK.checkName(name);
+    }
+    var present = old.exists() ? describe(old, rows) : UplinkResource.getDefaultInstance();
+    var kept = draft.rights().exact() ? UplinkResource.getDefaultInstance() : present;
+    var former = Gateway.in(present.getNextHopsList());
+    var gateways =
+        Gateway.parse((wanted.getNextHopsCount() > 0 ? wanted : present).getNextHopsList(), former);
+    if (!Gateway.extend(gateways, former)) {
+      draft.keep("uplink " + name, "next_hops", former, gateways);
+    }
+    var pool = ranges((wanted.getPoolCount() > 0 ? wanted : present).getPoolList(), gateways);
     var uuid =
-        draft.create(
-            LogicalSwitch.newBuilder()
+        draft.save(
+            old,
+            old.row().toBuilder()
                 .setName(name)
-                .putAllExternalIds(mark)
+                .putExternalIds(Mark.UPLINK.key(), name)
                 .putExternalIds(Uplink.GATEWAYS, Addresses.text(gateways))
-                .putExternalIds(
-                    Uplink.POOL, Addresses.text(ranges(wanted.getPoolList(), gateways))));
+                .putExternalIds(Uplink.POOL, Addresses.text(pool)));
+    var network =
+        Fields.given(wanted.getPhysical()).or(() -> Fields.given(kept.getPhysical())).orElse(name);
+    writePort(name, uuid, network, (wanted.hasVlan() ? wanted : kept).getVlan(), draft);
+    var hosts = writeHosts(wanted, present, network, draft);
+    if (!old.exists()) {
+      draft.note(
+          "uplink %s leads to %s through %s"
+              .formatted(name, Addresses.text(gateways), String.join(", ", hosts)));
+    } else if (!old.id(Uplink.POOL).equals(Addresses.text(pool))) {
+      draft.later(Phase.CHECKS, () -> noteUsedAddresses(name, pool, draft));
+    }
+    if (old.exists() && !gateways.equals(former)) {
+      followRouters(name, draft);
+    }
+  }
+
+  private static void writePort(String name, String uuid, String network, int vlan, Draft draft) {
+    var old = draft.rows().first(LogicalSwitchPort.getDefaultInstance(), Mark.UPLINK, name);
     var port =
-        LogicalSwitchPort.newBuilder()
+        old.row().toBuilder()
             .setName(name + "-localnet")
             .setLogicalSwitch(uuid)
             .setType("localnet")
+            .clearAddresses()
             .addAddresses("unknown")
             .putOptions("network_name", network)
-            .putAllExternalIds(mark);
-    if (wanted.getVlan() != 0) {
-      port.setTag(wanted.getVlan());
+            .putExternalIds(Mark.UPLINK.key(), name);
+    if (draft.rights().exact() && !port.getEnabled()) {
+      port.clearEnabled();
     }
-    draft.create(port);
-    var group = draft.create(HaChassisGroup.newBuilder().setName(name).putAllExternalIds(mark));
-    var chosen = chassis(wanted.getHostsList(), rows, draft, network);
-    addHosts(group, chosen, draft);
-    draft.note(
-        "uplink %s leads to %s through %s"
-            .formatted(name, Addresses.text(gateways), String.join(", ", chosen)));
+    draft.save(old, vlan == 0 ? port.clearTag() : port.setTag(vlan));
   }
 
-  @Override
-  public void update(UplinkResource wanted, UplinkResource present, Rows rows, Draft draft) {
+  private static List<String> writeHosts(
+      UplinkResource wanted, UplinkResource present, String network, Draft draft) {
+    var rows = draft.rows();
     var name = wanted.getName();
-    var gateways =
-        Gateway.parse((wanted.getNextHopsCount() > 0 ? wanted : present).getNextHopsList());
-    Fields.keep(
-        "uplink " + name,
-        UplinkResource.newBuilder().addAllNextHops(Addresses.texts(gateways)).build(),
-        present,
-        "next_hops");
-    if (wanted.getPoolCount() > 0) {
-      var own = rows.named(LogicalSwitch.class, Mark.UPLINK, name);
-      draft.update(
-          own,
-          own.row().toBuilder()
-              .putExternalIds(Uplink.POOL, Addresses.text(ranges(wanted.getPoolList(), gateways))));
+    var old = rows.first(HaChassisGroup.getDefaultInstance(), Mark.UPLINK, name);
+    var group =
+        draft.save(
+            old, old.row().toBuilder().setName(name).putExternalIds(Mark.UPLINK.key(), name));
+    var asked = wanted.getHostsList().stream().distinct().toList();
+    if (present.getHostsCount() > 0 && (asked.isEmpty() || asked.equals(present.getHostsList()))) {
+      return present.getHostsList();
     }
-    var network = Fields.given(wanted.getPhysical()).orElse(present.getPhysical());
-    var port = rows.part(LogicalSwitchPort.class, Mark.UPLINK, name);
-    var changed = port.row().toBuilder().putOptions("network_name", network);
-    int vlan = (wanted.hasVlan() ? wanted : present).getVlan();
-    draft.update(port, vlan == 0 ? changed.clearTag() : changed.setTag(vlan));
-    var hosts = wanted.getHostsList().stream().distinct().toList();
-    if (!hosts.isEmpty() && !hosts.equals(present.getHostsList())) {
-      members(name, rows).forEach(draft::delete);
-      addHosts(
-          rows.part(HaChassisGroup.class, Mark.UPLINK, name).uuid(),
-          chassis(hosts, rows, draft, network),
-          draft);
-    }
-  }
-
-  @Override
-  public void delete(UplinkResource wanted, Rows rows, Draft draft) {
-    var name = wanted.getName();
-    var own = rows.named(LogicalSwitch.class, Mark.UPLINK, name);
-    var users =
-        rows.where(LogicalSwitchPort.class, "logical_switch", own.uuid()).stream()
-            .map(Stored::row)
-            .filter(port -> !port.containsExternalIds(Mark.UPLINK.key()))
-            .map(port -> port.getExternalIdsOrDefault(Mark.ROUTER.key(), port.getName()));
-    Dependents.refuse(
-        "routers or ports use uplink " + name,
-        users,
-        "remove these ports and the routers' networks first");
-    draft.delete(own);
-    rows.marked(HaChassisGroup.class, Mark.UPLINK, name).forEach(draft::delete);
-  }
-
-  private static void addHosts(String group, List<String> hosts, Draft draft) {
+    members(name, rows).forEach(draft::delete);
+    var hosts = chassis(asked, rows, draft, network);
     for (int i = 0; i < hosts.size(); i++) {
-      draft.create(
+      draft.saveShared(
+          new Stored<>("", HaChassis.getDefaultInstance()),
           HaChassis.newBuilder()
               .addGroups(group)
               .setChassisName(hosts.get(i))
               .setPriority(10 * (hosts.size() - i)));
     }
+    return hosts;
+  }
+
+  private static List<Router> routers(String uplink, Rows rows) {
+    return rows.marked(LogicalRouterPort.class, Mark.UPLINK, uplink).stream()
+        .map(port -> Router.read(rows, port.id(Mark.ROUTER)))
+        .toList();
+  }
+
+  private static void followRouters(String uplink, Draft draft) {
+    routers(uplink, draft.rows()).stream()
+        .flatMap(Router::networks)
+        .forEach(network -> draft.follow(NetworkResource.newBuilder().setName(network).build()));
+  }
+
+  private static void noteUsedAddresses(String uplink, List<Range> pool, Draft draft) {
+    var rows = draft.rows();
+    var gateways = Uplink.read(rows, uplink).gateways();
+    var used = new ArrayList<String>();
+    for (var router : routers(uplink, rows)) {
+      router.ports().forEach(port -> used.addAll(port.getNetworksList()));
+      rows.where(Nat.class, "routers", router.uuid())
+          .forEach(nat -> used.add(nat.row().getExternalIp()));
+      rows.marked(LoadBalancer.class, Mark.ROUTER, router.name())
+          .forEach(service -> used.addAll(service.row().getVipsMap().keySet()));
+    }
+    var outside =
+        Addresses.in(used).stream()
+            .distinct()
+            .filter(one -> gateways.stream().anyMatch(next -> next.subnet().contains(one)))
+            .filter(one -> pool.stream().noneMatch(range -> range.contains(one)))
+            .toList();
+    if (!outside.isEmpty()) {
+      draft.note(
+          "uplink %s still uses addresses outside its pool: %s"
+              .formatted(uplink, Addresses.text(outside)));
+    }
+  }
+
+  @Override
+  public void checkPlace(UplinkResource wanted, UplinkResource present, Rows rows) {
+    var subject = "uplink " + wanted.getName();
+    Fields.checkPlace(subject, "physical network", wanted.getPhysical(), present.getPhysical());
+    Networks.checkSubnets(subject, wanted.getNextHopsList(), present.getNextHopsList());
+  }
+
+  @Override
+  public void delete(UplinkResource wanted, Draft draft) {
+    var rows = draft.rows();
+    var name = wanted.getName();
+    var own = rows.named(LogicalSwitch.class, Mark.UPLINK, name);
+    // By then, all routers that leave it are gone.
+    draft.later(
+        Phase.CHECKS,
+        () -> {
+          var users =
+              rows.where(LogicalSwitchPort.class, "logical_switch", own.uuid()).stream()
+                  .map(Stored::row)
+                  .filter(port -> !port.containsExternalIds(Mark.UPLINK.key()))
+                  .map(port -> port.getExternalIdsOrDefault(Mark.ROUTER.key(), port.getName()));
+          Dependents.refuse(
+              "routers or ports use uplink " + name,
+              users,
+              "remove these ports and the routers' networks first");
+          draft.delete(own);
+          rows.marked(HaChassisGroup.class, Mark.UPLINK, name).forEach(draft::delete);
+        });
   }
 
   private static List<Range> ranges(List<String> pool, List<Gateway> gateways) {

@@ -139,7 +139,7 @@ final class MessageReader {
     return scalar.style() == Style.ABSENT || (isNull(scalar) && !named);
   }
 
-  private static boolean isNull(Scalar scalar) {
+  static boolean isNull(Scalar scalar) {
     return scalar.style() == Style.PLAIN
         && (scalar.text().equals("~") || scalar.text().equalsIgnoreCase("null"));
   }

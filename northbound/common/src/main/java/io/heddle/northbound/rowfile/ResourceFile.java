@@ -1,26 +1,67 @@
 package io.heddle.northbound.rowfile;
 
+import io.heddle.northbound.rowfile.FileValue.Mapping;
+import io.heddle.northbound.rowfile.FileValue.Scalar;
+import io.heddle.northbound.rowfile.FileValue.Sequence;
+import io.heddle.northbound.rowfile.FileValue.Style;
+import io.heddle.northbound.rowfile.MessageReader.FaultException;
 import io.heddle.v1.Resource;
+import io.heddle.v1.ResourceChange;
+import io.heddle.v1.ResourceChange.Action;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Resources in a JSON or YAML file, such as {@code - network: {name: web, subnets: [10.0.1.0/24]}}.
+ * An entry without a resource describes the file: {@code owner}, {@code prune}, and the lists
+ * {@code resources} and {@code absent}.
  */
 public final class ResourceFile {
-  private ResourceFile() {}
+  private static final Set<String> OF_FILE = Set.of("owner", "prune", "resources", "absent");
+
+  /** Fields of a rule that take a list, and whose messages have commas instead. */
+  private static final Set<String> LISTS = Set.of("target", "ports", "from", "to");
+
+  /** Lists that {@code []} empties. Their messages say so by one empty text. */
+  private static final Set<String> EMPTIED = Set.of("dns", "routed", "ports");
+
+  /** Fields that may be empty, because Heddle then chooses or ignores them. */
+  private static final Set<String> CHOSEN =
+      Set.of(
+          "mac", "addresses", "mtu", "hosts", "outside", "ifaceid", "up", "acls", "inside", "vips");
+
+  private final String called;
+  private final ResourceChange.Builder change = ResourceChange.newBuilder();
+  private boolean listsResources;
+
+  private ResourceFile(String called) {
+    this.called = called;
+  }
+
+  /**
+   * The options of {@code declare}.
+   *
+   * @param absent whether the resources are removed
+   */
+  public record Options(Optional<String> owner, boolean prune, boolean absent, boolean takeOver) {
+    public static final Options NONE = new Options(Optional.empty(), false, false, false);
+  }
 
   /**
    * @param file empty for standard input
    */
-  public static List<Resource> read(Optional<Path> file) throws RowFile.MalformedException {
+  public static ResourceChange read(Optional<Path> file, Options options)
+      throws RowFile.MalformedException {
     var called = file.map(Path::toString).orElse("standard input");
     try {
-      return parse(
-          called, file.isPresent() ? FileText.read(file.get()) : FileText.read(called, System.in));
+      var text = file.isPresent() ? FileText.read(file.get()) : FileText.read(called, System.in);
+      return new ResourceFile(called).entries(text).change(file, options);
     } catch (IOException e) {
       throw new RowFile.MalformedException("cannot read " + called + ": " + UnusableFile.why(e));
     }
@@ -29,21 +70,188 @@ public final class ResourceFile {
   /**
    * @param called the name of the text in messages
    */
-  public static List<Resource> parse(String called, String text) throws RowFile.MalformedException {
-    try {
-      var resources = new ArrayList<Resource>();
-      for (var value : Documents.read(text)) {
-        if (!(value instanceof FileValue.Mapping mapping)) {
-          throw new MessageReader.FaultException(
-              "", "write a resource such as {network: {name: web}}", value.line());
-        }
-        var resource = Resource.newBuilder();
-        MessageReader.read(mapping, resource, "");
-        resources.add(resource.build());
+  public static ResourceChange parse(String called, String text, Options options)
+      throws RowFile.MalformedException {
+    return new ResourceFile(called).entries(text).change(Optional.empty(), options);
+  }
+
+  private ResourceChange change(Optional<Path> file, Options options)
+      throws RowFile.MalformedException {
+    if (options.owner.isPresent()) {
+      var owner = options.owner.get().strip();
+      if (owner.isEmpty()) {
+        throw new RowFile.MalformedException("--owner is empty");
+      } else if (!change.getOwner().isEmpty() && !change.getOwner().equals(owner)) {
+        throw malformed("names the owner \"" + change.getOwner() + "\"; leave out --owner");
       }
-      return resources;
-    } catch (SyntaxException | MessageReader.FaultException e) {
-      throw new RowFile.MalformedException(called + ": " + e.getMessage());
+      change.setOwner(owner);
+    }
+    if (options.prune && options.absent) {
+      throw new RowFile.MalformedException("give --prune or --absent, not both");
+    }
+    change
+        .setTakeOver(options.takeOver)
+        .setPrune(options.prune || (change.getPrune() && !options.absent));
+    if (change.getPrune() && change.getOwner().isEmpty()) {
+      change.setOwner(
+          file.map(RowFile::owner)
+              .filter(name -> !name.isEmpty())
+              .orElseThrow(() -> malformed("pruning needs an owner, in the file or in --owner")));
+    }
+    if (change.getPrune() && change.getResourcesCount() == 0 && !listsResources) {
+      throw malformed("has no resources; to delete all of its owner, write \"resources: []\"");
+    }
+    // Members of release 0.4.0 understand a change without the newer fields.
+    if (change.getOwner().isEmpty() && change.getAbsentCount() == 0) {
+      return change
+          .setAction(options.absent ? Action.DELETE_IF_PRESENT : Action.CREATE_OR_UPDATE)
+          .build();
+    }
+    if (options.absent) {
+      change.addAllAbsent(change.getResourcesList()).clearResources();
+    }
+    return change.setAction(Action.DECLARE).build();
+  }
+
+  private RowFile.MalformedException malformed(String fault) {
+    return new RowFile.MalformedException(called + ": " + fault);
+  }
+
+  private ResourceFile entries(String text) throws RowFile.MalformedException {
+    try {
+      for (var value : Documents.read(text)) {
+        if (value instanceof Mapping mapping
+            && !mapping.fields().isEmpty()
+            && mapping.fields().keySet().stream()
+                .map(KindNames::plain)
+                .allMatch(OF_FILE::contains)) {
+          describe(mapping);
+        } else {
+          change.addResources(resource(value));
+        }
+      }
+      return this;
+    } catch (SyntaxException | FaultException e) {
+      throw malformed(e.getMessage());
+    }
+  }
+
+  private void describe(Mapping mapping) throws FaultException, RowFile.MalformedException {
+    for (var entry : mapping.fields().entrySet()) {
+      var name = KindNames.plain(entry.getKey());
+      var value = entry.getValue();
+      if (name.equals("resources") || name.equals("absent")) {
+        if (!(value instanceof Sequence list)) {
+          throw new FaultException(name, "must be a list, such as []", value.line());
+        }
+        listsResources |= name.equals("resources");
+        for (var element : list.elements()) {
+          if (name.equals("absent")) {
+            change.addAbsent(resource(element));
+          } else {
+            change.addResources(resource(element));
+          }
+        }
+        continue;
+      }
+      var former = change.getOwner();
+      refuseEmpty(name, value);
+      MessageReader.read(new Mapping(Map.of(name, value), mapping.line()), change, "");
+      change.setOwner(change.getOwner().strip());
+      if (!former.isEmpty() && !former.equals(change.getOwner())) {
+        throw new FaultException(
+            name, "the file has the owner " + former + " already", value.line());
+      }
+    }
+  }
+
+  private Resource resource(FileValue value) throws FaultException, RowFile.MalformedException {
+    if (!(value instanceof Mapping mapping)) {
+      throw new FaultException("", "write a resource such as {network: {name: web}}", value.line());
+    }
+    var source = called + " line " + mapping.line();
+    var subject = "";
+    try {
+      var completed = new Mapping(mapping.line());
+      for (var entry : mapping.fields().entrySet()) {
+        var kind = KindNames.plain(entry.getKey());
+        if (entry.getValue() instanceof Mapping fields) {
+          subject = " (" + (kind + " " + name(fields)).strip() + ")";
+          completed.fields().put(entry.getKey(), fields(kind, fields));
+        } else {
+          refuseEmpty(entry.getKey(), entry.getValue());
+          completed.fields().put(entry.getKey(), entry.getValue());
+        }
+      }
+      var resource = Resource.newBuilder();
+      MessageReader.read(completed, resource, "");
+      return resource.setSource(source.strip()).build();
+    } catch (FaultException e) {
+      throw new RowFile.MalformedException(source + subject + ": " + e.getMessage());
+    }
+  }
+
+  private static String name(Mapping fields) {
+    return Stream.of("name", "target", "port")
+        .flatMap(key -> RowFields.text(fields, key).stream())
+        .findFirst()
+        .orElse("");
+  }
+
+  /** A template writes an empty value for an unset variable. It must not count as left out. */
+  private static Mapping fields(String kind, Mapping given) throws FaultException {
+    var fields = new Mapping(given.line());
+    for (var entry : given.fields().entrySet()) {
+      var name = KindNames.plain(entry.getKey());
+      var path = kind + "." + entry.getKey();
+      var value = entry.getValue();
+      if (kind.equals("rule") && LISTS.contains(name) && value instanceof Sequence list) {
+        value = joined(path, list);
+      } else if (EMPTIED.contains(name)
+          && value instanceof Sequence list
+          && meansNone(name, list)) {
+        value = new Sequence(List.of(new Scalar("", Style.QUOTED, list.line())), list.line());
+      } else if (!CHOSEN.contains(name)) {
+        refuseEmpty(path, value);
+      }
+      fields.fields().put(entry.getKey(), value);
+    }
+    return fields;
+  }
+
+  private static boolean meansNone(String name, Sequence list) {
+    return list.elements().isEmpty()
+        || (name.equals("dns")
+            && list.elements().size() == 1
+            && list.elements().get(0) instanceof Scalar only
+            && only.style() == Style.QUOTED
+            && only.text().isEmpty());
+  }
+
+  private static Scalar joined(String path, Sequence list) throws FaultException {
+    refuseEmpty(path, list);
+    var texts = new ArrayList<String>();
+    for (var element : list.elements()) {
+      if (!(element instanceof Scalar scalar)) {
+        throw new FaultException(path, "the list must have single values", element.line());
+      }
+      texts.add(scalar.text());
+    }
+    return new Scalar(String.join(",", texts), Style.QUOTED, list.line());
+  }
+
+  private static void refuseEmpty(String path, FileValue value) throws FaultException {
+    if (value instanceof Sequence list && !list.elements().isEmpty()) {
+      for (var element : list.elements()) {
+        refuseEmpty(path, element);
+      }
+    } else if (value instanceof Sequence
+        || (value instanceof Scalar scalar
+            && (scalar.style() == Style.ABSENT
+                || scalar.text().isBlank()
+                || MessageReader.isNull(scalar)))) {
+      throw new FaultException(
+          path, "is empty; give a value, or leave the field out", value.line());
     }
   }
 }

@@ -100,7 +100,7 @@ public record RowFile(List<String> labels, Transaction transaction) {
    * The file's path in its git repository, or else its name. That is the same in each clone, and
    * keeps a/network.yaml from deleting the rows of b/network.yaml. Empty for a pipe.
    */
-  private static String owner(Path file) {
+  static String owner(Path file) {
     if (!Files.isRegularFile(file) || file.endsWith("stdin")) {
       return "";
     }

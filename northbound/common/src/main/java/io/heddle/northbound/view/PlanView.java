@@ -32,6 +32,7 @@ public record PlanView(ChangePlan plan) {
           "Access", access.isEmpty() ? List.of("No port gains or loses access.") : access, lines);
     }
     section("Rows of other clients that refer to these rows, and stay", foreign(), lines);
+    section("Notes", plan.getNotesList(), lines);
     lines.add(summary());
     return DifferenceView.join(lines, terminal);
   }

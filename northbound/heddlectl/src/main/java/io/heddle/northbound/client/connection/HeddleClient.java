@@ -1,5 +1,6 @@
 package io.heddle.northbound.client.connection;
 
+import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
@@ -16,6 +17,7 @@ import io.grpc.netty.shaded.io.netty.handler.ssl.JdkSslContext;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
 import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
+import io.heddle.model.schema.ModelLimits;
 import io.heddle.runtime.Timings;
 import io.heddle.tls.Tls;
 import io.heddle.v1.BgpPaths;
@@ -73,6 +75,7 @@ import java.io.ByteArrayOutputStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -318,12 +321,15 @@ public final class HeddleClient implements AutoCloseable {
    * this query.
    */
   public List<ProblemMessage> problems(List<RowId> rows) {
-    if (rows.isEmpty()) {
-      return List.of();
+    var problems = new LinkedHashSet<ProblemMessage>();
+    for (var part : Lists.partition(rows, ModelLimits.OPERATIONS_PER_TRANSACTION)) {
+      var request = ListProblemsRequest.newBuilder().addAllRows(part).build();
+      var response = ask(Timings.CALL, api -> api.listProblems(request));
+      if (response.getOfRows()) {
+        problems.addAll(response.getProblemsList());
+      }
     }
-    var request = ListProblemsRequest.newBuilder().addAllRows(rows).build();
-    var response = ask(Timings.CALL, api -> api.listProblems(request));
-    return response.getOfRows() ? response.getProblemsList() : List.of();
+    return List.copyOf(problems);
   }
 
   /** Asks whether a port reaches another one. */

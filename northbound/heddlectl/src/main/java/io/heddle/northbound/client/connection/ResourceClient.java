@@ -17,6 +17,9 @@ import java.util.function.Function;
 
 /** Calls the service {@code heddle.v1.Resources}. Its own refusals are {@link CommandFailure}s. */
 public final class ResourceClient {
+  /** A change with more resources gets as much time as a plan. */
+  private static final int FEW = 100;
+
   private final Servers servers;
 
   ResourceClient(Servers servers) {
@@ -29,7 +32,9 @@ public final class ResourceClient {
         change.getRequestId().isEmpty()
             ? change.toBuilder().setRequestId(UUID.randomUUID().toString()).build()
             : change;
-    return HeddleClient.repeating(() -> ask(Timings.CALL, api -> api.changeResources(once)));
+    boolean large = change.getPrune() || change.getResourcesCount() + change.getAbsentCount() > FEW;
+    var within = large ? HeddleClient.PLAN_TIME : Timings.CALL;
+    return HeddleClient.repeating(() -> ask(within, api -> api.changeResources(once)));
   }
 
   public ChangePlan plan(ResourceChange change) {

@@ -24,7 +24,7 @@ final class AddNetwork extends Change.Adding {
   private String name;
 
   @Parameters(
-      index = "1..2",
+      index = "1",
       arity = "1..2",
       paramLabel = "SUBNET",
       description =

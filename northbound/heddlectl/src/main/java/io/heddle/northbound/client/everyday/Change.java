@@ -33,7 +33,8 @@ abstract class Change extends Subcommand {
   @Override
   public final Integer call() throws Exception {
     try (var client = connect()) {
-      var change = ResourceChange.newBuilder().setAction(action());
+      // A command names one resource on purpose, whatever its owner. A file decides for itself.
+      var change = ResourceChange.newBuilder().setAction(action()).setTakeOver(true);
       describe(change, client.resources());
       if (plan) {
         return ErrorMessages.exitCode(changes(client, commit.json()).planChange(change.build()));

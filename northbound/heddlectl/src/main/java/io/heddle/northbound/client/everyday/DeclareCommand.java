@@ -2,8 +2,8 @@ package io.heddle.northbound.client.everyday;
 
 import io.heddle.northbound.client.connection.ResourceClient;
 import io.heddle.northbound.command.CommandFiles;
+import io.heddle.northbound.rowfile.ResourceFile;
 import io.heddle.v1.ResourceChange;
-import io.heddle.v1.ResourceChange.Action;
 import java.nio.file.Path;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -21,14 +21,26 @@ public final class DeclareCommand extends Change {
   @Option(names = "--absent", description = "remove them instead")
   private boolean absent;
 
-  @Override
-  Action action() {
-    return absent ? Action.DELETE_IF_PRESENT : Action.CREATE_OR_UPDATE;
-  }
+  @Option(
+      names = "--prune",
+      description =
+          "also remove the owner's other resources, and give fields that are left out their defaults")
+  private boolean prune;
+
+  @Option(
+      names = "--owner",
+      paramLabel = "NAME",
+      description =
+          "the name that marks the file's resources (default: the owner in the file; with --prune, else as for apply)")
+  private Optional<String> owner;
+
+  @Option(names = "--take-over", description = "also accept resources of other owners")
+  private boolean takeOver;
 
   @Override
   void describe(ResourceChange.Builder change, ResourceClient present) {
-    change.addAllResources(
-        CommandFiles.resources(Optional.of(file).filter(name -> !name.equals("-")).map(Path::of)));
+    var path = Optional.of(file).filter(name -> !name.equals("-")).map(Path::of);
+    var options = new ResourceFile.Options(owner, prune, absent, takeOver);
+    change.clear().mergeFrom(CommandFiles.resources(path, options));
   }
 }

@@ -44,7 +44,7 @@ public final class PortCommand {
     private String name;
 
     @Parameters(
-        index = "2..3",
+        index = "2",
         arity = "0..2",
         paramLabel = "ADDRESS",
         description = "one for each IP version (default: the lowest free ones)")

@@ -37,7 +37,7 @@ public final class RuleCommand {
     @Parameters(
         index = "0",
         paramLabel = "TARGET",
-        description = "a port, or a network for all its ports")
+        description = "a port, or a group or network for all its ports; commas separate several")
     private String target;
 
     @Parameters(
@@ -64,7 +64,8 @@ public final class RuleCommand {
     @Option(
         names = "--from",
         paramLabel = "PEER",
-        description = "connections from this address, subnet, port or network (default: any)")
+        description =
+            "connections from these addresses, subnets, ports, groups or networks (default: any)")
     private Optional<String> from;
 
     @Option(
@@ -118,7 +119,8 @@ public final class RuleCommand {
           .map(
               acl ->
                   List.of(
-                      acl.getExternalIdsOrDefault(Mark.NETWORK.key(), ""),
+                      acl.getExternalIdsOrDefault(
+                          Mark.NETWORK.key(), acl.getExternalIdsOrDefault(Mark.GROUP.key(), "")),
                       acl.getExternalIdsOrThrow(Mark.RULE.key()),
                       String.valueOf(acl.getPriority()),
                       acl.getAction(),

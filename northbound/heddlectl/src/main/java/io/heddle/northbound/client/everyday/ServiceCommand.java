@@ -57,6 +57,9 @@ public final class ServiceCommand {
     @Option(names = "--udp", description = "UDP instead of TCP")
     private boolean udp;
 
+    @Option(names = "--health-check", description = "take failed back ends out")
+    private boolean healthCheck;
+
     @Override
     void describe(ResourceChange.Builder change, ResourceClient present) {
       var service =
@@ -70,6 +73,9 @@ public final class ServiceCommand {
               .setProtocol(udp ? "udp" : "");
       if (ipv6) {
         service.setIpv6(true);
+      }
+      if (healthCheck) {
+        service.setHealthCheck(true);
       }
     }
   }

@@ -31,7 +31,7 @@ public final class UplinkCommand {
     private String name;
 
     @Parameters(
-        index = "1..2",
+        index = "1",
         arity = "1..2",
         paramLabel = "NEXTHOP",
         description =

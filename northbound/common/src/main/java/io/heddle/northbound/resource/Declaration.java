@@ -1,0 +1,273 @@
+package io.heddle.northbound.resource;
+
+import com.google.protobuf.Message;
+import io.heddle.model.apply.StateMachine;
+import io.heddle.model.schema.Column;
+import io.heddle.model.schema.Kind;
+import io.heddle.model.schema.Row;
+import io.heddle.model.schema.Schema;
+import io.heddle.model.state.Outcome;
+import io.heddle.model.store.Edit;
+import io.heddle.northbound.command.CommandFailure;
+import io.heddle.northbound.command.CommandFailure.Reason;
+import io.heddle.v1.Operation;
+import io.heddle.v1.ResourceChange.Action;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.function.Supplier;
+
+/**
+ * Carries out a change of resources on a copy of the rows, one {@link Phase} after the other. The
+ * transaction is the difference between the first and the last state.
+ */
+final class Declaration {
+  private final Request request;
+  private final Rows base;
+  private final Rows rows;
+  private final Supplier<UUID> uuids;
+  private final Claims claims = new Claims();
+  private final Map<String, RouterPlan> routers = new HashMap<>();
+  private final Set<String> followed = new HashSet<>();
+  private final Set<String> notes = new LinkedHashSet<>();
+  private final TreeMap<Phase, Deque<Step>> steps = new TreeMap<>();
+
+  /** The operations of the running step. */
+  private final List<Operation> pending = new ArrayList<>();
+
+  private final Map<UUID, Kind> touched = new LinkedHashMap<>();
+
+  private final Set<String> created = new HashSet<>();
+
+  private record Step(Draft draft, Runnable work) {}
+
+  Declaration(Request request, Rows base, Supplier<UUID> uuids) {
+    this.request = request;
+    this.base = base;
+    this.rows = base.copy();
+    this.uuids = uuids;
+    request.removed().forEach(entry -> remove(entry, entry.resource()));
+    request.written().forEach(entry -> write(entry, entry.resource()));
+    run();
+  }
+
+  private <R extends Message> void remove(Request.Entry entry, Resources.Typed<R> resource) {
+    var former = resource.owner(base);
+    var rights = new Draft.Rights(entry.owner(), former, false, false, false, Optional.empty());
+    var draft = new Draft(this, entry.label(), rights);
+    draft.later(
+        Phase.REMOVAL,
+        () -> {
+          checkOwner(resource.subject(), former, entry.owner());
+          resource.kind().delete(resource.wanted(), draft);
+        });
+  }
+
+  private <R extends Message> void write(Request.Entry entry, Resources.Typed<R> resource) {
+    var kind = resource.kind();
+    var wanted = resource.wanted();
+    var action = request.change().getAction();
+    boolean exists = resource.exists(base);
+    var former = resource.owner(base);
+    var owner = entry.owner();
+    boolean takesOver = request.change().getTakeOver();
+    Optional<CommandFailure> frozen = Optional.empty();
+    if (exists && action == Action.CREATE_IF_MISSING) {
+      var why = kind.name(wanted) + " exists with other settings; --update changes them";
+      frozen = Optional.of(CommandFailure.refused(Reason.EXISTS, why));
+    } else if (owner.isEmpty() && !former.isEmpty() && !takesOver) {
+      frozen = Optional.of(owned(resource.subject(), former));
+    }
+    boolean rebuilds =
+        entry.replaces() || (!owner.isEmpty() && (owner.equals(former) || takesOver));
+    var rights =
+        new Draft.Rights(owner, former, request.change().getPrune(), rebuilds, false, frozen);
+    var draft = new Draft(this, entry.label(), rights);
+    kind.claim(wanted, base, claims);
+    draft.later(
+        kind.phase(),
+        () -> {
+          if (exists && action == Action.CREATE) {
+            throw kind.taken(wanted);
+          } else if (!exists && action == Action.UPDATE) {
+            throw kind.absent(wanted, base);
+          } else if (!owner.isEmpty()) {
+            checkOwner(resource.subject(), former, owner);
+          }
+          kind.write(wanted, draft);
+        });
+  }
+
+  <R extends Message> void follow(Draft cause, Resources.Typed<R> resource) {
+    if (request.writes(resource.subject()) || !followed.add(resource.subject())) {
+      return;
+    }
+    var former = resource.owner(base);
+    var from = cause.rights();
+    boolean own = former.equals(from.follows() ? from.former() : from.owner());
+    var rights =
+        new Draft.Rights("", former, false, own && from.rebuilds(), true, Optional.empty());
+    var label =
+        (cause.label().isEmpty() ? "" : cause.label() + ": ") + "it affects " + resource.subject();
+    var draft = new Draft(this, label, rights);
+    draft.later(
+        resource.kind().phase(),
+        () -> {
+          if (resource.exists(rows)) {
+            resource.kind().write(resource.wanted(), draft);
+          }
+        });
+  }
+
+  void checkOwner(String subject, String former, String owner) {
+    if (!former.isEmpty() && !former.equals(owner) && !request.change().getTakeOver()) {
+      throw owned(subject, former);
+    }
+  }
+
+  private static CommandFailure owned(String subject, String owner) {
+    return CommandFailure.refused(
+        Reason.OWNED,
+        "%s belongs to the owner \"%s\"; change it in that owner's file, or give --take-over"
+            .formatted(subject, owner));
+  }
+
+  void schedule(Phase phase, Draft draft, Runnable work) {
+    steps.computeIfAbsent(phase, any -> new ArrayDeque<>()).add(new Step(draft, work));
+  }
+
+  private void run() {
+    var previous = Phase.REMOVAL;
+    while (!steps.isEmpty()) {
+      var first = steps.firstEntry();
+      var step = first.getValue().remove();
+      if (first.getValue().isEmpty()) {
+        steps.remove(first.getKey());
+      }
+      if (first.getKey() != previous) {
+        rows.forget();
+        previous = first.getKey();
+      }
+      try {
+        step.work.run();
+        flush();
+      } catch (CommandFailure failure) {
+        throw failure.at(step.draft.label());
+      }
+    }
+  }
+
+  private void flush() {
+    if (!pending.isEmpty()) {
+      var result = StateMachine.preview(rows.snapshot(), Edit.transaction(pending));
+      if (result.outcome() instanceof Outcome.Refused refused) {
+        throw CommandFailure.refused(refused.violations().get(0).toString());
+      }
+      pending.clear();
+      rows.advance(result.snapshot(), result.changes());
+    }
+  }
+
+  String put(Stored<?> old, Message row) {
+    var uuid = old.exists() ? UUID.fromString(old.uuid()) : uuids.get();
+    touched.put(uuid, Schema.rows().kind(row));
+    if (!old.exists()) {
+      created.add(uuid.toString());
+    }
+    difference(uuid, Optional.<Message>of(old.row()).filter(any -> old.exists()), row)
+        .ifPresent(pending::add);
+    return uuid.toString();
+  }
+
+  void delete(Stored<?> old) {
+    var uuid = UUID.fromString(old.uuid());
+    touched.put(uuid, Schema.rows().kind(old.row()));
+    pending.add(Edit.delete(old.row().getClass(), uuid));
+  }
+
+  /** One operation for each row that differs in the end. Cascades are left to the store. */
+  List<Operation> operations() {
+    var operations = new ArrayList<Operation>();
+    touched.forEach(
+        (uuid, kind) -> {
+          var before = base.snapshot().row(kind, uuid).map(Row::value);
+          var after = rows.snapshot().row(kind, uuid).map(Row::value);
+          if (after.isPresent()) {
+            difference(uuid, before, after.get()).ifPresent(operations::add);
+          } else if (before.isPresent()) {
+            operations.add(Edit.delete(kind.type(), uuid));
+          }
+        });
+    return operations;
+  }
+
+  private static Optional<Operation> difference(UUID uuid, Optional<Message> before, Message row) {
+    var kind = Schema.rows().kind(row);
+    var written = row.toBuilder();
+    kind.columns().stream()
+        .filter(column -> isDerived(kind, column))
+        .forEach(column -> written.clearField(column.field()));
+    if (before.isEmpty()) {
+      return Optional.of(Edit.put(uuid, written.build()));
+    }
+    var fields =
+        kind.columns().stream()
+            .filter(column -> !column.same(before.get(), row) && !isDerived(kind, column))
+            .map(Column::name)
+            .toArray(String[]::new);
+    return fields.length == 0
+        ? Optional.empty()
+        : Optional.of(Edit.update(uuid, written.build(), fields));
+  }
+
+  /** The store gives out keys again, because other commits may take those of the copy. */
+  static boolean isDerived(Kind kind, Column column) {
+    return column.allocated().isPresent() || kind.unwritten().contains(column);
+  }
+
+  boolean creates(String uuid) {
+    return created.contains(uuid);
+  }
+
+  boolean touches(UUID row) {
+    return touched.containsKey(row);
+  }
+
+  Request request() {
+    return request;
+  }
+
+  Rows base() {
+    return base;
+  }
+
+  Rows rows() {
+    return rows;
+  }
+
+  Claims claims() {
+    return claims;
+  }
+
+  RouterPlan router(String name) {
+    return routers.computeIfAbsent(name, RouterPlan::new);
+  }
+
+  void note(String line) {
+    notes.add(line);
+  }
+
+  List<String> notes() {
+    return List.copyOf(notes);
+  }
+}

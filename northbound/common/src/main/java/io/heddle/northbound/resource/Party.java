@@ -1,0 +1,103 @@
+package io.heddle.northbound.resource;
+
+import io.heddle.model.net.Subnet;
+import io.heddle.northbound.command.CommandFailure;
+import io.heddle.northbound.command.CommandFailure.Reason;
+import io.heddle.v1.Acl;
+import io.heddle.v1.LogicalSwitch;
+import io.heddle.v1.LogicalSwitchPort;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * A port, group or network that a rule names.
+ *
+ * @param selector its ports in a match
+ * @param parent the UUID of the switch or port group that holds its ACLs
+ * @param network empty for a group
+ * @param router its name; empty for a group without ports
+ * @param ends its addresses
+ */
+record Party(
+    Mark sort,
+    String name,
+    String selector,
+    String parent,
+    Optional<Network> network,
+    String router,
+    List<Rule.Peer> ends) {
+  static Party read(Rows rows, String name) {
+    return rows.cached(Party.class, name, () -> lookUp(rows, name));
+  }
+
+  private static Party lookUp(Rows rows, String name) {
+    if (!rows.where(LogicalSwitch.class, "name", name).isEmpty()) {
+      var network = Network.read(rows, name);
+      var selector = "@" + network.group(rows).row().getName();
+      return in(
+          network, Mark.NETWORK, name, selector, network.gateways().stream().map(Gateway::subnet));
+    }
+    if (!rows.marked(LogicalSwitchPort.class, Mark.PORT, name).isEmpty()) {
+      var port = Port.read(rows, name);
+      var network = Network.read(rows, port.network());
+      return in(
+          network,
+          Mark.PORT,
+          name,
+          '"' + port.ifaceId() + '"',
+          port.addresses().stream().map(Subnet::of));
+    }
+    var group =
+        Groups.row(rows, name)
+            .orElseThrow(
+                () ->
+                    CommandFailure.refused(
+                        Reason.NOT_FOUND,
+                        "there is no network or port "
+                            + name
+                            + ", and no such group; heddlectl resources shows their names"));
+    var row = group.row().getName();
+    var router = Groups.routers(Groups.members(group, rows), rows).stream().findFirst().orElse("");
+    var ends = List.of(Rule.Peer.ofGroup(row, false), Rule.Peer.ofGroup(row, true));
+    return new Party(Mark.GROUP, name, "@" + row, group.uuid(), Optional.empty(), router, ends);
+  }
+
+  private static Party in(
+      Network network, Mark sort, String name, String selector, Stream<Subnet> subnets) {
+    var ends = subnets.map(Rule.Peer::of).toList();
+    return new Party(
+        sort, name, selector, network.uuid(), Optional.of(network), network.router(), ends);
+  }
+
+  /** Whether its ports can have addresses of this IP version. */
+  boolean speaks(boolean ipv6) {
+    return network.map(own -> Gateway.ofVersion(own.gateways(), ipv6).isPresent()).orElse(true);
+  }
+
+  /** Makes it the target of an ACL. */
+  Acl.Builder attach(Acl.Builder acl) {
+    network.ifPresentOrElse(
+        own -> acl.addSwitches(parent).putExternalIds(Mark.NETWORK.key(), own.name()),
+        () -> acl.addPortGroups(parent));
+    return acl.putExternalIds(sort.key(), name);
+  }
+
+  /** The ACLs that have it as their target. For a network, those of other clients count too. */
+  Stream<Stored<Acl>> acls(Rows rows) {
+    return switch (sort) {
+      case PORT -> rows.marked(Acl.class, sort, name).stream();
+      case GROUP -> rows.where(Acl.class, "port_groups", parent).stream();
+      default ->
+          rows.where(Acl.class, "switches", parent).stream()
+              .filter(acl -> acl.id(Mark.PORT).isEmpty());
+    };
+  }
+
+  /** The ports of a port or group. */
+  Stream<Port> ports(Rows rows) {
+    return sort == Mark.PORT
+        ? Stream.of(Port.read(rows, name))
+        : Groups.row(rows, name).stream().flatMap(group -> Groups.members(group, rows));
+  }
+}

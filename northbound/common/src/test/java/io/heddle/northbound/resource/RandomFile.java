@@ -1,0 +1,269 @@
+package io.heddle.northbound.resource;
+
+import io.heddle.model.net.Address;
+import io.heddle.model.net.Subnet;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/** A random file of resources, and the access that docs/everyday.md gives it. */
+final class RandomFile {
+  static final List<String> PROTOCOLS = List.of("tcp 22", "tcp 80", "tcp 8050", "udp 80", "icmp");
+  private static final List<String> NAMES = List.of("a-b", "a_b", "c", "d");
+
+  private final Random random;
+  private final List<String> lines = new ArrayList<>();
+
+  /** The router of each network. */
+  private final Map<String, String> routers = new TreeMap<>();
+
+  private final Set<String> connected = new TreeSet<>();
+  private final Map<String, List<String>> subnets = new TreeMap<>();
+
+  /** The network of each port. */
+  private final Map<String, String> ports = new TreeMap<>();
+
+  private final Map<String, List<String>> groups = new TreeMap<>();
+  private final List<Line> rules = new ArrayList<>();
+
+  private record Line(
+      List<String> targets,
+      String verdict,
+      String protocol,
+      String numbers,
+      boolean out,
+      List<String> peers) {}
+
+  /** The first packet of a connection. */
+  record Probe(
+      String from, String to, Address source, Address destination, String protocol, int number) {}
+
+  RandomFile(Random random) {
+    this.random = random;
+    boolean dual = random.nextBoolean();
+    lines.add(
+        "uplink: {name: public, next_hops: [198.51.100.254/24%s], pool: [198.51.100.10-198.51.100.99%s]}"
+            .formatted(
+                dual ? ", \"2001:db8::fe/64\"" : "",
+                dual ? ", \"2001:db8::10-2001:db8::99\"" : ""));
+    NAMES.stream()
+        .filter(name -> routers.isEmpty() || random.nextInt(4) > 0)
+        .forEach(this::network);
+    int shift = random.nextInt(3);
+    for (int i = 0; i < 6; i++) {
+      if (ports.isEmpty() || random.nextInt(5) > 0) {
+        port(i, (i + 2 * shift) % 6);
+      }
+    }
+    for (int i = 0; i < 2; i++) {
+      var near = behind(routers.get(ports.get(any(ports.keySet()))), ports.keySet());
+      if (random.nextBoolean()) {
+        groups.put("g" + i, random.nextInt(6) == 0 ? List.of() : some(near));
+        lines.add("group: {name: g%d, ports: %s}".formatted(i, groups.get("g" + i)));
+      }
+      if (random.nextBoolean()) {
+        service(i, some(near));
+      }
+    }
+    for (int i = 0; i < 8; i++) {
+      if (random.nextInt(4) > 0) {
+        rule("r" + i);
+      }
+    }
+    Collections.shuffle(lines, random);
+  }
+
+  private void network(String name) {
+    int n = NAMES.indexOf(name);
+    var router = routers.isEmpty() || random.nextInt(3) == 0 ? name : any(routers.values());
+    var own =
+        new ArrayList<>(List.of("10." + n + (random.nextInt(3) == 0 ? ".0.0/23" : ".1.0/24")));
+    if (random.nextBoolean()) {
+      own.add("fd00:" + (n + 1) + "::/64");
+    }
+    routers.put(name, router);
+    subnets.put(name, own);
+    var fields = "name: %s, subnets: [\"%s\"]".formatted(name, String.join("\", \"", own));
+    if (!router.equals(name)) {
+      fields += ", router: " + router;
+    } else if (random.nextInt(3) > 0) {
+      connected.add(router);
+      fields += ", uplink: public";
+    }
+    fields +=
+        connected.contains(router)
+            ? perhaps(", routed: [" + any(List.of("ipv4", "ipv6")) + "]")
+            : "";
+    lines.add("network: {" + fields + perhaps(", dns: [192.0.2.53]") + "}");
+  }
+
+  /** Ports with even numbers ask for addresses, which files exchange among them. */
+  private void port(int i, int number) {
+    var name = "p" + i;
+    var usual = NAMES.get(i / 2);
+    var network =
+        routers.containsKey(usual) && random.nextInt(6) > 0 ? usual : any(routers.keySet());
+    ports.put(name, network);
+    var asked =
+        ", addresses: [10.%d.1.%d], mac: \"52:54:00:00:00:0%d\""
+            .formatted(NAMES.indexOf(network), 100 + number, number);
+    lines.add(
+        "port: {name: %s, network: %s%s}"
+            .formatted(
+                name,
+                network,
+                (i % 2 == 0 ? asked : "")
+                    + perhaps(", port_security: false")
+                    + perhaps(", libvirt: true")));
+    if (connected.contains(routers.get(network)) && random.nextBoolean()) {
+      lines.add(
+          "floating: {port: %s%s}"
+              .formatted(name, i % 2 == 0 ? ", address: 198.51.100." + (50 + number) : ""));
+    }
+  }
+
+  private void service(int i, List<String> backends) {
+    var network = ports.get(backends.get(0));
+    boolean inside = !connected.contains(routers.get(network)) || random.nextInt(3) == 0;
+    lines.add(
+        "service: {name: s%d, port: %d, backends: %s%s%s}"
+            .formatted(
+                i,
+                80 + random.nextInt(2),
+                backends,
+                inside ? ", address: 10.%d.1.%d".formatted(NAMES.indexOf(network), 200 + i) : "",
+                perhaps(", health_check: true") + perhaps(", protocol: udp")));
+  }
+
+  private void rule(String name) {
+    var router = any(routers.values());
+    var near = new ArrayList<>(behind(router, routers.keySet()));
+    near.addAll(behind(router, ports.keySet()));
+    near.addAll(behind(router, groups.keySet()));
+    var peers = new ArrayList<>(near);
+    peers.addAll(List.of("any", "any", "10.0.0.0/8", "10.0.0.0/15"));
+    var protocol = any(List.of("all", "all", "tcp", "tcp", "udp", "icmp"));
+    var numbers = protocol.equals("tcp") ? any(List.of("", "22", "80,8000-8099")) : "";
+    var line =
+        new Line(
+            some(near),
+            any(List.of("allow", "allow", "deny", "reject")),
+            protocol,
+            numbers,
+            random.nextInt(3) == 0,
+            some(peers));
+    rules.add(line);
+    lines.add(
+        "rule: {name: %s, target: %s, verdict: %s, protocol: %s%s, %s: %s}"
+            .formatted(
+                name,
+                line.targets,
+                line.verdict,
+                protocol,
+                numbers.isEmpty() ? "" : ", ports: [" + numbers + "]",
+                line.out ? "to" : "from",
+                line.peers));
+  }
+
+  private List<String> behind(String router, Set<String> names) {
+    return names.stream()
+        .filter(
+            name ->
+                groups.getOrDefault(name, List.of(name)).stream()
+                    .allMatch(one -> router(one).equals(router)))
+        .toList();
+  }
+
+  private String router(String portOrNetwork) {
+    return routers.get(ports.getOrDefault(portOrNetwork, portOrNetwork));
+  }
+
+  private String any(Collection<String> values) {
+    return List.copyOf(values).get(random.nextInt(values.size()));
+  }
+
+  private List<String> some(List<String> values) {
+    return Stream.generate(() -> any(values)).limit(1L + random.nextInt(2)).distinct().toList();
+  }
+
+  private String perhaps(String text) {
+    return random.nextInt(4) == 0 ? text : "";
+  }
+
+  String text() {
+    return "owner: team\nprune: true\nresources:\n- " + String.join("\n- ", lines) + "\n";
+  }
+
+  Set<String> ports() {
+    return ports.keySet();
+  }
+
+  /** Returns "allow", "deny", "reject" or "apart". */
+  String expected(Probe probe) {
+    if (!router(probe.from).equals(router(probe.to))) {
+      return "apart";
+    }
+    var leaving = decide(probe, true);
+    return leaving.equals("allow") ? decide(probe, false) : leaving;
+  }
+
+  /** The list "If several rules match" of the manual. */
+  private String decide(Probe probe, boolean out) {
+    var own = out ? probe.from : probe.to;
+    int[] best = {-1};
+    var verdict = "allow";
+    for (var rule : rules) {
+      for (var target : rule.targets) {
+        for (var peer : rule.peers) {
+          int[] rank = {
+            prefix(peer, out ? probe.to : probe.from, out ? probe.destination : probe.source),
+            rule.numbers.isEmpty() ? (rule.protocol.equals("all") ? 0 : 1) : 2,
+            routers.containsKey(target) ? 0 : 1,
+            List.of("allow", "reject", "deny").indexOf(rule.verdict)
+          };
+          boolean targets =
+              target.equals(ports.get(own))
+                  || groups.getOrDefault(target, List.of(target)).contains(own);
+          if (rule.out == out
+              && targets
+              && rank[0] >= 0
+              && covers(rule, probe)
+              && Arrays.compare(rank, best) > 0) {
+            best = rank;
+            verdict = rule.verdict;
+          }
+        }
+      }
+    }
+    return verdict;
+  }
+
+  private static boolean covers(Line rule, Probe probe) {
+    var numbers = Map.of("22", Set.of(22), "80,8000-8099", Set.of(80, 8050));
+    return (rule.protocol.equals("all") || rule.protocol.equals(probe.protocol))
+        && (rule.numbers.isEmpty() || numbers.get(rule.numbers).contains(probe.number));
+  }
+
+  /** The length of the prefix by which the other end matches; -1 if it does not. */
+  private int prefix(String peer, String port, Address address) {
+    if (peer.equals("any")) {
+      return 0;
+    } else if (groups.getOrDefault(peer, List.of(peer)).contains(port)) {
+      return address.bits();
+    }
+    return subnets.getOrDefault(peer, List.of(peer)).stream()
+        .flatMap(text -> Subnet.parse(text).stream())
+        .filter(subnet -> subnet.contains(address))
+        .mapToInt(Subnet::length)
+        .findFirst()
+        .orElse(-1);
+  }
+}

@@ -1,0 +1,107 @@
+package io.heddle.northbound.resource;
+
+import com.google.common.base.Splitter;
+import io.heddle.model.net.Address;
+import io.heddle.model.net.Subnet;
+import io.heddle.model.schema.SelectedRows;
+import io.heddle.model.state.Snapshot;
+import io.heddle.v1.Acl;
+import io.heddle.v1.LogicalRouterPort;
+import io.heddle.v1.LogicalSwitchPort;
+import io.heddle.v1.PortGroup;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Reads the access between ports from stored rows, by the meaning that OVN gives to ACLs. */
+record StoredAccess(Snapshot rows, Map<String, LogicalSwitchPort> ports) {
+  StoredAccess(Snapshot rows) {
+    this(
+        rows,
+        rows.values(LogicalSwitchPort.class)
+            .collect(
+                Collectors.toMap(
+                    port -> port.getExternalIdsOrDefault("heddle-port", port.getName()),
+                    port -> port)));
+  }
+
+  List<Address> addresses(String port) {
+    return SelectedRows.addresses(ports.get(port)).filter(one -> !one.isMac()).toList();
+  }
+
+  String verdict(RandomFile.Probe probe) {
+    var from = ports.get(probe.from());
+    var to = ports.get(probe.to());
+    if (!router(from).equals(router(to))) {
+      return "apart";
+    }
+    var leaving = decide(from, "from-lport", probe);
+    return leaving.equals("allow") ? decide(to, "to-lport", probe) : leaving;
+  }
+
+  private String router(LogicalSwitchPort port) {
+    return rows.values(LogicalSwitchPort.class, "logical_switch", port.getLogicalSwitch())
+        .filter(link -> link.getType().equals("router"))
+        .map(link -> rows.byName(LogicalRouterPort.class, link.getOptionsOrThrow("router-port")))
+        .map(gateway -> gateway.orElseThrow().getLogicalRouter())
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private String decide(LogicalSwitchPort port, String direction, RandomFile.Probe probe) {
+    return Stream.concat(
+            rows.values(Acl.class, "switches", port.getLogicalSwitch()),
+            port.getPortGroupsList().stream()
+                .flatMap(group -> rows.values(Acl.class, "port_groups", group)))
+        .filter(acl -> acl.getDirection().equals(direction) && !acl.getName().equals("dhcp"))
+        .filter(
+            acl ->
+                Splitter.on(" && ")
+                    .splitToStream(acl.getMatch())
+                    .allMatch(term -> holds(term, port, probe)))
+        .max(Comparator.comparing(Acl::getPriority))
+        .map(acl -> acl.getAction().replace("-related", "").replace("drop", "deny"))
+        .orElse("allow");
+  }
+
+  private boolean holds(String term, LogicalSwitchPort port, RandomFile.Probe probe) {
+    if (term.startsWith("(")) {
+      return Splitter.on(" || ")
+          .splitToStream(term.substring(1, term.length() - 1))
+          .anyMatch(part -> holds(part, port, probe));
+    }
+    var words = Splitter.on(' ').splitToList(term);
+    var field = words.get(0);
+    var value = words.get(words.size() - 1);
+    if (words.size() == 1) {
+      return field.equals("ip") || field.equals(probe.protocol());
+    } else if (words.size() == 5) {
+      return words.get(2).equals(probe.protocol() + ".dst")
+          && Integer.parseInt(field) <= probe.number()
+          && probe.number() <= Integer.parseInt(value);
+    } else if (field.endsWith("port")) {
+      return value.startsWith("@")
+          ? members(value.substring(1)).anyMatch(port::equals)
+          : value.equals('"' + port.getName() + '"');
+    } else if (!field.startsWith("ip")) {
+      return field.equals(probe.protocol() + ".dst") && value.equals("" + probe.number());
+    }
+    var address = field.endsWith("src") ? probe.source() : probe.destination();
+    if (address.isIpv6() != field.startsWith("ip6")) {
+      return false;
+    }
+    return value.startsWith("$")
+        ? value.endsWith(field.substring(0, 3))
+            && members(value.substring(1, value.length() - 4))
+                .flatMap(SelectedRows::addresses)
+                .anyMatch(address::equals)
+        : Subnet.parse(value).orElseThrow().contains(address);
+  }
+
+  private Stream<LogicalSwitchPort> members(String group) {
+    var uuid = rows.rowByName(PortGroup.class, group).orElseThrow().uuid();
+    return rows.values(LogicalSwitchPort.class, "port_groups", uuid.toString());
+  }
+}
