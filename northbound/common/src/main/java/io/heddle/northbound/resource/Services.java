@@ -239,7 +239,8 @@ final class Services implements ResourceKind<ServiceResource> {
     boolean checked = (wanted.hasHealthCheck() || exact ? wanted : present).getHealthCheck();
     var checks = checks(old, rows).toList();
     boolean foreign = !checks.stream().allMatch(Services::isOwn);
-    if (!foreign && (checked || !checks.isEmpty())) {
+    boolean unused = exact && !row.containsOptions("distributed");
+    if (!foreign && (checked || !checks.isEmpty() || unused)) {
       row.clearIpPortMappings();
     }
     if (checked || foreign) {
