@@ -63,7 +63,7 @@ class EverydayCommandsTest {
     run(
         "uplink add public 198.51.100.254/24 2001:db8::fe/64 --pool 198.51.100.10-198.51.100.13,2001:db8::10-2001:db8::ff",
         "network add web 10.0.1.0/24 fd00:1::/64 --uplink public --dns 192.0.2.53,2001:db8::53",
-        "network add my-db 10.0.2.254/24 fd00:2::/64 --router web --routed ipv6");
+        "network add my-db 10.0.2.254/24 --router web fd00:2::/64 --routed ipv6");
     plug("web", "vm1");
     plug("web", "vm2");
     plug("my-db", "db1");
@@ -433,6 +433,8 @@ class EverydayCommandsTest {
         2 | network add x 0.0.0.0/0 | reserved addresses
         2 | network add x 10.0.5.0/24 10.0.6.0/24 | the same IP version
         2 | network add x 10.0.5.0/24 fd00:5::/64 10.0.6.0/24 | 10.0.6.0/24
+        2 | network add x | SUBNET
+        2 | port add web x 10.0.1.9 fd00:1::9 10.0.1.10 | 10.0.1.10
         2 | network add x"y 10.0.5.0/24 | no valid name
         1 | network add x 10.0.0.0/16 --router web | overlaps 10.0.2.0/24
         1 | network add x 10.0.5.0/24 --uplink pubilc | similar names: public

@@ -24,9 +24,10 @@ final class AddNetwork extends Change.Adding {
   private String name;
 
   @Parameters(
-      index = "1",
-      arity = "1..2",
-      paramLabel = "SUBNET",
+      index = "1..2",
+      arity = "1",
+      hideParamSyntax = true,
+      paramLabel = "SUBNET [SUBNET]",
       description =
           "such as 10.0.1.0/24; one for each IP version. The router has the first address, or the one given")
   private List<String> subnets;

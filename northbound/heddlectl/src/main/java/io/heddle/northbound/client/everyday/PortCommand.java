@@ -44,9 +44,10 @@ public final class PortCommand {
     private String name;
 
     @Parameters(
-        index = "2",
-        arity = "0..2",
-        paramLabel = "ADDRESS",
+        index = "2..3",
+        arity = "0..1",
+        hideParamSyntax = true,
+        paramLabel = "[ADDRESS [ADDRESS]]",
         description = "one for each IP version (default: the lowest free ones)")
     private List<String> wanted = new ArrayList<>();
 

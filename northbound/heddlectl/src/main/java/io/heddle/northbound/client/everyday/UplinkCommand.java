@@ -31,9 +31,10 @@ public final class UplinkCommand {
     private String name;
 
     @Parameters(
-        index = "1",
-        arity = "1..2",
-        paramLabel = "NEXTHOP",
+        index = "1..2",
+        arity = "1",
+        hideParamSyntax = true,
+        paramLabel = "NEXTHOP [NEXTHOP]",
         description =
             "the external router with its prefix length, such as 198.51.100.254/24; one for each IP version")
     private List<String> nextHops;
