@@ -63,7 +63,8 @@ final class AnnouncedPorts {
           new Relation<Record, Claim>("LISTED", Domain.portsOf(UPLINKS), AnnouncedPorts::listed));
 
   private final LiveQuery<UUID, Set<Announcement>> byPort =
-      new LiveQuery<>("address announcements", Domain.portsOf(UPLINKS), AnnouncedPorts::ofPort, LISTED);
+      new LiveQuery<>(
+          "address announcements", Domain.portsOf(UPLINKS), AnnouncedPorts::ofPort, LISTED);
   private final SetMultimap<UUID, Announcement> byChassis = LinkedHashMultimap.create();
   private Snapshot snapshot = Snapshot.empty();
 

@@ -8,6 +8,7 @@ import io.heddle.framework.punt.PacketInServices;
 import io.heddle.framework.punt.PacketSender;
 import io.heddle.framework.punt.PuntedPacket;
 import io.heddle.model.host.PortClaims;
+import io.heddle.model.problem.Problems;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Outcome;
@@ -45,6 +46,7 @@ final class Arrivals implements PacketInHandler {
   /** By the ports that have any. */
   private final LiveQuery<UUID, List<OtherInterface>> others =
       new LiveQuery<>(
+          "migrations",
           Domain.rows(LogicalSwitchPort.class, Arrivals::hasSeveralChassis),
           (port, rows) -> Optional.of(OtherInterface.of(port, rows)).filter(all -> !all.isEmpty()));
 
@@ -54,15 +56,15 @@ final class Arrivals implements PacketInHandler {
   private final Store.Subscription commits;
 
   Arrivals(PacketInServices services) {
-    this(services.store(), services.switches(), services.scheduler());
+    this(services.store(), services.problems(), services.switches(), services.scheduler());
   }
 
-  Arrivals(Store store, PacketSender switches, Scheduler scheduler) {
+  Arrivals(Store store, Problems problems, PacketSender switches, Scheduler scheduler) {
     this.store = store.valid();
     this.switches = switches;
     this.loop = scheduler.loop("heddle-arrivals");
     this.questions = new Alarm(loop, scheduler::nanos, MigrationLimits.QUESTIONS, this::ask);
-    this.commits = others.subscribe(store, Runnable::run, (after, changes) -> askSoon());
+    this.commits = others.subscribe(store, problems, Runnable::run, (after, changes) -> askSoon());
   }
 
   private static boolean hasSeveralChassis(LogicalSwitchPort port) {

@@ -15,6 +15,7 @@ import io.heddle.framework.topology.Addressing;
 import io.heddle.model.host.PortClaims;
 import io.heddle.model.host.VirtualPort;
 import io.heddle.model.net.Address;
+import io.heddle.model.problem.Problems;
 import io.heddle.model.store.Store;
 import io.heddle.runtime.Alarm;
 import io.heddle.runtime.Loop;
@@ -43,7 +44,10 @@ final class ParentQuestions implements AutoCloseable {
 
   /** By virtual port. */
   private final LiveQuery<UUID, List<Parent>> parents =
-      new LiveQuery<>(Domain.rows(LogicalSwitchPort.class, VirtualPort::is), ParentQuestions::of);
+      new LiveQuery<>(
+          "virtual addresses",
+          Domain.rows(LogicalSwitchPort.class, VirtualPort::is),
+          ParentQuestions::of);
 
   /** The questions that remain, by chassis. Used only on the loop. */
   private final Map<UUID, Integer> remaining = new HashMap<>();
@@ -53,11 +57,12 @@ final class ParentQuestions implements AutoCloseable {
   private final Alarm alarm;
   private final Store.Subscription commits;
 
-  ParentQuestions(Store store, PacketSender switches, Scheduler scheduler, Loop loop) {
+  ParentQuestions(
+      Store store, Problems problems, PacketSender switches, Scheduler scheduler, Loop loop) {
     this.switches = switches;
     this.loop = loop;
     this.alarm = new Alarm(loop, scheduler::nanos, VirtualLimits.PAUSE, this::ask);
-    this.commits = parents.subscribe(store, Runnable::run, (after, changes) -> {});
+    this.commits = parents.subscribe(store, problems, Runnable::run, (after, changes) -> {});
   }
 
   private static Optional<List<Parent>> of(UUID uuid, Reads rows) {

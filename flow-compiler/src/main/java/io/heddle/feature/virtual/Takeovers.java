@@ -8,6 +8,7 @@ import io.heddle.framework.punt.PacketSender;
 import io.heddle.framework.punt.PuntedPacket;
 import io.heddle.model.host.PortClaims;
 import io.heddle.model.host.VirtualPort;
+import io.heddle.model.problem.Problems;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.SwitchPorts;
 import io.heddle.model.state.Outcome;
@@ -50,13 +51,13 @@ final class Takeovers implements PacketInHandler {
   private final Set<UUID> moved = new HashSet<>();
 
   Takeovers(PacketInServices services) {
-    this(services.store(), services.switches(), services.scheduler());
+    this(services.store(), services.problems(), services.switches(), services.scheduler());
   }
 
-  Takeovers(Store store, PacketSender switches, Scheduler scheduler) {
+  Takeovers(Store store, Problems problems, PacketSender switches, Scheduler scheduler) {
     this.loop = scheduler.loop("heddle-shared-addresses");
     this.store = store.valid();
-    this.questions = new ParentQuestions(store, switches, scheduler, loop);
+    this.questions = new ParentQuestions(store, problems, switches, scheduler, loop);
   }
 
   @Override

@@ -11,6 +11,7 @@ import io.heddle.framework.punt.Injection;
 import io.heddle.framework.punt.PuntedPacket;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.host.PortClaims;
+import io.heddle.model.problem.Problems;
 import io.heddle.packets.TestScene;
 import io.heddle.runtime.VirtualTime;
 import io.heddle.v1.LogicalSwitchPort;
@@ -39,7 +40,7 @@ class ArrivalsTest implements TestScene.Witness {
   private final VirtualTime time = new VirtualTime(1);
   private final MemoryStore store = new MemoryStore();
   private final TestScene scene = new TestScene(store, this);
-  private final Arrivals arrivals = new Arrivals(store, this::ask, time.process());
+  private final Arrivals arrivals = new Arrivals(store, new Problems(), this::ask, time.process());
   private LearnedState learned = LearnedState.NOTHING;
 
   /** The flows of the hosts, if these get no changes. */

@@ -13,6 +13,7 @@ import io.heddle.framework.packet.Packet;
 import io.heddle.framework.punt.Injection;
 import io.heddle.framework.punt.PuntedPacket;
 import io.heddle.model.MemoryStore;
+import io.heddle.model.problem.Problems;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.store.Edit;
@@ -42,7 +43,8 @@ class TakeoversTest {
   private final MemoryStore store = new MemoryStore();
   private final List<Injection> questions = new CopyOnWriteArrayList<>();
   private final Takeovers takeovers =
-      new Takeovers(store, (chassis, question) -> questions.add(question), scheduler);
+      new Takeovers(
+          store, new Problems(), (chassis, question) -> questions.add(question), scheduler);
 
   @BeforeEach
   void fill() {

@@ -11,6 +11,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -31,23 +32,21 @@ final class DueCommits {
    */
   record Task(Impact impact, String kind, String name, String action) {}
 
-  private static final CompletableFuture<?> NONE = new CompletableFuture<>();
-
   private final class Attempts {
     private final Refusals refusals = new Refusals();
-    private CompletableFuture<?> unread = NONE;
+    private Optional<CompletableFuture<?>> unread = Optional.empty();
     private long next = clock.getAsLong();
 
     boolean isPending() {
-      return !unread.equals(NONE);
+      return unread.isPresent();
     }
 
     void readOutcome() {
-      if (!unread.isDone()) {
+      if (unread.filter(CompletableFuture::isDone).isEmpty()) {
         return;
       }
       try {
-        if (unread.join() instanceof Outcome.Refused refused) {
+        if (unread.orElseThrow().join() instanceof Outcome.Refused refused) {
           next = clock.getAsLong() + refusals.add(refused).toNanos();
         } else {
           refusals.clear();
@@ -60,7 +59,7 @@ final class DueCommits {
           next = clock.getAsLong() + refusals.add(why).toNanos();
         }
       }
-      unread = NONE;
+      unread = Optional.empty();
     }
   }
 
@@ -86,7 +85,7 @@ final class DueCommits {
     due.add(task);
     var attempts = tasks.computeIfAbsent(task, first -> new Attempts());
     if (!attempts.isPending() && clock.getAsLong() - attempts.next >= 0) {
-      attempts.unread = commit.get();
+      attempts.unread = Optional.of(commit.get());
     }
   }
 
