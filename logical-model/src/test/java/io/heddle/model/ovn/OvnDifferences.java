@@ -18,7 +18,8 @@ final class OvnDifferences {
   private static final Path PACKETS = Path.of("../flow-compiler/src/test/resources/packets");
   private static final Path GENERAL = Path.of("../it/src/test/resources/oracle/general-rules.txt");
   private static final Path RANDOM = Path.of("../it/src/test/resources/compare/differences.txt");
-  private static final Path FAULTS = Path.of("src/test/resources/known-faults.txt");
+  private static final Path FAULTS =
+      Path.of("../logical-model/src/test/resources/known-faults.txt");
 
   /** The places of each reason, in the order of their first appearance. */
   private final Map<OvnReason, Set<String>> places = new LinkedHashMap<>();
