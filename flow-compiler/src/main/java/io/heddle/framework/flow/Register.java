@@ -117,7 +117,10 @@ public record Register(String name, Field field, Bits bits, Lifetime lifetime) {
                   .without(Table.SWITCH_IN_REPLIES, Table.SWITCH_IN_QOS));
       case CLASS -> life(Table.SWITCH_IN_CLASSIFY, Table.SWITCH_OUT_QOS, Table.SWITCH_IN_STATELESS);
       case RULE -> life(Table.SWITCH_IN_CLASSIFY, Table.SWITCH_IN_SESSION, Table.SWITCH_IN_FILTER);
-      case RULE_OUT -> life(Table.PHYSICAL_OUT, Table.SWITCH_OUT_SESSION, Table.SWITCH_OUT_FILTER);
+      case RULE_OUT ->
+          Optional.of(
+              Lifetime.of(Table.PHYSICAL_OUT, Table.SWITCH_OUT_SESSION)
+                  .certainFrom(Table.SWITCH_OUT_FILTER, Table.SWITCH_OUT_UNTRACKED));
       case GATEWAY_LIST ->
           Optional.of(
               Lifetime.of(Table.TUNNEL_IN, Table.GATEWAY_LIST)

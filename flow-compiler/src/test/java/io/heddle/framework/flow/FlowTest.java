@@ -289,6 +289,8 @@ class FlowTest {
     known.add(Table.TUNNEL_OUT);
     // This one tracks in place of SWITCH_IN_TRACK.
     known.add(Table.SWITCH_IN_TRANSLATE);
+    // Packets that SWITCH_OUT_TRACK has not tracked come here.
+    known.add(Table.SWITCH_OUT_UNTRACKED);
     for (var way : WAYS) {
       assertTrue(way.size() <= Bounds.RECIRCULATIONS, way::toString);
       known.addAll(way);
