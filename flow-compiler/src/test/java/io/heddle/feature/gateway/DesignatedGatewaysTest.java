@@ -15,6 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** The host that answers for a router port without a gateway follows the reports of hosts. */
 class DesignatedGatewaysTest {
   private final TestScene scene = new TestScene(new MemoryStore(), TestScene.Witness.NOBODY);
+  private List<String> names = List.of();
 
   /** A report "21" means that h2 has lost h1. */
   @ParameterizedTest
@@ -30,8 +31,30 @@ class DesignatedGatewaysTest {
     "two have lost each other,          2, 10, 21 12,          h1"
   })
   void oneHostAnswers(String story, int hosts, int format, String reports, String expected) {
+    connect(hosts, format);
+    assertAnswers(story, reports, expected);
+  }
+
+  /** The second host is then the witness, whose report alone would condemn the only gateway. */
+  @ParameterizedTest
+  @CsvSource({"the second one is being cut off, 21, h1", "the first host fails, 21 31, h2"})
+  void theThirdHostAlsoConfirmsTheLossOfAGateway(String story, String reports, String expected) {
+    connect(3, 10);
+    """
+    row LogicalRouter name=other
+    row LogicalRouterPort name=out logical_router=other mac=0e:02 networks=10.0.1.1/24
+    switch t
+    row LogicalSwitchPort name=t-r logical_switch=t type=router addresses=router options.router-port=out
+    row GatewayChassis name=g router_ports=out chassis_name=h1
+    """
+        .lines()
+        .forEach(scene::perform);
+    assertAnswers(story, reports, expected);
+  }
+
+  private void connect(int hosts, int format) {
     scene.perform("format " + format);
-    var names = IntStream.rangeClosed(1, hosts).mapToObj(i -> "h" + i).toList();
+    names = IntStream.rangeClosed(1, hosts).mapToObj(i -> "h" + i).toList();
     names.forEach(name -> scene.perform("host " + name + " geneve 192.0.2." + name.charAt(1)));
     """
     switch s
@@ -44,6 +67,9 @@ class DesignatedGatewaysTest {
         .lines()
         .forEach(scene::perform);
     names.stream().skip(1).forEach(name -> scene.perform("bind ln at " + name));
+  }
+
+  private void assertAnswers(String story, String reports, String expected) {
     for (var report : reports.split(" ", -1)) {
       scene.perform(
           "row LostGateway chassis=h" + report.charAt(0) + " gateway=h" + report.charAt(1));

@@ -56,8 +56,9 @@ public final class DesignatedHosts {
 
   /** A host that is cut off reports the others, so one report suffices only without a third. */
   private static boolean isConfirmed(UUID lost, List<UUID> group, AllRows rows) {
-    if (GatewayChoice.isCandidate(row(lost, rows).getName(), rows)) {
-      return GatewayReports.areConfirmed(lost, rows);
+    if (GatewayChoice.isCandidate(row(lost, rows).getName(), rows)
+        && !GatewayReports.areConfirmed(lost, rows)) {
+      return false;
     }
     return GatewayReports.about(lost, rows) >= CONFIRMED
         || group.stream()
