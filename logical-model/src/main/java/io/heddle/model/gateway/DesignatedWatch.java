@@ -84,7 +84,7 @@ public final class DesignatedWatch {
   }
 
   /** Whether a switch's port leads to a router port without a gateway. */
-  public static boolean lacksGateway(LogicalSwitchPort toRouter, Snapshot snapshot) {
+  private static boolean lacksGateway(LogicalSwitchPort toRouter, Snapshot snapshot) {
     return GatewayChoice.behind(toRouter, snapshot)
         .filter(choice -> choice.origin() == Origin.NONE)
         .isPresent();

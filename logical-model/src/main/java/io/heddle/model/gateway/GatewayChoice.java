@@ -75,10 +75,12 @@ public record GatewayChoice(Origin origin, List<String> candidates) {
       return new GatewayChoice(Origin.ROUTER, List.of(ofRouter.get()));
     }
     var own = own(uuid, port, rows);
-    boolean elsewhere =
-        own.origin() == Origin.NONE
-            && port.getOptionsOrDefault("reside-on-redirect-chassis", "").equalsIgnoreCase("true");
-    return elsewhere ? ofOtherPort(port, rows) : own;
+    return own.origin() == Origin.NONE && resides(port) ? ofOtherPort(port, rows) : own;
+  }
+
+  /** Whether a port asks for the gateways of its router's other port. */
+  public static boolean resides(LogicalRouterPort port) {
+    return port.getOptionsOrDefault("reside-on-redirect-chassis", "").equalsIgnoreCase("true");
   }
 
   /** The written choice of the router port behind a switch's port; empty if there is none. */

@@ -141,7 +141,7 @@ public final class GatewayLinks {
   }
 
   /** The names of the gateways that share the router port behind a switch's port. */
-  public static Stream<String> gateways(LogicalSwitchPort toRouter, Snapshot snapshot) {
+  private static Stream<String> gateways(LogicalSwitchPort toRouter, Snapshot snapshot) {
     return GatewayChoice.behind(toRouter, snapshot).stream()
         .map(GatewayChoice::candidates)
         .filter(names -> names.size() > 1)

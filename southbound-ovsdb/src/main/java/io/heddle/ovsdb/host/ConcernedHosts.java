@@ -1,10 +1,11 @@
 package io.heddle.ovsdb.host;
 
+import com.google.common.collect.Iterables;
 import io.heddle.model.gateway.DesignatedWatch;
 import io.heddle.model.gateway.Drain;
 import io.heddle.model.gateway.GatewayChoice;
-import io.heddle.model.gateway.GatewayLinks;
 import io.heddle.model.gateway.PhysicalNetworks;
+import io.heddle.model.gateway.WatchReasons;
 import io.heddle.model.gateway.WatchTimers;
 import io.heddle.model.host.Encryption;
 import io.heddle.model.host.HostNotes;
@@ -117,6 +118,7 @@ public record ConcernedHosts(Map<UUID, Outdated> parts, boolean all) {
   private void addWatchers(List<Change> changes, Snapshot before, Snapshot after) {
     var gateways = new HashSet<String>();
     var switches = new HashSet<String>();
+    var ports = new HashSet<String>();
     for (var rows : List.of(before, after)) {
       for (var change : changes) {
         if (Drain.isToggledBy(change)) {
@@ -127,12 +129,15 @@ public record ConcernedHosts(Map<UUID, Outdated> parts, boolean all) {
               .flatMap(claim -> DesignatedWatch.switches(claim, rows))
               .forEach(switches::add);
         }
-        for (var port : toRouters(change, rows).toList()) {
-          GatewayLinks.gateways(port, rows).forEach(gateways::add);
-          if (DesignatedWatch.lacksGateway(port, rows)) {
-            switches.add(port.getLogicalSwitch());
-          }
-        }
+        toRouters(change, rows).map(LogicalSwitchPort::getName).forEach(ports::add);
+      }
+    }
+    var begun = WatchReasons.onlyIn(after, before, ports);
+    var ended = WatchReasons.onlyIn(before, after, ports);
+    for (var ofSwitch : Iterables.concat(begun.entrySet(), ended.entrySet())) {
+      ofSwitch.getValue().forEach(gateways::addAll);
+      if (ofSwitch.getValue().contains(List.<String>of())) {
+        switches.add(ofSwitch.getKey());
       }
     }
     Stream.concat(
@@ -153,8 +158,21 @@ public record ConcernedHosts(Map<UUID, Outdated> parts, boolean all) {
     }
     return GatewayChoice.reassigned(rows, change).stream()
         .flatMap(port -> rows.row(LogicalRouterPort.class, port).stream())
+        .flatMap(port -> withFollowers(port, rows))
         .flatMap(port -> SwitchPorts.leadingTo(port.name(), rows))
         .map(row -> row.as(LogicalSwitchPort.class));
+  }
+
+  /** A router port, and the others of its router that may reside on its gateways. */
+  private static Stream<Row> withFollowers(Row row, Snapshot rows) {
+    var port = row.as(LogicalRouterPort.class);
+    if (!GatewayChoice.own(row.uuid(), port, rows).isOfPort()) {
+      return Stream.of(row);
+    }
+    return Stream.concat(
+        Stream.of(row),
+        rows.streamRows(LogicalRouterPort.class, "logical_router", port.getLogicalRouter())
+            .filter(other -> GatewayChoice.resides(other.as(LogicalRouterPort.class))));
   }
 
   /** A failover changes the status of all ports of a gateway. */

@@ -3,6 +3,8 @@ package io.heddle.ovsdb.host;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.collect.Lists;
+import io.heddle.model.Work;
 import io.heddle.model.gateway.GatewayLink;
 import io.heddle.model.gateway.GatewayLinks;
 import io.heddle.model.gateway.SilentPeers;
@@ -16,7 +18,9 @@ import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.LostGateway;
+import io.heddle.v1.Operation;
 import io.heddle.v1.PortBinding;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -164,6 +168,81 @@ class WatchedPeersTest {
       vlan(tag, "hv1", "hv2");
     }
     assertEquals(GatewayLinks.FURTHER_VLANS + 1, links().size());
+  }
+
+  /** A router with the port {@code name} in VLAN 10. */
+  private static List<Operation> router(String name, String... gateways) {
+    var port = LogicalRouterPort.newBuilder().setName(name).setLogicalRouter(name);
+    var rows = new ArrayList<Operation>();
+    rows.add(Edit.put(LogicalRouter.newBuilder().setName(name).build()));
+    rows.add(Edit.put(port.setMac("0a:00:00:00:00:01").build()));
+    rows.add(toRouter(name, "v10"));
+    for (var gateway : gateways) {
+      var row = GatewayChassis.newBuilder().setName(name + gateway).addRouterPorts(name);
+      rows.add(Edit.put(row.setChassisName(gateway).build()));
+    }
+    return rows;
+  }
+
+  private static Operation toRouter(String port, String logicalSwitch) {
+    var row = LogicalSwitchPort.newBuilder().setName(port + "-r").setLogicalSwitch(logicalSwitch);
+    return Edit.put(row.setType("router").putOptions("router-port", port).build());
+  }
+
+  /** Returns the work for the commit and all that follows from it. */
+  private long commit(List<Operation> rows) {
+    followed.work.take();
+    followed.commit(rows.toArray(Operation[]::new));
+    followed.settle();
+    return followed.work.take();
+  }
+
+  /** The gateway hv3 shares no port with hv1, so the search for hv1's peers reads all routers. */
+  private static WatchedPeersTest withRouters(int count) {
+    var site = new WatchedPeersTest();
+    site.connect();
+    site.followed.commit(Edit.put(Chassis.newBuilder().setName("hv3").build()));
+    site.vlan(10, "hv2", "hv3");
+    var rows = new ArrayList<Operation>();
+    for (int i = 0; i < count; i++) {
+      rows.addAll(router("old" + i, "hv1", "hv2"));
+    }
+    Lists.partition(rows, 1_000).forEach(site::commit);
+    return site;
+  }
+
+  @Test
+  void aFurtherRouterOfTheSameGatewaysReadsFewOthers() {
+    var small = withRouters(20);
+    var large = withRouters(1_000);
+    Work.assertLocal(
+        "a new router",
+        n -> small.commit(router("new" + n, "hv1", "hv2")),
+        n -> large.commit(router("new" + n, "hv1", "hv2")));
+    assertEquals(List.of("2 10 false"), large.links());
+    large.commit(router("first", "hv1", "hv2", "hv3"));
+    assertEquals(List.of("2 10 false", "3 10 false"), large.links());
+    large.commit(List.of(Edit.delete(LogicalSwitchPort.class, "first-r")));
+    assertEquals(List.of("2 10 false"), large.links());
+  }
+
+  @Test
+  void aPortThatResidesOnTheGatewayFollowsTheOtherPortOfItsRouter() {
+    vlan(10, "hv1", "hv2");
+    vlan(20, "hv1");
+    commit(router("t", "hv1"));
+    var inside =
+        LogicalRouterPort.newBuilder()
+            .setName("inside")
+            .setLogicalRouter("t")
+            .setMac("0a:00:00:00:00:02")
+            .putOptions("reside-on-redirect-chassis", "true");
+    commit(List.of(Edit.put(inside.build()), toRouter("inside", "v20")));
+    var standby = GatewayChassis.newBuilder().setName("standby").addRouterPorts("t");
+    commit(List.of(Edit.put(standby.setChassisName("hv2").build())));
+    assertEquals(List.of("2 10 false", "4094 20 false"), links());
+    commit(List.of(Edit.delete(GatewayChassis.class, "standby")));
+    assertEquals(List.of("2 10 false"), links());
   }
 
   private int reports() {
