@@ -159,17 +159,21 @@ final class RouterPlan {
       draft.delete(port);
       if (routes) {
         defaultRoutes(draft.rows(), port.row().getLogicalRouter()).stream()
-            .filter(route -> leadsThrough(route.row(), port.row()))
+            .filter(route -> ledThrough(route, port.id(Mark.UPLINK), draft))
             .forEach(draft::delete);
       }
       draft.rows().marked(LogicalSwitchPort.class, Mark.ROUTER, router).forEach(draft::delete);
     }
   }
 
-  private static boolean leadsThrough(StaticRoute route, LogicalRouterPort port) {
-    return AddressText.address(route.getNexthop())
-        .filter(hop -> Addresses.subnets(port.getNetworksList()).anyMatch(own -> own.contains(hop)))
-        .isPresent();
+  /**
+   * Routes have no mark. Heddle's are those to a next hop that the uplink had before the change.
+   */
+  private static boolean ledThrough(Stored<StaticRoute> route, String uplink, Draft draft) {
+    var hop = AddressText.address(route.row().getNexthop());
+    var former = draft.base().first(LogicalSwitch.getDefaultInstance(), Mark.UPLINK, uplink);
+    return Gateway.in(List.of(former.id(Uplink.GATEWAYS).split(" ", -1))).stream()
+        .anyMatch(next -> hop.equals(Optional.of(next.address())));
   }
 
   private static List<Stored<StaticRoute>> defaultRoutes(Rows rows, String router) {
@@ -221,20 +225,24 @@ final class RouterPlan {
     return saved;
   }
 
-  /** Further default routes of other clients stay beside a correct one. */
+  /** Default routes of other clients stay, beside the one through the uplink or instead of it. */
   private void writeRoutes(Uplink uplink, Draft draft) {
     var routes = defaultRoutes(draft.rows(), uuid);
-    var former =
-        Router.outside(draft.base().where(LogicalRouterPort.class, "logical_router", uuid)).row();
+    var port = Router.outside(draft.base().where(LogicalRouterPort.class, "logical_router", uuid));
+    var former = port.exists() ? port.id(Mark.UPLINK) : uplink.name();
     for (boolean ipv6 : List.of(false, true)) {
-      var own =
+      var all =
           routes.stream().filter(one -> one.row().getIpPrefix().contains(":") == ipv6).toList();
       var next = Gateway.ofVersion(uplink.gateways(), ipv6).map(Gateway::address);
-      if (next.isEmpty()) {
-        own.stream().filter(route -> leadsThrough(route.row(), former)).forEach(draft::delete);
-      } else if (own.stream()
-          .noneMatch(route -> AddressText.address(route.row().getNexthop()).equals(next))) {
-        var route = Stored.first(own, StaticRoute.getDefaultInstance());
+      var others = new ArrayList<>(all);
+      boolean needed =
+          next.isPresent()
+              && !others.removeIf(one -> AddressText.address(one.row().getNexthop()).equals(next));
+      var outdated = others.stream().filter(one -> ledThrough(one, former, draft)).toList();
+      if (!needed) {
+        outdated.forEach(draft::delete);
+      } else if (all.isEmpty() || !outdated.isEmpty()) {
+        var route = Stored.first(outdated, StaticRoute.getDefaultInstance());
         draft.saveShared(
             route,
             route.row().toBuilder()
@@ -242,6 +250,11 @@ final class RouterPlan {
                 .setIpPrefix(new Subnet(next.get(), 0).toString())
                 .setNexthop(next.get().toString())
                 .clearOutputPort());
+        outdated.stream().skip(1).forEach(draft::delete);
+      } else {
+        draft.note(
+            "router %s keeps its default route via %s, and gets none via %s of uplink %s"
+                .formatted(name, all.get(0).row().getNexthop(), next.get(), uplink.name()));
       }
     }
   }

@@ -219,7 +219,7 @@ class DeclareTest {
   @Test
   void dependentsFollowALargerSubnetAndIpv6() {
     cluster.declare(PROD + "- rule: {name: inner, target: db, verdict: deny, from: prod}");
-    cluster.declare("- network: {name: prod, subnets: [10.0.0.0/23, \"fd00:1::/64\"], dns: []}");
+    cluster.declare("- network: {name: prod, subnets: [10.0.0.0/23, \"fd00:1::/64\"], dns: ['']}");
     assertEquals(
         List.of("10.0.1.1/23", "fd00:1::1/64"),
         cluster.named(LogicalRouterPort.class, "prod-gateway").getNetworksList());
@@ -267,6 +267,29 @@ class DeclareTest {
         TEST
             + "- port: {name: a, network: test}\n- port: {name: b, network: test, addresses: [10.0.2.2]}");
     assertTrue(cluster.named(LogicalSwitchPort.class, "a").getAddresses(0).endsWith(" 10.0.2.3"));
+  }
+
+  @Test
+  void onlyTheRouteThroughTheUplinkFollowsIt() {
+    var file = "- {owner: a, prune: true}\n" + PROD;
+    cluster.declare(file);
+    cluster.declare(file.replace("100.254", "100.253"));
+    assertEquals("198.51.100.253", cluster.all(StaticRoute.class).get(0).getNexthop());
+    for (var hop : List.of("10.0.1.2", "198.51.100.200")) {
+      cluster.edit(
+          StaticRoute.class,
+          cluster.rows().rows(StaticRoute.class).values().iterator().next(),
+          route -> route.toBuilder().setNexthop(hop).build());
+      var routes = cluster.all(StaticRoute.class);
+      var notes = cluster.declare(file);
+      assertEquals(routes, cluster.all(StaticRoute.class));
+      assertTrue(notes.contains("router prod keeps its default route via " + hop), notes);
+      cluster.assertUnchanged(PROD);
+      cluster.declare("- owner: a\n- network: {name: prod, dns: [10.0.1.54]}");
+      cluster.declare(file.replace("100.254", "100.252"));
+      cluster.declare(file.replace(" uplink: public,", "").replaceAll("- (flo|ser).*\n", ""));
+      assertEquals(routes, cluster.all(StaticRoute.class));
+    }
   }
 
   private static String largeFile(int networks) {
