@@ -6,6 +6,7 @@ import io.heddle.v1.GroupResource;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.PortGroup;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -147,7 +148,14 @@ final class Groups implements ResourceKind<GroupResource> {
   public void delete(GroupResource wanted, Draft draft) {
     var rows = draft.rows();
     for (var group : mainRows(wanted, rows)) {
-      Rules.deleteWithTarget(draft, rows.where(Acl.class, "port_groups", group.uuid()));
+      LostAcls.checkGroup(draft, "group " + wanted.getName(), group.uuid());
+      var acls = new ArrayList<>(rows.where(Acl.class, "port_groups", group.uuid()));
+      // The store detaches the ACLs of other clients that have further parents.
+      acls.removeIf(
+          acl ->
+              acl.id(Mark.RULE).isEmpty()
+                  && acl.row().getSwitchesCount() + acl.row().getPortGroupsCount() > 1);
+      Rules.deleteWithTarget(draft, acls);
       draft.delete(group);
     }
     Dependents.refuseRules(draft, Mark.GROUP, wanted.getName());

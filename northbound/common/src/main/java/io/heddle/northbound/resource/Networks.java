@@ -458,6 +458,7 @@ final class Networks implements ResourceKind<NetworkResource> {
     var own =
         rows.only(LogicalSwitch.class, LogicalSwitch.getDefaultInstance(), Mark.NETWORK, name);
     if (own.exists()) {
+      LostAcls.checkSwitch(draft, "network " + name, own.uuid());
       // The switch gives up its name now. It holds the ports until they have moved.
       draft.saveShared(own, own.row().toBuilder().clearName().clearExternalIds());
       Optional.of(link(name, own.uuid(), rows)).filter(Stored::exists).ifPresent(draft::delete);
@@ -478,7 +479,10 @@ final class Networks implements ResourceKind<NetworkResource> {
             .toList());
     Dependents.refuseRules(draft, Mark.NETWORK, name);
     rows.marked(DhcpOptions.class, Mark.NETWORK, name).forEach(draft::delete);
-    rows.marked(PortGroup.class, Mark.NETWORK, name).forEach(draft::delete);
+    for (var group : rows.marked(PortGroup.class, Mark.NETWORK, name)) {
+      LostAcls.checkGroup(draft, "network " + name, group.uuid());
+      draft.delete(group);
+    }
     translations(name, rows).forEach(draft::delete);
     for (var gateway : rows.marked(LogicalRouterPort.class, Mark.NETWORK, name)) {
       draft.delete(gateway);

@@ -26,6 +26,7 @@ import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Nat;
 import io.heddle.v1.StaticRoute;
 import java.util.List;
+import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -290,6 +291,60 @@ class DeclareTest {
       cluster.declare(file.replace(" uplink: public,", "").replaceAll("- (flo|ser).*\n", ""));
       assertEquals(routes, cluster.all(StaticRoute.class));
     }
+  }
+
+  @Test
+  void renamingDoesNotDropTheRulesOfOthers() {
+    var file =
+        """
+        - {owner: a, prune: true}
+        - network: {name: web, subnets: [10.0.1.0/24]}
+        - port: {name: vm, network: web}
+        - group: {name: front, ports: [vm]}
+        - rule: {name: own, target: [front, web], verdict: deny, protocol: udp}
+        """;
+    cluster.declare(file);
+    for (var target : List.of("front", "web")) {
+      var renamed = file.replace(target, "other");
+      var rule = "- rule: {name: admin, target: %s, verdict: deny}";
+      cluster.declare(rule.formatted(target));
+      var failure = assertThrows(CommandFailure.class, () -> cluster.plan(renamed));
+      assertTrue(failure.getMessage().contains("would lose: rule admin"), failure.getMessage());
+      cluster.plan(renamed + "- absent: [rule: {name: admin}]");
+      cluster.plan("{owner: a, prune: true, resources: []}");
+      cluster.declare(renamed + rule.formatted("other"));
+      cluster.declare(file);
+    }
+    var foreign =
+        Acl.newBuilder()
+            .setName("foreign")
+            .setDirection("to-lport")
+            .setMatch("tcp")
+            .setAction("drop")
+            .build();
+    cluster.declare(TEST);
+    for (var acl :
+        List.of(
+            foreign.toBuilder().addSwitches("web"),
+            foreign.toBuilder().addPortGroups("network_web"),
+            foreign.toBuilder().addPortGroups("group_front"),
+            foreign.toBuilder().addPortGroups("group_front").addSwitches("test"))) {
+      var uuid = UUID.randomUUID();
+      cluster.commit(Edit.transaction(Edit.put(uuid, acl.build())));
+      refuses(file.replace("front", "back").replace("web", "www"), "would lose: the ACL " + uuid);
+      cluster.commit(Edit.transaction(Edit.delete(Acl.class, uuid)));
+    }
+    var shared =
+        foreign.toBuilder()
+            .addPortGroups("group_front")
+            .addPortGroups("network_web")
+            .addSwitches("web")
+            .addSwitches("test");
+    cluster.commit(Edit.transaction(Edit.put(shared.build())));
+    cluster.declare(file.replace("front", "back"));
+    assertEquals(List.of("tcp"), matches("foreign"));
+    cluster.declare("{owner: a, prune: true, resources: []}");
+    assertEquals(List.of("tcp"), matches("foreign"));
   }
 
   private static String largeFile(int networks) {
