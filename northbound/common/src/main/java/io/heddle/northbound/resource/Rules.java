@@ -15,6 +15,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -129,7 +130,10 @@ final class Rules implements ResourceKind<RuleResource> {
     var name = name(request);
     var present = find(request, rows);
     var wanted = draft.rights().follows() ? present.orElseThrow() : request;
-    var acls = acls(wanted, draft);
+    if (draft.rights().follows() && !mustFollow(wanted, draft)) {
+      return;
+    }
+    var acls = acls(wanted, rows, draft);
     present.ifPresent(old -> checkMove(old, wanted, draft));
     var stored = new LinkedHashMap<String, Stored<Acl>>();
     var spare = new ArrayDeque<Stored<Acl>>();
@@ -155,6 +159,76 @@ final class Rules implements ResourceKind<RuleResource> {
         draft.later(Phase.CHECKS, () -> noteOpenTargets(wanted, draft));
       }
     }
+  }
+
+  /**
+   * Whether the change alters a rule that it does not name. Only the ACLs describe such a rule, so
+   * writing it again would undo what another client has edited. That is refused.
+   */
+  private boolean mustFollow(RuleResource present, Draft draft) {
+    // These fields do not depend on other rows, and an edited ACL may not show them.
+    var ends = present.toBuilder().setVerdict("deny").clearProtocol().clearPorts().build();
+    var after = effects(acls(ends, draft.rows(), draft));
+    if (effects(ends, draft.base(), draft).equals(Optional.of(after))) {
+      return false;
+    }
+    var stored = effects(present.getAclsList());
+    var next = effects(present, draft.rows(), draft);
+    if (next.equals(Optional.of(stored))) {
+      return false;
+    }
+    boolean intact =
+        effects(present, draft.base(), draft)
+            .map(stored::equals)
+            // A port or network was lost, so its former addresses are unknown.
+            .orElseGet(
+                () -> next.filter(own -> shapes(own).containsAll(shapes(stored))).isPresent());
+    if (!intact) {
+      throw CommandFailure.refused(
+          "another client has changed its ACLs, and following this change would undo that;"
+              + " declare the rule again, or remove it first");
+    }
+    return true;
+  }
+
+  /** Empty if the rule cannot be computed from these rows. */
+  private Optional<Set<Acl>> effects(RuleResource rule, Rows rows, Draft draft) {
+    try {
+      return Optional.of(effects(acls(rule, rows, draft)));
+    } catch (CommandFailure incomplete) {
+      return Optional.empty();
+    }
+  }
+
+  /** The ACLs with only the fields that decide about packets. */
+  private static Set<Acl> effects(List<? extends AclOrBuilder> acls) {
+    return acls.stream()
+        .map(
+            acl ->
+                Acl.newBuilder()
+                    .addAllSwitches(acl.getSwitchesList())
+                    .addAllPortGroups(acl.getPortGroupsList())
+                    .setDirection(acl.getDirection())
+                    .setTier(acl.getTier())
+                    .setPriority(acl.getPriority())
+                    .setMatch(acl.getMatch())
+                    .setAction(acl.getAction())
+                    .putOptions("apply-after-lb", acl.getOptionsOrDefault("apply-after-lb", ""))
+                    .build())
+        .collect(Collectors.toSet());
+  }
+
+  /** The ACLs without their targets, and with only the prefix lengths of their other ends. */
+  private static Set<Acl> shapes(Set<Acl> acls) {
+    return acls.stream()
+        .map(
+            acl ->
+                acl.toBuilder()
+                    .clearSwitches()
+                    .clearPortGroups()
+                    .setMatch(acl.getMatch().replaceAll("(?<=port == )\\S+|[\\da-f.:]+(?=/)", ""))
+                    .build())
+        .collect(Collectors.toSet());
   }
 
   private static String key(AclOrBuilder acl) {
@@ -253,8 +327,7 @@ final class Rules implements ResourceKind<RuleResource> {
         wanted.hasTo());
   }
 
-  private List<Acl.Builder> acls(RuleResource wanted, Draft draft) {
-    var rows = draft.rows();
+  private List<Acl.Builder> acls(RuleResource wanted, Rows rows, Draft draft) {
     if (wanted.hasFrom() && wanted.hasTo()) {
       throw CommandFailure.invalid(
           "give --from or --to, because " + wanted.getTarget() + " is the other end");
@@ -272,7 +345,7 @@ final class Rules implements ResourceKind<RuleResource> {
         var ends =
             peer.equals(ANY)
                 ? Stream.of(Optional.<Rule.Peer>empty())
-                : ends(target, peer, draft).stream().map(Optional::of);
+                : ends(target, peer, rows, draft).stream().map(Optional::of);
         ends.forEach(
             end ->
                 acls.add(
@@ -305,13 +378,13 @@ final class Rules implements ResourceKind<RuleResource> {
         : name.substring(0, NAME_LENGTH - hash.length()) + hash;
   }
 
-  private static List<Rule.Peer> ends(Party target, String peer, Draft draft) {
+  private static List<Rule.Peer> ends(Party target, String peer, Rows rows, Draft draft) {
     var subnet = Subnet.parse(peer);
     subnet.ifPresent(own -> checkHostBits(peer, own, draft));
     var ends =
         subnet
             .map(own -> List.of(Rule.Peer.of(own)))
-            .orElseGet(() -> named(draft.rows(), target, peer))
+            .orElseGet(() -> named(rows, target, peer))
             .stream()
             .filter(end -> target.speaks(end.ipv6()))
             .toList();

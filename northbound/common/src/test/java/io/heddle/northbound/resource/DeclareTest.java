@@ -347,6 +347,42 @@ class DeclareTest {
     assertEquals(List.of("tcp"), matches("foreign"));
   }
 
+  @Test
+  void anEditedAclIsNotWidenedByFollowing() {
+    var rule = "- rule: {name: sql, target: db, verdict: allow, from: prod}\n";
+    var larger = "- network: {name: prod, subnets: [10.0.0.0/23]}\n";
+    var usual = "outport == \"db\" && ip4.src == 10.0.1.0/24 && ip";
+    cluster.declare(PROD + rule);
+    int mac = 0;
+    for (var narrow :
+        List.of(
+            usual.replace("/24", "/28"),
+            usual + " && tcp.dst == 5432",
+            usual + " && ip.ttl == 64")) {
+      cluster.edit(
+          Acl.class,
+          cluster.rows().rows(Acl.class).values().stream()
+              .filter(row -> row.as(Acl.class).getName().equals("sql"))
+              .findFirst()
+              .orElseThrow(),
+          acl -> acl.toBuilder().setMatch(narrow).build());
+      cluster.declare("- port: {name: db, mac: \"52:54:00:00:07:0%d\"}".formatted(mac++));
+      assertEquals(List.of(narrow), matches("sql"));
+      refuses(larger, "it affects rule sql: another client has changed its ACLs");
+    }
+    cluster.declare(larger + rule);
+    assertEquals(List.of(usual.replace("1.0/24", "0.0/23")), matches("sql"));
+  }
+
+  @Test
+  void aRuleFollowsAPortThatWasLost() {
+    cluster.declare(PROD + "- rule: {name: no-db, target: app, verdict: deny, from: db}");
+    var lost = cluster.rows().rowByName(LogicalSwitchPort.class, "db").orElseThrow();
+    cluster.commit(Edit.transaction(Edit.delete(LogicalSwitchPort.class, lost.uuid())));
+    cluster.declare("- port: {name: db, network: prod, addresses: [10.0.1.9]}");
+    assertTrue(matches("no-db").get(0).contains("10.0.1.9/32"));
+  }
+
   private static String largeFile(int networks) {
     var file = new StringBuilder("- {owner: a, prune: true}\n");
     file.append(
