@@ -28,15 +28,27 @@ public final class ResourceFile {
   /** Fields of a rule that take a list, and whose messages have commas instead. */
   private static final Set<String> LISTS = Set.of("target", "ports", "from", "to");
 
-  /** Lists that {@code []} empties. Their messages say so by one empty text. */
-  private static final Set<String> EMPTIED = Set.of("dns", "routed", "ports");
+  /** Lists that {@code []} empties with an owner, and leaves as they are without one. */
+  private static final Set<String> EMPTIED = Set.of("dns", "routed");
 
   /** Fields that may be empty, because Heddle then chooses or ignores them. */
   private static final Set<String> CHOSEN =
       Set.of(
           "mac", "addresses", "mtu", "hosts", "outside", "ifaceid", "up", "acls", "inside", "vips");
 
+  /** Further fields in which an empty value counts as left out, because that opens nothing. */
+  private static final Set<String> OPTIONAL =
+      Set.of(
+          "uplink.physical",
+          "network.router",
+          "rule.name",
+          "floating.address",
+          "floating.port",
+          "service.router");
+
   private final String called;
+  private final List<FileValue> resources = new ArrayList<>();
+  private final List<FileValue> absent = new ArrayList<>();
   private final ResourceChange.Builder change = ResourceChange.newBuilder();
   private boolean listsResources;
 
@@ -98,6 +110,7 @@ public final class ResourceFile {
               .filter(name -> !name.isEmpty())
               .orElseThrow(() -> malformed("pruning needs an owner, in the file or in --owner")));
     }
+    readResources();
     if (change.getPrune() && change.getResourcesCount() == 0 && !listsResources) {
       throw malformed("has no resources; to delete all of its owner, write \"resources: []\"");
     }
@@ -111,6 +124,20 @@ public final class ResourceFile {
       change.addAllAbsent(change.getResourcesList()).clearResources();
     }
     return change.setAction(Action.DECLARE).build();
+  }
+
+  /** Needs the owner, which may come at the end of the file or from an option. */
+  private void readResources() throws RowFile.MalformedException {
+    try {
+      for (var value : resources) {
+        change.addResources(resource(value));
+      }
+      for (var value : absent) {
+        change.addAbsent(resource(value));
+      }
+    } catch (FaultException e) {
+      throw malformed(e.getMessage());
+    }
   }
 
   private RowFile.MalformedException malformed(String fault) {
@@ -127,7 +154,7 @@ public final class ResourceFile {
                 .allMatch(OF_FILE::contains)) {
           describe(mapping);
         } else {
-          change.addResources(resource(value));
+          resources.add(value);
         }
       }
       return this;
@@ -136,7 +163,7 @@ public final class ResourceFile {
     }
   }
 
-  private void describe(Mapping mapping) throws FaultException, RowFile.MalformedException {
+  private void describe(Mapping mapping) throws FaultException {
     for (var entry : mapping.fields().entrySet()) {
       var name = KindNames.plain(entry.getKey());
       var value = entry.getValue();
@@ -145,13 +172,7 @@ public final class ResourceFile {
           throw new FaultException(name, "must be a list, such as []", value.line());
         }
         listsResources |= name.equals("resources");
-        for (var element : list.elements()) {
-          if (name.equals("absent")) {
-            change.addAbsent(resource(element));
-          } else {
-            change.addResources(resource(element));
-          }
-        }
+        (name.equals("absent") ? absent : resources).addAll(list.elements());
         continue;
       }
       var former = change.getOwner();
@@ -171,13 +192,14 @@ public final class ResourceFile {
     }
     var source = called + " line " + mapping.line();
     var subject = "";
+    boolean owned = !change.getOwner().isEmpty() || RowFields.text(mapping, "owner").isPresent();
     try {
       var completed = new Mapping(mapping.line());
       for (var entry : mapping.fields().entrySet()) {
         var kind = KindNames.plain(entry.getKey());
         if (entry.getValue() instanceof Mapping fields) {
           subject = " (" + (kind + " " + name(fields)).strip() + ")";
-          completed.fields().put(entry.getKey(), fields(kind, fields));
+          completed.fields().put(entry.getKey(), fields(kind, fields, owned));
         } else {
           refuseEmpty(entry.getKey(), entry.getValue());
           completed.fields().put(entry.getKey(), entry.getValue());
@@ -199,7 +221,7 @@ public final class ResourceFile {
   }
 
   /** A template writes an empty value for an unset variable. It must not count as left out. */
-  private static Mapping fields(String kind, Mapping given) throws FaultException {
+  private static Mapping fields(String kind, Mapping given, boolean owned) throws FaultException {
     var fields = new Mapping(given.line());
     for (var entry : given.fields().entrySet()) {
       var name = KindNames.plain(entry.getKey());
@@ -207,11 +229,12 @@ public final class ResourceFile {
       var value = entry.getValue();
       if (kind.equals("rule") && LISTS.contains(name) && value instanceof Sequence list) {
         value = joined(path, list);
-      } else if (EMPTIED.contains(name)
-          && value instanceof Sequence list
-          && meansNone(name, list)) {
-        value = new Sequence(List.of(new Scalar("", Style.QUOTED, list.line())), list.line());
-      } else if (!CHOSEN.contains(name)) {
+      } else if (value instanceof Sequence list && meansNone(name, list)) {
+        if (owned || !EMPTIED.contains(name) || !list.elements().isEmpty()) {
+          // In messages, one empty text empties a list.
+          value = new Sequence(List.of(new Scalar("", Style.QUOTED, list.line())), list.line());
+        }
+      } else if (!CHOSEN.contains(name) && !OPTIONAL.contains(kind + "." + name)) {
         refuseEmpty(path, value);
       }
       fields.fields().put(entry.getKey(), value);
@@ -220,7 +243,7 @@ public final class ResourceFile {
   }
 
   private static boolean meansNone(String name, Sequence list) {
-    return list.elements().isEmpty()
+    return (list.elements().isEmpty() && (EMPTIED.contains(name) || name.equals("ports")))
         || (name.equals("dns")
             && list.elements().size() == 1
             && list.elements().get(0) instanceof Scalar only

@@ -15,6 +15,7 @@ import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.store.Edit;
 import io.heddle.northbound.command.CommandFailure;
+import io.heddle.northbound.rowfile.ResourceFile;
 import io.heddle.v1.Acl;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.DhcpOptions;
@@ -26,6 +27,7 @@ import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Nat;
 import io.heddle.v1.StaticRoute;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -381,6 +383,41 @@ class DeclareTest {
     cluster.commit(Edit.transaction(Edit.delete(LogicalSwitchPort.class, lost.uuid())));
     cluster.declare("- port: {name: db, network: prod, addresses: [10.0.1.9]}");
     assertTrue(matches("no-db").get(0).contains("10.0.1.9/32"));
+  }
+
+  @Test
+  void harmlessEmptyValuesCountAsLeftOut() throws Exception {
+    var file =
+        """
+        - uplink: {name: public, next_hops: [198.51.100.254/24], pool: [198.51.100.10-198.51.100.99], physical: ""}
+        - network: {name: prod, subnets: [10.0.1.0/24], uplink: public, router: ""}
+        - port: {name: db, network: prod}
+        - rule: {name: "", target: db, verdict: deny}
+        - floating: {port: db, address: ""}
+        """;
+    cluster.declare(file);
+    cluster.assertUnchanged(file.replace("\"\"", ""));
+    assertEquals(1, matches("db-deny-all").size());
+    var absent = new ResourceFile.Options(Optional.empty(), false, true, false);
+    var removal = ResourceFile.parse("f.yaml", file, absent);
+    cluster.commit(ResourceCommit.of(removal, cluster.rows(), UUID::randomUUID).transaction());
+    assertEquals(List.of(), cluster.export());
+  }
+
+  @Test
+  void anEmptyListEmptiesOnlyWithAnOwner() {
+    cluster.declare(PROD + "- network: {name: prod, routed: [ipv4]}");
+    var empty = "- network: {name: prod, dns: [], routed: []}\n";
+    cluster.assertUnchanged(empty);
+    cluster.declare(empty + "- owner: a");
+    var network =
+        cluster.export().stream()
+            .filter(one -> one.hasNetwork())
+            .findFirst()
+            .orElseThrow()
+            .getNetwork();
+    assertEquals(List.of(), network.getDnsList());
+    assertEquals(List.of(), network.getRoutedList());
   }
 
   private static String largeFile(int networks) {
