@@ -1,5 +1,6 @@
 package io.heddle.northbound.upkeep;
 
+import io.heddle.model.state.RevisionJump;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.state.SnapshotFile;
 import io.heddle.northbound.rowfile.PrivateFile;
@@ -14,6 +15,7 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -76,12 +78,17 @@ final class BackupFolder {
 
   /**
    * Deletes the oldest backups. The one just written stays, even if the clock has gone back. So do
-   * those with a later revision, because this store may have lost their rows.
+   * those with a later revision or from before a recovery, because this store may lack their rows.
    */
   void prune(Path written, int keep) throws IOException {
+    long present = revision(written);
     var others =
-        backups().descendingMap().values().stream()
-            .filter(file -> !file.equals(written) && revision(file) <= revision(written));
+        backups().descendingMap().entrySet().stream()
+            .filter(
+                old ->
+                    !RevisionJump.mayHaveFollowed(revision(old.getValue()), old.getKey(), present))
+            .map(Map.Entry::getValue)
+            .filter(file -> !file.equals(written) && revision(file) <= present);
     for (var file : others.skip(keep - 1L).toList()) {
       Files.deleteIfExists(file);
     }

@@ -9,8 +9,11 @@ import io.heddle.model.MemoryStore;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
+import io.heddle.model.state.RevisionJump;
+import io.heddle.model.state.Snapshot;
 import io.heddle.model.state.SnapshotFile;
 import io.heddle.model.store.Edit;
+import io.heddle.northbound.recovery.StoreSeed;
 import io.heddle.runtime.VirtualScheduler;
 import io.heddle.runtime.VirtualTime;
 import io.heddle.v1.ClusterVersion;
@@ -124,6 +127,44 @@ class ScheduledBackupsTest {
     start("1");
     time.runFor(Duration.ofMinutes(90));
     assertEquals(List.of("m1-20250101T00", "m1-20260101T01"), files());
+  }
+
+  /** Recovers an empty store, and runs it for a while. */
+  private void recoverAndRun(Duration duration) throws IOException {
+    var recovered = new MemoryStore();
+    var seed = new StoreSeed(data);
+    seed.write(Snapshot.empty());
+    seed.commitTo(recovered, scheduler);
+    var schedule = BackupSchedule.parse("1h", "", "1", data).orElseThrow();
+    try (var backups = new ScheduledBackups(schedule, "m1", recovered, problems, scheduler)) {
+      time.runFor(duration);
+      assertEquals(recovered.snapshot().revision(), backups.state().getRevision());
+    }
+  }
+
+  @Test
+  void aRecoveredStoreDeletesNoBackupOfTheLostOnes() throws IOException {
+    var folder = Files.createDirectory(data.resolve("backups"));
+    Files.createFile(folder.resolve("m1-20250101T000000Z-r900.backup"));
+    Files.createFile(folder.resolve("m1-20250102T000000Z-r950.backup"));
+    recoverAndRun(Duration.ofMinutes(150));
+    assertEquals(List.of("m1-20250101T00", "m1-20250102T00", "m1-20260101T02"), files());
+    recoverAndRun(Duration.ofMinutes(120));
+    assertEquals(
+        List.of("m1-20250101T00", "m1-20250102T00", "m1-20260101T02", "m1-20260101T04"), files());
+  }
+
+  @Test
+  void manyCommitsAreNoRecovery() throws IOException {
+    var folder = new BackupFolder(data.resolve("backups"), "m1");
+    var now = VirtualScheduler.START;
+    for (long first : List.of(1L, RevisionJump.from(1, now.plus(Duration.ofHours(3))))) {
+      for (int i = 0; i < 3; i++) {
+        now = now.plus(Duration.ofHours(1));
+        folder.prune(folder.write(Snapshot.empty().at(first + i * 50_000_000L), now), 1);
+      }
+    }
+    assertEquals(List.of("m1-20260101T03", "m1-20260101T06"), files());
   }
 
   @Test
