@@ -114,8 +114,11 @@ record Tried(
             destination.equals(router.strip())
                 && at.port().equals(TracedAccess.OUTSIDE)
                 && at.packet().toString().contains(router);
+        // Its reply to a ping goes to the source, even a forged one. That is not the sent packet.
+        boolean pong = at.packet().toString().contains(" icmp reply ");
         if (at.port().equals(sender)
             || ofRouter
+            || pong
             || (i >= routers
                 && at.port().equals(TracedAccess.OUTSIDE)
                 && at.packet().toString().contains(" > " + address(plan, "v92") + " "))) {
