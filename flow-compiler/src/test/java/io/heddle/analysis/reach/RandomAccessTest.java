@@ -12,6 +12,7 @@ import io.heddle.v1.GuardResult.Verdict;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Compares the analysis with the tracer, which runs the compiled flows, on random networks. All
@@ -38,6 +39,16 @@ class RandomAccessTest {
           trial.read(network -> network.ask(query)).result(),
           trial.about("a model that has followed the changes differs from a new one"));
     }
+  }
+
+  /** The first has two floating IPs with one address, the second a back end in its own switch. */
+  @ParameterizedTest
+  @Thorough
+  @ValueSource(longs = {662_827_951, 662_828_063})
+  void examplesOfRareNetworksNameTheirReceivers(long seed) {
+    var trial = new AccessTrial(seed);
+    trial.checkGuards(trial.guards(), List.of());
+    trial.checkChange();
   }
 
   /** Otherwise an analysis that decides nothing would pass. */

@@ -80,6 +80,11 @@ public record FirstMatch<K>(Map<K, PacketSet> may, PacketSet unmatched) {
     return overlap(sets).twice();
   }
 
+  /** The frames that are in more than one of the sets. */
+  static PacketSet overlapOf(List<PacketSet> sets, PacketSpace space) {
+    return sets.isEmpty() ? space.none() : overlap(sets).twice();
+  }
+
   private record Overlap(PacketSet once, PacketSet twice) {}
 
   private static Overlap overlap(List<PacketSet> sets) {

@@ -10,6 +10,8 @@ import io.heddle.analysis.reach.sets.PacketSet;
 import io.heddle.framework.topology.Endpoint;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
@@ -66,12 +68,33 @@ final class RewriteWalk {
                 outcome.accept(packets, rewritten(rewrite));
               }
             });
+    if (walk.mode != Mode.CONVERSATION && table.field() == HeaderField.DESTINATION) {
+      failing.add(contested(used));
+    }
     var all = walk.any(ways, scope);
     var sure = all.sure().minus(walk.space.union(failing));
     return scope.overlaps(all.sure().minus(sure))
         ? walk.noted(
             all.withSure(sure), Role.DOUBTS, used.get(0).row(), "may or may not translate it")
         : all.withSure(sure);
+  }
+
+  /**
+   * The packets that several translations may give different targets. Even if all of them arrive,
+   * no receiver can be named.
+   */
+  private PacketSet contested(List<Rewrite> rewrites) {
+    if (table.ambiguous().isEmpty()) {
+      return walk.space.none();
+    }
+    var byTargets = new LinkedHashMap<List<?>, PacketSet>();
+    for (var rewrite : rewrites) {
+      byTargets.merge(
+          rewrite.targets().stream().map(Endpoint::ip).toList(),
+          table.may().get(rewrite),
+          PacketSet::or);
+    }
+    return FirstMatch.overlapOf(List.copyOf(byTargets.values()), walk.space);
   }
 
   /**

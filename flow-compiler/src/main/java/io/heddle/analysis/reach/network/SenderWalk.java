@@ -180,7 +180,7 @@ public final class SenderWalk {
       return next.apply(scope, Origin.NOTHING);
     }
     var all = walk.space.all();
-    var balanced =
+    var translated =
         walk.explains
             ? RewriteWalk.through(walk, network.ask(model.services()), scope, next)
             : network.ask(
@@ -190,6 +190,7 @@ public final class SenderWalk {
                     next.apply(all, Origin.SERVICE),
                     walk.target,
                     walk.mode));
+    var balanced = unlessHairpin(walk, from, translated, scope);
     var untracked = crossing.untracked(from, Direction.REQUEST);
     boolean unclear =
         from.type() == PortClass.Type.UPLINK
@@ -215,6 +216,23 @@ public final class SenderWalk {
             Role.DOUBTS,
             Cause.row(LogicalSwitch.class, from.logicalSwitch()),
             "may or may not track its connection to a service")
+        : result;
+  }
+
+  /** A back end's packet for its own address may return to it, whatever its MAC address is. */
+  private static Passage unlessHairpin(Walk walk, PortClass from, Passage way, PacketSet scope) {
+    if (walk.mode != Mode.ANY_WAY || way.sure().isEmpty()) {
+      return way;
+    }
+    var services = SwitchModel.of(from, walk.network).services();
+    var hairpins = walk.network.ask(new ServiceRewrites.Hairpins(services));
+    var result = way.withSure(way.sure().minus(hairpins));
+    return walk.explains && scope.overlaps(hairpins)
+        ? walk.noted(
+            result,
+            Role.DOUBTS,
+            Cause.row(LogicalSwitch.class, from.logicalSwitch()),
+            "may send it back to its sender")
         : result;
   }
 

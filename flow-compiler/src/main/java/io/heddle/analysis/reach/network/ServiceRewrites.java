@@ -4,11 +4,13 @@ import io.heddle.analysis.reach.network.FirstMatch.Entry;
 import io.heddle.analysis.reach.network.Rewrites.Rewrite;
 import io.heddle.analysis.reach.sets.Estimate;
 import io.heddle.analysis.reach.sets.HeaderField;
+import io.heddle.analysis.reach.sets.PacketSet;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.feature.balancer.ServiceRow;
 import io.heddle.feature.balancer.Services.Frontend;
 import io.heddle.framework.rule.Templates;
+import io.heddle.framework.topology.Endpoint;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.RowIdentity;
 import io.heddle.v1.ChassisTemplateVar;
@@ -81,6 +83,25 @@ public record ServiceRewrites(Optional<RowIdentity> owner, List<String> groups)
     @Override
     public Boolean answer(Reads network) {
       return !network.ask(services).isEmpty();
+    }
+  }
+
+  /** The packets that have one back end as both source and destination. */
+  record Hairpins(ServiceRewrites services) implements Query<PacketSet> {
+    @Override
+    public PacketSet answer(Reads network) {
+      var space = Packets.space(network);
+      return space.union(
+          services.entries(network).stream()
+              .flatMap(entry -> entry.outcome().orElseThrow().targets().stream())
+              .map(Endpoint::ip)
+              .distinct()
+              .map(
+                  ip ->
+                      space
+                          .address(HeaderField.SOURCE, ip)
+                          .and(space.address(HeaderField.DESTINATION, ip)))
+              .toList());
     }
   }
 
