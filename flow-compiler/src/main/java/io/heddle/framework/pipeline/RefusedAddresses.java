@@ -23,15 +23,18 @@ import io.heddle.framework.topology.Routing;
 import io.heddle.framework.topology.Routing.RouterPort;
 import io.heddle.framework.topology.Topology;
 import io.heddle.framework.topology.Topology.Port;
+import io.heddle.model.net.AddressPairs;
 import io.heddle.model.net.Prefix;
+import io.heddle.v1.LogicalSwitchPort;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Keeps a port from using an address that belongs to an older row in a provider network ({@link
  * ProviderAddresses}). Its frames would make the physical network send the owner's packets to the
  * wrong place. Two VMs that both have the address "unknown" settle this by themselves, as with
- * VRRP, and so do the VMs of a virtual port.
+ * VRRP. So do two VMs that share one of their {@link AddressPairs}, and the VMs of a virtual port.
  */
 public final class RefusedAddresses {
   private static final int ICMPV6 = 58;
@@ -43,7 +46,9 @@ public final class RefusedAddresses {
   /** Refuses the ports that have lost a MAC address, and returns whether the first one has it. */
   public static boolean emit(Port first, Mac mac, Reads network, Emission.Sink out) {
     for (var port : claimants(Addressing.PORTS_WITH_MAC, mac, first, network)) {
+      var shared = io.heddle.model.net.Address.mac(mac.address());
       ProviderAddresses.rival(port, mac.address(), network)
+          .filter(rival -> !isPair(port, rival, shared, network))
           .ifPresent(rival -> refuse(port, mac.address(), rival, network, out));
     }
     var rival = ProviderAddresses.rival(first, mac.address(), network);
@@ -57,6 +62,13 @@ public final class RefusedAddresses {
     var ip = address.ip();
     for (var port : claimants(Addressing.PORTS_WITH_IP, address, first, network)) {
       ProviderAddresses.rival(port, ip, network)
+          .filter(
+              rival ->
+                  !isPair(
+                      port,
+                      rival,
+                      io.heddle.model.net.Address.of(ProviderAddresses.parsed(ip)),
+                      network))
           .ifPresent(rival -> refuse(port, ip, rival, network, out));
     }
     var rival = ProviderAddresses.rival(first, ip, network);
@@ -73,6 +85,16 @@ public final class RefusedAddresses {
         .flatMap(claim -> network.ask(new Topology.PortOf(claim.port())).stream())
         .filter(port -> port.router() || port.behind() == Topology.Behind.VM)
         .toList();
+  }
+
+  private static boolean isPair(
+      Port port, Port rival, io.heddle.model.net.Address shared, Reads network) {
+    return Stream.of(port, rival)
+        .allMatch(
+            one ->
+                one.behind() == Topology.Behind.VM
+                    && AddressPairs.isFurther(
+                        network.get(LogicalSwitchPort.class, one.uuid()).orElseThrow(), shared));
   }
 
   /** {@link DuplicateAddresses} reports the ports after the first. */

@@ -73,6 +73,12 @@ public record PortSecurity(long mac, List<MacPrefix> virtual, List<Prefix> ips) 
     return new PortSecurity(own, List.copyOf(virtual), List.copyOf(ips));
   }
 
+  /** Whether a MAC address is a virtual router's. CARP uses the same ones as VRRP. */
+  static boolean isVirtual(long mac) {
+    var one = new MacPrefix(mac, MAC_BITS);
+    return VIRTUAL_IPV4.contains(one) || VIRTUAL_IPV6.contains(one);
+  }
+
   /** Splits an element at spaces and commas. */
   static List<String> words(String text) {
     var words = new ArrayList<String>();

@@ -1,0 +1,111 @@
+package io.heddle.packets;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.heddle.compiler.Network;
+import io.heddle.feature.Features;
+import io.heddle.model.MemoryStore;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Rows that share an address of a provider network on purpose keep their packets. */
+class SharedAddressesTest {
+  private static final String NETWORK =
+      """
+      host hv1 geneve 192.0.2.1
+      switch pub
+      port ln on pub at hv1 addresses unknown
+      set LogicalSwitchPort ln type=localnet options.network_name=phys
+      """;
+
+  private final TestScene scene = new TestScene(new MemoryStore(), TestScene.Witness.NOBODY);
+
+  SharedAddressesTest() {
+    perform(NETWORK);
+  }
+
+  private void perform(String commands) {
+    commands.lines().forEach(scene::perform);
+  }
+
+  @AfterEach
+  void thePlanEqualsThatOfARestart() {
+    Checks.distinct(scene.network());
+    assertEquals(
+        Network.of(Features.ALL, scene.snapshot()).hashes().chassis(),
+        scene.network().hashes().chassis());
+  }
+
+  private void assertArrives(String port, String text, String packet) {
+    var lines = scene.perform("send " + packet);
+    assertTrue(
+        lines.stream().anyMatch(line -> line.startsWith("hv1 " + port) && line.contains(text)),
+        lines::toString);
+  }
+
+  private void assertRefused(String packet) {
+    var lines = scene.perform("send " + packet);
+    assertTrue(
+        lines.size() == 1 && lines.get(0).matches("dropped at hv1 SWITCH_IN_(ADMISSION|LOOKUP) .*"),
+        lines::toString);
+  }
+
+  private void addVm(String name, List<String> addresses, List<String> security) {
+    perform("port %s on pub at hv1 addresses unknown".formatted(name));
+    var command = new StringBuilder("set LogicalSwitchPort " + name);
+    addresses.forEach(one -> command.append(" \"addresses=").append(one).append('"'));
+    security.forEach(one -> command.append(" \"port_security=").append(one).append('"'));
+    perform(command.toString());
+  }
+
+  /** OVSDB clients write sets, so the pair's MAC address can be the first element. */
+  @ParameterizedTest
+  @CsvSource({"00:00:5e:00:01:07, false", "00:00:5e:00:01:07, true", "02:00:00:00:00:07, true"})
+  void vmsSendFromTheMacAddressOfAnAllowedPair(String mac, boolean first) {
+    for (int vm = 1; vm <= 2; vm++) {
+      var own = "fa:16:3e:00:00:0%1$d 198.51.100.1%1$d".formatted(vm);
+      addVm(
+          "v" + vm,
+          first ? List.of(mac, own) : List.of(own, mac),
+          List.of(own, mac + " 198.51.100.7"));
+    }
+    var frame = " eth " + mac + " > 0c:fe ip 198.51.100.7 > 198.51.100.254 udp 1 > 2";
+    assertArrives("ln", "198.51.100.7 >", "v1" + frame);
+    assertArrives("ln", "198.51.100.7 >", "v2" + frame);
+  }
+
+  @Test
+  void vmsClaimFurtherIpAddressesThatBothHave() {
+    for (int vm = 1; vm <= 2; vm++) {
+      var own =
+          "fa:16:3e:00:00:0%1$d 198.51.100.1%1$d 2001:db8::1%1$d 198.51.100.7 2001:db8::7"
+              .formatted(vm);
+      var both = List.of("00:00:5e:00:01:08 198.51.100.8", own);
+      addVm("v" + vm, both, both);
+    }
+    var request = " > broadcast arp request who-has 198.51.100.254 tell 198.51.100.";
+    assertArrives("ln", "tell 198.51.100.7", "v2 eth fa:16:3e:00:00:02" + request + 7);
+    assertArrives("ln", "tell 198.51.100.8", "v2 eth 00:00:5e:00:01:08" + request + 8);
+    assertArrives(
+        "ln",
+        "advertise 2001:db8::7",
+        "v2 eth fa:16:3e:00:00:02 > 0c:fe ip6 2001:db8::7 > 2001:db8::fe hops 255"
+            + " icmp advertise 2001:db8::7 flags 0x60");
+  }
+
+  @Test
+  void aPairDoesNotTakeTheFirstAddressesOfAnotherVm() {
+    var first = "fa:16:3e:00:00:01 198.51.100.11 2001:db8::11";
+    var owner = List.of("00:00:5e:00:01:07", first);
+    addVm("v1", owner, owner);
+    var both = List.of("fa:16:3e:00:00:02 198.51.100.12 198.51.100.11", first);
+    addVm("v2", both, both);
+    assertRefused("v2 eth fa:16:3e:00:00:01 > 0c:fe ip 198.51.100.11 > 198.51.100.254 udp 1 > 2");
+    assertRefused(
+        "v2 eth fa:16:3e:00:00:02 > broadcast arp request who-has 198.51.100.9 tell 198.51.100.11");
+  }
+}
