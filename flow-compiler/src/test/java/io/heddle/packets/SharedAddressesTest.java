@@ -11,6 +11,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Rows that share an address of a provider network on purpose keep their packets. */
 class SharedAddressesTest {
@@ -20,6 +21,19 @@ class SharedAddressesTest {
       switch pub
       port ln on pub at hv1 addresses unknown
       set LogicalSwitchPort ln type=localnet options.network_name=phys
+      """;
+
+  private static final String TENANT =
+      """
+      switch s%1$d
+      port a%1$d on s%1$d at hv1 addresses "0a:0a 10.0.0.10"
+      row LogicalRouter name=r%1$d
+      row LogicalRouterPort name=i%1$d logical_router=r%1$d mac=0e:f1 networks=10.0.0.1/24
+      row LogicalSwitchPort name=to-i%1$d logical_switch=s%1$d type=router addresses=router options.router-port=i%1$d
+      row LogicalRouterPort name=x%1$d logical_router=r%1$d mac=0e:0%1$d networks=198.51.100.%1$d/24
+      row LogicalSwitchPort name=to-x%1$d logical_switch=pub type=router addresses=router options.router-port=x%1$d
+      row GatewayChassis name=g%1$d router_ports=x%1$d chassis_name=hv1 priority=1
+      row StaticMacBinding logical_port=x%1$d ip=198.51.100.254 mac=0c:fe
       """;
 
   private final TestScene scene = new TestScene(new MemoryStore(), TestScene.Witness.NOBODY);
@@ -52,6 +66,10 @@ class SharedAddressesTest {
     assertTrue(
         lines.size() == 1 && lines.get(0).matches("dropped at hv1 SWITCH_IN_(ADMISSION|LOOKUP) .*"),
         lines::toString);
+  }
+
+  private static String outward(int tenant) {
+    return "a%d eth 0a:0a > 0e:f1 ip 10.0.0.10 > 198.51.100.254 udp 1 > 2".formatted(tenant);
   }
 
   private void addVm(String name, List<String> addresses, List<String> security) {
@@ -107,5 +125,47 @@ class SharedAddressesTest {
     assertRefused("v2 eth fa:16:3e:00:00:01 > 0c:fe ip 198.51.100.11 > 198.51.100.254 udp 1 > 2");
     assertRefused(
         "v2 eth fa:16:3e:00:00:02 > broadcast arp request who-has 198.51.100.9 tell 198.51.100.11");
+  }
+
+  /** Either router has the NAT row, so that no order of their claims lets both cases pass. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void theRouterWithTheNatRowHasTheVipOfASharedLoadBalancer(int tenant) {
+    perform(TENANT.formatted(1) + TENANT.formatted(2));
+    perform(
+        """
+        row LoadBalancer name=lb vips.198.51.100.7:80=10.0.0.10:80
+        set LogicalRouter r1 load_balancer=lb
+        set LogicalRouter r2 load_balancer=lb
+        row Nat routers=r%d type=dnat_and_snat external_ip=198.51.100.7 logical_ip=10.0.0.10
+        """
+            .formatted(tenant));
+    assertArrives("ln", "198.51.100.7 >", outward(tenant));
+    assertArrives(
+        "ln",
+        "is-at 0e:0" + tenant,
+        "ln at hv1 eth 0c:fe > broadcast arp request who-has 198.51.100.7 tell 198.51.100.254");
+    int other = 3 - tenant;
+    assertArrives(
+        "a" + other,
+        "> 10.0.0.10",
+        "ln at hv1 eth 0c:fe > 0e:0%d ip 198.51.100.254 > 198.51.100.7 tcp 9 > 80"
+            .formatted(other));
+    assertArrives(
+        "ln",
+        "198.51.100.7 >",
+        "a%d eth 0a:0a > 0e:f1 ip 10.0.0.10 > 198.51.100.254 tcp 80 > 9".formatted(other));
+  }
+
+  @Test
+  void theNatRowOfARouterWithoutTheLoadBalancerIsRefused() {
+    perform(TENANT.formatted(1) + TENANT.formatted(2));
+    perform(
+        """
+        row LoadBalancer name=lb vips.198.51.100.7:80=10.0.0.10:80
+        set LogicalRouter r1 load_balancer=lb
+        row Nat routers=r2 type=dnat_and_snat external_ip=198.51.100.7 logical_ip=10.0.0.10
+        """);
+    assertRefused(outward(2));
   }
 }

@@ -102,8 +102,10 @@ public final class RouterClaims {
             .forEach(end -> all.add(end.since(router.created(), end.mac(), false)));
       }
       nats.forEach(nat -> ofNat(in, nat, rows, all));
+      var sources = all.stream().sorted(OLDEST_FIRST).map(Held::port).toList();
       for (var balancer : balancers) {
-        all.addAll(rows.shared(RouterClaims::ofVip, new Vip(in, balancer, ip)));
+        all.addAll(
+            preferring(sources, rows.shared(RouterClaims::ofVip, new Vip(in, balancer, ip))));
       }
       all.sort(OLDEST_FIRST);
       return all;
@@ -219,6 +221,31 @@ public final class RouterClaims {
         .filter(end -> responder.equals("all") || end.isNear(vip.ip()))
         .map(end -> end.since(row.get().created(), end.mac(), true))
         .sorted(OLDEST_FIRST)
+        .toList();
+  }
+
+  /**
+   * The routers of one load balancer share its claim. A router that also sends from the address
+   * comes first among them, because it would lose these packets. The others lose none.
+   *
+   * @param sources the ports of the routers that send from the address, the oldest claim first
+   * @param shared the claims by the load balancer, the oldest first
+   */
+  private static List<Held> preferring(List<UUID> sources, List<Held> shared) {
+    var first =
+        sources.stream()
+            .filter(port -> shared.stream().anyMatch(held -> held.port().equals(port)))
+            .findFirst();
+    if (first.isEmpty()) {
+      return shared;
+    }
+    long oldest = shared.get(0).created();
+    return shared.stream()
+        .map(
+            held -> {
+              long created = held.port().equals(first.get()) ? oldest : held.created() + 1;
+              return new Held(created, held.port(), held.mac(), true);
+            })
         .toList();
   }
 
