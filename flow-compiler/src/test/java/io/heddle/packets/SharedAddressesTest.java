@@ -168,4 +168,44 @@ class SharedAddressesTest {
         """);
     assertRefused(outward(2));
   }
+
+  private void addUnbound(String addresses) {
+    perform("port old on pub at hv1 addresses \"" + addresses + '"');
+    perform("unbind old");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "0e:a1, 198.51.100.7, type=dnat_and_snat logical_port=a1 external_mac=0e:a1",
+    "0e:01, 198.51.100.7, type=dnat_and_snat",
+    "0e:01, 198.51.100.7, type=snat",
+    "0e:01, 198.51.100.1, type=snat"
+  })
+  void aPortWithoutAHostReservesTheAddressOfANatRow(String mac, String ip, String nat) {
+    addUnbound(mac + " " + ip);
+    perform(TENANT.formatted(1));
+    perform("row Nat routers=r1 logical_ip=10.0.0.10 external_ip=" + ip + " " + nat);
+    assertArrives("ln", "eth " + mac + " > 0c:fe ip " + ip + " >", outward(1));
+    assertArrives(
+        "a1",
+        "> 10.0.0.10",
+        "ln at hv1 eth 0c:fe > %s ip 198.51.100.254 > %s udp 2 > 1".formatted(mac, ip));
+    assertArrives(
+        "ln",
+        "is-at " + mac,
+        "ln at hv1 eth 0c:fe > broadcast arp request who-has " + ip + " tell 198.51.100.254");
+    perform("bind old at hv1");
+    var lines = scene.perform("send " + outward(1));
+    assertTrue(lines.stream().allMatch(line -> line.startsWith("dropped")), lines::toString);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"0a:77 198.51.100.7", "0e:01 198.51.100.77"})
+  void aStoppedVmKeepsItsAddresses(String addresses) {
+    addUnbound(addresses);
+    perform(TENANT.formatted(1));
+    perform("row Nat routers=r1 type=snat logical_ip=10.0.0.10 external_ip=198.51.100.7");
+    var lines = scene.perform("send " + outward(1));
+    assertTrue(lines.stream().allMatch(line -> line.startsWith("dropped")), lines::toString);
+  }
 }

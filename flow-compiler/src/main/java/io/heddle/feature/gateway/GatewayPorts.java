@@ -42,7 +42,6 @@ import io.heddle.framework.topology.Topology.Port;
 import io.heddle.v1.LogicalRouterPort;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.UUID;
 
 /**
@@ -267,7 +266,9 @@ public final class GatewayPorts implements Feature {
 
   private static boolean owns(Port at, IpAddress ip, Reads network) {
     var address = new Addressing.Address(at.logicalSwitch(), ip);
-    return Addressing.owner(network, Addressing.PORTS_WITH_IP, address).equals(Optional.of(at))
+    return Addressing.owner(network, Addressing.PORTS_WITH_IP, address)
+            .filter(first -> first.equals(at) || Addressing.isReserved(first, at, network))
+            .isPresent()
         && ProviderAddresses.rival(at, ip, network).isEmpty();
   }
 }

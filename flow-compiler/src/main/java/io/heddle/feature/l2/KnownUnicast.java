@@ -30,6 +30,7 @@ import io.heddle.framework.topology.Presence;
 import io.heddle.framework.topology.Topology.DatapathKey;
 import io.heddle.framework.topology.Topology.Lookup;
 import io.heddle.framework.topology.Topology.Port;
+import io.heddle.framework.topology.Topology.PortOf;
 import io.heddle.model.problem.Impact;
 import java.util.List;
 
@@ -53,16 +54,23 @@ public final class KnownUnicast implements Feature {
   }
 
   private static void emit(Mac mac, Reads network, Emission.Sink out) {
-    var owner =
+    var first =
         DuplicateAddresses.owner(
             network,
             Addressing.PORTS_WITH_MAC,
             mac,
             () -> DuplicateAddresses.macText(mac.address()),
             out::problem);
-    if (!RefusedAddresses.emit(owner, mac, network, out)) {
+    if (!RefusedAddresses.emit(first, mac, network, out)) {
       return;
     }
+    var owner =
+        network.related(Addressing.PORTS_WITH_MAC, mac).stream()
+            .skip(1)
+            .flatMap(claim -> network.ask(new PortOf(claim.port())).stream())
+            .filter(port -> Addressing.isReserved(first, port, network))
+            .findFirst()
+            .orElse(first);
     int datapath = network.ask(new DatapathKey(mac.logicalSwitch()));
     var layer = ConnectedDatapaths.layer(network, owner);
     if (owner.lookup() == Lookup.PORT) {

@@ -15,15 +15,14 @@ import io.heddle.framework.topology.Routing;
 import io.heddle.framework.topology.Topology;
 import io.heddle.framework.topology.Topology.Port;
 import io.heddle.framework.topology.Uplinks;
+import io.heddle.model.gateway.ReservingPorts;
 import io.heddle.model.gateway.RouterClaims;
 import io.heddle.model.gateway.RouterClaims.Held;
 import io.heddle.model.gateway.RouterClaims.Mentions;
-import io.heddle.model.host.PortClaims;
 import io.heddle.model.schema.AllRows;
 import io.heddle.model.schema.SwitchPorts;
 import io.heddle.v1.LoadBalancer;
 import io.heddle.v1.LogicalRouter;
-import io.heddle.v1.LogicalSwitchPort;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -145,7 +144,7 @@ public final class ProviderAddresses {
 
   /**
    * Decides among all claims to an address. A port without a host may only reserve a VIP, as
-   * Octavia's do. Then neither is refused.
+   * Octavia's do, or the addresses of one router ({@link ReservingPorts}). Then neither is refused.
    *
    * @param listed the first port whose row has the address
    */
@@ -153,17 +152,18 @@ public final class ProviderAddresses {
       UUID port, Optional<Claim> listed, List<Held> held, AllRows rows) {
     boolean service = held.stream().anyMatch(one -> one.service() && one.port().equals(port));
     return Stream.concat(
-            listed.filter(claim -> !service || !isUnbound(claim.port(), rows)).stream(),
+            listed
+                .filter(claim -> !service || !ReservingPorts.isUnbound(claim.port(), rows))
+                .map(
+                    claim ->
+                        ReservingPorts.reserves(claim.port(), port, rows)
+                            ? new Claim(claim.created(), port)
+                            : claim)
+                .stream(),
             held.stream().limit(1).map(Claim::of))
         .min(Comparator.naturalOrder())
         .map(Claim::port)
         .filter(first -> !first.equals(port));
-  }
-
-  private static boolean isUnbound(UUID port, AllRows rows) {
-    return rows.get(LogicalSwitchPort.class, port)
-        .filter(row -> row.getType().isEmpty() && PortClaims.of(row, rows).holder().isEmpty())
-        .isPresent();
   }
 
   /** Whether a router's port works in its switch, or has the MAC address of an older row. */

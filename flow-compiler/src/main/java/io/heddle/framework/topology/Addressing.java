@@ -11,6 +11,7 @@ import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.topology.Topology.Behind;
 import io.heddle.framework.topology.Topology.Port;
 import io.heddle.framework.topology.Topology.PortOf;
+import io.heddle.model.gateway.ReservingPorts;
 import io.heddle.model.gateway.RouterClaims;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.model.schema.Column;
@@ -249,8 +250,16 @@ public final class Addressing {
    */
   public static boolean owns(Port port, long mac, Reads network) {
     return owner(network, PORTS_WITH_MAC, new Mac(port.logicalSwitch(), mac))
-            .equals(Optional.of(port))
+            .filter(first -> first.equals(port) || isReserved(first, port, network))
+            .isPresent()
         && !hasOlderFloatingIp(port, mac, network);
+  }
+
+  /** Whether the first port with an address only reserves it for the port of a router. */
+  public static boolean isReserved(Port first, Port port, Reads network) {
+    return port.router()
+        && isInProviderNetwork(port, network)
+        && ReservingPorts.reserves(first.uuid(), port.uuid(), network);
   }
 
   private static boolean hasOlderFloatingIp(Port port, long mac, Reads network) {
