@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.framework.flow.Action;
 import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.ControlTables.ControlBands;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flow;
 import io.heddle.framework.flow.IpAddress.Family;
@@ -83,9 +84,8 @@ class SwitchPacketsTest {
             .then(Stage.ROUTING);
     var actions = new ArrayList<>(List.of(Action.load(Field.NEXTHOP_IPV4, 0x0a0000fe)));
     actions.addAll(Action.loadWide(Field.NEXTHOP_IPV6, ADDRESS6));
-    actions.addAll(List.of(then));
     var match = Match.of(Field.DATAPATH, ROUTER).and(Field.INPORT, port);
-    return List.of(enter, Flow.of(Table.ROUTER_IN_ROUTING, 1, match, actions));
+    return List.of(enter, Flow.of(Table.ROUTER_IN_ROUTING, 1, match, actions).then(Stage.CONTROL), Flow.of(Table.CONTROL, ControlBands.PORT_METERS, match, then));
   }
 
   /** Sends injected packets out of port 2 if their datapath and input port were restored. */
