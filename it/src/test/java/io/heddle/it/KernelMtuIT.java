@@ -41,9 +41,9 @@ class KernelMtuIT extends LabTest {
     awaitUnderlay(9000);
     assertPasses(1500);
 
-    // The switch between the hosts drops long frames without an error. It allows 4 bytes for a tag.
+    // The switch between the hosts drops long frames without an error.
     var cable = "u-" + hosts.get(1).name();
-    new Host(hosts.get(1).lab(), "net").run("ip", "link", "set", cable, "mtu", "1496");
+    new Host(hosts.get(1).lab(), "net").run("ip", "link", "set", cable, "mtu", "1500");
     awaitUnderlay(1500);
     assertRefused(1500, 1442);
     assertPasses(1442);

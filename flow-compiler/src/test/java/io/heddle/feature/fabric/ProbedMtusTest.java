@@ -44,6 +44,7 @@ class ProbedMtusTest {
   private static final int HEADERS = 20 + 8 + 8 + 8;
 
   private static final Duration SOON = Duration.ofSeconds(1);
+  private static final Duration CONFIRMED = Duration.ofSeconds(5);
   private static final Duration RECHECKED = Duration.ofMinutes(2);
 
   private final VirtualTime time = new VirtualTime(1);
@@ -147,12 +148,42 @@ class ProbedMtusTest {
   }
 
   @Test
-  void aNarrowHostThatBeginsWithTheMtuOfTheOthersLosesItAtOnce() {
+  void aNarrowHostThatBeginsWithTheMtuOfTheOthersLosesItSoon() {
     underlay = (one, other) -> one == 2 || other == 2 ? 1500 : 9000;
     start(2);
     time.runFor(SOON.multipliedBy(3));
     join(Chassis.newBuilder(), Map.of(Mtu.PROBED, "9000"));
-    assertEquals(List.of(9000, 9000, 1500), mtusAfter(SOON));
+    assertEquals(List.of(9000, 9000, 1500), mtusAfter(CONFIRMED));
+  }
+
+  /** The others measure while the new host still has the MTU that it began with. */
+  @ParameterizedTest
+  @ValueSource(ints = {29_900, 30_000, 31_900, 32_000, 33_900, 34_000})
+  void aNewNarrowHostLowersNoOther(int joined) {
+    underlay = (one, other) -> one == 2 || other == 2 ? 1500 : 9000;
+    start(2);
+    time.runFor(Duration.ofMillis(joined));
+    join(Chassis.newBuilder(), Map.of(Mtu.PROBED, "9000"));
+    for (int i = 0; i < 600; i++) {
+      assertEquals(List.of(9000, 9000), mtusAfter(TunnelCheckLimits.MTU_TICK).subList(0, 2));
+    }
+    assertEquals(1500, mtusAfter(SOON).get(2));
+  }
+
+  @Test
+  void aShortLossOfLongProbesChangesNothing() {
+    start(3);
+    assertEquals(List.of(9000, 9000, 9000), mtusAfter(SOON));
+    long revision = store.snapshot().revision();
+    // Such a gap spoils a measurement that begins in it. The gaps meet each phase of the rounds.
+    for (int i = 0; i < 100; i++) {
+      underlay = (one, other) -> 1500;
+      time.runFor(SOON);
+      underlay = (one, other) -> 9000;
+      time.runFor(Duration.ofMillis(10_300));
+    }
+    assertEquals(revision, store.snapshot().revision());
+    assertEquals(List.of(), problems.list());
   }
 
   @Test
