@@ -58,16 +58,24 @@ record MtuMeasurement(UUID chassis, Map<UUID, Integer> paths, boolean complete) 
         .min(Comparator.<UUID, Integer>comparing(paths::get).thenComparing(peer -> peer));
   }
 
+  /** Whether the chassis would get a smaller MTU than it has. */
+  boolean lowers(Snapshot rows) {
+    return fits(rows) < carried(chassis, rows);
+  }
+
+  private int fits(Snapshot rows) {
+    // A silent peer may be the one with the widest path.
+    int proven = complete ? widest() : Math.max(widest(), carried(chassis, rows));
+    return Math.min(proven, limiting(rows).map(paths::get).orElse(proven));
+  }
+
   /** The edits that store the result. They depend on the present MTUs of the peers. */
   List<Operation> edits(Snapshot rows) {
     var encaps = encaps(chassis, rows);
     if (encaps.isEmpty()) {
       return List.of();
     }
-    // A silent peer may be the one with the widest path.
-    int proven = complete ? widest() : Math.max(widest(), carried(chassis, rows));
-    int fits = Math.min(proven, limiting(rows).map(paths::get).orElse(proven));
-    int underlay = fits + overhead(chassis, rows);
+    int underlay = fits(rows) + overhead(chassis, rows);
     return encaps.stream().flatMap(row -> edit(row, underlay).stream()).toList();
   }
 

@@ -59,6 +59,12 @@ final class ProbedMtus {
   /** The peer that each measurement of a chassis includes, because their path was too narrow. */
   private final Map<UUID, UUID> suspects = new HashMap<>();
 
+  /** Chassis whose MTU seems too large, with the time from which a measurement can confirm that. */
+  private final Map<UUID, Long> doubted = new HashMap<>();
+
+  /** Chassis whose running measurement is such a second one. */
+  private final Set<UUID> confirming = new HashSet<>();
+
   /** Chassis that no peer can measure. */
   private final Set<UUID> alone = new HashSet<>();
 
@@ -83,6 +89,7 @@ final class ProbedMtus {
     for (var known : List.of(begun.keySet(), due, alone, suspects.keySet(), results.keySet())) {
       known.retainAll(connected);
     }
+    doubted.keySet().retainAll(connected);
     var rows = services.store().snapshot();
     connected.stream()
         .filter(chassis -> !begun.containsKey(chassis))
@@ -93,8 +100,8 @@ final class ProbedMtus {
   }
 
   /**
-   * Repeats the oldest measurement if it is old enough, and reports the chassis whose MTU may be
-   * too small.
+   * Repeats the oldest measurement if it is old enough, and those in doubt. Reports the chassis
+   * whose MTU may be too small.
    */
   void tick() {
     long now = services.scheduler().nanos();
@@ -102,11 +109,15 @@ final class ProbedMtus {
         .findFirst()
         .filter(oldest -> now - oldest.getValue() >= TunnelCheckLimits.MTU_AGE.toNanos())
         .ifPresent(oldest -> due.add(oldest.getKey()));
+    doubted.keySet().stream()
+        .filter(chassis -> now - doubted.get(chassis) >= 0 && !probes.isRunning(chassis))
+        .sorted()
+        .forEach(due::add);
     startDue();
     var rows = services.store().snapshot();
     var found =
         Stream.concat(
-            results.values().stream().flatMap(one -> problem(one, rows).stream()),
+            results.values().stream().filter(one -> !one.lowers(rows)).flatMap(one -> problem(one, rows).stream()),
             alone.stream().flatMap(chassis -> assumed(chassis, rows).stream()));
     services.problems().replace(SOURCE, found.sorted(Problem.ORDER).toList());
   }
@@ -156,17 +167,23 @@ final class ProbedMtus {
 
   private void start(UUID chassis, Snapshot rows) {
     begun.remove(chassis);
+    long now = services.scheduler().nanos();
+    if (doubted.containsKey(chassis) && now - doubted.get(chassis) >= 0) {
+      doubted.remove(chassis);
+      confirming.add(chassis);
+    }
     var peers =
         MtuMeasurement.encaps(chassis, rows).isEmpty()
             ? List.<MtuProbes.Peer>of()
             : choosePeers(chassis, rows);
     if (peers.isEmpty()) {
       results.remove(chassis);
+      confirming.remove(chassis);
       alone.add(chassis);
       return;
     }
     alone.remove(chassis);
-    begun.put(chassis, services.scheduler().nanos());
+    begun.put(chassis, now);
     probedPeers.put(chassis, peers.size());
     int overhead = MtuMeasurement.overhead(chassis, rows);
     probes.start(chassis, MtuMeasurement.carried(chassis, rows), overhead, peers);
@@ -195,6 +212,7 @@ final class ProbedMtus {
 
   private void ended(UUID chassis, Map<UUID, Integer> paths) {
     boolean complete = probedPeers.remove(chassis) == paths.size();
+    boolean second = confirming.remove(chassis);
     if (!paths.isEmpty()) {
       var result = new MtuMeasurement(chassis, paths, complete);
       results.put(chassis, result);
@@ -202,10 +220,21 @@ final class ProbedMtus {
           chassis,
           rows -> {
             result.limiting(rows).ifPresent(peer -> suspects.put(chassis, peer));
+            if (result.lowers(rows) && !second) {
+              doubt(result, rows);
+              return List.of();
+            }
+            doubted.remove(chassis);
             return result.edits(rows);
           });
     }
     startDue();
+  }
+
+  private void doubt(MtuMeasurement result, Snapshot rows) {
+    boolean ownFault = result.widest() < MtuMeasurement.carried(result.chassis(), rows);
+    var delay = ownFault ? TunnelCheckLimits.MTU_DOUBT : TunnelCheckLimits.MTU_PEER_DOUBT;
+    doubted.putIfAbsent(result.chassis(), services.scheduler().nanos() + delay.toNanos());
   }
 
   private static Optional<Problem> problem(MtuMeasurement result, Snapshot rows) {

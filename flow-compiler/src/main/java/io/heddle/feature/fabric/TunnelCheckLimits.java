@@ -67,6 +67,12 @@ final class TunnelCheckLimits {
   /** Age at which a measurement is repeated, for one chassis in each {@link #TICK}. */
   static final Duration MTU_AGE = Duration.ofSeconds(30);
 
+  /** Time until a second measurement can confirm one that would lower the MTU of a chassis. */
+  static final Duration MTU_DOUBT = Duration.ofSeconds(2);
+
+  /** The same if only some paths are narrow, so that a narrow peer lowers its own MTU first. */
+  static final Duration MTU_PEER_DOUBT = Duration.ofSeconds(10);
+
   /**
    * Bytes by which a probed MTU must exceed the usual one. Less may be only the reserve for a
    * longer header than the probes have had.

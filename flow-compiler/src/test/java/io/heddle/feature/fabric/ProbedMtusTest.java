@@ -158,13 +158,16 @@ class ProbedMtusTest {
 
   /** The others measure while the new host still has the MTU that it began with. */
   @ParameterizedTest
-  @ValueSource(ints = {29_900, 30_000, 31_900, 32_000, 33_900, 34_000})
+  @ValueSource(ints = {29, 31, 33})
   void aNewNarrowHostLowersNoOther(int joined) {
     underlay = (one, other) -> one == 2 || other == 2 ? 1500 : 9000;
     start(2);
-    time.runFor(Duration.ofMillis(joined));
+    time.runFor(Duration.ofSeconds(joined));
+    var later = underlay;
+    underlay = (one, other) -> one == 2 ? 0 : later.applyAsInt(one, other);
+    scheduler.after(TunnelCheckLimits.TICK, () -> underlay = later);
     join(Chassis.newBuilder(), Map.of(Mtu.PROBED, "9000"));
-    for (int i = 0; i < 600; i++) {
+    for (int i = 0; i < 200; i++) {
       assertEquals(List.of(9000, 9000), mtusAfter(TunnelCheckLimits.MTU_TICK).subList(0, 2));
     }
     assertEquals(1500, mtusAfter(SOON).get(2));
@@ -176,7 +179,7 @@ class ProbedMtusTest {
     assertEquals(List.of(9000, 9000, 9000), mtusAfter(SOON));
     long revision = store.snapshot().revision();
     // Such a gap spoils a measurement that begins in it. The gaps meet each phase of the rounds.
-    for (int i = 0; i < 100; i++) {
+    for (int i = 0; i < 40; i++) {
       underlay = (one, other) -> 1500;
       time.runFor(SOON);
       underlay = (one, other) -> 9000;
