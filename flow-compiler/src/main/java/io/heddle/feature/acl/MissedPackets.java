@@ -22,14 +22,15 @@ import java.util.List;
  * therefore learns the ports whose packets have skipped tracking, and leaves their invalid segments
  * without SYN to the rules. Linux's datapath accepts segments outside the window anyway.
  *
- * <p>The flows that learn depend on no row, so that the learned flows outlast the option.
+ * <p>The flows that learn depend on no row, so that the learned flows outlast the option. These
+ * also match the port's conntrack zone, which a later port with the same key does not get.
  */
 final class MissedPackets {
   /** The most ports that a host learns in each direction. */
   private static final int PORTS = 10_000;
 
-  /** Seconds without untracked or invalid packets until a port is forgotten; OpenFlow's maximum. */
-  private static final int IDLE = 0xffff;
+  /** Seconds without untracked packets until a port is forgotten; OpenFlow's maximum. */
+  private static final int AGE = 0xffff;
 
   /** Above the flow that passes other tracked packets to the rules; below {@link RoutedFrames}. */
   private static final int SEARCH = 4;
@@ -62,8 +63,15 @@ final class MissedPackets {
     for (boolean leaving : List.of(false, true)) {
       var table = leaving ? Table.SWITCH_OUT_UNTRACKED : Table.SWITCH_IN_UNTRACKED;
       var port = port(leaving);
-      var learning = Flow.of(table, 1, Match.ALL, learn(port, false), learn(port, true));
-      out.flow(layer, Tables.untracked(learning, leaving));
+      // Learning reads only the lowest bits of a field. The rule's register is still free.
+      var zone = Tables.rule(leaving);
+      var learning =
+          List.of(
+              new Action.Move(Field.FLAGS, Action.Zone.In.REGISTER.offset(), zone, 0, Short.SIZE),
+              learn(port, zone, false),
+              learn(port, zone, true));
+      var untracked = Tables.untracked(Flow.of(table, 1, Match.ALL), leaving);
+      out.flow(layer, Tables.copying(untracked, learning));
       for (var family : Family.values()) {
         var invalid = invalid(family.packets()).and(Field.TCP_FLAGS, Bits.ZERO, SYN);
         var search =
@@ -78,14 +86,15 @@ final class MissedPackets {
     }
   }
 
-  /** Learns the port in a field, for the packets of one direction. */
-  private static Action learn(Field port, boolean leaving) {
+  /** Learns the port and its zone from two fields, for the packets of one direction. */
+  private static Action learn(Field port, Field zone, boolean leaving) {
     var specs =
         List.<Spec>of(
             new Spec.MatchField(Field.DATAPATH, Field.DATAPATH),
             new Spec.MatchField(port, port(leaving)),
+            new Spec.MatchField(zone, Field.CT_ZONE, Short.SIZE),
             new Spec.LoadValue(Bits.of(Tables.NO_RULE), Tables.rule(leaving)));
-    return new Action.Learn(missed(leaving), 1, 0, IDLE, PORTS, specs, 0);
+    return new Action.Learn(missed(leaving), 1, AGE, PORTS, specs);
   }
 
   private static Field port(boolean leaving) {

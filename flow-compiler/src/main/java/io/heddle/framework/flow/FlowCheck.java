@@ -429,6 +429,10 @@ final class FlowCheck {
         require(learned.matches().contains(match.to()), flow, "learns to match " + match.to());
         checkWidth(flow, match.from(), 0, match.width());
         require(match.width() == match.to().width() || match.to().maskable(), flow, "learns bits");
+        // The lowest bits of a wider field can fill a whole one.
+        boolean fits = match.from().width() == match.to().width();
+        fits |= match.width() == match.to().width();
+        require(fits, flow, "learns " + match.to() + " from " + match.from());
         copies(learned, match.from(), match.to());
       } else if (spec instanceof Action.Spec.MatchValue match) {
         require(learned.matches().contains(match.to()), flow, "learns to match " + match.to());
@@ -438,6 +442,8 @@ final class FlowCheck {
         require(mask.equals(match.to().all()) || match.to().maskable(), flow, "learns bits");
         checkLifetime(flow, learned, match.to(), mask);
       } else if (spec instanceof Action.Spec.LoadField load) {
+        boolean fits = load.from().width() == load.to().width();
+        require(fits, flow, "learns " + load.to() + " from " + load.from());
         copies(learned, load.from(), load.to());
       } else if (spec instanceof Action.Spec.LoadValue load) {
         var spare = load.value().and(load.to().all().not());
@@ -447,7 +453,6 @@ final class FlowCheck {
     }
 
     private void copies(Table learned, Field from, Field to) {
-      require(from.width() == to.width(), flow, "learns " + to + " from " + from);
       checkLifetime(flow, flow.table(), from, from.all());
       checkLifetime(flow, learned, to, to.all());
     }
