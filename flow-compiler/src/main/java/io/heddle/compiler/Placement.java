@@ -67,6 +67,9 @@ record Placement(UUID chassis) implements Query<Placement.Layers> {
     }
     if (abilities.capabilities().contains(DatapathCapability.CHECK_PKT_LEN)) {
       layers.add(new Layer.Measuring(network.ask(new Underlay.MtuOf(chassis))));
+      network
+          .ask(new Underlay.UnprobedMtuOf(chassis))
+          .ifPresent(mtu -> layers.add(new Layer.Unprobed(mtu)));
     }
     if (abilities.userspace()) {
       layers.add(new Layer.Userspace());

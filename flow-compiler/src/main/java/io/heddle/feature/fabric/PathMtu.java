@@ -83,6 +83,9 @@ public final class PathMtu implements Feature {
             Domain.keys(Underlay.CARRIED),
             (once, network, out) -> emitTunnels(network.related(Underlay.CARRIED, once), out)),
         Rule.forEach(
+            Domain.keys(Underlay.UNPROBED),
+            (once, network, out) -> emitUnprobed(ReservedPorts.VTEP_CHASSIS, network, out)),
+        Rule.forEach(
             new Domain.Once(), (once, network, out) -> KernelErrors.emitUpgrade(network, out)),
         Rule.forEach(Domain.rows(Chassis.class), PathMtu::emitReceiver),
         Rule.forEach(Domain.rows(LogicalRouterPort.class), PathMtu::emitPort),
@@ -192,15 +195,31 @@ public final class PathMtu implements Feature {
   private static void emitReceiver(UUID chassis, Reads network, Emission.Sink out) {
     int mtu = network.ask(new Underlay.MtuOf(chassis));
     // A joining chassis has no tunnels yet, and must not change the flows of all others.
-    if (mtu == Mtu.LARGEST || network.ask(new Underlay.Encapsulations(chassis)).isEmpty()) {
+    if (network.ask(new Underlay.Encapsulations(chassis)).isEmpty()) {
       return;
     }
-    var there = Match.of(Field.CHASSIS, network.ask(new ChassisKey(chassis)));
+    int key = network.ask(new ChassisKey(chassis));
+    if (mtu == Mtu.LARGEST) {
+      emitUnprobed(key, network, out);
+      return;
+    }
+    var there = Match.of(Field.CHASSIS, key);
     var flow =
         measuring(Table.TRANSMIT, TransmitBands.NARROWER_CHASSIS, there, mtu).then(Stage.TUNNELS);
     network.related(Underlay.CARRIED, new Domain.Once()).stream()
         .filter(sender -> sender > mtu)
         .forEach(sender -> out.flow(new Layer.Measuring(sender), flow));
+  }
+
+  /** Keeps a probed MTU from applying towards an end that states none and returns no probes. */
+  private static void emitUnprobed(long chassisKey, Reads network, Emission.Sink out) {
+    var there = Match.of(Field.CHASSIS, chassisKey);
+    for (int mtu : network.related(Underlay.UNPROBED, new Domain.Once())) {
+      out.flow(
+          new Layer.Unprobed(mtu),
+          measuring(Table.TRANSMIT, TransmitBands.NARROWER_CHASSIS, there, mtu)
+              .then(Stage.TUNNELS));
+    }
   }
 
   private static Flow measuring(Table table, Priority priority, Match match, int mtu) {

@@ -109,6 +109,13 @@ public sealed interface Layer {
    */
   record Measuring(int mtu) implements Layer {}
 
+  /**
+   * Flows for the chassis that can measure packets, and have a larger MTU only by probes.
+   *
+   * @param mtu in bytes, for the packets to the ends of tunnels that return no probes
+   */
+  record Unprobed(int mtu) implements Layer {}
+
   /** Flows that send by a protocol before all others, for the chassis that prefer it. */
   record PreferredTunnels(TunnelProtocol protocol) implements Layer {}
 

@@ -303,7 +303,30 @@ public final class Underlay {
             return mtu == Mtu.LARGEST ? List.of() : List.of(new Pair<>(new Domain.Once(), mtu));
           });
 
+  /** The MTU that a chassis would have without probes; empty if they have found no larger one. */
+  public record UnprobedMtuOf(UUID chassis) implements Query<Optional<Integer>> {
+    @Override
+    public Optional<Integer> answer(Reads network) {
+      var headers = headers(network);
+      int mtu = network.ask(new MtuOf(chassis));
+      return encaps(chassis, network).stream()
+          .map(encap -> Mtu.unprobed(encap, headers))
+          .min(Integer::compare)
+          .filter(unprobed -> unprobed < mtu && mtu != Mtu.LARGEST);
+    }
+  }
+
+  /** The different values of {@link UnprobedMtuOf} that chassis have. */
+  public static final Relation<Domain.Once, Integer> UNPROBED =
+      new Relation<>(
+          "UNPROBED",
+          Chassis.class,
+          (uuid, network) ->
+              network.ask(new UnprobedMtuOf(uuid)).stream()
+                  .map(mtu -> new Pair<>(new Domain.Once(), mtu))
+                  .toList());
+
   /** Each after those that it reads. */
   static final List<Relation<?, ?>> RELATIONS =
-      List.of(CHASSIS_WITH, COMBINATIONS, SHARED, CARRIED);
+      List.of(CHASSIS_WITH, COMBINATIONS, SHARED, CARRIED, UNPROBED);
 }

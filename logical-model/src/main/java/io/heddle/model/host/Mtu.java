@@ -78,6 +78,11 @@ public final class Mtu {
     return underlay(encap) - outer - header - ETHERNET;
   }
 
+  /** The same without the result of probes, for the paths to ends that return none. */
+  public static int unprobed(Encap encap, Headers headers) {
+    return carried(encap.toBuilder().removeOptions(PROBED).build(), headers);
+  }
+
   /**
    * Returns whether an encapsulation limits the MTU. A remote chassis does so only by the option.
    */
@@ -89,10 +94,11 @@ public final class Mtu {
   /** Returns the MTU that fits between all chassis. Empty if there are no tunnels. */
   public static OptionalInt carried(Snapshot snapshot) {
     var headers = TunnelPlan.of(snapshot).headers();
+    boolean known = snapshot.values(Encap.class).allMatch(encap -> limits(encap, snapshot));
     return snapshot
         .values(Encap.class)
         .filter(encap -> limits(encap, snapshot))
-        .mapToInt(encap -> carried(encap, headers))
+        .mapToInt(encap -> known ? carried(encap, headers) : unprobed(encap, headers))
         .min();
   }
 
