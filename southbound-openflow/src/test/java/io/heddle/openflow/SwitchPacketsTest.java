@@ -85,7 +85,10 @@ class SwitchPacketsTest {
     var actions = new ArrayList<>(List.of(Action.load(Field.NEXTHOP_IPV4, 0x0a0000fe)));
     actions.addAll(Action.loadWide(Field.NEXTHOP_IPV6, ADDRESS6));
     var match = Match.of(Field.DATAPATH, ROUTER).and(Field.INPORT, port);
-    return List.of(enter, Flow.of(Table.ROUTER_IN_ROUTING, 1, match, actions).then(Stage.CONTROL), Flow.of(Table.CONTROL, ControlBands.PORT_METERS, match, then));
+    return List.of(
+        enter,
+        Flow.of(Table.ROUTER_IN_ROUTING, 1, match, actions).then(Stage.CONTROL),
+        Flow.of(Table.CONTROL, ControlBands.PORT_METERS, match, then));
   }
 
   /** Sends injected packets out of port 2 if their datapath and input port were restored. */

@@ -117,7 +117,9 @@ final class ProbedMtus {
     var rows = services.store().snapshot();
     var found =
         Stream.concat(
-            results.values().stream().filter(one -> !one.lowers(rows)).flatMap(one -> problem(one, rows).stream()),
+            results.values().stream()
+                .filter(one -> !one.lowers(rows))
+                .flatMap(one -> problem(one, rows).stream()),
             alone.stream().flatMap(chassis -> assumed(chassis, rows).stream()));
     services.problems().replace(SOURCE, found.sorted(Problem.ORDER).toList());
   }

@@ -245,7 +245,10 @@ public sealed interface EgressTables permits Table {
 
   /** Finds the ports of which connection tracking has missed packets, as SWITCH_IN_MISSED does. */
   Table SWITCH_OUT_MISSED =
-      Table.at(Stage.EGRESS, 19).matching(DATAPATH, OUTPORT, Field.CT_ZONE).branch().filledBySwitch();
+      Table.at(Stage.EGRESS, 19)
+          .matching(DATAPATH, OUTPORT, Field.CT_ZONE)
+          .branch()
+          .filledBySwitch();
 
   /**
    * Drops refused packets, and stores the connections of others with the rule that accepted them.

@@ -146,7 +146,10 @@ public sealed interface FilterTables permits Table {
    * by itself; the controller writes none here.
    */
   Table SWITCH_IN_MISSED =
-      Table.at(Stage.FILTER, 11).matching(DATAPATH, INPORT, Field.CT_ZONE).branch().filledBySwitch();
+      Table.at(Stage.FILTER, 11)
+          .matching(DATAPATH, INPORT, Field.CT_ZONE)
+          .branch()
+          .filledBySwitch();
 
   /** Applies the rules of tier 0 to frames that enter the switch. */
   Table SWITCH_IN_FILTER =
