@@ -80,10 +80,16 @@ class PacketsTest {
 
   /** Needs the {@link Checks} of all files. */
   private void eachRegisterIsWrittenAndRead() {
-    // Flows then clear the upper half of this register, which the check takes for a new value.
-    var half = "nobody reads what is written to CHASSIS in LIVE_GATEWAY";
+    var explained =
+        List.of(
+            // Flows then clear its upper half, which the check takes for a new value.
+            "nobody reads what is written to CHASSIS in LIVE_GATEWAY",
+            // The controller writes the first into its question about a migrating VM, and that flow
+            // the second. The check follows only packets from ports.
+            "nobody writes what is read from PUNT in PHYSICAL_IN",
+            "nobody writes what is read from OUTPORT in WAITING_IN");
     assertEquals(
-        List.of(), liveness.faults().stream().filter(fault -> !fault.equals(half)).toList());
+        List.of(), liveness.faults().stream().filter(fault -> !explained.contains(fault)).toList());
   }
 
   private void sharedTablesHaveBands() {
