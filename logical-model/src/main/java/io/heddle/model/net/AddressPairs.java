@@ -13,7 +13,7 @@ import java.util.Optional;
 public final class AddressPairs {
   private AddressPairs() {}
 
-  /** Whether an address in the port's {@code addresses} is a further one. */
+  /** Whether an address in the port's addresses is a further one. */
   public static boolean isFurther(LogicalSwitchPort port, Address address) {
     return main(port).filter(main -> isFurther(port, main, address)).isPresent();
   }
