@@ -70,8 +70,10 @@ final class MissedPackets {
               new Action.Move(Field.FLAGS, Action.Zone.In.REGISTER.offset(), zone, 0, Short.SIZE),
               learn(port, zone, false),
               learn(port, zone, true));
-      var untracked = Tables.untracked(Flow.of(table, 1, Match.ALL), leaving);
-      out.flow(layer, Tables.copying(untracked, learning));
+      out.flow(layer, Tables.untracked(Flow.of(table, 1, Match.ALL), leaving));
+      // Each upcall that learns starts a revalidation, so only the hosts that need it learn.
+      var untracked = Tables.untracked(Flow.of(table, 2, Match.ALL), leaving);
+      out.flow(new Layer.Userspace(), Tables.copying(untracked, learning));
       for (var family : Family.values()) {
         var invalid = invalid(family.packets()).and(Field.TCP_FLAGS, Bits.ZERO, SYN);
         var search =
@@ -82,7 +84,7 @@ final class MissedPackets {
     for (var family : Family.values()) {
       var replies = family.packets().and(Field.RULE_OUT, UntrackedGroups.FROM_BACKEND);
       var track = Transport.track(Table.SWITCH_OUT_REPLIES, true);
-      out.flow(layer, Flow.of(Table.SWITCH_OUT_UNTRACKED, 2, replies, track));
+      out.flow(layer, Flow.of(Table.SWITCH_OUT_UNTRACKED, 3, replies, track));
     }
   }
 
