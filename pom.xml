@@ -63,7 +63,7 @@
     <micrometer.version>1.18.1</micrometer.version>
     <!-- Micrometer's. -->
     <prometheus.version>1.10.0</prometheus.version>
-    <netty.version>4.1.142.Final</netty.version>
+    <netty.version>4.2.21.Final</netty.version>
     <openflowjava.version>0.16.3</openflowjava.version>
     <ovsdb.version>1.12.0</ovsdb.version>
     <protobuf.version>4.37.1</protobuf.version>
@@ -93,7 +93,7 @@
     <!-- For bundles that embed their libraries as jars, because some libraries are not bundles and others
          require different versions than those that work here. bundle.embed excludes libraries that the
          bundles share or do not need, and bundle.imports lists all packages that may come from the container. -->
-    <bundle.embed>*;scope=compile|runtime;artifactId=!logical-model|flow-compiler|protobuf-java|guava|failureaccess|listenablefuture|vavr|vavr-match|kotlinx-collections-immutable-jvm|kotlin-stdlib|antlr4-runtime|dnsjava|jdd|jspecify|ipaddress|slf4j-api|picocli|grpc-context|checker-qual|error_prone_annotations|j2objc-annotations|jsr305|animal-sniffer-annotations|annotations</bundle.embed>
+    <bundle.embed>*;scope=compile|runtime;artifactId=!logical-model|flow-compiler|protobuf-java|guava|failureaccess|listenablefuture|vavr|vavr-match|kotlinx-collections-immutable-jvm|kotlin-stdlib|antlr4-runtime|dnsjava|jdd|jspecify|ipaddress|slf4j-api|picocli|grpc-context|netty-codec|checker-qual|error_prone_annotations|j2objc-annotations|jsr305|animal-sniffer-annotations|annotations</bundle.embed>
     <bundle.imports>
       io.heddle.*,
       com.google.common.*,
@@ -157,6 +157,26 @@
         <version>${grpc.version}</version>
         <type>pom</type>
         <scope>import</scope>
+      </dependency>
+      <!-- Excludes the codecs that Heddle does not use. -->
+      <dependency>
+        <groupId>io.netty</groupId>
+        <artifactId>netty-codec</artifactId>
+        <version>${netty.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>io.netty</groupId>
+            <artifactId>netty-codec-compression</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>io.netty</groupId>
+            <artifactId>netty-codec-marshalling</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>io.netty</groupId>
+            <artifactId>netty-codec-protobuf</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <!-- Generates methods that copy a record with one changed component. Not needed at run time. -->
       <dependency>

@@ -34,8 +34,6 @@ final class BillOfMaterials {
   private static final String MERGED = "lib/heddlectl/heddlectl.jar";
   private static final String AWS_LC = "aws-lc";
   private static final String CORRETTO = "com/amazon/corretto/crypto/provider/version.properties";
-  private static final String SHADED_NETTY =
-      "META-INF/io.grpc.netty.shaded.io.netty.versions.properties";
 
   /** An element of the header Embedded-Artifacts, which Maven's bundle plugin writes. */
   private static final Pattern EMBEDDED =
@@ -228,14 +226,6 @@ final class BillOfMaterials {
         values.load(new ByteArrayInputStream(entry.getValue()));
         var version = values.getProperty("awsLcVersionStr").replace("AWS-LC v", "");
         artifacts.add(new Artifact("aws", AWS_LC, version, ""));
-      } else if (entry.getKey().equals(SHADED_NETTY)) {
-        values.load(new ByteArrayInputStream(entry.getValue()));
-        for (var key : values.stringPropertyNames()) {
-          if (key.endsWith(".version")) {
-            artifacts.add(
-                new Artifact("io.netty", key.replace(".version", ""), values.getProperty(key), ""));
-          }
-        }
       }
     }
     return artifacts;

@@ -28,9 +28,7 @@ class BillOfMaterialsIT {
     assertEquals(Libraries.found(Instance.HOME), Libraries.listed(Instance.HOME));
   }
 
-  /**
-   * Their classes are in other jars: those of heddlectl, Pax Logging, Pax URL, gRPC and Corretto.
-   */
+  /** Their classes are in other jars: those of heddlectl, Pax Logging, Pax URL and Corretto. */
   @Test
   void listsInlinedLibraries() throws Exception {
     var names =
@@ -39,8 +37,7 @@ class BillOfMaterialsIT {
             .map(Component::getName)
             .collect(toSet());
     assertTrue(
-        names.containsAll(
-            Set.of("picocli", "log4j-core", "httpclient", "netty-common", "preact", "aws-lc")),
+        names.containsAll(Set.of("picocli", "log4j-core", "httpclient", "preact", "aws-lc")),
         names::toString);
   }
 

@@ -27,6 +27,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Each jar of the distribution is started, or has a class that Heddle's code leads to. */
 class UnusedJarsIT {
   private static final Pattern TYPE = Pattern.compile("L([^;<]+)[;<]");
+  private static final Pattern NATIVE =
+      Pattern.compile("^META-INF/native/lib(\\w+)_(?:x86|aarch)_64\\.so$");
 
   private record ClassFile(String jar, byte[] bytes) {
     /** The texts of the constant pool (JVMS 4.4), which has the names of all used classes. */
@@ -57,6 +59,9 @@ class UnusedJarsIT {
   private final Map<String, ClassFile> classes = new HashMap<>();
   private final Set<String> unused = new TreeSet<>();
 
+  /** For each jar with a native library, the name by which classes load it. */
+  private final Map<String, String> nativeLibraries = new HashMap<>();
+
   static List<Path> bundles() throws IOException {
     return jars("system/io/heddle");
   }
@@ -83,6 +88,7 @@ class UnusedJarsIT {
         }
       }
     }
+    unused.removeIf(jar -> seen.contains(nativeLibraries.get(jar)));
     assertEquals(Set.of(), unused);
   }
 
@@ -115,6 +121,11 @@ class UnusedJarsIT {
         read(entry.getName(), new BufferedInputStream(zip));
       } else if (entry.getName().endsWith(".class")) {
         classes.put(entry.getName(), new ClassFile(jar, zip.readAllBytes()));
+      } else {
+        NATIVE
+            .matcher(entry.getName())
+            .results()
+            .forEach(library -> nativeLibraries.put(jar, library.group(1)));
       }
     }
   }

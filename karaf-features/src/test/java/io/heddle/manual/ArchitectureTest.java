@@ -380,7 +380,6 @@ class ArchitectureTest {
     rule.check(CLASSES);
   }
 
-  /** gRPC includes a shaded Netty, which the servers for OVSDB and HTTP and the speaker use too. */
   @Test
   void theOvsdbServerKnowsNettyButNotGrpc() {
     ArchRule rule =
@@ -391,10 +390,14 @@ class ArchitectureTest {
                 "io.heddle.northbound.bgp",
                 "io.heddle.northbound.http")
             .should()
-            .dependOnClassesThat(
-                resideInAPackage("io.grpc..")
-                    .and(not(resideInAPackage("io.grpc.netty.shaded.io.netty.."))));
+            .dependOnClassesThat(resideInAPackage("io.grpc.."));
     rule.check(CLASSES);
+  }
+
+  /** A shaded copy would be a second Netty, which updates of the first do not reach. */
+  @Test
+  void nothingUsesAShadedLibrary() {
+    noClasses().should().dependOnClassesThat(resideInAPackage("..shaded..")).check(CLASSES);
   }
 
   /** A resolver that does not answer would delay each connection by seconds. */

@@ -3,7 +3,8 @@ package io.heddle.it.scale;
 import static io.heddle.it.Northbound.await;
 
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.nio.NioEventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,7 +16,8 @@ import javax.net.ssl.SSLContext;
 /** Many {@link StandIn}s, which share a few threads. */
 final class StandIns implements AutoCloseable {
   private final EventLoopGroup threads =
-      new NioEventLoopGroup(Runtime.getRuntime().availableProcessors());
+      new MultiThreadIoEventLoopGroup(
+          Runtime.getRuntime().availableProcessors(), NioIoHandler.newFactory());
   private final List<StandIn> all = new ArrayList<>();
 
   void start(List<HostPlan> plans, Members members) {

@@ -11,9 +11,11 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
-import io.netty.channel.nio.NioEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.codec.string.StringEncoder;
@@ -39,8 +41,9 @@ public final class OvsdbTransport implements HostSockets {
 
   private final int maxMessageBytes;
   private final Supplier<Executor> executors;
-  private final NioEventLoopGroup loops =
-      new NioEventLoopGroup(THREADS, new DefaultThreadFactory("heddle-ovsdb-io", true));
+  private final EventLoopGroup loops =
+      new MultiThreadIoEventLoopGroup(
+          THREADS, new DefaultThreadFactory("heddle-ovsdb-io", true), NioIoHandler.newFactory());
   private final Multiset<InetAddress> handshakes = ConcurrentHashMultiset.create();
   private final ChannelGroup channels = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
 

@@ -1,7 +1,7 @@
 package io.heddle.northbound.http;
 
-import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.heddle.runtime.BackgroundTasks;
+import io.netty.channel.Channel;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;

@@ -2,7 +2,7 @@ package io.heddle.northbound.client;
 
 import com.google.protobuf.Any;
 import com.google.protobuf.Message;
-import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.MemberActivity;

@@ -1,8 +1,8 @@
 package io.heddle.northbound.ovsdb;
 
-import io.grpc.netty.shaded.io.netty.channel.embedded.EmbeddedChannel;
-import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
 import io.heddle.tls.Tls;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.Proxy;

@@ -5,14 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
-import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
-import io.grpc.netty.shaded.io.netty.channel.embedded.EmbeddedChannel;
 import io.heddle.model.ovn.northbound.OvnSchema;
 import io.heddle.northbound.access.CannotListenException;
 import io.heddle.northbound.ovsdb.database.MemoryDatabase;
 import io.heddle.northbound.ovsdb.settings.OvsdbLimits;
 import io.heddle.northbound.ovsdb.settings.OvsdbServerSettings;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.embedded.EmbeddedChannel;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;

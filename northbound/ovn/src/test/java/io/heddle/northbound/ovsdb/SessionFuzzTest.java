@@ -1,10 +1,6 @@
 package io.heddle.northbound.ovsdb;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
-import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
-import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
-import io.grpc.netty.shaded.io.netty.channel.embedded.EmbeddedChannel;
-import io.grpc.netty.shaded.io.netty.handler.codec.DecoderException;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.SettableMembership;
 import io.heddle.model.cluster.Membership.View;
@@ -17,6 +13,10 @@ import io.heddle.northbound.ovsdb.json.JsonRpcMessage;
 import io.heddle.northbound.ovsdb.monitor.SharedContents;
 import io.heddle.northbound.ovsdb.monitor.SharedUpdates;
 import io.heddle.northbound.ovsdb.settings.OvsdbLimits;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.handler.codec.DecoderException;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.charset.StandardCharsets;

@@ -15,9 +15,11 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.ConnectTimeoutException;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
-import io.netty.channel.nio.NioEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.ssl.SslHandler;
@@ -75,8 +77,9 @@ final class NetworkTransport extends MemberTransport {
   private final Optional<Tls> tls;
   private final Set<String> members;
   private final Duration silence;
-  private final NioEventLoopGroup threads =
-      new NioEventLoopGroup(THREADS, new DefaultThreadFactory("heddle-members-io", true));
+  private final EventLoopGroup threads =
+      new MultiThreadIoEventLoopGroup(
+          THREADS, new DefaultThreadFactory("heddle-members-io", true), NioIoHandler.newFactory());
   private final ChannelGroup channels = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
   private final Map<Address, CompletableFuture<MemberConnection>> connections =
       new ConcurrentHashMap<>();
