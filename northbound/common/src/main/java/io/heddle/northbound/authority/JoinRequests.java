@@ -10,7 +10,6 @@ import io.heddle.northbound.http.HttpService;
 import io.heddle.runtime.BackgroundTasks;
 import io.heddle.tls.Enrolled;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.security.GeneralSecurityException;
 import java.security.PublicKey;
@@ -64,7 +63,7 @@ public final class JoinRequests implements HttpService {
     if (peer.isEmpty()) {
       exchange.reply(HttpReply.text(403, "machines join only with TLS; set http.tls\n"));
     } else if (path.equals(PATH)) {
-      exchange.reply(reply(JoinRequests::script));
+      exchange.reply(reply(HostScript::text));
     } else if (path.equals(PATH + "/authority")) {
       exchange.reply(
           reply(
@@ -148,12 +147,6 @@ public final class JoinRequests implements HttpService {
                   HostAndPort.fromParts(host, ports.manager())));
     }
     return lines.toString();
-  }
-
-  private static String script() throws IOException {
-    try (var in = JoinRequests.class.getResourceAsStream("heddle-join")) {
-      return new String(in.readAllBytes(), StandardCharsets.UTF_8);
-    }
   }
 
   private static HttpReply reply(Text text) {

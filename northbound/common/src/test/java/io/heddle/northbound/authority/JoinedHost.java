@@ -1,8 +1,6 @@
 package io.heddle.northbound.authority;
 
 import io.heddle.tls.Enrolled;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -24,12 +22,6 @@ public final class JoinedHost {
         "cluster",
         "type host\nname " + name + "\n",
         "heddle-join",
-        script());
-  }
-
-  private static String script() throws IOException {
-    try (var file = JoinRequests.class.getResourceAsStream("heddle-join")) {
-      return new String(file.readAllBytes(), StandardCharsets.UTF_8);
-    }
+        HostScript.text());
   }
 }
