@@ -198,15 +198,21 @@ public final class Enrolment {
 
   /**
    * Revokes the key of a host or client at its own request. A key that has ended changes nothing.
+   *
+   * @param careful whether the last gateway of a router port is refused
    */
-  CompletableFuture<?> leave(TlsPeer peer, String from) {
+  CompletableFuture<?> leave(TlsPeer peer, String from, boolean careful) {
     return change(
         byHttp(Origin.Proof.CERTIFICATE, peer.toString(), from),
         identities -> {
           require(
               peer.enrolled().filter(one -> one.type() != Enrolled.Type.MEMBER).isPresent(),
               "this needs the certificate of an invited host or client");
-          return identities.proved(peer).map(Enrolment::revoked).stream().toList();
+          var own = identities.proved(peer);
+          own.filter(row -> careful)
+              .flatMap(row -> new LastGateway(row.getName(), identities.snapshot()).objection())
+              .ifPresent(why -> require(false, why));
+          return own.map(Enrolment::revoked).stream().toList();
         });
   }
 

@@ -28,7 +28,8 @@ import org.slf4j.LoggerFactory;
  *   <li>{@code GET /join/authority}: the authority's certificate
  *   <li>{@code POST /join/TYPE/NAME} with a public key, and with the secret as bearer token unless
  *       it renews
- *   <li>{@code POST /join/leave}: revokes the certificate of the connection
+ *   <li>{@code POST /join/leave}: revokes the certificate of the connection; the body
+ *       "unless-last-gateway" sets that condition
  *   <li>{@code POST /join/report} with a stamp: the caller has the authorities of its last renewal
  *   <li>{@code GET /join/keys}: the keys of the authorities, only for members
  * </ul>
@@ -71,7 +72,8 @@ public final class JoinRequests implements HttpService {
                   CertificateAuthority.pem(
                       "CERTIFICATE", enrolment.folder().authority().encoded())));
     } else if (path.equals(PATH + "/leave") && call.method().equals("POST")) {
-      confirm(enrolment.leave(peer.get(), call.credentials().address()), exchange);
+      boolean careful = body.toStringUtf8().equals("unless-last-gateway");
+      confirm(enrolment.leave(peer.get(), call.credentials().address(), careful), exchange);
     } else if (path.equals(PATH + "/report") && call.method().equals("POST")) {
       confirm(enrolment.report(peer.get(), body.toStringUtf8()), exchange);
     } else if (path.equals(PATH + "/keys")) {

@@ -1,56 +1,71 @@
 # shellcheck shell=sh disable=SC2154,SC2034 # the parts of heddle-join share their variables
 # Gets, stores and renews the certificate.
 
-# certify SERVER KEYS [SECRET]: sends the public key from the folder KEYS, and writes the results into $work.
+# certify SERVER CA KEY: asks for a certificate for the key in this file. Sets $certificate, $authorities and $cluster.
 certify() {
-  openssl pkey -in "$2/key.pem" -pubout -out "$work/public.pem" || return
-  status=$(echo "${3:+Authorization: Bearer $3}" | fetch --cacert "$2/ca.pem" --header @- --data-binary "@$work/public.pem" \
-    --output "$work/reply" --write-out '%{http_code}' "https://$1/join/$type/$name") || return
-  if [ "$status" != 200 ]; then
-    echo "heddle-join: $1 refuses: $(cat "$work/reply")" >&2
-    return 1
-  fi
-  { printf 'type %s\nname %s\n' "$type" "$name" && grep '^[a-z]* ' "$work/reply"; } >"$work/cluster" &&
-    openssl x509 -in "$work/reply" -out "$work/certificate.pem" || return
+  status=none complaint="cannot read the key in $folder/$3"
+  public=$(get "$3" | openssl pkey -pubout) && request "$1" "/$type/$name" --cacert "$2" --data-binary "$public" || return
+  complaint="$1 has sent no valid certificate"
+  certificate=$(printf '%s\n' "$reply" | openssl x509) || return
+  cluster=$(printf 'type %s\nname %s\n' "$type" "$name" && printf '%s\n' "$reply" | grep '^[a-z]* ') || return
   # The reply names the authorities only while they are replaced.
-  sed -n 's/^authority //p' "$work/reply" | while read -r line; do
+  authorities=$(printf '%s\n' "$reply" | sed -n 's/^authority //p' | while read -r line; do
     echo "$line" | openssl base64 -d -A | openssl x509 -inform der || exit
-  done >"$work/authorities" || return
-  [ -s "$work/authorities" ] || cp "$2/ca.pem" "$work/authorities"
-  mv "$work/authorities" "$work/ca.pem"
+  done) || return
+  [ -n "$authorities" ] || authorities=$(get "$2")
 }
 
-# tell REQUEST BODY: sends it to $server, with this machine's certificate.
-tell() { fetch --fail --cacert "$folder/ca.pem" --cert "$folder/certificate.pem" --key "$folder/key.pem" --data "$2" "https://$server/join/$1"; }
-
-report_authorities() { [ -z "$(values stamp)" ] || tell report "$(values stamp)"; }
-
-# Files belong to the owner of the folder. Open vSwitch reads the certificate again when the key's file changes.
+# publish KEY: stores what "certify" has got for this file's key. Open vSwitch reads the certificate again when key.pem changes.
 publish() {
-  [ "$(id -u)" != 0 ] || chown "$(stat -L -c %u:%g "$folder")" "$work"/*
-  for file; do mv -f "$work/$file" "$folder/$file"; done
-  touch "$folder/key.pem"
+  put ca.pem "$authorities"
+  put cluster "$cluster"
+  put certificate.pem "$certificate"
+  [ "$1" = key.pem ] || put key.pem "$(get "$1" | openssl pkey)"
+  touch -c -h key.pem
   update_ipsec
 }
 
-prepare() {
-  mkdir -p "$folder"
-  folder=$(cd "$folder" && pwd)
-  work=$(mktemp -d "$folder/new.XXXXXX")
-  trap 'rm -rf "$work"' EXIT
+# tell SERVER REQUEST BODY: sends it with this machine's certificate.
+tell() { request "$1" "/$2" --cacert ca.pem --cert certificate.pem --key key.pem --data "$3"; }
+
+# certify_own SERVER: sets $key. After an interrupted join, the cluster may know only the new key.
+certify_own() {
+  key=key.pem
+  certify "$1" ca.pem $key || { [ "$status" = 403 ] && [ -e joining ] && key=joining && certify "$1" ca.pem $key; }
+}
+
+# Root's copy of the CA authenticates updates if another user can change ca.pem. It follows only members that it trusts itself.
+root_ca=$home/ca.pem
+follow_root_ca() {
+  if is_root && is_host_folder && [ -e "$root_ca" ] && ! has_text "$root_ca" "$authorities" && certify "$1" "$root_ca" key.pem; then
+    put "$root_ca" "$authorities" 644
+  fi
+}
+
+# no_member WHAT: the end of a command that has asked all members.
+no_member() {
+  [ "$distrusts" = no ] ||
+    fail "no member has $1. If the authority was replaced without this $type, run \"heddlectl invite $type $name\", and join again"
+  fail "no member has $1"
 }
 
 renew() {
-  folder=$(dirname "$0")
-  type=$(values type) name=$(values name)
-  prepare
+  shift
+  parse_options ' --folder ' "$@"
+  enter_folder
+  lock_folder
+  read_identity
+  ! is_host_folder || report_version
   for server in $(values http); do
-    if certify "$server" "$folder"; then
-      publish ca.pem certificate.pem cluster
-      report_authorities || continue
-      echo "The certificate of $name is renewed."
-      return
+    if certify_own "$server"; then
+      publish $key
+      follow_root_ca "$server"
+      if [ -z "$(values stamp)" ] || tell "$server" report "$(values stamp)"; then
+        echo "The certificate of $name is renewed."
+        return
+      fi
     fi
+    warn "$complaint"
   done
-  fail "no member has renewed the certificate of $name"
+  no_member "renewed the certificate of $name"
 }

@@ -1,18 +1,25 @@
 # shellcheck shell=sh disable=SC2154,SC2034 # the parts of heddle-join share their variables
 # Gives the host's certificate to strongSwan.
 
-ipsec_files=${OVS_SYSCONFDIR:-/etc}/ipsec.d
+ipsec_files=$etc/ipsec.d
 
 # ovs-monitor-ipsec cannot read the name in a certificate from 0.3.0.
-serves_ipsec() { openssl x509 -noout -subject -nameopt RFC2253 -in "$folder/certificate.pem" | grep -q 'CN=.*,'; }
+serves_ipsec() { openssl x509 -noout -subject -nameopt RFC2253 -in certificate.pem | grep -q 'CN=.*,'; }
+
+uses_ipsec() { [ "$type" = host ] && [ -e "$ipsec_files/certs/heddle.pem" ]; }
 
 # AppArmor lets strongSwan read only its own folders, and it takes one authority from each file.
 update_ipsec() {
-  [ "$type" = host ] && [ -e "$ipsec_files/certs/heddle.pem" ] && serves_ipsec || return 0
-  cp "$folder/key.pem" "$ipsec_files/private/heddle.pem"
-  cp "$folder/certificate.pem" "$ipsec_files/certs/heddle.pem"
-  rm -f "$ipsec_files"/cacerts/heddle-*.pem
-  csplit -sz -f "$ipsec_files/cacerts/heddle-" -b %d.pem "$folder/ca.pem" /BEGIN/ '{*}'
+  uses_ipsec && serves_ipsec || return 0
+  count=0
+  while authority=$(awk -v wanted=$count '/BEGIN/ { seen++ } seen == wanted + 1' ca.pem) && [ -n "$authority" ]; do
+    put "$ipsec_files/cacerts/heddle-$count.pem" "$authority"
+    count=$((count + 1))
+  done
+  [ $count != 0 ] || fail "cannot read $folder/ca.pem"
+  rm -f "$ipsec_files"/cacerts/heddle-["$count"-9].pem
+  put "$ipsec_files/private/heddle.pem" "$(cat key.pem)"
+  put "$ipsec_files/certs/heddle.pem" "$(cat certificate.pem)"
   if ipsec status >/dev/null 2>&1; then
     ipsec rereadall
     reply=$(ipsec reload 2>&1) || fail "strongSwan has not taken the new certificate: $reply"
@@ -20,22 +27,32 @@ update_ipsec() {
 }
 
 use_for_ipsec() {
-  folder=$(dirname "$0")
-  type=$(values type) name=$(values name)
+  [ $# = 1 ] || fail "ipsec takes no options"
+  enter_folder
+  lock_folder
+  read_identity
   [ "$type" = host ] || fail "only the certificate of a host serves IPsec"
   [ -d "$ipsec_files/cacerts" ] || fail "strongSwan is missing; install openvswitch-ipsec"
-  [ "$(stat -c %u "$folder")" = 0 ] || fail "renewals run as the owner of $folder, and only root can pass them on to strongSwan"
+  [ "$(stat -c %u .)" = 0 ] || fail "strongSwan runs as root and would trust the files of $folder, so root must own it"
   serves_ipsec || fail "the certificate is too old for this; upgrade all members, and run \"$0 renew\""
   touch "$ipsec_files/certs/heddle.pem"
-  etc=${ipsec_files%/*}
-  # ovs-monitor-ipsec rewrites ipsec.secrets, and declares each key there as RSA.
-  printf ': ECDSA %s\ninclude %s\n' "$ipsec_files/private/heddle.pem" "$etc/ipsec.secrets" >"$etc/ipsec.heddle.secrets"
-  # A failed negotiation would be repeated only after 165 s.
-  printf 'charon {\n plugins {\n  stroke {\n   secrets_file = %s\n  }\n  kernel-netlink {\n   xfrm_acq_expires = 10\n  }\n }\n}\n' \
-    "$etc/ipsec.heddle.secrets" >"$etc/strongswan.d/heddle.conf"
-  chmod 644 "$etc/strongswan.d/heddle.conf"
   update_ipsec
+  # ovs-monitor-ipsec rewrites ipsec.secrets, and declares each key there as RSA.
+  put "$etc/ipsec.heddle.secrets" "$(printf ': ECDSA %s\ninclude %s' "$ipsec_files/private/heddle.pem" "$etc/ipsec.secrets")"
+  # A failed negotiation would be repeated only after 165 s.
+  put "$etc/strongswan.d/heddle.conf" "$(
+    printf 'charon {\n plugins {\n  stroke {\n   secrets_file = %s\n  }\n  kernel-netlink {\n   xfrm_acq_expires = 10\n  }\n }\n}' \
+      "$etc/ipsec.heddle.secrets"
+  )" 644
   vsctl set Open_vSwitch . "other_config:certificate=$ipsec_files/certs/heddle.pem" \
     "other_config:private_key=$ipsec_files/private/heddle.pem" "other_config:ca_cert=$ipsec_files/cacerts/heddle-0.pem"
   echo "IPsec has the certificate of $name. After the first time, run \"systemctl restart openvswitch-ipsec\"."
+}
+
+# The certificate goes last, so that a repetition finds the rest.
+remove_ipsec() {
+  uses_ipsec || return 0
+  vsctl remove Open_vSwitch . other_config certificate private_key ca_cert
+  rm -f "$ipsec_files"/private/heddle.pem "$ipsec_files"/private/.heddle.pem.new "$ipsec_files"/cacerts/heddle-*.pem
+  rm "$ipsec_files/certs/heddle.pem"
 }

@@ -1,78 +1,132 @@
 # shellcheck shell=sh disable=SC2154,SC2034 # the parts of heddle-join share their variables
-# Uses an invitation.
+# Uses an invitation. The file "joining" has the new key from before it is sent until the join is complete, and joining.pem the CA.
 
-# Whether the cluster accepts the key in the folder for this name.
-has_joined() { [ -e "$folder/key.pem" ] && certify "$server" "$folder" 2>/dev/null; }
-
-join() {
-  type=$1 token=$2 name=${2%%/*} may_exist=no from_ovn=no
-  shift 2
-  folder=${XDG_CONFIG_HOME:-${HOME:-/root}/.config}/heddle tunnel_address='' tunnel_type='' timer=yes
-  while [ $# -gt 0 ]; do
-    case $1 in
-      --may-exist | --from-ovn) option=$1 ;;
-      --*=*) option=${1%%=*} value=${1#*=} ;;
-      *)
-        [ $# -ge 2 ] || fail "$1 needs a value"
-        option=$1 value=$2
-        shift
-        ;;
-    esac
-    shift
-    case "$type $option" in
-      *' --may-exist') may_exist=yes ;;
-      'host --from-ovn') from_ovn=yes ;;
-      'host --name') name=$value ;;
-      'host --tunnel-address') tunnel_address=$value ;;
-      'host --tunnel-type') tunnel_type=$(echo "$value" | tr '[:upper:]' '[:lower:]') ;;
-      'client --folder') folder=$value ;;
-      *' --timer') timer=$value ;;
-      *) fail "a $type has no option $option" ;;
-    esac
-  done
-  case $token in */*/*@*:*) ;; *) fail "the token is incomplete; copy the whole line that \"heddlectl invite\" prints" ;; esac
-  case $name in '' | *[!A-Za-z0-9._@-]*) fail "a name has only letters, digits, '.', '_', '@' and '-'" ;; esac
-  server=${token##*@} rest=${token#*/}
-  secret=${rest%%/*} rest=${rest#*/}
-  command -v openssl >/dev/null || fail "openssl is missing; install it"
-  [ "$type" != host ] || check_host
-  prepare
-  if [ "$type" = host ]; then
-    # Open vSwitch may run as a user of its own.
-    chown "$(stat -L -c %u:%g "$folder/..")" "$folder"
-  elif [ -e "$folder/key.pem" ] && [ "$(values name 2>/dev/null)" != "$name" ]; then
-    fail "$folder has the key of another client; choose a new one with --folder"
+read_token() {
+  if [ -n "$token_file" ]; then
+    [ -z "$token" ] || fail "give either a token or --token-file"
+    # The file may have the whole printed command.
+    token=$(sed -n "s|.*heddle-join [a-z]* '||; s|'.*||; s|[[:space:]]||g; /@/p" "$token_file") || fail "cannot read $token_file"
   fi
+  case $token in */*/*@*:*) ;; *) fail "the token is incomplete; copy the whole line that \"heddlectl invite\" prints" ;; esac
+  name=${chosen_name:-${token%%/*}} server=${token##*@} rest=${token#*/}
+  secret=${rest%%/*} rest=${rest#*/}
+  fingerprint=${rest%%@*}
+  check_name
+}
 
-  own_address=$(fetch --fail --insecure --output "$work/offered" --write-out '%{local_ip}' "https://$server/join/authority")
+make_folder() {
+  mkdir -p -- "$folder"
+  # Open vSwitch may run as a user of its own.
+  [ "$type" != host ] || chown -h "$(stat -L -c %u:%g "${folder%/*}")" "$folder"
+  enter_folder
+  [ ! -r .. ] || sync ..
+  lock_folder
+}
+
+fetch_ca() {
+  request "$server" /authority --insecure || fail "$complaint"
   : "${tunnel_address:=$own_address}"
   # This keeps only the first certificate, which is the one that is compared.
-  openssl x509 -in "$work/offered" -out "$work/ca.pem"
-  [ "$(openssl x509 -in "$work/ca.pem" -outform der | openssl dgst -sha256 -r | cut -c 1-64)" = "${rest%%@*}" ] ||
+  offered=$(printf '%s\n' "$reply" | openssl x509)
+  [ "$(echo "$offered" | openssl x509 -outform der | openssl dgst -sha256 -r | cut -c 1-64)" = "$fingerprint" ] ||
     fail "$server has another authority than the token names"
-  fetch --fail --cacert "$work/ca.pem" --output "$work/heddle-join" "https://$server/join"
-  chmod +x "$work/heddle-join"
-  openssl genpkey -algorithm EC -pkeyopt ec_paramgen_curve:P-256 -pkeyopt ec_param_enc:named_curve -out "$work/key.pem"
-  # An unused token comes first, because it may bring another role.
-  if certify "$server" "$work" "$secret" 2>"$work/refusal"; then
-    publish ca.pem certificate.pem key.pem cluster heddle-join
-  elif [ $may_exist = no ] || [ "$status" != 403 ] || ! has_joined; then
-    cat "$work/refusal" >&2
-    exit 1
-  elif cmp -s "$work/heddle-join" "$folder/heddle-join" && { [ "$type" = client ] || is_configured; }; then
+  put joining.pem "$offered"
+}
+
+# abandon MESSAGE: ends a join that has changed nothing in the cluster.
+abandon() {
+  [ "$resumed" = yes ] || rm -f joining
+  rm -f joining.pem
+  fail "$1"
+}
+
+# keep_name FILE KEY: a second identity would leave the first one behind, and give a host two chassis.
+keep_name() {
+  [ -e "$1" ] && [ -e "$2" ] || return 0
+  wanted=$name name=$(values name "$1")
+  if [ "$name" != "$wanted" ]; then
+    check_name
+    ! certify "$server" joining.pem "$2" ||
+      abandon "this $type has joined as $name; keep that name, or first leave or run \"heddlectl revoke $name\""
+    [ "$status" = 403 ] || abandon "$complaint"
+  fi
+  name=$wanted
+}
+
+# An interrupted join continues with its key, which the cluster may have accepted.
+make_key() {
+  if [ "$resumed" = yes ] && [ "$(values name joining)" = "$name" ] && ! has_text key.pem "$(openssl pkey -in joining)"; then return; fi
+  private=$(openssl genpkey -algorithm EC -pkeyopt ec_paramgen_curve:P-256 -pkeyopt ec_param_enc:named_curve)
+  put joining "name $name$newline$private"
+}
+
+# Sets $key to the file whose key the cluster has certified. An unused token comes first, because it may bring another role.
+enrol() {
+  key=joining bearer=$secret
+  if certify "$server" joining.pem $key; then bearer='' && return; fi
+  bearer='' refusal=$complaint
+  [ "$status" = 403 ] || fail "$complaint; repeat this command"
+  if [ "$resumed" = yes ] && certify "$server" joining.pem $key; then return; fi
+  if [ "$status" = 403 ] && [ -e key.pem ] && { [ "$may_exist" = yes ] || [ "$resumed" = yes ]; }; then
+    key=key.pem
+    ! certify "$server" joining.pem $key || return 0
+  fi
+  [ "$status" = 403 ] || fail "$complaint; repeat this command"
+  resumed=no
+  abandon "$refusal"
+}
+
+has_joined_as_asked() {
+  [ "$key" = key.pem ] && [ "$resumed" = no ] && [ -s ca.pem ] && [ -s certificate.pem ] && [ -e heddle-join ] && ! is_replaced &&
+    { [ "$type" = client ] || is_configured; }
+}
+
+join() {
+  type=$1 token='' timer=yes
+  shift
+  case $1 in --*) ;; *) token=$1 && shift ;; esac
+  if [ "$type" = host ]; then
+    parse_options ' --token-file --name --tunnel-address --tunnel-type --from-ovn --timer --may-exist ' "$@"
+  else
+    folder=${XDG_CONFIG_HOME:-${HOME:-/root}/.config}/heddle
+    parse_options ' --token-file --folder --timer --may-exist ' "$@"
+  fi
+  read_token
+  command -v openssl >/dev/null || fail "openssl is missing; install it"
+  [ "$type" != host ] || check_host
+  make_folder
+  if [ "$type" = client ] && [ -e key.pem ] && [ "$(values name 2>/dev/null)" != "$name" ]; then
+    fail "$folder has the key of another client; choose a new one with --folder"
+  fi
+  resumed=no
+  [ ! -e joining ] || resumed=yes
+  fetch_ca
+  download "$server" joining.pem || abandon "$complaint"
+  keep_name cluster key.pem
+  keep_name joining joining
+  make_key
+  enrol
+  choose_program
+  if has_joined_as_asked; then
+    rm -f joining.pem joining
     echo "The $type $name has joined already."
     return
-  else
-    publish ca.pem certificate.pem cluster heddle-join
   fi
+  publish $key
+  keep_root_ca "$authorities"
   if [ "$from_ovn" = yes ]; then
     vsctl set-ssl "$folder/key.pem" "$folder/certificate.pem" "$folder/ca.pem"
-    schedule
-    echo "The host $name has its certificate. Move it with \"heddlectl migrate host $name\"."
   elif [ "$type" = host ]; then
     connect_host
+  fi
+  install_program
+  rm -f joining.pem joining
+  advise_cron
+  if [ "$from_ovn" = yes ]; then
+    echo "The host $name has its certificate. Move it with \"heddlectl migrate host $name\"."
+  elif [ "$type" = host ]; then
+    await_connection
   else
-    schedule
     echo "The client $name has joined. Its ca.pem, certificate.pem and key.pem are in $folder."
   fi
 }

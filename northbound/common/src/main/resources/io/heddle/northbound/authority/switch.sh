@@ -9,14 +9,15 @@ belongs_to_ovn() { ovn_runs && [ -z "$(vsctl get-controller "$bridge")" ]; }
 check_host() {
   command -v ovs-vsctl >/dev/null || fail "ovs-vsctl is missing; install Open vSwitch"
   vsctl show >/dev/null || fail "Open vSwitch does not answer; start it, and run this command as root"
-  folder=${OVS_SYSCONFDIR:-/etc}/openvswitch/heddle
+  folder=$host_folder
   if [ "$from_ovn" = yes ]; then
     [ "$name" = "$(external_id system-id)" ] || fail "this host must keep its name, which is $(external_id system-id)"
     case $(external_id ovn-remote) in *ssl:*) fail "ovn-controller uses TLS, and would lose OVN with another certificate" ;; esac
   elif ovn_runs; then
     fail "ovn-controller runs on this host; stop it first, or add --from-ovn to prepare a move"
   fi
-  : "${tunnel_address:=$(external_id ovn-encap-ip)}" "${tunnel_type:=$(external_id ovn-encap-type)}"
+  [ -n "$tunnel_address" ] || tunnel_address=$(external_id ovn-encap-ip)
+  [ -n "$tunnel_type" ] || tunnel_type=$(external_id ovn-encap-type)
   case $tunnel_address in *[!0-9a-fA-F:.,]*) fail "--tunnel-address must be an IP address without a prefix length" ;; esac
   case ${tunnel_type:=geneve} in
     geneve | vxlan | geneve,vxlan | vxlan,geneve) ;;
@@ -26,7 +27,7 @@ check_host() {
 
 # Programs on the host connect to the managers that listen, as Nova and Neutron's agents do.
 dialling_managers() {
-  vsctl --format=csv --data=bare --no-headings --columns=_uuid,target list Manager | sed -n 's/,[^p].*//p'
+  rows=$(vsctl --format=csv --data=bare --no-headings --columns=_uuid,target list Manager) && echo "$rows" | sed -n 's/,[^p].*//p'
 }
 
 is_connected() { vsctl --bare --columns=target find Manager is_connected=true | grep -q ^ssl:; }
@@ -37,7 +38,7 @@ is_configured() {
 
 connect_host() {
   # Otherwise the next start of Open vSwitch resets the name.
-  (umask 022 && echo "$name" >"$folder/../system-id.conf")
+  put "${host_folder%/*}/system-id.conf" "$name" 644
   set -f
   # Heddle removes marked managers with their members. The first one stays, as on a host that is set up by hand.
   mark=
@@ -46,11 +47,15 @@ connect_host() {
       -- add Open_vSwitch . manager_options "@m$#"
     mark=external_ids:heddle=manager
   done
-  for row in $(dialling_managers); do set -- "$@" -- remove Open_vSwitch . manager_options "$row"; done
+  rows=$(dialling_managers)
+  for row in $rows; do set -- "$@" -- remove Open_vSwitch . manager_options "$row"; done
   vsctl set-ssl "$folder/key.pem" "$folder/certificate.pem" "$folder/ca.pem" "$@" \
     -- set Open_vSwitch . "external_ids:system-id=\"$name\"" "external_ids:ovn-encap-type=\"$tunnel_type\"" \
     "external_ids:ovn-encap-ip=\"$tunnel_address\"" >/dev/null
-  schedule
+  set +f
+}
+
+await_connection() {
   for _ in $(seq 60); do
     if is_connected; then
       echo "The host $name has joined, with the tunnel address $tunnel_address."
@@ -61,15 +66,28 @@ connect_host() {
   fail "Open vSwitch is configured, but not connected to $(values manager | xargs); check the firewall and \"heddlectl problems\""
 }
 
+# The logical ports in the bridge, except those whose interfaces Heddle has made: patch ports, and ports of the host itself.
+plugged_ports() {
+  vsctl br-exists "$bridge" || return $(($? != 2))
+  rows=$(vsctl --format=csv --data=bare --no-headings -- list-ifaces "$bridge" \
+    -- --columns=name,external_ids find Port external_ids:heddle=interface -- --columns=name,type,external_ids list Interface) || return
+  printf '%s\n' "$rows" | awk -F, 'NF == 1 { plugged[$1] } NF == 2 { delete plugged[$1] }
+    NF > 2 && $1 in plugged && $2 != "patch" && match($0, /iface-id=[^ ]*/) { print substr($0, RSTART + 9, RLENGTH - 9) }' | tr -d '"' | paste -sd ' '
+}
+
 disconnect_host() {
-  for row in $(dialling_managers); do set -- "$@" -- remove Open_vSwitch . manager_options "$row"; done
-  vsctl del-ssl "$@"
+  rows=$(dialling_managers)
+  for row in $rows; do set -- "$@" -- remove Open_vSwitch . manager_options "$row"; done
+  vsctl del-ssl "$@" -- remove Open_vSwitch . external_ids heddle-host-version heddle-kept-flows
   ! belongs_to_ovn || return 0
   # The patch ports in the bridges of provider networks.
   set --
-  for patch in $(vsctl --bare --columns=name find Interface type=patch); do
-    if [ "$(vsctl iface-to-br "$patch")" = "$bridge" ]; then
-      set -- "$@" -- --if-exists del-port "$(vsctl get Interface "$patch" options:peer | tr -d '"')"
+  patches=$(vsctl --bare --columns=name find Interface type=patch)
+  for patch in $patches; do
+    holder=$(vsctl iface-to-br "$patch")
+    if [ "$holder" = "$bridge" ]; then
+      peer=$(vsctl --if-exists get Interface "$patch" options:peer)
+      [ -z "$peer" ] || set -- "$@" -- --if-exists del-port "$(echo "$peer" | tr -d '"')"
     fi
   done
   vsctl "$@" -- --if-exists del-br "$bridge"
