@@ -246,6 +246,9 @@ public record FormatVersion(int version, String schema) {
   /** From this version on, the hash that members compare covers the values of all rows. */
   public static final int ROW_DIGESTS = 10;
 
+  /** From this version on, a chassis has the version of heddle-join and the state of its copy. */
+  public static final int HOST_SOFTWARE = 10;
+
   /** The oldest cluster version that this build can join. */
   public static final int OLDEST = 1;
 

@@ -70,7 +70,8 @@ public record Observation(
     comparison.chassis(observed(request, datapathId).build(), datapathId.isPresent());
     if (FormatVersion.of(snapshot) >= FormatVersion.SOUTHBOUND) {
       comparison.otherConfig(
-          OtherConfig.of(request, host), GatewayWatch.links(row.get(), request, host, snapshot));
+          OtherConfig.of(name, request, host, snapshot),
+          GatewayWatch.links(row.get(), request, host, snapshot));
     }
     if (FormatVersion.of(snapshot) >= FormatVersion.DATAPATH_CAPABILITIES
         && datapathId.isPresent()) {

@@ -3,12 +3,16 @@ package io.heddle.ovsdb.host;
 import io.heddle.model.bgp.EvpnHost;
 import io.heddle.model.gateway.AnnouncementPeriod;
 import io.heddle.model.host.Encryption;
+import io.heddle.model.host.HostSoftware;
 import io.heddle.model.host.RemoteChassis;
+import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Change;
+import io.heddle.model.state.Snapshot;
 import io.heddle.ovsdb.host.HostRows.Bridge;
 import io.heddle.v1.Chassis;
+import io.heddle.v1.Identity;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -34,7 +38,7 @@ record OtherConfig(Map<String, String> entries, List<String> faults) {
 
   private static final String TRANSPORT_ZONES = "ovn-transport-zones";
 
-  static OtherConfig of(JoinRequest request, HostState host) {
+  static OtherConfig of(String name, JoinRequest request, HostState host, Snapshot snapshot) {
     var told = new TreeMap<String, String>();
     host.root()
         .ifPresent(
@@ -51,6 +55,9 @@ record OtherConfig(Map<String, String> entries, List<String> faults) {
                 told.put("iface-types", String.join(",", new TreeSet<>(root.interfaceTypes())));
               }
             });
+    if (FormatVersion.of(snapshot) >= FormatVersion.HOST_SOFTWARE) {
+      told.putAll(software(name, host, snapshot));
+    }
     told.put("datapath-type", datapathType(request, host));
     // Declares that Port_Binding.up is set only once the flows are installed.
     told.put("port-up-notif", "true");
@@ -75,6 +82,16 @@ record OtherConfig(Map<String, String> entries, List<String> faults) {
     return new OtherConfig(
         told,
         faults.entrySet().stream().map(f -> "its " + f.getKey() + " " + f.getValue()).toList());
+  }
+
+  private static Map<String, String> software(String name, HostState host, Snapshot snapshot) {
+    var told = new TreeMap<String, String>();
+    if (snapshot.rowByName(Identity.class, name).isPresent()) {
+      told.put(HostSoftware.VERSION, HostSoftware.UNREPORTED);
+    }
+    host.root().ifPresent(root -> told.putAll(root.externalIds()));
+    told.keySet().retainAll(List.of(HostSoftware.VERSION, HostSoftware.KEPT_FLOWS));
+    return told;
   }
 
   /**

@@ -2,6 +2,7 @@ package io.heddle.ovsdb.host;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.model.schema.FormatVersion;
@@ -9,6 +10,7 @@ import io.heddle.model.state.Change;
 import io.heddle.model.store.Edit;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.ClusterVersion;
+import io.heddle.v1.Identity;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -78,6 +80,25 @@ class OtherConfigTest {
             "port-up-notif",
             "true"),
         told());
+  }
+
+  @Test
+  void passesOnWhatHeddleJoinReports() {
+    cluster(FormatVersion.HOST_SOFTWARE - 1);
+    host.externalId("heddle-kept-flows", "yes");
+    observe();
+    assertEquals(USUAL, told());
+    cluster(FormatVersion.HOST_SOFTWARE);
+    observe();
+    assertEquals("yes", told().get("heddle-kept-flows"));
+    assertNull(told().get("heddle-host-version"), "the host was set up by hand");
+
+    network.observe(Edit.put(Identity.newBuilder().setName("hv1").setType("host").build()));
+    observe();
+    assertEquals("0.4.0 or earlier", told().get("heddle-host-version"));
+    host.externalId("heddle-host-version", "0.5.0");
+    observe();
+    assertEquals("0.5.0", told().get("heddle-host-version"));
   }
 
   @Test

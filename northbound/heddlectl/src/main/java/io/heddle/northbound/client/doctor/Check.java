@@ -13,6 +13,7 @@ enum Check {
   HEAP,
   VERSIONS,
   HOSTS,
+  FLOWS,
   MTU,
   TUNNELS,
   LEASES,

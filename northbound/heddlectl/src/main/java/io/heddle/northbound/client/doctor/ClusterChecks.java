@@ -125,6 +125,7 @@ record ClusterChecks(Evidence evidence) {
         }
       }
     }
+    findings.addAll(new HostSoftwareChecks(evidence).outdated(newest));
     var risks = new SwitchRisks(evidence);
     findings.addAll(risks.findings());
     return new Result(
@@ -177,7 +178,7 @@ record ClusterChecks(Evidence evidence) {
   }
 
   /** Compares only the numbers, because bundles write a suffix such as "-dev" in another way. */
-  private static int compare(String one, String other) {
+  static int compare(String one, String other) {
     return Arrays.compare(numbers(one), numbers(other));
   }
 

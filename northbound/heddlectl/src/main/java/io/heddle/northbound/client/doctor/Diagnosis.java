@@ -58,6 +58,7 @@ record Diagnosis(Map<Check, Result> results, List<String> unexamined) {
       case HEAP -> ifDescribed.apply(members::heap);
       case VERSIONS -> cluster.versions();
       case HOSTS -> cluster.hosts();
+      case FLOWS -> new HostSoftwareChecks(evidence).flows();
       case MTU -> cluster.mtu();
       case TUNNELS -> new Result("none is known to lose its probes", List.of());
       case LEASES -> Leases.check(evidence.dhcp());

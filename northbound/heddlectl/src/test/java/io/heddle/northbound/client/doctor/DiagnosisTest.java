@@ -91,6 +91,26 @@ class DiagnosisTest {
   }
 
   @Test
+  void theSoftwareOfHosts() {
+    reports("by-hand", null, null);
+    reports("current", "0.9.0-dev", "yes");
+    reports("newer", "0.10.0", "starting");
+    assertFindings();
+    reports("old", "0.8.1", "yes");
+    reports("silent", "0.4.0 or earlier", null);
+    reports("stopped", "0.9.0", null);
+    reports("full", "0.9.0", "no space in /run");
+    assertFindings("versions old", "versions silent", "flows full", "flows stopped");
+  }
+
+  private void reports(String name, String version, String copy) {
+    var row = Chassis.newBuilder().setName(name);
+    Optional.ofNullable(version).ifPresent(text -> row.putOtherConfig("heddle-host-version", text));
+    Optional.ofNullable(copy).ifPresent(text -> row.putOtherConfig("heddle-kept-flows", text));
+    chassis.add(row.build());
+  }
+
+  @Test
   void clocks() {
     member(1).setClockMilliseconds(NOW.toEpochMilli() + 5000);
     assertFindings("clocks m1");
