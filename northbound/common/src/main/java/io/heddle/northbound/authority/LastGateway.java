@@ -16,7 +16,8 @@ record LastGateway(String host, Snapshot rows) {
 
   /** Returns why the host must stay. */
   Optional<String> objection() {
-    var chassis = rows.rowByName(Chassis.class, host).filter(c -> !RemoteChassis.is(c.uuid(), rows));
+    var chassis =
+        rows.rowByName(Chassis.class, host).filter(c -> !RemoteChassis.is(c.uuid(), rows));
     if (chassis.isEmpty()) {
       return Optional.empty();
     }
@@ -37,7 +38,9 @@ record LastGateway(String host, Snapshot rows) {
             .formatted(
                 host,
                 String.join(", ", ports.subList(0, Math.min(EXAMPLES, ports.size()))),
-                ports.size() > EXAMPLES ? " and " + (ports.size() - EXAMPLES) + " more ports" : ""));
+                ports.size() > EXAMPLES
+                    ? " and " + (ports.size() - EXAMPLES) + " more ports"
+                    : ""));
   }
 
   private boolean hasOtherExit(Row port) {

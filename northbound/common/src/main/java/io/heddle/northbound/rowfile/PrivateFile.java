@@ -59,8 +59,20 @@ public final class PrivateFile {
         channel.force(true);
       }
       Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+      flush(folder);
     } finally {
       Files.deleteIfExists(next);
+    }
+  }
+
+  /**
+   * A rename outlasts a power cut only after this. A folder that is only writable stays as it is.
+   */
+  private static void flush(Path folder) throws IOException {
+    if (Files.isReadable(folder)) {
+      try (var channel = FileChannel.open(folder, StandardOpenOption.READ)) {
+        channel.force(true);
+      }
     }
   }
 }
