@@ -7,43 +7,25 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.heddle.model.FreePort;
 import io.heddle.model.Needs;
-import io.heddle.model.RefusingStore;
 import io.heddle.model.SourceTree;
 import io.heddle.model.Thorough;
 import io.heddle.model.problem.Problem;
-import io.heddle.model.problem.Problems;
-import io.heddle.model.progress.Progress;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.store.Edit;
-import io.heddle.model.wiring.Replication;
-import io.heddle.northbound.access.AccessControl;
-import io.heddle.northbound.authority.AuthorityUpkeep;
 import io.heddle.northbound.authority.ClusterFolder;
-import io.heddle.northbound.authority.Enrolment;
-import io.heddle.northbound.authority.EnrolmentUpkeep;
 import io.heddle.northbound.authority.JoinToken;
 import io.heddle.northbound.authority.MemberJoin;
-import io.heddle.northbound.raft.PatientSettings;
-import io.heddle.northbound.raft.RaftStore;
-import io.heddle.runtime.Assembly;
-import io.heddle.runtime.Scheduler;
 import io.heddle.tls.Pem;
 import io.heddle.tls.Tls;
 import io.heddle.tls.TlsPeer;
 import io.heddle.v1.AuditRecord;
 import io.heddle.v1.AuthorityChange;
 import io.heddle.v1.Chassis;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Identity;
 import io.heddle.v1.Origin;
 import io.heddle.v1.api.InviteRequest;
-import io.heddle.v1.api.InviteResponse;
-import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -53,80 +35,11 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
-import org.junit.jupiter.api.io.TempDir;
 
 /** The cluster's own authority on a real store, with the printed commands, curl and openssl. */
-class EnrolmentTest {
-  @TempDir Path top;
-
-  private final Problems problems = new Problems();
-  private final Assembly parts = new Assembly();
-  private volatile Duration ahead = Duration.ZERO;
-  private ClusterFolder folder;
-  private RaftStore store;
-  private RefusingStore upkeeps;
-  private Tls tls;
-  private Enrolment enrolment;
-  private int port;
-
-  @BeforeEach
-  void create() throws Exception {
-    Needs.address("127.0.0.77");
-    folder = ClusterFolder.in(top);
-    folder.createAuthority();
-    folder.configure("heddle", new TreeMap<>(Map.of("heddle", "127.0.0.77:6646")), Instant.now());
-    port = FreePort.next();
-    start("store");
-  }
-
-  private void start(String name) throws Exception {
-    store = parts.add(RaftStore.open(PatientSettings.alone(top.resolve(name))));
-    store
-        .commit(
-            Edit.observation(
-                Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build())))
-        .join();
-    tls = parts.add(new Tls(folder.tls()));
-    tls.watch(Duration.ofMillis(200), renewed -> {}, complaint -> {});
-    var access =
-        AccessControl.of(Files.writeString(top.resolve("access"), "admin certificate app"));
-    upkeeps = new RefusingStore(store);
-    var log =
-        new Replication(
-            upkeeps, store.membership(), store.messenger(), store.cluster(), store::fault);
-    parts.add(new EnrolmentUpkeep(folder, log, access, tls, problems, Scheduler.system()));
-    enrolment =
-        new Enrolment(
-            folder,
-            store,
-            store.membership(),
-            new Enrolment.Ports(port, 1, 2),
-            () -> Instant.now().plus(ahead));
-    parts.add(new AuthorityUpkeep(enrolment, log, tls, problems, Scheduler.system()));
-    var settings =
-        GrpcSettings.DEFAULT.withPort(0).withAccess(access).withEnrolment(Optional.of(enrolment));
-    var history = parts.add(new CommitHistory(store, 10));
-    var server =
-        parts.add(
-            new GrpcServer(
-                store,
-                new Progress(CompletableFuture::new),
-                problems,
-                history,
-                List::of,
-                settings));
-    parts.add(server.serveHttp(new InetSocketAddress("127.0.0.77", port), Optional.of(tls)));
-  }
-
-  @AfterEach
-  void stop() {
-    parts.close();
-  }
-
+class EnrolmentTest extends EnrolmentFixture {
   @Test
   void aClientHasItsRoleUntilItIsReplacedOrRevoked() throws Exception {
     var command = invite("client", "app", "read").getCommand();
@@ -495,12 +408,6 @@ class EnrolmentTest {
 
   private TlsPeer peer(String name) throws Exception {
     return new Tls(new ClusterFolder(top.resolve(name)).tls()).own();
-  }
-
-  private InviteResponse invite(String type, String name, String role) {
-    return enrolment
-        .invite(InviteRequest.newBuilder().setType(type).setName(name).setRole(role).build())
-        .join();
   }
 
   private void join(String command, String into, String expected) throws Exception {

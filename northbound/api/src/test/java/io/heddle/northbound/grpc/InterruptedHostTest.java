@@ -1,0 +1,269 @@
+package io.heddle.northbound.grpc;
+
+import static io.heddle.northbound.grpc.HostMachine.quoted;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.heddle.model.Depth;
+import io.heddle.model.Thorough;
+import io.heddle.v1.Identity;
+import io.heddle.v1.Origin;
+import io.heddle.v1.api.InviteRequest;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/**
+ * Interrupts each command of heddle-join at each of its steps. An undisturbed run finds the steps:
+ * all calls of programs that change the disk or talk to another process. After a fault, the machine
+ * must have a working identity, and a repetition must leave it as the undisturbed run did.
+ */
+@Thorough
+@Timeout(value = 1, unit = TimeUnit.HOURS)
+class InterruptedHostTest extends EnrolmentFixture {
+  private static final int SAMPLE = 2;
+  private static final int THREADS = 4;
+  private static final String HOST = "/etc/openvswitch/heddle";
+  private static final String CLIENT = "/etc/app";
+  private static final String NO_IDENTITY = "the machine has no working identity";
+  private static final String NO_END = "the repetition fails";
+
+  enum Fault {
+    KILL,
+    /** A kill that also loses what was not flushed. */
+    POWER_CUT,
+    /** From this step until the end of the command. */
+    FULL_DISK,
+    /** The step takes effect, but its caller sees a failure. */
+    LOST_REPLY
+  }
+
+  enum Action {
+    JOIN,
+    JOIN_AS_CLIENT,
+    JOIN_WITH_A_NEW_KEY,
+    RENEW,
+    /** With a new CA, which also goes to strongSwan. */
+    RENEW_WITH_A_NEW_CA,
+    UPDATE,
+    LEAVE
+  }
+
+  /** The results of an undisturbed run. */
+  private record Reference(List<Case> cases, String description) {}
+
+  private record Case(Fault fault, String step) {}
+
+  private Optional<String> release = Optional.empty();
+  private Path programs;
+  private final AtomicInteger machines = new AtomicInteger();
+
+  @BeforeEach
+  void interceptAllPrograms() throws IOException {
+    programs = Files.createDirectory(top.resolve("programs"));
+    for (var directory : List.of("/usr/bin", "/usr/sbin")) {
+      try (var all = Files.newDirectoryStream(Path.of(directory))) {
+        for (var program : all) {
+          var link = programs.resolve(program.getFileName());
+          if (!Files.exists(link, LinkOption.NOFOLLOW_LINKS)) {
+            Files.createSymbolicLink(link, Path.of("/run/test/step"));
+          }
+        }
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void survivesEachFaultAtEachStep(Action action) throws Exception {
+    if (action == Action.RENEW_WITH_A_NEW_CA) {
+      // The first machine never renews, and so holds the replacement in its first step.
+      try (var slow = machine()) {
+        slow.succeeds(invite("host", "slow", "").getCommand());
+      }
+      enrolment.replacement().begin(Origin.getDefaultInstance()).join();
+      TestServer.eventually(
+          "the first step",
+          () -> enrolment.replacement().status().join().getMissingList().equals(List.of("slow")));
+    }
+    var reference = undisturbed(action);
+    var cases = new ArrayList<>(reference.cases());
+    long seed = Long.getLong("heddle.random.seed", System.nanoTime());
+    Collections.shuffle(cases, new Random(seed));
+    var runs = new ArrayList<Callable<Optional<String>>>();
+    for (var one : cases.subList(0, Depth.isComplete() ? cases.size() : SAMPLE)) {
+      runs.add(() -> failure(action, one, reference).map(why -> one + ": " + why));
+    }
+    var failures = new ArrayList<String>();
+    var threads = Executors.newFixedThreadPool(THREADS);
+    try {
+      for (var run : threads.invokeAll(runs)) {
+        run.get().ifPresent(failures::add);
+      }
+    } finally {
+      threads.shutdownNow();
+    }
+    System.out.printf(
+        "%s: %d of %d cases, %d fail%n", action, runs.size(), cases.size(), failures.size());
+    assertEquals("", String.join("\n", failures), "-Dheddle.random.seed=" + seed);
+  }
+
+  /** The script of 0.4.0 lacks the repairs, so the same search must find its faults. */
+  @ParameterizedTest
+  @CsvSource({
+    "RENEW, FULL_DISK, " + NO_IDENTITY,
+    "RENEW, POWER_CUT, " + NO_IDENTITY,
+    "JOIN, LOST_REPLY, " + NO_END
+  })
+  void findsTheFaultsOfTheOldScript(Action action, Fault fault, String symptom) throws Exception {
+    release = Optional.of("0.4.0");
+    var reference = undisturbed(action);
+    var cases = new ArrayList<>(reference.cases());
+    cases.removeIf(one -> one.fault() != fault);
+    // Late steps have more to lose.
+    Collections.reverse(cases);
+    for (var one : cases) {
+      var failure = failure(action, one, reference).filter(why -> why.startsWith(symptom));
+      if (failure.isPresent()) {
+        System.out.println("0.4.0, " + action + ", " + one + ": " + failure.get());
+        return;
+      }
+    }
+    throw new AssertionError("no fault in " + cases);
+  }
+
+  private Reference undisturbed(Action action) throws Exception {
+    try (var machine = machine()) {
+      var name = "machine" + machines.incrementAndGet();
+      machine.succeeds("with_fault NONE none " + quoted(prepare(action, machine, name)));
+      if (release.isEmpty()) {
+        assertEquals("", machine.succeeds("cat $state/unflushed"), "not flushed");
+      }
+      var cases =
+          machine
+              .succeeds("cat $state/found")
+              .lines()
+              .map(line -> line.split(" ", 2))
+              .map(words -> new Case(Fault.valueOf(words[0]), words[1]))
+              .toList();
+      assertTrue(cases.contains(new Case(Fault.LOST_REPLY, "curl 1")), cases::toString);
+      assertEquals(Optional.empty(), unfinished(action, machine, name));
+      return new Reference(cases, describe(machine, name));
+    }
+  }
+
+  private Optional<String> failure(Action action, Case one, Reference reference) throws Exception {
+    try (var machine = machine()) {
+      var name = "machine" + machines.incrementAndGet();
+      var command = prepare(action, machine, name);
+      var first =
+          machine.run(
+              "with_fault %s %s %s".formatted(one.fault(), quoted(one.step()), quoted(command)));
+      machine.succeeds("test -e $state/reached");
+      var identity =
+          switch (action) {
+            case RENEW, RENEW_WITH_A_NEW_CA, UPDATE -> "is_accepted $folder";
+            // The cluster has ended the old key. The timer's next renewal takes the new one.
+            case JOIN_WITH_A_NEW_KEY ->
+                "cp -a $folder /run/copy && /run/copy/heddle-join renew && is_accepted /run/copy";
+            case JOIN, JOIN_AS_CLIENT, LEAVE -> "true";
+          };
+      var check = machine.run(identity);
+      if (check.status() != 0) {
+        return Optional.of(NO_IDENTITY + ": " + check.output() + "\n" + first.output());
+      }
+      // A command that reports success is not repeated.
+      var last = first.status() == 0 ? first : machine.run(command);
+      if (last.status() != 0) {
+        return Optional.of(NO_END + ": " + last.output());
+      }
+      var description = describe(machine, name);
+      return unfinished(action, machine, name)
+          .or(
+              () ->
+                  description.equals(reference.description())
+                      ? Optional.empty()
+                      : Optional.of(difference(reference.description(), description)));
+    }
+  }
+
+  private static String difference(String expected, String actual) {
+    return "the machine lacks %s, and has %s"
+        .formatted(
+            expected.lines().filter(line -> actual.lines().noneMatch(line::equals)).toList(),
+            actual.lines().filter(line -> expected.lines().noneMatch(line::equals)).toList());
+  }
+
+  private Optional<String> unfinished(Action action, HostMachine machine, String name)
+      throws IOException {
+    if (action == Action.LEAVE) {
+      var row = store.snapshot().rowByName(Identity.class, name).orElseThrow().as(Identity.class);
+      return row.getRevoked() ? Optional.empty() : Optional.of("the key is still valid");
+    }
+    var check = machine.run("is_accepted " + (action == Action.JOIN_AS_CLIENT ? CLIENT : HOST));
+    return check.status() == 0 ? Optional.empty() : Optional.of(NO_IDENTITY + ": " + check);
+  }
+
+  private static String describe(HostMachine machine, String name) throws IOException {
+    return machine.run("describe").output().replace(name, "NAME");
+  }
+
+  /** Brings a new machine into the state before the action, and returns the action's command. */
+  private String prepare(Action action, HostMachine machine, String name) throws Exception {
+    var request = InviteRequest.newBuilder().setType("host").setName("for-" + name).setUses(9);
+    var join = enrolment.invite(request.build()).join().getCommand() + " --name " + name;
+    switch (action) {
+      case JOIN -> {
+        return release.map(old -> HostMachine.asOf(old, join)).orElse(join) + " --may-exist";
+      }
+      case JOIN_AS_CLIENT -> {
+        return invite("client", name, "read").getCommand() + " --may-exist --folder " + CLIENT;
+      }
+      case JOIN_WITH_A_NEW_KEY -> {
+        machine.succeeds(join);
+        return invite("host", name, "").getCommand() + " --may-exist";
+      }
+      case UPDATE -> {
+        machine.joinAsOf("0.4.0", join);
+        return HostUpdateTest.documentedUpdate(server());
+      }
+      case LEAVE -> {
+        machine.succeeds(join + " && with_bridges && with_strongswan && heddle-join ipsec");
+        return "/usr/local/sbin/heddle-join leave";
+      }
+      case RENEW_WITH_A_NEW_CA -> {
+        machine.succeeds(join + " && with_strongswan");
+        machine.succeeds("cd $folder && openssl x509 -in ca.pem -out old && mv old ca.pem");
+        machine.succeeds("heddle-join ipsec && test ! -e /etc/ipsec.d/cacerts/heddle-1.pem");
+      }
+      case RENEW -> {
+        if (release.isPresent()) {
+          machine.joinAsOf(release.get(), join);
+        } else {
+          machine.succeeds(join);
+        }
+      }
+    }
+    return HOST + "/heddle-join renew";
+  }
+
+  private HostMachine machine() throws IOException {
+    return new HostMachine(Map.of("STEPS", programs.toString(), "SERVER", server()));
+  }
+}
