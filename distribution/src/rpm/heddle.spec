@@ -3,7 +3,8 @@ Name: heddle
 Version: %{heddle_version}
 Release: 1
 Summary: SDN controller for Open vSwitch
-License: Apache-2.0
+# Heddle's own licence, and those of the bundled works that NOTICE lists.
+License: Apache-2.0 AND BSD-2-Clause AND BSD-3-Clause AND (CDDL-1.1 OR GPL-2.0-only WITH Classpath-exception-2.0) AND EPL-1.0 AND ISC AND MIT AND OpenSSL AND Zlib
 BuildArch: noarch
 AutoReqProv: no
 Requires: (java-17-headless or java-21-headless or java-25-headless)
