@@ -72,7 +72,7 @@ boot() { # NAME ROLE ADDRESS
 
 on() { # MACHINE COMMAND…: as root, in its home folder
   nsenter --target "${init[$1]}" --mount --uts --ipc --net --pid --cgroup -- \
-    /usr/bin/env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin HOME=/root DEBIAN_FRONTEND=noninteractive sh -c "cd && ${*:2}" </dev/null
+    /usr/bin/env -i PATH=/usr/local/sbin:/usr/sbin:/usr/bin:/sbin:/bin HOME=/root DEBIAN_FRONTEND=noninteractive sh -c "cd && ${*:2}" </dev/null
 }
 
 in_network() { nsenter --target "${init[$1]}" --net -- "${@:2}"; }
