@@ -83,12 +83,17 @@ class OtherConfigTest {
   }
 
   @Test
-  void passesOnWhatHeddleJoinReports() {
+  void anOlderClusterIgnoresWhatHeddleJoinReports() {
     cluster(FormatVersion.HOST_SOFTWARE - 1);
     host.externalId("heddle-kept-flows", "yes");
     observe();
     assertEquals(USUAL, told());
+  }
+
+  @Test
+  void passesOnWhatHeddleJoinReports() {
     cluster(FormatVersion.HOST_SOFTWARE);
+    host.externalId("heddle-kept-flows", "yes");
     observe();
     assertEquals("yes", told().get("heddle-kept-flows"));
     assertNull(told().get("heddle-host-version"), "the host was set up by hand");
