@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
+import io.heddle.model.Needs;
 import io.heddle.model.Thorough;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.store.Edit;
@@ -78,6 +79,7 @@ class HostJoinAndLeaveTest extends EnrolmentFixture {
 
   @Test
   void theSecretCanStayOffAllCommandLines() throws Exception {
+    Needs.programs("strace");
     var start = rack.getCommand().substring(0, rack.getCommand().indexOf(" 'rack/"));
     Files.writeString(top.resolve("token"), rack.getToken() + "\r\n");
     var traced = start.replace("sh -c", "strace -f -s 99999 -e execve -o /run/calls sh -c");

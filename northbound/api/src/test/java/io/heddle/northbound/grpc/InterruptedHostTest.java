@@ -27,7 +27,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Interrupts each command of heddle-join at each of its steps. An undisturbed run finds the steps:
@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Thorough
 @Timeout(value = 1, unit = TimeUnit.HOURS)
 class InterruptedHostTest extends EnrolmentFixture {
-  private static final int SAMPLE = 2;
+  private static final long SEED = Long.getLong("heddle.random.seed", System.nanoTime());
   private static final int THREADS = 4;
   private static final String HOST = "/etc/openvswitch/heddle";
   private static final String CLIENT = "/etc/app";
@@ -89,8 +89,18 @@ class InterruptedHostTest extends EnrolmentFixture {
     }
   }
 
+  static List<Action> actions() {
+    return sample(List.of(Action.values()), 2);
+  }
+
+  private static <T> List<T> sample(List<T> all, int size) {
+    var shuffled = new ArrayList<>(all);
+    Collections.shuffle(shuffled, new Random(SEED));
+    return Depth.isComplete() ? all : shuffled.subList(0, size);
+  }
+
   @ParameterizedTest
-  @EnumSource
+  @MethodSource("actions")
   void survivesEachFaultAtEachStep(Action action) throws Exception {
     if (action == Action.RENEW_WITH_A_NEW_CA) {
       // The first machine never renews, and so holds the replacement in its first step.
@@ -103,11 +113,9 @@ class InterruptedHostTest extends EnrolmentFixture {
           () -> enrolment.replacement().status().join().getMissingList().equals(List.of("slow")));
     }
     var reference = undisturbed(action);
-    var cases = new ArrayList<>(reference.cases());
-    long seed = Long.getLong("heddle.random.seed", System.nanoTime());
-    Collections.shuffle(cases, new Random(seed));
+    var cases = reference.cases();
     var runs = new ArrayList<Callable<Optional<String>>>();
-    for (var one : cases.subList(0, Depth.isComplete() ? cases.size() : SAMPLE)) {
+    for (var one : sample(cases, 4)) {
       runs.add(() -> failure(action, one, reference).map(why -> one + ": " + why));
     }
     var failures = new ArrayList<String>();
@@ -121,7 +129,7 @@ class InterruptedHostTest extends EnrolmentFixture {
     }
     System.out.printf(
         "%s: %d of %d cases, %d fail%n", action, runs.size(), cases.size(), failures.size());
-    assertEquals("", String.join("\n", failures), "-Dheddle.random.seed=" + seed);
+    assertEquals("", String.join("\n", failures), "-Dheddle.random.seed=" + SEED);
   }
 
   /** The script of 0.4.0 lacks the repairs, so the same search must find its faults. */
