@@ -127,6 +127,32 @@ class HostUpdateTest extends EnrolmentFixture {
   }
 
   @Test
+  void onlyTheHostsFolderReachesStrongSwan() throws Exception {
+    host.succeeds(joining() + " && with_strongswan");
+    host.succeeds("cd $folder && cp ca.pem first && cat certificate.pem >>ca.pem");
+    host.succeeds("heddle-join ipsec && cd /etc/ipsec.d/cacerts && cmp heddle-0.pem $folder/first");
+    host.succeeds("cmp /etc/ipsec.d/cacerts/heddle-1.pem $folder/certificate.pem");
+    host.succeeds("cp -a $folder /etc/app && chown -hR nobody /etc/app");
+    host.prints("heddle-join renew --folder /etc/app", "is renewed");
+    host.succeeds("cmp /etc/ipsec.d/certs/heddle.pem $folder/certificate.pem");
+  }
+
+  /** The folder's owner chooses the server and its CA, and so the reply. */
+  @Test
+  void aReplyMakesRootSendNoFile() throws Exception {
+    host.succeeds(joining() + " && printf %064d 0 >/etc/mine && mkdir /run/bin");
+    var curl =
+        """
+        #!/bin/sh
+        case $* in */join/host/*) echo stamp @/etc/mine ;; esac
+        exec /usr/bin/curl "$@"
+        """;
+    host.succeeds("printf %s " + HostMachine.quoted(curl) + " >/run/bin/curl");
+    host.succeeds("chmod +x /run/bin/curl");
+    host.fails("PATH=/run/bin:$PATH heddle-join renew", "the body must be the stamp");
+  }
+
+  @Test
   void thePackageTakesAHostOverAndKeepsItsFiles() throws Exception {
     Needs.programs("dh", "dpkg-buildpackage", "help2man");
     var script = SourceTree.path("it/packaging/host").toAbsolutePath();

@@ -25,8 +25,8 @@ publish() {
   update_ipsec
 }
 
-# tell SERVER REQUEST BODY: sends it with this machine's certificate.
-tell() { request "$1" "/$2" --cacert ca.pem --cert certificate.pem --key key.pem --data "$3"; }
+# tell SERVER REQUEST BODY: sends it with this machine's certificate. To curl's --data, a body with "@" would name a file.
+tell() { request "$1" "/$2" --cacert ca.pem --cert certificate.pem --key key.pem --data-raw "$3"; }
 
 # certify_own SERVER: sets $key. After an interrupted join, the cluster may know only the new key.
 certify_own() {

@@ -6,16 +6,21 @@ ipsec_files=$etc/ipsec.d
 # ovs-monitor-ipsec cannot read the name in a certificate from 0.3.0.
 serves_ipsec() { openssl x509 -noout -subject -nameopt RFC2253 -in certificate.pem | grep -q 'CN=.*,'; }
 
-uses_ipsec() { [ "$type" = host ] && [ -e "$ipsec_files/certs/heddle.pem" ]; }
+# The owner of another folder can write any type and CA there.
+uses_ipsec() { is_host_folder && [ -e "$ipsec_files/certs/heddle.pem" ]; }
 
 # AppArmor lets strongSwan read only its own folders, and it takes one authority from each file.
 update_ipsec() {
   uses_ipsec && serves_ipsec || return 0
-  count=0
-  while authority=$(awk -v wanted=$count '/BEGIN/ { seen++ } seen == wanted + 1' ca.pem) && [ -n "$authority" ]; do
-    put "$ipsec_files/cacerts/heddle-$count.pem" "$authority"
-    count=$((count + 1))
-  done
+  count=0 authority=''
+  while read -r line || [ -n "$line" ]; do
+    authority=${authority:+$authority$newline}$line
+    case $line in -----END*)
+      put "$ipsec_files/cacerts/heddle-$count.pem" "$authority"
+      count=$((count + 1)) authority=''
+      ;;
+    esac
+  done <ca.pem
   [ $count != 0 ] || fail "cannot read $folder/ca.pem"
   rm -f "$ipsec_files"/cacerts/heddle-["$count"-9].pem
   put "$ipsec_files/private/heddle.pem" "$(cat key.pem)"
@@ -31,7 +36,7 @@ use_for_ipsec() {
   enter_folder
   lock_folder
   read_identity
-  [ "$type" = host ] || fail "only the certificate of a host serves IPsec"
+  is_host_folder || fail "only the certificate of the host in $host_folder serves IPsec"
   [ -d "$ipsec_files/cacerts" ] || fail "strongSwan is missing; install openvswitch-ipsec"
   [ "$(stat -c %u .)" = 0 ] || fail "strongSwan runs as root and would trust the files of $folder, so root must own it"
   serves_ipsec || fail "the certificate is too old for this; upgrade all members, and run \"$0 renew\""
