@@ -24,6 +24,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -71,6 +72,10 @@ class InterruptedHostTest extends EnrolmentFixture {
   private record Case(Fault fault, String step) {}
 
   private Optional<String> release = Optional.empty();
+
+  /** A command of sed for the installed script, before the renewal with a new CA. */
+  private String edit = "";
+
   private Path programs;
   private final AtomicInteger machines = new AtomicInteger();
 
@@ -103,14 +108,7 @@ class InterruptedHostTest extends EnrolmentFixture {
   @MethodSource("actions")
   void survivesEachFaultAtEachStep(Action action) throws Exception {
     if (action == Action.RENEW_WITH_A_NEW_CA) {
-      // The first machine never renews, and so holds the replacement in its first step.
-      try (var slow = machine()) {
-        slow.succeeds(invite("host", "slow", "").getCommand());
-      }
-      enrolment.replacement().begin(Origin.getDefaultInstance()).join();
-      TestServer.eventually(
-          "the first step",
-          () -> enrolment.replacement().status().join().getMissingList().equals(List.of("slow")));
+      beginReplacement();
     }
     var reference = undisturbed(action);
     var cases = reference.cases();
@@ -146,14 +144,40 @@ class InterruptedHostTest extends EnrolmentFixture {
     cases.removeIf(one -> one.fault() != fault);
     // Late steps have more to lose.
     Collections.reverse(cases);
+    finds(action, cases, reference, symptom);
+  }
+
+  /** With one repair undone in today's script, the same search must find the lock-out. */
+  @Test
+  void findsAnUncheckedCopyOfTheCa() throws Exception {
+    edit = "s/cat >\"\\.$1\\.new\"/{ & || [ $1 = ca.pem ]; }/";
+    beginReplacement();
+    var reference = undisturbed(Action.RENEW_WITH_A_NEW_CA);
+    var cases = reference.cases().stream().filter(one -> one.fault() == Fault.FULL_DISK).toList();
+    finds(Action.RENEW_WITH_A_NEW_CA, cases, reference, NO_IDENTITY);
+  }
+
+  private void finds(Action action, List<Case> cases, Reference reference, String symptom)
+      throws Exception {
     for (var one : cases) {
       var failure = failure(action, one, reference).filter(why -> why.startsWith(symptom));
       if (failure.isPresent()) {
-        System.out.println("0.4.0, " + action + ", " + one + ": " + failure.get());
+        System.out.println(action + ", " + one + ": " + failure.get());
         return;
       }
     }
     throw new AssertionError("no fault in " + cases);
+  }
+
+  private void beginReplacement() throws Exception {
+    // The first machine never renews, and so holds the replacement in its first step.
+    try (var slow = machine()) {
+      slow.succeeds(invite("host", "slow", "").getCommand());
+    }
+    enrolment.replacement().begin(Origin.getDefaultInstance()).join();
+    TestServer.eventually(
+        "the first step",
+        () -> enrolment.replacement().status().join().getMissingList().equals(List.of("slow")));
   }
 
   private Reference undisturbed(Action action) throws Exception {
@@ -259,6 +283,7 @@ class InterruptedHostTest extends EnrolmentFixture {
         machine.succeeds(join + " && with_strongswan");
         machine.succeeds("cd $folder && openssl x509 -in ca.pem -out old && mv old ca.pem");
         machine.succeeds("heddle-join ipsec && test ! -e /etc/ipsec.d/cacerts/heddle-1.pem");
+        machine.succeeds("sed -i " + quoted(edit) + " /etc/heddle-host/heddle-join");
       }
       case RENEW -> {
         if (release.isPresent()) {
