@@ -36,6 +36,7 @@ final class Site implements AutoCloseable {
       mount -t tmpfs none "$0" && mkdir "$0/etc" "$0/work" &&
       mount -t overlay -o "lowerdir=/etc,upperdir=$0/etc,workdir=$0/work" none /etc &&
       mount -t tmpfs none /srv && mount -t tmpfs none /run/netns &&
+      mount -t tmpfs -o mode=755 none /usr/local/sbin &&
       exec unshare --pid --kill-child --mount-proc bash
       """;
 
