@@ -4,7 +4,6 @@ import com.google.common.net.HostAndPort;
 import com.google.protobuf.Timestamp;
 import io.heddle.model.cluster.Membership;
 import io.heddle.model.schema.FormatVersion;
-import io.heddle.model.state.Outcome;
 import io.heddle.model.store.Store;
 import io.heddle.northbound.access.Role;
 import io.heddle.tls.Enrolled;
@@ -25,8 +24,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Function;
 
 /**
  * The cluster's own authority: it invites, certifies and revokes. Each member has its key, and the
@@ -44,8 +41,6 @@ public final class Enrolment {
   /** Daily renewals of all hosts would otherwise be as many commits. */
   private static final Duration NOTED_RENEWALS = Duration.ofDays(7);
 
-  private static final int ATTEMPTS = 3;
-
   private final ClusterFolder folder;
   private final Store store;
   private final Membership membership;
@@ -54,8 +49,7 @@ public final class Enrolment {
   private final AuthorityReplacement replacement;
   private final String server;
   private final String pin;
-  private final AtomicReference<CompletableFuture<Void>> last =
-      new AtomicReference<>(CompletableFuture.completedFuture(null));
+  private final IdentityCommits commits;
 
   public Enrolment(
       ClusterFolder folder, Store store, Membership membership, Ports ports, InstantSource clock)
@@ -65,6 +59,7 @@ public final class Enrolment {
     this.membership = membership;
     this.ports = ports;
     this.clock = clock;
+    this.commits = new IdentityCommits(store);
     this.replacement = new AuthorityReplacement(folder, store);
     // An unusable authority must stop the start.
     var unused = folder.authority();
@@ -114,7 +109,8 @@ public final class Enrolment {
             .setCommand(command(type, token) + (request.hasUses() ? " --name \"$(uname -n)\"" : ""))
             .setExpires(expires)
             .build();
-    return change(
+    return commits
+        .change(
             origin,
             identities -> {
               var known = identities.named(name).orElse(Identity.getDefaultInstance());
@@ -181,7 +177,8 @@ public final class Enrolment {
   }
 
   public CompletableFuture<Identity> revoke(String name, Origin origin) {
-    return change(
+    return commits
+        .change(
             origin,
             identities -> {
               var known = identities.named(name);
@@ -202,7 +199,7 @@ public final class Enrolment {
    * @param careful whether the last gateway of a router port is refused
    */
   CompletableFuture<?> leave(TlsPeer peer, String from, boolean careful) {
-    return change(
+    return commits.change(
         byHttp(Origin.Proof.CERTIFICATE, peer.toString(), from),
         identities -> {
           require(
@@ -218,7 +215,7 @@ public final class Enrolment {
 
   /** Notes which authorities a machine has, while they are replaced. */
   CompletableFuture<?> report(TlsPeer peer, String stamp) {
-    return change(
+    return commits.change(
         Origin.getDefaultInstance(),
         identities -> {
           var row = identities.proved(peer);
@@ -238,7 +235,7 @@ public final class Enrolment {
   /** Uses a token, and gives the name this key. */
   CompletableFuture<?> redeem(
       Enrolled.Type type, String name, String secret, PublicKey key, String from) {
-    return change(
+    return commits.change(
         byHttp(Origin.Proof.TOKEN, name, from),
         identities -> {
           var row =
@@ -343,55 +340,6 @@ public final class Enrolment {
 
   Ports ports() {
     return ports;
-  }
-
-  /** Only a valid request that changes something gets a place in the queue. */
-  private CompletableFuture<List<Identity>> change(
-      Origin origin, Function<Identities, List<Identity>> change) {
-    return store
-        .fresh()
-        .thenCompose(
-            rows ->
-                change.apply(new Identities(rows)).isEmpty()
-                    ? CompletableFuture.completedFuture(List.of())
-                    : enqueue(origin, change));
-  }
-
-  /** One commit at a time, because the hosts of one invitation all change its row. */
-  private CompletableFuture<List<Identity>> enqueue(
-      Origin origin, Function<Identities, List<Identity>> change) {
-    var ended = new CompletableFuture<Void>();
-    return last.getAndSet(ended)
-        .thenCompose(nothing -> commit(origin, ATTEMPTS, change))
-        .whenComplete((rows, failure) -> ended.complete(null));
-  }
-
-  private CompletableFuture<List<Identity>> commit(
-      Origin origin, int attempts, Function<Identities, List<Identity>> change) {
-    return store
-        .fresh()
-        .thenCompose(
-            snapshot -> {
-              var identities = new Identities(snapshot);
-              var next = change.apply(identities);
-              var transaction = identities.writing(next).toBuilder();
-              // Only commits with an origin are audited.
-              if (origin.hasTime()) {
-                transaction.setOrigin(origin);
-              }
-              return store
-                  .commit(transaction.build())
-                  .thenCompose(
-                      outcome -> {
-                        if (outcome instanceof Outcome.Refused refused) {
-                          require(
-                              attempts > 1,
-                              "the store refuses the change: " + refused.violations());
-                          return commit(origin, attempts - 1, change);
-                        }
-                        return CompletableFuture.completedFuture(next);
-                      });
-            });
   }
 
   private static void require(boolean holds, String otherwise) {
