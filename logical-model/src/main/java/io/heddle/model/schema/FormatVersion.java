@@ -231,8 +231,11 @@ public record FormatVersion(int version, String schema) {
   /** From this version on, all members know the tenant networks and VMs of Kubernetes. */
   public static final int KUBERNETES_TENANTS = 9;
 
-  /** From this version on, OVSDB clients may write addresses with overlong parts. */
+  /** From this version on, an address with an overlong part is only an invalid value. */
   public static final int OVERLONG_ADDRESSES = 9;
+
+  /** From this version on, the southbound database shows no chassis for ports on each host. */
+  public static final int UNBOUND_LOCAL_PORTS = 9;
 
   /** From this version on, probes find the MTU of a host that reports none. */
   public static final int PROBED_MTU = 10;
@@ -248,6 +251,9 @@ public record FormatVersion(int version, String schema) {
 
   /** From this version on, a chassis has the version of heddle-join and the state of its copy. */
   public static final int HOST_SOFTWARE = 10;
+
+  /** From this version on, log entries record refusals, or digests of their changes. */
+  public static final int RECORDED_OUTCOMES = 10;
 
   /** The oldest cluster version that this build can join. */
   public static final int OLDEST = 1;

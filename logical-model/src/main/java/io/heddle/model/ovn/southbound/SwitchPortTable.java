@@ -12,11 +12,13 @@ import io.heddle.model.host.VirtualPort;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.SwitchPeer;
 import io.heddle.model.relation.Datum;
+import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.Chassis;
+import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Encap;
 import io.heddle.v1.GatewayChassis;
 import io.heddle.v1.HaChassis;
@@ -136,7 +138,8 @@ final class SwitchPortTable implements RowDerivation {
   }
 
   private static Optional<UUID> chassis(LogicalSwitchPort port, Snapshot snapshot) {
-    if (ON_EACH_HOST.contains(port.getType())) {
+    if (ON_EACH_HOST.contains(port.getType())
+        && FormatVersion.of(snapshot) >= FormatVersion.UNBOUND_LOCAL_PORTS) {
       return Optional.empty();
     } else if (ServedMachines.is(port)) {
       return ServedMachines.chassis(port, snapshot)
@@ -205,11 +208,17 @@ final class SwitchPortTable implements RowDerivation {
         LostGateway.class,
         LoadBalancer.class,
         LoadBalancerGroup.class,
-        Nat.class);
+        Nat.class,
+        ClusterVersion.class);
   }
 
   @Override
   public Stream<UUID> touched(Change change, Snapshot before, Snapshot after) {
+    if (change.kind().type() == ClusterVersion.class) {
+      return after.rows(LogicalSwitchPort.class).values().stream()
+          .filter(row -> ON_EACH_HOST.contains(row.as(LogicalSwitchPort.class).getType()))
+          .map(Row::uuid);
+    }
     return Stream.concat(
         PortLocations.touched(change, before, after), bound(change, before, after));
   }
