@@ -1,7 +1,6 @@
 package io.heddle.model.apply;
 
 import io.heddle.model.migration.Migrations;
-import io.heddle.model.net.AddressText;
 import io.heddle.model.ovn.OvnDatabase;
 import io.heddle.model.ovn.northbound.OvnWrites;
 import io.heddle.model.relation.Execution;
@@ -11,7 +10,6 @@ import io.heddle.model.relation.OvsdbError;
 import io.heddle.model.relation.TransactionBudget;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.ModelLimits;
-import io.heddle.model.schema.Violation;
 import io.heddle.model.state.Draft;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
@@ -35,19 +33,6 @@ final class OvsdbApply {
   private OvsdbApply() {}
 
   static TransactionResult apply(Snapshot before, OvsdbTransaction transaction) {
-    if (FormatVersion.of(before) >= FormatVersion.OVERLONG_ADDRESSES) {
-      return execute(before, transaction);
-    }
-    try {
-      return AddressText.refusingOverlong(() -> execute(before, transaction));
-    } catch (AddressText.OverlongException e) {
-      var why = List.of(new Violation(-1, "", "", e.getMessage()));
-      return new TransactionResult(
-          before, List.of(), new Outcome.Refused(Outcome.Reason.INVALID, why));
-    }
-  }
-
-  private static TransactionResult execute(Snapshot before, OvsdbTransaction transaction) {
     if (transaction.hasImported()) {
       return imported(before, transaction);
     }

@@ -4,6 +4,7 @@ import com.google.protobuf.FieldMask;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.heddle.model.migration.Migrations;
+import io.heddle.model.net.AddressText;
 import io.heddle.model.ovn.northbound.OvnSchema;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Kind;
@@ -63,13 +64,41 @@ public final class StateMachine {
   }
 
   public static TransactionResult apply(Snapshot before, Transaction transaction) {
-    return GuardAdmission.follow(before, transaction, preview(before, transaction));
+    return apply(before, transaction, false);
+  }
+
+  /**
+   * @param acceptsOverlong whether an address with an overlong part is only an invalid value below
+   *     {@link FormatVersion#OVERLONG_ADDRESSES} too, as in release 0.4.0. Otherwise it refuses the
+   *     transaction there, as in earlier releases
+   */
+  public static TransactionResult apply(
+      Snapshot before, Transaction transaction, boolean acceptsOverlong) {
+    return GuardAdmission.follow(
+        before, transaction, preview(before, transaction, acceptsOverlong));
   }
 
   /** Returns what {@link #apply} does once the transaction is checked against the guards. */
   public static TransactionResult preview(Snapshot before, Transaction transaction) {
-    var applied = Reinterpretation.follow(before, execute(before, transaction));
-    return HistoryUpdate.follow(before, transaction, applied);
+    return preview(before, transaction, false);
+  }
+
+  private static TransactionResult preview(
+      Snapshot before, Transaction transaction, boolean acceptsOverlong) {
+    var executed =
+        acceptsOverlong || FormatVersion.of(before) >= FormatVersion.OVERLONG_ADDRESSES
+            ? execute(before, transaction)
+            : refusingOverlong(before, transaction);
+    return HistoryUpdate.follow(before, transaction, Reinterpretation.follow(before, executed));
+  }
+
+  private static TransactionResult refusingOverlong(Snapshot before, Transaction transaction) {
+    try {
+      return AddressText.refusingOverlong(() -> execute(before, transaction));
+    } catch (AddressText.OverlongException e) {
+      var why = List.of(new Violation(-1, "", "", e.getMessage()));
+      return new TransactionResult(before, List.of(), new Outcome.Refused(Reason.INVALID, why));
+    }
   }
 
   private static TransactionResult execute(Snapshot before, Transaction transaction) {

@@ -23,6 +23,7 @@ import io.heddle.northbound.raft.settings.StoreOpenException;
 import io.heddle.northbound.raft.settings.StoreSettings;
 import io.heddle.northbound.raft.state.Checkpoint;
 import io.heddle.northbound.raft.state.Checkpoints;
+import io.heddle.northbound.raft.state.ExecutionRules;
 import io.heddle.northbound.raft.state.Replica;
 import io.heddle.northbound.raft.state.SpeculativeExecution;
 import io.heddle.northbound.raft.transport.MemberTransport;
@@ -75,7 +76,9 @@ public final class RaftStore implements Store {
     this.answering = scheduler.loop("heddle-store-answers");
     this.speculating = scheduler.loop("heddle-store-speculation");
     var source = scheduler.uuid();
-    var speculativeExecution = new SpeculativeExecution(source, this::snapshot, this::speculates);
+    var rules = new ExecutionRules(settings.formatVersion().version(), folder.acceptsOverlong());
+    var speculativeExecution =
+        new SpeculativeExecution(source, rules, this::snapshot, this::speculates);
     this.groupCommit =
         new GroupCommit(
             source,
@@ -89,7 +92,8 @@ public final class RaftStore implements Store {
     var start = admission.isFounded() ? Checkpoint.read(folder.raft()) : Checkpoint.NOTHING;
     var checkpoints =
         new Checkpoints(folder.raft(), start, settings.sizes().checkpoint(), scheduler);
-    this.replica = new Replica(start, checkpoints, speculativeExecution::of, groupCommit::applied);
+    this.replica =
+        new Replica(start, rules, checkpoints, speculativeExecution::of, groupCommit::applied);
     this.node =
         new RaftNode(settings, folder.raft(), replica, this::isAwaited, peers, admission::cluster);
     this.linearizableReads =

@@ -18,6 +18,7 @@ import io.heddle.northbound.raft.settings.RaftLimits;
 import io.heddle.northbound.raft.settings.StoreSettings;
 import io.heddle.northbound.raft.state.Checkpoint;
 import io.heddle.northbound.raft.state.Checkpoints;
+import io.heddle.northbound.raft.state.ExecutionRules;
 import io.heddle.northbound.raft.state.Replica;
 import io.heddle.northbound.raft.state.Salvage;
 import io.heddle.northbound.raft.transport.Transport;
@@ -88,8 +89,9 @@ public final class StoppedStore implements StoreReader {
       return new Salvaged(whole(folder), List.of());
     } catch (IOException e) {
       var raft = folder.resolve(StoreFolder.RAFT);
+      var rules = rules(folder);
       var found =
-          new Salvage(raft, start -> replica(raft, start))
+          new Salvage(raft, start -> replica(raft, start, rules))
               .run(RaftNamespaces.RAFT_STORAGE::deserialize);
       if (Configuration.size(found.rows()) == 0) {
         throw new LostException(e.getMessage() + ", and no networks can be salvaged", e);
@@ -108,7 +110,7 @@ public final class StoppedStore implements StoreReader {
         throw new LostException("the store in " + folder + " has not finished joining its cluster");
       }
       copy(raft, copy);
-      return replay(copy);
+      return replay(copy, rules(folder));
     } catch (RuntimeException e) {
       var cause = Throwables.getRootCause(e);
       var why = String.valueOf(cause.getMessage()).replace(copy.toString(), raft.toString());
@@ -135,17 +137,21 @@ public final class StoppedStore implements StoreReader {
     }
   }
 
-  private static Replica replica(Path raft, Checkpoint start) {
+  private static ExecutionRules rules(Path folder) {
+    return new ExecutionRules(FormatVersion.VERSION, StoreFolder.acceptsOverlong(folder));
+  }
+
+  private static Replica replica(Path raft, Checkpoint start, ExecutionRules rules) {
     var unwritten =
         new Checkpoints(raft, start, RaftLimits.CHECKPOINT_LOG_BYTES, Scheduler.system());
     unwritten.close();
     return new Replica(
-        start, unwritten, (batch, rows) -> Optional.empty(), (batch, outcomes) -> {});
+        start, rules, unwritten, (batch, rows) -> Optional.empty(), (batch, outcomes) -> {});
   }
 
-  private static Snapshot replay(Path raft) {
+  private static Snapshot replay(Path raft, ExecutionRules rules) {
     var start = Checkpoint.read(raft);
-    var replica = replica(raft, start);
+    var replica = replica(raft, start, rules);
     if (LogCheck.check(raft, start.index(), false)) {
       replica.expectSnapshot();
     }

@@ -1,18 +1,17 @@
 package io.heddle.northbound.raft;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertIterableEquals;
 
 import com.google.protobuf.TextFormat;
+import io.heddle.model.SourceTree;
+import io.heddle.model.Thorough;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Snapshot;
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -32,12 +31,28 @@ class ReleasedDataTest {
   @ParameterizedTest
   @ValueSource(ints = {5, 6, 7, 8, 9})
   void storeOfAReleaseOpensCompletely(int version) throws Exception {
-    unpack(resource(version + ".zip"));
-    try (var store = RaftStore.open(PatientSettings.alone(data));
-        var expected = resource(version + ".txt")) {
-      assertEquals(
-          new String(expected.readAllBytes(), StandardCharsets.UTF_8), listing(store.snapshot()));
+    ReleasedStore.unpack(resource(version + ".zip"), data);
+    try (var store = RaftStore.open(PatientSettings.alone(data))) {
+      assertEquals(Files.readString(resource(version + ".txt")), listing(store.snapshot()));
     }
+  }
+
+  /** The logs are from {@link ReleasedStore}. Their releases have refused most of the commits. */
+  @ParameterizedTest
+  @ValueSource(strings = {"0.3.0-odd", "0.4.0-odd", "0.4.0-odd-format-8"})
+  @Thorough
+  void eachCommitKeepsTheOutcomeThatItsReleaseGaveIt(String name) throws Exception {
+    ReleasedStore.unpack(resource(name + ".zip"), data);
+    var expected = Files.readAllLines(resource(name + ".txt"));
+    var checkpoint = data.resolve("raft/checkpoint");
+    var early = Files.readAllBytes(checkpoint);
+    try (var store = RaftStore.open(PatientSettings.alone(data))) {
+      assertIterableEquals(expected, ReleasedStore.outcomes(store.snapshot()).lines().toList());
+    }
+    // As after a crash of this release, which has changed the folder.
+    Files.write(checkpoint, early);
+    assertIterableEquals(
+        expected, ReleasedStore.outcomes(StoppedStore.read(data)).lines().toList());
   }
 
   /** One line for each row. */
@@ -56,17 +71,7 @@ class ReleasedDataTest {
         .collect(Collectors.joining());
   }
 
-  private static InputStream resource(String name) {
-    return ReleasedDataTest.class.getResourceAsStream("/released/" + name);
-  }
-
-  private void unpack(InputStream archive) throws IOException {
-    try (var files = new ZipInputStream(archive)) {
-      for (var entry = files.getNextEntry(); entry != null; entry = files.getNextEntry()) {
-        var target = data.resolve(entry.getName());
-        Files.createDirectories(target.getParent());
-        Files.copy(files, target);
-      }
-    }
+  private static Path resource(String name) {
+    return SourceTree.path("northbound/store/src/test/resources/released/" + name);
   }
 }

@@ -2,6 +2,7 @@ package io.heddle.northbound.raft.cluster;
 
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.northbound.raft.log.DurableFiles;
+import io.heddle.northbound.raft.log.LogCheck;
 import io.heddle.northbound.raft.settings.StoreOpenException;
 import io.heddle.northbound.raft.settings.StoreOpenException.Reason;
 import java.io.IOException;
@@ -23,12 +24,14 @@ public final class StoreFolder implements AutoCloseable {
   public static final String RAFT = "raft";
   private static final String LOCK = "lock";
   private static final String VERSION = "version";
+  private static final String REFUSES_OVERLONG = "overlong=refused\n";
 
   private final Path folder;
   private final FileChannel channel;
   private final FileLock lock;
   private String member = "";
   private volatile int format = 1;
+  private boolean acceptsOverlong;
 
   private StoreFolder(Path folder, FileChannel channel, FileLock lock) {
     this.folder = folder;
@@ -89,6 +92,10 @@ public final class StoreFolder implements AutoCloseable {
     var file = folder.resolve(VERSION);
     if (Files.exists(file)) {
       check(file, formatVersion);
+      acceptsOverlong = acceptsOverlong(folder);
+      if (!acceptsOverlong && !hasRefusal(folder)) {
+        write(format);
+      }
       return;
     }
     if (Files.exists(raft())) {
@@ -110,9 +117,35 @@ public final class StoreFolder implements AutoCloseable {
             + version
             + "\nmember="
             + member
-            + "\n";
+            + "\n"
+            + (acceptsOverlong ? "" : REFUSES_OVERLONG);
     DurableFiles.replace(folder.resolve(VERSION), text.getBytes(StandardCharsets.UTF_8));
     format = version;
+  }
+
+  /** See {@link #acceptsOverlong(Path)}. */
+  public boolean acceptsOverlong() {
+    return acceptsOverlong;
+  }
+
+  /**
+   * Whether release 0.4.0 has used the folder. Below {@link FormatVersion#OVERLONG_ADDRESSES}, it
+   * accepts transactions that 0.3.0 refuses, and the log does not name the release. So a member
+   * continues like its former release. Logs have bounds since 0.4.0, and later releases mark the
+   * other folders before they open their logs.
+   */
+  public static boolean acceptsOverlong(Path folder) {
+    return LogCheck.hasBounds(folder.resolve(RAFT)) && !hasRefusal(folder);
+  }
+
+  private static boolean hasRefusal(Path folder) {
+    try {
+      return new String(Files.readAllBytes(folder.resolve(VERSION)), StandardCharsets.UTF_8)
+          .contains(REFUSES_OVERLONG);
+    } catch (IOException unreadable) {
+      // Only a damaged store is read without this file.
+      return false;
+    }
   }
 
   /** The highest cluster version that this folder ever had (see {@link FormatVersion#of}). */

@@ -48,6 +48,11 @@ public final class LogCheck {
     this.bounds = stored.orElse(new LogBounds(1, 0, 0, 0, false));
   }
 
+  /** Whether the log has the file with its bounds, which releases up to 0.3.0 do not write. */
+  public static boolean hasBounds(Path folder) {
+    return Files.exists(folder.resolve(LogBounds.FILE));
+  }
+
   /**
    * Returns whether there is a snapshot; Raft must then start from it.
    *

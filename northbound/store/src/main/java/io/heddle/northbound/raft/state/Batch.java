@@ -19,8 +19,8 @@ import java.util.UUID;
  *     batches
  * @param number counts the batches of a source
  * @param revision the revision before the first transaction, to which the deltas apply
- * @param effects the encoded state delta of each transaction, or {@link #NO_EFFECT}; empty for a
- *     batch without deltas
+ * @param effects the encoded state delta of each transaction, its {@link RecordedOutcome}, or
+ *     {@link #NO_EFFECT}; empty for a batch without any
  */
 public record Batch(
     UUID source, long number, List<byte[]> transactions, long revision, List<byte[]> effects) {
@@ -53,7 +53,7 @@ public record Batch(
 
   /** Whether the batch has the state delta of a transaction from this revision. */
   public boolean hasEffect(int place, long before) {
-    return revision == before && !effects.isEmpty() && effects.get(place).length > 0;
+    return revision == before && !effects.isEmpty() && RecordedOutcome.isDelta(effects.get(place));
   }
 
   /**

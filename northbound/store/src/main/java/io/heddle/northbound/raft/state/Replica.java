@@ -1,8 +1,5 @@
 package io.heddle.northbound.raft.state;
 
-import com.google.protobuf.InvalidProtocolBufferException;
-import io.heddle.model.apply.StateDeltas;
-import io.heddle.model.apply.StateMachine;
 import io.heddle.model.schema.Violation;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Difference;
@@ -10,15 +7,12 @@ import io.heddle.model.state.History;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.state.SnapshotFile;
-import io.heddle.model.state.TransactionResult;
 import io.heddle.model.store.AuditLog;
 import io.heddle.model.store.LastCommits;
 import io.heddle.model.store.Store.Listener;
 import io.heddle.model.store.Store.Subscription;
 import io.heddle.northbound.raft.settings.RaftLimits;
 import io.heddle.northbound.raft.state.SpeculativeExecution.Step;
-import io.heddle.v1.Effect;
-import io.heddle.v1.Transaction;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -54,6 +48,7 @@ public final class Replica {
   private final List<Listening> listeners = new CopyOnWriteArrayList<>();
   private final Object publishing = new Object();
   private final Checkpoints checkpoints;
+  private final ExecutionRules rules;
   private final HistoryHashes hashes = new HistoryHashes();
   private final AtomicLong jumps = new AtomicLong();
   private volatile Snapshot current;
@@ -65,6 +60,15 @@ public final class Replica {
   private volatile long lastEntry;
   private volatile boolean awaitsSnapshot;
 
+  /** A replica with the {@link ExecutionRules#USUAL} rules. */
+  public Replica(
+      Checkpoint start,
+      Checkpoints checkpoints,
+      BiFunction<Batch, Snapshot, Optional<List<Step>>> speculated,
+      BiConsumer<Batch, List<Outcome>> answers) {
+    this(start, ExecutionRules.USUAL, checkpoints, speculated, answers);
+  }
+
   /**
    * @param start the state that is applied already
    * @param checkpoints receives each new state
@@ -74,6 +78,7 @@ public final class Replica {
    */
   public Replica(
       Checkpoint start,
+      ExecutionRules rules,
       Checkpoints checkpoints,
       BiFunction<Batch, Snapshot, Optional<List<Step>>> speculated,
       BiConsumer<Batch, List<Outcome>> answers) {
@@ -82,6 +87,7 @@ public final class Replica {
     this.parts = start.parts();
     this.audit = start.audit();
     this.index = start.index();
+    this.rules = rules;
     this.checkpoints = checkpoints;
     this.speculated = speculated;
     this.answers = answers;
@@ -185,17 +191,18 @@ public final class Replica {
     var outcomes = new ArrayList<Outcome>();
     var own = speculated.apply(batch, current);
     var steps = own.orElse(List.of());
+    var replay = new BatchReplay(batch, current, rules);
     long before = current.revision();
     int asked = 0;
     for (int i = 0; i < batch.transactions().size(); i++) {
       boolean hasEffect = batch.hasEffect(i, before);
       asked += batch.transactions().get(i).length / (hasEffect ? RaftLimits.QUICKER_WHEN_TOLD : 1);
       if (i < steps.size()) {
-        outcomes.add(take(steps.get(i).transaction(), steps.get(i).applied()));
-      } else if (own.isEmpty() && hasEffect) {
-        outcomes.add(applyEffect(batch.effects().get(i), batch.transactions().get(i)));
+        outcomes.add(take(steps.get(i)));
+      } else if (own.isEmpty()) {
+        outcomes.add(take(replay.step(i, current)));
       } else {
-        outcomes.add(apply(batch.transactions().get(i)));
+        outcomes.add(take(rules.execute(current, batch.transactions().get(i))));
       }
     }
     answers.accept(batch, outcomes);
@@ -220,42 +227,12 @@ public final class Replica {
     return bytes.length;
   }
 
-  private Outcome apply(byte[] bytes) {
-    Transaction transaction;
-    TransactionResult applied;
-    try {
-      transaction = Transaction.parseFrom(bytes);
-      applied = StateMachine.apply(current, transaction);
-    } catch (InvalidProtocolBufferException e) {
-      return refused("the transaction does not parse: " + e.getMessage());
-    } catch (RuntimeException e) {
-      // This happens on every member, as it depends only on the state and the transaction.
-      LOG.error("A transaction was refused because it could not be applied", e);
-      return refused("the transaction could not be applied: " + e);
-    }
-    return take(transaction, applied);
-  }
-
-  private Outcome take(Transaction transaction, TransactionResult applied) {
-    audit = audit.with(transaction, applied);
+  private Outcome take(Step step) {
+    var applied = step.applied();
+    audit = audit.with(step.transaction(), applied);
     publish(applied.snapshot(), applied.changes());
     hashes.changed(applied.changes());
     return applied.outcome();
-  }
-
-  /** Applies the state delta of a transaction instead of executing it. */
-  private Outcome applyEffect(byte[] bytes, byte[] transaction) {
-    try {
-      var effect = Effect.parseFrom(bytes);
-      var applied = StateDeltas.apply(current, effect);
-      return applied.isPresent() ? take(effect.getAsked(), applied.get()) : apply(transaction);
-    } catch (InvalidProtocolBufferException | RuntimeException e) {
-      throw new IllegalStateException("cannot apply the state delta of a transaction", e);
-    }
-  }
-
-  private static Outcome refused(String why) {
-    return refused(Outcome.Reason.INVALID, why);
   }
 
   private static Outcome refused(Outcome.Reason reason, String why) {

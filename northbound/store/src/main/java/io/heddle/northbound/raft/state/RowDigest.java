@@ -4,6 +4,7 @@ import com.google.common.hash.HashFunction;
 import com.google.common.hash.Hashing;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.WireFormat;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Change;
@@ -16,7 +17,8 @@ import java.util.List;
 /**
  * A hash of all rows with their values. It is a sum over the rows, so a commit costs only what it
  * changes. A row's hash is a sum over its encoded fields, so it depends neither on the order of
- * maps and lists nor on the order in which a release of Protobuf writes fields.
+ * maps nor on the order in which a release of Protobuf writes fields. The order of a list counts:
+ * clients see it, and the first address of a port has a meaning.
  */
 final class RowDigest {
   private static final HashFunction FUNCTION = Hashing.farmHashFingerprint64();
@@ -61,14 +63,24 @@ final class RowDigest {
       row.value().writeTo(out);
       var in = CodedInputStream.newInstance(bytes);
       long sum = 0;
-      while (!in.isAtEnd()) {
+      long place = 0;
+      for (int last = 0; !in.isAtEnd(); ) {
         int from = in.getTotalBytesRead();
-        in.skipField(in.readTag());
-        sum += FUNCTION.hashBytes(bytes, from, in.getTotalBytesRead() - from).asLong();
+        int tag = in.readTag();
+        in.skipField(tag);
+        place = tag == last && !isMap(row, tag) ? place + 1 : 0;
+        last = tag;
+        long hash = FUNCTION.hashBytes(bytes, from, in.getTotalBytesRead() - from).asLong();
+        sum += hash * (2 * place + 1);
       }
       return sum;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  private static boolean isMap(Row row, int tag) {
+    var field = row.kind().descriptor().findFieldByNumber(WireFormat.getTagFieldNumber(tag));
+    return field != null && field.isMapField();
   }
 }

@@ -1,8 +1,7 @@
 package io.heddle.northbound.raft.state;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.heddle.model.apply.StateDeltas;
-import io.heddle.model.apply.StateMachine;
+import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.state.TransactionResult;
 import io.heddle.northbound.raft.settings.RaftLimits;
@@ -22,6 +21,10 @@ import org.slf4j.LoggerFactory;
  * the batch to the same revision, as all do unless another batch came first, uses the deltas and
  * need not execute the transactions. At any other revision the deltas are ignored and the
  * transactions are executed.
+ *
+ * <p>From {@link FormatVersion#RECORDED_OUTCOMES} on, the batch also records refusals. A single
+ * controller records digests instead of deltas, which would double its log. See {@link
+ * BatchReplay}.
  */
 public final class SpeculativeExecution {
   private static final Logger LOG = LoggerFactory.getLogger(SpeculativeExecution.class);
@@ -32,42 +35,54 @@ public final class SpeculativeExecution {
   private record Seen(long number, Snapshot from, List<Step> steps) {}
 
   private final UUID source;
+  private final ExecutionRules rules;
   private final Supplier<Snapshot> newest;
   private final BooleanSupplier worthwhile;
   private volatile Seen lastExecution;
+
+  /** Executes with the {@link ExecutionRules#USUAL} rules. */
+  public SpeculativeExecution(UUID source, Supplier<Snapshot> newest, BooleanSupplier worthwhile) {
+    this(source, ExecutionRules.USUAL, newest, worthwhile);
+  }
 
   /**
    * @param source identifies this member's batches
    * @param newest the state to which the next batch will most likely be applied
    * @param worthwhile whether there are other members that understand state deltas
    */
-  public SpeculativeExecution(UUID source, Supplier<Snapshot> newest, BooleanSupplier worthwhile) {
+  public SpeculativeExecution(
+      UUID source, ExecutionRules rules, Supplier<Snapshot> newest, BooleanSupplier worthwhile) {
+    this.rules = rules;
     this.source = source;
     this.newest = newest;
     this.worthwhile = worthwhile;
   }
 
   /**
-   * The batch with the state deltas that are worth sending.
+   * The batch with its recorded outcomes, and the state deltas that are worth sending.
    *
    * @param messages the batch's transactions, in order; missing ones are parsed from their bytes
    */
   public Batch execute(Batch batch, List<Optional<Transaction>> messages) {
-    if (batch.bytes() > RaftLimits.BATCH_BYTES || !worthwhile.getAsBoolean()) {
+    var from = newest.get();
+    boolean deltas = worthwhile.getAsBoolean();
+    if (batch.bytes() > RaftLimits.BATCH_BYTES || !(deltas || records(from))) {
       return batch;
     }
     try {
-      return executeAll(batch, messages);
-    } catch (InvalidProtocolBufferException | RuntimeException e) {
-      // The members that apply the batch get the same error and report it.
+      return executeAll(batch, messages, from, deltas);
+    } catch (RuntimeException e) {
       LOG.debug("a batch cannot be executed before it is committed", e);
       return batch;
     }
   }
 
-  private Batch executeAll(Batch batch, List<Optional<Transaction>> messages)
-      throws InvalidProtocolBufferException {
-    var from = newest.get();
+  private static boolean records(Snapshot before) {
+    return FormatVersion.of(before) >= FormatVersion.RECORDED_OUTCOMES;
+  }
+
+  private Batch executeAll(
+      Batch batch, List<Optional<Transaction>> messages, Snapshot from, boolean deltas) {
     var before = from;
     var steps = new ArrayList<Step>();
     var effects = new ArrayList<byte[]>();
@@ -75,21 +90,32 @@ public final class SpeculativeExecution {
     for (int i = 0; i < messages.size(); i++) {
       var encoded = batch.transactions().get(i);
       var message = messages.get(i);
-      var transaction = message.isPresent() ? message.get() : Transaction.parseFrom(encoded);
-      var applied = StateMachine.apply(before, transaction);
-      var effect = StateDeltas.of(before, transaction, applied).map(e -> e.toByteArray());
-      boolean included =
-          effect.isPresent()
-              && StateDeltas.isUnderstood(before, applied.snapshot())
-              && effect.get().length <= maxEffectBytes(encoded)
-              && bytes + effect.get().length <= RaftLimits.BATCH_BYTES;
-      effects.add(included ? effect.get() : Batch.NO_EFFECT);
-      bytes += effects.get(effects.size() - 1).length;
-      steps.add(new Step(transaction, applied));
-      before = applied.snapshot();
+      var step =
+          message.isPresent()
+              ? rules.execute(before, message.get())
+              : rules.execute(before, encoded);
+      byte[] effect;
+      if (records(before) && RecordedOutcome.isRefusal(before, step.applied())) {
+        effect = RecordedOutcome.refusal();
+      } else if (deltas) {
+        int room = Math.min(maxEffectBytes(encoded), RaftLimits.BATCH_BYTES - bytes);
+        effect = delta(before, step).filter(delta -> delta.length <= room).orElse(Batch.NO_EFFECT);
+      } else {
+        effect = RecordedOutcome.digest(step.applied());
+      }
+      effects.add(effect);
+      bytes += effect.length;
+      steps.add(step);
+      before = step.applied().snapshot();
     }
     lastExecution = new Seen(batch.number(), from, List.copyOf(steps));
     return bytes == 0 ? batch : batch.withEffects(from.revision(), List.copyOf(effects));
+  }
+
+  private static Optional<byte[]> delta(Snapshot before, Step step) {
+    return StateDeltas.of(before, step.transaction(), step.applied())
+        .filter(effect -> StateDeltas.isUnderstood(before, step.applied().snapshot()))
+        .map(effect -> effect.toByteArray());
   }
 
   /**
