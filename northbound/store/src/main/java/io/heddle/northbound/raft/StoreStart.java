@@ -73,7 +73,7 @@ final class StoreStart {
                 steps,
                 () -> admission.isFounded() ? CompletableFuture.completedFuture(true) : node.join())
             .thenRunAsync(node::takePart, thread);
-    steps = until(steps, node::catchUp).thenRunAsync(admission::joined, thread);
+    steps = until(steps, this::catchUp).thenRunAsync(admission::joined, thread);
     steps = until(steps, node::promote);
     // Heartbeats may lag behind Raft, and commits are refused without a live majority.
     steps =
@@ -84,6 +84,21 @@ final class StoreStart {
                     node.members().actual().majority() && node.failure().isEmpty()));
     BackgroundTasks.whenComplete(steps, (nothing, failure) -> ended(failure), thread);
     return opened;
+  }
+
+  private CompletableFuture<Boolean> catchUp() {
+    if (!node.mustJoinAgain()) {
+      return node.catchUp();
+    }
+    return node.join()
+        .thenApplyAsync(
+            admitted -> {
+              if (admitted) {
+                node.takePart();
+              }
+              return false;
+            },
+            thread);
   }
 
   private void ended(Throwable failure) {

@@ -112,6 +112,7 @@ final class CheckedRole extends InactiveRole {
 
   /** Becomes a follower in the term of a request, unless that term is over (section 5.1). */
   private boolean follows(long term) {
+    server.withdrawIfSuperseded(term);
     if (!server.takesPart() || term < raft.getTerm()) {
       return false;
     }

@@ -50,6 +50,8 @@ final class DurableRaftContext extends ElectionContext {
   private final CheckedRole checkedRole;
   private boolean holdsRequests;
   private volatile boolean joining;
+  private long admittedTerm = Long.MAX_VALUE;
+  private volatile boolean mustJoinAgain;
   private volatile Optional<String> divergence = Optional.empty();
 
   DurableRaftContext(
@@ -244,6 +246,28 @@ final class DurableRaftContext extends ElectionContext {
 
   boolean isJoining() {
     return joining;
+  }
+
+  /** The leader of this term has admitted this member, and has a {@link JoinSnapshot} for it. */
+  void admit(long term) {
+    admittedTerm = term;
+    mustJoinAgain = false;
+  }
+
+  /**
+   * Makes a joining member inactive if it has got nothing from the leader that admitted it. The
+   * leader of a later term has no fresh snapshot, until the member asks it for admission too.
+   */
+  void withdrawIfSuperseded(long term) {
+    if (joining && term > admittedTerm && lastSaved() == 0 && getLog().lastIndex() == 0) {
+      mustJoinAgain = true;
+      setLeader(null);
+      transition(RaftServer.Role.INACTIVE);
+    }
+  }
+
+  boolean mustJoinAgain() {
+    return mustJoinAgain;
   }
 
   boolean takesPart() {

@@ -50,12 +50,14 @@ final class MembershipChanges {
                 gone
                     ? raft.getProtocol()
                         .join(at, JoinRequest.builder().withMember(self).build())
-                        .thenApplyAsync(reply -> admitted(raft, reply), raft.getThreadContext())
+                        .thenApplyAsync(
+                            reply -> admitted(raft, reply, report.getTerm()),
+                            raft.getThreadContext())
                     : left)
         .exceptionally(failure -> false);
   }
 
-  private boolean admitted(DurableRaftContext raft, JoinResponse reply) {
+  private boolean admitted(DurableRaftContext raft, JoinResponse reply, long term) {
     if (!Replies.isOk(reply)
         || Configurations.voters(reply.members()).contains(settings.member())) {
       return false;
@@ -63,6 +65,7 @@ final class MembershipChanges {
     // Leaders of earlier terms may still count this member as a voter.
     raft.setTerm(reply.term());
     raft.configurations().adopt(reply);
+    raft.admit(Math.max(reply.term(), term));
     return true;
   }
 

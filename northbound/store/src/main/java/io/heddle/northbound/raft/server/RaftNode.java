@@ -136,6 +136,10 @@ public final class RaftNode implements AutoCloseable {
         .orElseGet(() -> CompletableFuture.completedFuture(false));
   }
 
+  public boolean mustJoinAgain() {
+    return raft().orElseThrow().mustJoinAgain();
+  }
+
   /** Returns whether this member has applied all that was committed before its start. */
   public CompletableFuture<Boolean> catchUp() {
     var begun =

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.atomix.protocols.raft.RaftServer;
 import io.heddle.model.apply.StateMachine;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
@@ -212,6 +213,36 @@ class BadDaysTest extends ThreeMembers {
     assertEquals(
         cluster.leader().store().snapshot().allRows(),
         cluster.member(one.name).store().snapshot().allRows());
+  }
+
+  /** Only the leader that has admitted the member has taken a snapshot for it. */
+  @Test
+  void aResyncCopiesTheRowsAlsoIfTheLeaderChangesMeanwhile() {
+    cluster = withStaleStarts();
+    cluster.snapshotPause = Duration.ofHours(1);
+    begin(cluster);
+    cluster.damaged = true;
+    cluster.names.forEach(cluster::stop);
+    cluster.wipe(one.name);
+    for (var name : List.of(leader.name, other.name)) {
+      editCheckpoint(name, BadDaysTest::withOtherValue);
+    }
+    cluster.start(leader.name);
+    cluster.start(other.name);
+    var first = cluster.leader();
+    var second = cluster.follower(0);
+    var mend = cluster.network.cut(message -> message.is("install"));
+    one = cluster.start(one.name);
+    cluster.until("it is admitted", () -> one.has(RaftServer.Role.FOLLOWER));
+    var alone =
+        cluster.network.cut(message -> message.touches(first.name) && message.touches(one.name));
+    elect(second);
+    mend.run();
+    alone.run();
+    cluster.settle();
+    cluster.pass(5_000);
+    assertEquals("", fault(one));
+    assertEquals(second.store().snapshot().allRows(), one.store().snapshot().allRows());
   }
 
   /** Otherwise no member would be left to copy from. */
