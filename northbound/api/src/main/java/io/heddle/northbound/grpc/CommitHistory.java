@@ -90,7 +90,9 @@ public final class CommitHistory implements AutoCloseable {
 
   private void remember(Commit commit) {
     if (commit.revision() != newest + 1) {
-      startAfter(commit.revision() - 1);
+      // The changes span several revisions, so they would be wrong for a reader of the last one.
+      startAfter(commit.revision());
+      return;
     }
     if (newest - first + 1 == ring.length) {
       forgetFirst();

@@ -5,8 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.model.MemoryStore;
+import io.heddle.model.apply.Restoration;
+import io.heddle.model.state.SnapshotFile;
 import io.heddle.model.store.Edit;
 import io.heddle.v1.LogicalSwitch;
+import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -51,6 +54,22 @@ class CommitHistoryTest {
       commit(2, "");
       assertEquals(List.of(4L, 5L), revisions(history, 3));
       assertFalse(history.reaches(2));
+    }
+  }
+
+  /** A member that installs a snapshot skips revisions, which a reader may know from another. */
+  @Test
+  void theChangesOfAJumpAreNotThoseOfItsLastRevision() throws Exception {
+    try (var history = new CommitHistory(store, 10)) {
+      commit(1, "");
+      var backup = new ByteArrayOutputStream();
+      SnapshotFile.write(store.snapshot().at(19), backup);
+      commit(1, "later");
+      store.commit(Restoration.of(backup.toByteArray())).join();
+      assertEquals(20, history.newest());
+      assertFalse(history.reaches(19));
+      commit(1, "");
+      assertEquals(List.of(21L), revisions(history, 20));
     }
   }
 
