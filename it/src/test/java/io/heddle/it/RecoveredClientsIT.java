@@ -1,8 +1,8 @@
 package io.heddle.it;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.grpc.StatusRuntimeException;
 import io.heddle.it.LabMember.Ports;
 import io.heddle.it.lab.Command;
 import io.heddle.model.FreePort;
@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(600)
 class RecoveredClientsIT {
   private static final Duration PATIENCE = Duration.ofSeconds(120);
+  private static final Duration RETRY = Duration.ofMillis(200);
   private static final int LOST_COMMITS = 100;
 
   @TempDir Path folder;
@@ -44,12 +46,14 @@ class RecoveredClientsIT {
   private final List<ProcessHandle> clients = new ArrayList<>();
 
   /** The UUIDs of the switches that the watch knows, and its revision. */
-  private final Set<String> watched = new TreeSet<>();
+  private volatile Set<String> watched = Set.of();
 
-  private long revision;
+  private volatile long revision;
+  private final Thread watching = new Thread(this::watch, "watch");
 
   @AfterEach
   void stop() {
+    watching.interrupt();
     clients.forEach(ProcessHandle::destroyForcibly);
     members.forEach(ControllerProcess::close);
   }
@@ -75,8 +79,8 @@ class RecoveredClientsIT {
             Redirect.to(folder.resolve("idl.out").toFile()));
     clients.add(python.toHandle());
     Northbound.await("the first copy", PATIENCE, () -> pythonOutput().contains("synced"));
-    watch();
-    assertEquals(2, watched.size());
+    watching.start();
+    Northbound.await("both switches in the watch", PATIENCE, () -> watched.size() == 2);
 
     members.forEach(ControllerProcess::kill);
     try (var in = Files.newInputStream(backup)) {
@@ -90,8 +94,8 @@ class RecoveredClientsIT {
     var expected =
         nbctl("ls-list").lines().map(line -> line.split(" ", -1)[0]).collect(Collectors.toSet());
     assertEquals("(first)\n(last)\n", nbctl("ls-list").replaceAll("\\S+ ", ""));
-    watch();
-    assertEquals(expected, watched);
+    Northbound.await(
+        "the recovered switches in the watch", PATIENCE, () -> watched.equals(expected));
     Northbound.await("the last switch in Python", PATIENCE, () -> !python.isAlive());
     assertEquals(
         expected,
@@ -137,19 +141,28 @@ class RecoveredClientsIT {
     return Command.run(Stream.concat(daemon, Stream.of(words)).toList(), Map.of(), PATIENCE);
   }
 
-  /** Resumes the watch, which must begin with a snapshot. */
+  /** Follows the switches as docs/api.md asks: after each failure it resumes at its revision. */
   private void watch() {
-    try (var client = new HeddleClient("127.0.0.1:" + ports.get(0).grpc())) {
-      client.list("LogicalSwitch", List.of());
-      long newest = client.status().getRevision();
-      var events = client.watch(revision, List.of("LogicalSwitch"));
-      var event = events.next();
-      assertEquals(WatchEvent.Type.SNAPSHOT, event.getType(), "the watch begins anew");
-      assertTrue(event.getComplete() && event.getRevision() >= newest);
-      watched.clear();
-      event.getChangesList().forEach(change -> watched.add(change.getAfter().getUuid()));
-      revision = event.getRevision();
+    while (!Thread.currentThread().isInterrupted()) {
+      try (var client = new HeddleClient("127.0.0.1:" + ports.get(0).grpc())) {
+        client.watch(revision, List.of("LogicalSwitch")).forEachRemaining(this::take);
+      } catch (StatusRuntimeException away) {
+        LockSupport.parkNanos(RETRY.toNanos());
+      }
     }
+  }
+
+  private void take(WatchEvent event) {
+    var known =
+        new TreeSet<String>(event.getType() == WatchEvent.Type.SNAPSHOT ? Set.of() : watched);
+    for (var change : event.getChangesList()) {
+      known.remove(change.getBefore().getUuid());
+      if (change.hasAfter()) {
+        known.add(change.getAfter().getUuid());
+      }
+    }
+    watched = known;
+    revision = event.getRevision();
   }
 
   private String pythonOutput() {

@@ -65,7 +65,13 @@ public record StoreSeed(Path folder) {
    * call completes that.
    */
   public void commitTo(Store store, Scheduler scheduler) throws IOException {
-    var rows = read();
+    commit(read(), store, scheduler);
+    Files.delete(folder.resolve(FILE));
+    flush(folder);
+  }
+
+  /** Commits recovered rows to a new store, or completes an interrupted call. */
+  public static void commit(Snapshot rows, Store store, Scheduler scheduler) throws IOException {
     copy(ClusterVersion.class, rows, store, scheduler);
     if (store.snapshot().revision() <= rows.revision()) {
       var file = new ByteArrayOutputStream();
@@ -78,8 +84,6 @@ public record StoreSeed(Path folder) {
           scheduler);
     }
     copy(Identity.class, rows, store, scheduler);
-    Files.delete(folder.resolve(FILE));
-    flush(folder);
   }
 
   /** For the kinds that a restore leaves out. */

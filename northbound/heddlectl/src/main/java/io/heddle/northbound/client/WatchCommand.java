@@ -3,6 +3,7 @@ package io.heddle.northbound.client;
 import com.google.protobuf.Message;
 import io.heddle.model.schema.Column;
 import io.heddle.model.schema.Kind;
+import io.heddle.model.state.RevisionJump;
 import io.heddle.northbound.client.argument.KindParameter;
 import io.heddle.northbound.client.argument.Subcommand;
 import io.heddle.northbound.client.text.RowText;
@@ -39,7 +40,8 @@ final class WatchCommand extends Subcommand {
   @Option(
       names = "--revisions",
       paramLabel = "COUNT",
-      description = "stop after this many complete revisions, including the snapshot")
+      description =
+          "stop after this many complete revisions, including the snapshot; a recovery skips many")
   private long revisions = Long.MAX_VALUE;
 
   @Option(names = "--json", description = "print one event per line, as JSON")
@@ -50,15 +52,29 @@ final class WatchCommand extends Subcommand {
     var names = kinds.stream().map(this::kind).toList();
     try (var client = connect()) {
       var events = client.watch(from, names);
+      long known = from;
       for (long printed = 0; printed < revisions; ) {
         var event = events.next();
         print(event);
         boolean resumed =
             event.getType() == WatchEvent.Type.CHANGES && event.getChangesCount() == 0;
-        printed += event.getComplete() && !resumed ? 1 : 0;
+        if (event.getComplete() && !resumed) {
+          printed += count(known, event);
+          known = event.getRevision();
+        }
       }
     }
     return 0;
+  }
+
+  /**
+   * The snapshot after a recovery stands for all the revisions that it skips. The awaited ones are
+   * lost, and a quiet cluster makes no others.
+   */
+  private static long count(long known, WatchEvent event) {
+    return known > 0 && RevisionJump.mayLieBetween(known, event.getRevision())
+        ? event.getRevision() - known
+        : 1;
   }
 
   /** A converter's error would be reported as an unexpected argument, without the reason. */

@@ -16,6 +16,8 @@ import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.store.Edit;
 import io.heddle.northbound.access.CannotListenException;
 import io.heddle.northbound.grpc.TestServer;
+import io.heddle.northbound.recovery.StoreSeed;
+import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalSwitchPort;
@@ -261,6 +263,18 @@ class HeddlectlTest {
     var resumed = ok("watch", "--from", "2", "--revisions", "1", "LogicalSwitch", "--json").lines();
     assertEquals(2, resumed.size(), resumed.toString());
     assertTrue(resumed.get(1).contains("\"revision\":\"3\""), resumed.get(1));
+  }
+
+  /** No commit follows, so the watch would otherwise wait for ever. */
+  @Test
+  void aRecoveryEndsAWatchForLostRevisions() throws Exception {
+    ok("apply", file(ROWS));
+    StoreSeed.commit(served.store.snapshot(), served.store, Scheduler.system());
+    var watched =
+        CompletableFuture.supplyAsync(
+            () -> run("watch", "LogicalSwitch", "--from", "50", "--revisions", "2"));
+    var lines = watched.get(120, TimeUnit.SECONDS).lines();
+    assertEquals(List.of(served.store.snapshot().revision() + " = LogicalSwitch blue"), lines);
   }
 
   @Test
