@@ -34,6 +34,9 @@ final class MemberProcess {
   final Loop loop;
   final Disk disk;
 
+  /** The newest format version of its release. */
+  final int formatVersion;
+
   /** Whether the test has given this process a reason to log errors. */
   boolean mayFail;
 
@@ -49,6 +52,7 @@ final class MemberProcess {
     this.cluster = cluster;
     this.name = settings.member();
     this.disk = disk;
+    this.formatVersion = settings.formatVersion().version();
     this.mayFail = disk.full;
     this.scheduler = cluster.time.process();
     this.loop = scheduler.loop(name);
@@ -217,7 +221,9 @@ final class MemberProcess {
   /** No fault of the simulation may ever look like damage. */
   void error(String message, Throwable cause) {
     tell(message);
-    boolean rightly = message.contains("it was removed") && cluster.safety.isRemoved(name);
+    boolean rightly =
+        (message.contains("it was removed") || message.contains("install a newer release"))
+            && cluster.safety.isRemoved(name);
     if (isAlive()
         && !rightly
         && !cluster.damaged

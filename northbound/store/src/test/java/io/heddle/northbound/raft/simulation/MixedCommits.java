@@ -12,7 +12,6 @@ import io.heddle.model.relation.Atom;
 import io.heddle.model.relation.Datum;
 import io.heddle.model.relation.Operation;
 import io.heddle.model.relation.OperationMessages;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Difference;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
@@ -23,7 +22,6 @@ import io.heddle.northbound.raft.state.Checkpoints;
 import io.heddle.northbound.raft.state.Replica;
 import io.heddle.northbound.raft.state.Salvage;
 import io.heddle.v1.AddressSet;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Transaction;
@@ -37,20 +35,34 @@ import java.util.TreeMap;
 import java.util.UUID;
 
 /**
- * Transactions of all kinds on a few rows, so that many conflict or are refused. The cluster begins
- * at the previous format version, and is raised meanwhile. Members take different ways to a
- * revision: execution, state deltas, snapshots and checkpoints. All must reach the same rows.
+ * Transactions of all kinds on a few rows, so that many conflict or are refused. Members take
+ * different ways to a revision: execution, recorded outcomes, snapshots and checkpoints. All must
+ * reach the same rows.
  */
 final class MixedCommits {
   private final SimulatedCluster cluster;
+  private final ClientMemory memory;
   private final NavigableMap<Long, Snapshot> history = new TreeMap<>();
   private final Multiset<String> requests = HashMultiset.create();
   private final Map<String, Outcome> answers = new TreeMap<>();
+  private long first;
 
-  MixedCommits(SimulatedCluster cluster) {
+  MixedCommits(SimulatedCluster cluster, ClientMemory memory) {
     this.cluster = cluster;
-    cluster.watcher = this::watch;
-    cluster.found(FormatVersion.VERSION - 1);
+    this.memory = memory;
+  }
+
+  /** Begins the checks, at the revision that the running members have. */
+  void begin() {
+    cluster.watcher = cluster.watcher.andThen(this::watch);
+    first = cluster.leader().store().snapshot().revision();
+    memory.open(cluster, cluster.leader().store().snapshot());
+    cluster.running().forEach(this::watch);
+  }
+
+  /** The rows of any revision. */
+  Snapshot backup() {
+    return List.copyOf(history.values()).get(number(history.size()));
   }
 
   private void watch(MemberProcess member) {
@@ -59,10 +71,11 @@ final class MixedCommits {
   }
 
   private void note(MemberProcess member, Snapshot rows) {
-    if (member.isAlive()) {
-      var first = history.computeIfAbsent(rows.revision(), revision -> rows);
+    if (member.isAlive() && rows.revision() >= first) {
+      memory.note(cluster, rows);
+      var known = history.computeIfAbsent(rows.revision(), revision -> rows);
       cluster.check(
-          isSame(first, rows),
+          isSame(known, rows),
           Safety.STATE_MACHINE,
           () -> member.name + " has other rows at revision " + rows.revision());
     }
@@ -72,7 +85,11 @@ final class MixedCommits {
     cluster
         .running(cluster.names.get(number(cluster.names.size())))
         .filter(MemberProcess::isOpen)
-        .ifPresent(member -> commit(member, transaction(member.store().snapshot())));
+        .ifPresent(
+            member -> {
+              memory.resumeWatch(cluster, member.store());
+              commit(member, transaction());
+            });
   }
 
   private void commit(MemberProcess member, Transaction transaction) {
@@ -89,7 +106,7 @@ final class MixedCommits {
     var id = transaction.getRequestId();
     if (!id.isEmpty() && outcome instanceof Outcome.Committed) {
       cluster.check(
-          answers.computeIfAbsent(id, first -> outcome).equals(outcome),
+          answers.computeIfAbsent(id, none -> outcome).equals(outcome),
           Safety.STATE_MACHINE,
           () -> "request " + id + " got two receipts");
     }
@@ -109,7 +126,7 @@ final class MixedCommits {
     cluster.check(explained, Safety.STATE_MACHINE, () -> transaction + " got " + outcome);
   }
 
-  private Transaction transaction(Snapshot seen) {
+  private Transaction transaction() {
     var network = "s" + number(3);
     var port = "p" + number(5);
     long earlier = history.lastKey() - number(4);
@@ -124,8 +141,8 @@ final class MixedCommits {
       case 9 -> Transaction.newBuilder().setConfirm(earlier).build();
       case 10 -> Transaction.newBuilder().setRollback(earlier).build();
       case 11 -> ovsdb(number(2) == 0 ? "10.0.0." + number(9) : "0ccccccccccccccccc:0:0:0:0:1");
-      case 12 -> restore(history.floorEntry(Math.max(earlier, 1)).getValue());
-      default -> number(3) == 0 ? upgrade(seen) : Edit.observation(addresses());
+      case 12 -> restore(history.floorEntry(Math.max(earlier, first)).getValue());
+      default -> Edit.observation(addresses());
     };
   }
 
@@ -169,18 +186,8 @@ final class MixedCommits {
     return Restoration.of(assertDoesNotThrow(() -> BackupFile.encode(rows)).toByteArray());
   }
 
-  private static Transaction upgrade(Snapshot seen) {
-    var row = ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build();
-    return seen.rows(ClusterVersion.class).keySet().stream()
-        .map(uuid -> Edit.observation(Edit.put(uuid, row)))
-        .findFirst()
-        .orElse(Transaction.getDefaultInstance());
-  }
-
   /** At the end, no member suspects another, and the files of each one give the newest rows. */
   void verify() {
-    var leader = cluster.leader();
-    cluster.await(leader.ask(store -> store.commit(upgrade(store.snapshot()))));
     cluster.pass(2_000);
     var newest = history.lastEntry().getValue();
     for (var member : cluster.running()) {

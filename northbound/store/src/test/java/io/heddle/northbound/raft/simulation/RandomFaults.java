@@ -1,7 +1,12 @@
 package io.heddle.northbound.raft.simulation;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+
 import io.atomix.protocols.raft.RaftServer;
+import io.heddle.model.schema.FormatVersion;
+import io.heddle.model.state.Snapshot;
 import io.heddle.northbound.raft.settings.StoreSettings;
+import io.heddle.northbound.recovery.StoreSeed;
 import io.heddle.runtime.VirtualScheduler;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,6 +25,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 final class RandomFaults {
   private static final Duration LENGTH = Duration.ofSeconds(25);
+  private static final Duration RECOVERED_LENGTH = Duration.ofSeconds(8);
 
   /** Beginnings of the changes of a disk at which, or soon after which, a process may crash. */
   private static final List<String> MOMENTS =
@@ -45,8 +51,11 @@ final class RandomFaults {
   private boolean over;
 
   RandomFaults(long seed, Optional<Repair> undone) {
-    this.cluster =
-        new SimulatedCluster(seed, List.of(3, 3, 5, 3, 1, 3, 4, 2).get((int) (seed % 8)));
+    this(seed, List.of(3, 3, 5, 3, 1, 3, 4, 2).get((int) (seed % 8)), undone);
+  }
+
+  private RandomFaults(long seed, int size, Optional<Repair> undone) {
+    this.cluster = new SimulatedCluster(seed, size);
     this.random = cluster.random;
     cluster.undone = undone;
     var stale = Optional.of(StoreSettings.STALE_AFTER).filter(after -> random.nextBoolean());
@@ -71,26 +80,77 @@ final class RandomFaults {
 
   SimulatedCluster run() {
     cluster.found();
-    disturb(this::request);
+    disturb(this::request, LENGTH);
     cluster.verify();
     return cluster;
   }
 
-  /** The same faults under {@link MixedCommits}. */
+  /**
+   * The same faults under {@link MixedCommits}, during a rolling upgrade. Then the cluster is lost
+   * up to two times, and recovered from the same backup.
+   */
   void runMixed() {
-    var commits = new MixedCommits(cluster);
-    disturb(commits::request);
+    var memory = new ClientMemory();
+    var commits = new MixedCommits(cluster, memory);
+    var releases = new Releases(cluster, FormatVersion.VERSION - random.nextInt(2));
+    releases.found();
+    commits.begin();
+    disturb(commits::request, LENGTH);
+    releases.finish();
+    commits.verify();
+    var backup = commits.backup();
+    var now = cluster.time.elapsed();
+    for (int left = random.nextInt(3); left > 0; left--) {
+      var next = new RandomFaults(random.nextLong(), 1, cluster.undone);
+      next.cluster.time.runFor(now);
+      next.runRecovered(backup, memory);
+      now = next.cluster.time.elapsed();
+    }
+  }
+
+  /** A single member commits the rows, also across a crash. Then others join it. */
+  private void runRecovered(Snapshot backup, ClientMemory memory) {
+    var releases = new Releases(cluster, FormatVersion.of(backup));
+    releases.upgradeAll();
+    cluster.settle();
+    crashAtWrite();
+    while (!seed(cluster.member("m1"), backup)) {
+      cluster.settle();
+    }
+    cluster.disk("m1").beforeChange = change -> {};
+    releases.watch();
+    var commits = new MixedCommits(cluster, memory);
+    commits.begin();
+    repeat(1_000, this::grow);
+    disturb(commits::request, RECOVERED_LENGTH);
+    releases.finish();
     commits.verify();
   }
 
-  private void disturb(Runnable request) {
+  /** Returns whether the member has survived it. */
+  private boolean seed(MemberProcess member, Snapshot backup) {
+    var seeded =
+        member
+            .scheduler
+            .loop("main")
+            .supply(
+                () -> {
+                  assertDoesNotThrow(
+                      () -> StoreSeed.commit(backup, member.store(), member.scheduler));
+                  return true;
+                });
+    cluster.until("the rows are committed", () -> seeded.isDone() || !member.isAlive());
+    return member.isAlive() && seeded.join();
+  }
+
+  private void disturb(Runnable request, Duration length) {
     cluster.network.lost = any(List.of(0.0, 0.0, 0.005, 0.03));
     cluster.network.late = any(List.of(0.0, 0.01, 0.05, 0.1));
     cluster.network.repeated = any(List.of(0.0, 0.05, 0.3));
     cluster.loop.every(Duration.ofMillis(500), this::operate);
     repeat(any(List.of(100, 200, 1_500)), request);
     repeat(any(List.of(1_500, 4_000)), () -> any(faults).run());
-    cluster.time.runFor(LENGTH);
+    cluster.time.runFor(length);
     cluster.tell("the faults end");
     over = true;
     cluster.network.heal();
@@ -267,15 +327,19 @@ final class RandomFaults {
   /** Like an operator, this destroys no disk while another member is being replaced. */
   private void changeMembers() {
     if (cluster.names.size() < 3) {
-      if (cluster.isSettled()) {
-        cluster.names.add("m" + (cluster.names.size() + 1));
-      }
+      grow();
     } else if (random.nextInt(3) > 0) {
       remove();
     } else if (!changed && cluster.isSettled()) {
       changed = true;
       diskLost = true;
       cluster.wipe(victim());
+    }
+  }
+
+  private void grow() {
+    if (cluster.names.size() < 3 && cluster.isSettled()) {
+      cluster.names.add("m" + (cluster.names.size() + 1));
     }
   }
 

@@ -3,6 +3,9 @@ package io.heddle.northbound.raft.simulation;
 import io.atomix.protocols.raft.impl.RaftContext;
 import io.atomix.protocols.raft.protocol.ConfigureRequest;
 import io.atomix.protocols.raft.roles.InactiveRole;
+import io.heddle.model.schema.AllRows;
+import io.heddle.model.schema.FormatVersion;
+import io.heddle.model.state.RevisionJump;
 import java.io.File;
 import java.io.FileFilter;
 import java.io.IOException;
@@ -15,6 +18,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Random;
 import org.slf4j.Logger;
 import org.slf4j.helpers.MessageFormatter;
@@ -65,6 +69,21 @@ public final class Redirects {
 
   public static boolean isUndone(String method) {
     return SimulatedCluster.current().undone.filter(repair -> repair.isIn(method)).isPresent();
+  }
+
+  private static boolean isUndone(Repair repair) {
+    return SimulatedCluster.current().undone.equals(Optional.of(repair));
+  }
+
+  public static long from(long recovered, Instant now) {
+    return isUndone(Repair.REVISION_JUMP) ? recovered : RevisionJump.from(recovered, now);
+  }
+
+  /** Without the repair, a member does not wait for the others. */
+  public static int of(AllRows rows) {
+    return isUndone(Repair.DIGESTS_WAIT_FOR_THE_UPGRADE)
+        ? MemberProcess.current().formatVersion
+        : FormatVersion.of(rows);
   }
 
   /** Leaves a message to the library. */

@@ -1,9 +1,9 @@
 package io.heddle.northbound.raft.simulation;
 
 /**
- * The repairs of Atomix that a simulation can undo, to prove that it finds their faults. The named
- * methods then do nothing, and return false, null or what {@link Redirects#unrepaired} makes of
- * their first argument.
+ * The repairs of Atomix and the store that a simulation can undo, to prove that it finds their
+ * faults. The named methods then do nothing, and return false, null or what {@link
+ * Redirects#unrepaired} makes of their first argument.
  */
 enum Repair {
   LAST_ENTRY_BEFORE_AN_EMPTY_FILE(
@@ -13,7 +13,11 @@ enum Repair {
   MEMBERS_OUTLAST_A_RESTART("Configurations.readLog"),
   REPLACED_MEMBERS_END("Configurations.truncated"),
   MEMBERS_OF_A_FORMER_LEADER("CheckedRole.refuseMembers"),
-  COMMIT_AFTER_A_HEARTBEAT("RaftRequestGuard.repeatingUncounted");
+  COMMIT_AFTER_A_HEARTBEAT("RaftRequestGuard.repeatingUncounted"),
+  /** The call in {@link Redirects#from}. */
+  REVISION_JUMP(""),
+  /** The call in {@link Redirects#of}. */
+  DIGESTS_WAIT_FOR_THE_UPGRADE("");
 
   private final String methods;
 

@@ -24,6 +24,7 @@ final class RewritingLoader extends ClassLoader {
   static final RewritingLoader INSTANCE = new RewritingLoader();
 
   private static final String STORE = "io/heddle/northbound/raft/";
+  private static final String SEED = "io/heddle/northbound/recovery/StoreSeed";
   private static final String HERE = STORE + "simulation/";
   private static final String REDIRECTS = HERE + "Redirects";
 
@@ -40,6 +41,7 @@ final class RewritingLoader extends ClassLoader {
       Pattern.compile(
           "java/lang/System.currentTimeMillis|java/time/Instant.now|java/util/Random.nextInt"
               + "|java/util/Objects.hash|org/slf4j/LoggerFactory.getLogger|java/nio/channels/FileChannel.open"
+              + "|io/heddle/model/state/RevisionJump.from"
               + "|java/io/File.(?!<init>|toPath|getName).*");
 
   /** The library's size of an append request and of a piece of a snapshot. */
@@ -52,7 +54,7 @@ final class RewritingLoader extends ClassLoader {
   @Override
   protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
     var path = name.replace('.', '/');
-    if (!path.startsWith("io/atomix/") && !path.startsWith(STORE)) {
+    if (!path.startsWith("io/atomix/") && !path.startsWith(STORE) && !path.equals(SEED)) {
       return super.loadClass(name, resolve);
     }
     synchronized (getClassLoadingLock(name)) {
@@ -132,7 +134,8 @@ final class RewritingLoader extends ClassLoader {
     @Override
     public void visitMethodInsn(
         int opcode, String owner, String name, String descriptor, boolean ofInterface) {
-      if (CALLS.matcher(owner + "." + name).matches()) {
+      boolean gate = method.equals("HistoryHashes.compared") && owner.endsWith("/FormatVersion");
+      if (gate || CALLS.matcher(owner + "." + name).matches()) {
         redirect(
             name,
             opcode == Opcodes.INVOKESTATIC

@@ -4,8 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.common.base.Throwables;
 import io.heddle.model.Seeds;
+import io.heddle.model.Thorough;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
@@ -50,21 +52,37 @@ class StoreSimulationTest {
     "COMMIT_AFTER_A_HEARTBEAT, Commitment, 650"
   })
   void anUndoneRepairIsFound(Repair repair, String rule, long first) {
+    search(repair, rule, first, RandomFaults::run);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "REVISION_JUMP, Clients remember, 3",
+    "DIGESTS_WAIT_FOR_THE_UPGRADE, history differs, 1"
+  })
+  @Thorough
+  void anUndoneRepairOfRecoveriesOrUpgradesIsFound(Repair repair, String rule, long first) {
+    search(repair, rule, first, RandomFaults::runMixed);
+  }
+
+  private static void search(Repair repair, String rule, long first, Consumer<RandomFaults> run) {
     long seed =
         LongStream.range(first, first + SEARCH)
-            .filter(one -> breaks(rule, one, repair))
+            .filter(
+                one -> breaks(rule, () -> run.accept(new RandomFaults(one, Optional.of(repair)))))
             .findFirst()
             .orElseThrow(() -> new AssertionError("no seed breaks the rule " + rule));
     System.out.println("Seed " + seed + " needs " + repair);
-    new RandomFaults(seed, Optional.empty()).run();
+    run.accept(new RandomFaults(seed, Optional.empty()));
   }
 
-  private static boolean breaks(String rule, long seed, Repair repair) {
+  private static boolean breaks(String rule, Runnable run) {
     try {
-      new RandomFaults(seed, Optional.of(repair)).run();
+      run.run();
       return false;
     } catch (AssertionError | CompletionException e) {
-      return String.valueOf(Throwables.getRootCause(e).getMessage()).startsWith(rule);
+      return String.valueOf(Throwables.getRootCause(e).getMessage())
+          .matches("(?s)(m\\d reports an error: .*)?" + rule + ".*");
     }
   }
 }

@@ -15,6 +15,9 @@ import java.util.stream.LongStream;
  * the threads.
  */
 public final class Sweep {
+  /** One seed in so many also runs under {@link MixedCommits}. */
+  private static final int MIXED = 3;
+
   private Sweep() {}
 
   public static void main(String[] arguments) throws Throwable {
@@ -42,6 +45,9 @@ public final class Sweep {
                                     .run()
                                     .clients
                                     .acknowledged());
+                            if (seed % MIXED == 0) {
+                              new RandomFaults(seed, Optional.empty()).runMixed();
+                            }
                           } catch (RuntimeException | AssertionError e) {
                             failed.incrementAndGet();
                             System.out.println(
