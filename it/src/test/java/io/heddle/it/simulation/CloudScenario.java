@@ -23,15 +23,18 @@ final class CloudScenario implements Scenario {
   private final OwnerInvariant owners;
   private final Tenant tenant;
   private final OptionalFeatures features;
+  private final boolean varies;
+  private Optional<VariedCommits> varied = Optional.empty();
   private Optional<DhcpInvariant> dhcp = Optional.empty();
 
-  CloudScenario(SimulatedCluster cluster, FlowInvariant flows, Set<Workload.Kind> kinds) {
+  CloudScenario(SimulatedCluster cluster, FlowInvariant flows, Setup setup) {
+    this.varies = setup.has(Setup.Event.VARIED_COMMITS);
     this.cluster = cluster;
     this.flows = flows;
     this.routes = new RouteInvariant(cluster);
     this.owners = new OwnerInvariant(cluster);
     this.tenant = new Tenant(cluster, flows::await);
-    this.features = new OptionalFeatures(kinds, cluster, tenant::send);
+    this.features = new OptionalFeatures(setup.features(), cluster, tenant::send);
     for (var host : cluster.hosts()) {
       host.addManager(cluster.members().get(host.number() % cluster.members().size()));
     }
@@ -54,12 +57,16 @@ final class CloudScenario implements Scenario {
     dhcp = Optional.of(new DhcpInvariant(cluster));
     tenant.work();
     features.work();
+    if (varies) {
+      varied = Optional.of(new VariedCommits(cluster, tenant::submit));
+    }
   }
 
   @Override
   public void stop() {
     tenant.stop();
     features.stop();
+    varied.ifPresent(VariedCommits::stop);
   }
 
   @Override
@@ -93,6 +100,7 @@ final class CloudScenario implements Scenario {
     }
     lacking.addAll(routes.lacking());
     lacking.addAll(features.lacking());
+    varied.map(VariedCommits::lacking).ifPresent(lacking::addAll);
     if (!dhcp.map(DhcpInvariant::areServed).orElse(true)) {
       lacking.add("a VM gets no DHCP");
     }

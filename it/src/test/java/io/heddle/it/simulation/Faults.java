@@ -166,7 +166,7 @@ final class Faults {
   }
 
   /** The next member may stop while switches have not reached this one yet. */
-  private void replace(SimulatedMember member) {
+  void replace(SimulatedMember member) {
     cluster.story().fault("restart of " + member.name());
     member.stop();
     cluster.time().runFor(Duration.ofMillis(random.nextLong(DOWN.toMillis())));

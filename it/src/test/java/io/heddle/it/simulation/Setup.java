@@ -9,7 +9,7 @@ import java.util.function.BooleanSupplier;
 /**
  * What a seed chooses before its run.
  *
- * @param moves whether the hosts move from OVN; then there are no features
+ * @param moves whether the hosts move from OVN; then there are no features or events
  */
 record Setup(
     long seed,
@@ -17,7 +17,18 @@ record Setup(
     int hosts,
     boolean moves,
     Set<Threshold> lowered,
-    Set<Workload.Kind> features) {
+    Set<Workload.Kind> features,
+    Set<Event> events) {
+  /** Rare things in the life of a cluster. */
+  enum Event {
+    VARIED_COMMITS,
+    UPGRADE,
+    RECOVERY
+  }
+
+  /** One seed in so many may have events. */
+  private static final int EVENTFUL = 4;
+
   /** One seed in so many moves hosts from OVN. */
   private static final int MOVES = 5;
 
@@ -30,7 +41,13 @@ record Setup(
         random.nextInt(4) == 0 ? random.nextInt(4, 7) : 3,
         moves,
         some(Threshold.class, random::nextBoolean),
-        some(Workload.Kind.class, () -> !moves && random.nextInt(3) == 0));
+        some(Workload.Kind.class, () -> !moves && random.nextInt(3) == 0),
+        some(
+            Event.class, () -> !moves && seed % EVENTFUL == EVENTFUL - 1 && random.nextInt(4) > 0));
+  }
+
+  boolean has(Event event) {
+    return events.contains(event);
   }
 
   private static <E extends Enum<E>> Set<E> some(Class<E> type, BooleanSupplier chosen) {

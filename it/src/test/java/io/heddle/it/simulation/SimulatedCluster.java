@@ -2,8 +2,11 @@ package io.heddle.it.simulation;
 
 import com.google.common.collect.Maps;
 import io.heddle.model.cluster.Ownership;
+import io.heddle.model.state.Snapshot;
+import io.heddle.runtime.VirtualScheduler;
 import io.heddle.runtime.VirtualTime;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -29,6 +32,7 @@ final class SimulatedCluster {
   private List<SimulatedMember> members;
   private final List<SimulatedMember> machines;
   private Optional<SimulatedKubernetes> kubernetes = Optional.empty();
+  private boolean hidesStopped;
   private final SimulatedLog log;
   private final List<SimulatedHost> hosts;
   private final Map<String, SimulatedHost> hostsByAddress;
@@ -72,6 +76,34 @@ final class SimulatedCluster {
     member.stop();
     members = members.stream().filter(other -> other != member).toList();
     log.members().remove(member.name());
+  }
+
+  /** Destroys all members, and starts them as a new cluster with the rows of a backup. */
+  void recover(Snapshot backup) {
+    story.fault("all members are lost, and recovered from revision " + backup.revision());
+    members.forEach(SimulatedMember::kill);
+    log.recover(backup, time.process());
+    owners.clear();
+    members.forEach(SimulatedMember::receiveSnapshot);
+    start();
+  }
+
+  /** Takes the members that are down from the list by which the format version is raised. */
+  void hideStoppedMembers() {
+    hidesStopped = true;
+  }
+
+  /** The format version that a member has reported; empty if it is hidden. */
+  Optional<Integer> formatVersion(String name) {
+    return machines.stream()
+        .filter(
+            member -> member.name().equals(name) && (!hidesStopped || member.life().isPresent()))
+        .findFirst()
+        .map(SimulatedMember::formatVersion);
+  }
+
+  Instant now() {
+    return VirtualScheduler.START.plus(time.elapsed());
   }
 
   /** The present and the former members. */

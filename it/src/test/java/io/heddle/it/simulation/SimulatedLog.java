@@ -1,12 +1,19 @@
 package io.heddle.it.simulation;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+
 import com.google.protobuf.Message;
+import io.heddle.model.MemoryStore;
 import io.heddle.model.apply.StateMachine;
 import io.heddle.model.state.Change;
+import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.state.TransactionResult;
 import io.heddle.model.store.Store;
+import io.heddle.northbound.recovery.StoreSeed;
+import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Division;
+import io.heddle.v1.Receipt;
 import io.heddle.v1.Transaction;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -51,6 +58,7 @@ final class SimulatedLog {
   private final List<Consumer<Entry>> observers = new ArrayList<>();
   private final Map<Class<? extends Message>, Transaction> overtaking = new HashMap<>();
   private long term;
+  private boolean jumps = true;
   private UnaryOperator<Store.Listener> defect = listener -> listener;
 
   SimulatedLog(Collection<String> members, Story story) {
@@ -86,6 +94,21 @@ final class SimulatedLog {
 
   /** Hides the changes of one kind of row from the subscriptions that a class makes. */
   void hide(Class<? extends Message> kind, String from) {
+    disturb(
+        from,
+        listener ->
+            (after, changes) ->
+                listener.committed(
+                    after,
+                    changes.stream().filter(change -> change.kind().type() != kind).toList()));
+  }
+
+  /** Hides all commits from the subscriptions that a class makes. */
+  void mute(String from) {
+    disturb(from, listener -> (after, changes) -> {});
+  }
+
+  private void disturb(String from, UnaryOperator<Store.Listener> wrong) {
     defect =
         listener ->
             StackWalker.getInstance()
@@ -93,10 +116,28 @@ final class SimulatedLog {
                         frames ->
                             frames.noneMatch(frame -> frame.getClassName().endsWith("." + from)))
                 ? listener
-                : (after, changes) ->
-                    listener.committed(
-                        after,
-                        changes.stream().filter(change -> change.kind().type() != kind).toList());
+                : wrong.apply(listener);
+  }
+
+  /** Lets a recovery continue at the revision of its rows, as release 0.4.0 does. */
+  void forgetTheJump() {
+    jumps = false;
+  }
+
+  /** Continues as the log of a new cluster, which begins with the rows of a backup. */
+  void recover(Snapshot backup, Scheduler scheduler) {
+    var store = new MemoryStore();
+    assertDoesNotThrow(() -> StoreSeed.commit(backup, store, scheduler));
+    var rows = jumps ? store.snapshot() : store.snapshot().at(backup.revision() + 1);
+    term++;
+    uncommitted.clear();
+    // The entry only holds the state. No member applies it, and no invariant judges it.
+    var outcome = new Outcome.Committed(Receipt.getDefaultInstance());
+    entries.add(
+        new Entry(
+            new Proposal("a recovery", Transaction.getDefaultInstance()),
+            rows,
+            new TransactionResult(rows, List.of(), outcome)));
   }
 
   Store.Listener listening(Store.Listener listener) {

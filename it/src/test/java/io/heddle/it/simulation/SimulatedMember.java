@@ -6,6 +6,7 @@ import io.heddle.it.MemberBundles;
 import io.heddle.kubernetes.TestCluster;
 import io.heddle.kubernetes.Watcher;
 import io.heddle.model.cluster.Generation;
+import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.store.Store;
 import io.heddle.model.wiring.Boards;
 import io.heddle.northbound.division.ChassisDivider;
@@ -39,6 +40,11 @@ final class SimulatedMember {
 
   /** The entries on its disk. */
   private int applied;
+
+  /** The format versions of the installed release, and of the one that has started last. */
+  private int installed = FormatVersion.VERSION;
+
+  private int formatVersion = FormatVersion.VERSION;
 
   SimulatedMember(int number, SimulatedCluster cluster) {
     this.name = "m" + number;
@@ -74,8 +80,23 @@ final class SimulatedMember {
    */
   void start(Duration pause) {
     if (life.isEmpty()) {
+      formatVersion = installed;
       life = Optional.of(new Life(pause));
     }
+  }
+
+  /** Installs the release with this format version, for the next start. */
+  void install(int version) {
+    installed = version;
+  }
+
+  int formatVersion() {
+    return formatVersion;
+  }
+
+  /** Gives a stopped member the newest state. */
+  void receiveSnapshot() {
+    applied = cluster.log().size();
   }
 
   /** Lets the handshakes of switches fail for some time, as in a member that warms up. */
@@ -133,7 +154,7 @@ final class SimulatedMember {
       var links =
           new SimulatedMessenger(
               SimulatedMember.this, cluster.machines(), cluster.wires(), scheduler);
-      this.replica = new SimulatedReplica(name, cluster.log(), applied, links, scheduler);
+      this.replica = new SimulatedReplica(name, cluster, applied, links, scheduler);
       starting.execute(this::catchUp);
     }
 

@@ -3,7 +3,6 @@ package io.heddle.it.simulation;
 import io.heddle.model.cluster.Cluster;
 import io.heddle.model.cluster.Membership;
 import io.heddle.model.cluster.Membership.View;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.store.Store.Subscription;
 import java.util.List;
 import java.util.Optional;
@@ -14,15 +13,19 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** The members as one {@link SimulatedReplica} sees them. */
 final class SimulatedMembership implements Membership, Cluster {
   private static final UUID ID = new UUID(1, 1);
 
   private final List<Consumer<View>> listeners = new CopyOnWriteArrayList<>();
+  private final Function<String, Optional<Integer>> versions;
   private View view;
 
-  SimulatedMembership(String self, SortedSet<String> members) {
+  SimulatedMembership(
+      String self, SortedSet<String> members, Function<String, Optional<Integer>> versions) {
+    this.versions = versions;
     this.view = new View(self, members, new TreeSet<>(Set.of(self)), Optional.empty(), 0);
   }
 
@@ -81,7 +84,9 @@ final class SimulatedMembership implements Membership, Cluster {
 
   @Override
   public List<Cluster.Member> members() {
-    return view.members().stream().map(this::member).toList();
+    return view.members().stream()
+        .flatMap(name -> versions.apply(name).map(version -> member(name, version)).stream())
+        .toList();
   }
 
   @Override
@@ -90,10 +95,9 @@ final class SimulatedMembership implements Membership, Cluster {
         new IllegalArgumentException("only faults remove the members of a simulation"));
   }
 
-  private Cluster.Member member(String name) {
+  private Cluster.Member member(String name, int version) {
     boolean live = view.live().contains(name);
-    var told =
-        Optional.of(new Cluster.Reached(0, 0, FormatVersion.VERSION)).filter(reached -> live);
+    var told = Optional.of(new Cluster.Reached(0, 0, version)).filter(reached -> live);
     return new Cluster.Member(
         name, Optional.empty(), true, live, view.leader().equals(Optional.of(name)), told);
   }

@@ -63,17 +63,17 @@ final class SimulatedReplica implements Store {
    */
   SimulatedReplica(
       String self,
-      SimulatedLog log,
+      SimulatedCluster cluster,
       int applied,
       SimulatedMessenger links,
       VirtualScheduler scheduler) {
     this.self = self;
-    this.log = log;
+    this.log = cluster.log();
     this.links = links;
     this.scheduler = scheduler;
     this.committed = applied;
     this.applied = applied;
-    this.membership = new SimulatedMembership(self, log.members());
+    this.membership = new SimulatedMembership(self, log.members(), cluster::formatVersion);
     this.raft = scheduler.loop("raft");
     this.applying = scheduler.loop("applying");
     this.answering = scheduler.loop("answers");

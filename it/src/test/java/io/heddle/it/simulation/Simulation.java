@@ -2,6 +2,7 @@ package io.heddle.it.simulation;
 
 import com.google.common.collect.Sets;
 import io.heddle.model.gateway.Drain;
+import io.heddle.model.state.Snapshot;
 import io.heddle.northbound.division.ChassisDivider;
 import io.heddle.openflow.OpenflowSettings;
 import io.heddle.runtime.Threshold;
@@ -9,6 +10,7 @@ import io.heddle.runtime.VirtualTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
@@ -43,7 +45,7 @@ final class Simulation {
 
   /** Words of the problems that users have caused. */
   private static final List<String> OF_USERS =
-      List.of("iface-id", Drain.INCOMPLETE, "no back end of", "translated at the gateway");
+      List.of("iface-id", Drain.INCOMPLETE, "no back end of", "translated at the gateway", "set0");
 
   private final long seed;
   private final RandomGenerator random;
@@ -51,6 +53,9 @@ final class Simulation {
   private final VirtualTime time;
   private final Scenario scenario;
   private final RowInvariants rows;
+  private final ClientMemory memory;
+  private final Optional<Upgrade> upgrade;
+  private final boolean recovers;
 
   private Simulation(Setup setup) {
     this.seed = setup.seed();
@@ -65,8 +70,12 @@ final class Simulation {
     this.scenario =
         setup.moves()
             ? new MigrationScenario(cluster, flows)
-            : new CloudScenario(cluster, flows, setup.features());
+            : new CloudScenario(cluster, flows, setup);
     this.rows = new RowInvariants(cluster);
+    this.memory = new ClientMemory(cluster);
+    this.upgrade =
+        setup.has(Setup.Event.UPGRADE) ? Optional.of(new Upgrade(cluster)) : Optional.empty();
+    this.recovers = setup.has(Setup.Event.RECOVERY);
     time.process().loop("watch").every(WATCHING, this::watch);
   }
 
@@ -108,7 +117,14 @@ final class Simulation {
     scenario.prepare();
     within(RECOVERY, this::lacking);
     scenario.work();
-    suffer(new Faults(cluster, random));
+    int built = cluster.log().size();
+    var faults = new Faults(cluster, random);
+    upgrade.ifPresent(rolling -> rolling.begin(random, faults::replace));
+    suffer(faults);
+    if (recovers) {
+      recover(cluster.log().state(random.nextInt(built, cluster.log().size() + 1)), faults);
+    }
+    upgrade.ifPresent(rolling -> rolling.finish(faults::replace));
     scenario.stop();
     within(RECOVERY, this::lacking);
     within(SETTLING, () -> concat(lacking(), unsettled()));
@@ -156,6 +172,17 @@ final class Simulation {
     }
   }
 
+  /** A second recovery from the same backup must not repeat the numbers of the first. */
+  private void recover(Snapshot backup, Faults faults) {
+    for (int left = 1 + random.nextInt(2); left > 0; left--) {
+      watch();
+      cluster.recover(backup);
+      watch();
+      time.runFor(someTime());
+      suffer(faults);
+    }
+  }
+
   /** Short times are as likely as long ones, because races need them. */
   private Duration someTime() {
     return Duration.ofNanos((long) (LONGEST_FAULT.toNanos() * Math.pow(random.nextDouble(), 3)));
@@ -164,6 +191,7 @@ final class Simulation {
   private void watch() {
     scenario.watch();
     rows.watch();
+    memory.watch();
   }
 
   private void within(Duration limit, Supplier<List<String>> lacking) {
@@ -178,7 +206,8 @@ final class Simulation {
   }
 
   private List<String> lacking() {
-    return concat(unserved(), scenario.lacking());
+    return concat(
+        concat(unserved(), scenario.lacking()), upgrade.map(Upgrade::lacking).orElse(List.of()));
   }
 
   private List<String> unserved() {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.v1.NbGlobal;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
@@ -40,7 +41,14 @@ class SimulationIT {
                 LongStream.range(1, 1_000)
                     .mapToObj(
                         seed ->
-                            new Setup(seed, 3, 3, false, Set.of(), Set.of(Workload.Kind.GATEWAYS)))
+                            new Setup(
+                                seed,
+                                3,
+                                3,
+                                false,
+                                Set.of(),
+                                Set.of(Workload.Kind.GATEWAYS),
+                                Set.of()))
                     .forEach(
                         setup ->
                             Simulation.run(
@@ -48,5 +56,44 @@ class SimulationIT {
                                 cluster -> cluster.log().hide(NbGlobal.class, "Announcer"))));
     var first = failure.getMessage().lines().findFirst().orElseThrow();
     assertTrue(first.matches(".*only old members have \\[hv. sends .*"), first);
+  }
+
+  @Test
+  void aRecoveryWithoutAJumpIsFound() {
+    assertFound(
+        Setup.Event.RECOVERY,
+        cluster -> cluster.log().forgetTheJump(),
+        "revision \\d+ is used again");
+  }
+
+  @Test
+  void anUpgradeThatIgnoresStoppedMembersIsFound() {
+    assertFound(
+        Setup.Event.UPGRADE,
+        SimulatedCluster::hideStoppedMembers,
+        "m\\d does not support format version .*");
+  }
+
+  @Test
+  void aTimerThatMissesUnconfirmedCommitsIsFound() {
+    assertFound(
+        Setup.Event.VARIED_COMMITS,
+        cluster -> cluster.log().mute("OverdueCommits"),
+        ".* still waits for its confirmation.*");
+  }
+
+  private static void assertFound(
+      Setup.Event event, Consumer<SimulatedCluster> defect, String fault) {
+    var failure =
+        assertThrows(
+            AssertionError.class,
+            () ->
+                LongStream.rangeClosed(1, SEARCH)
+                    .mapToObj(
+                        seed -> new Setup(seed, 3, 3, false, Set.of(), Set.of(), Set.of(event)))
+                    .forEach(setup -> Simulation.run(setup, defect)));
+    var first = failure.getMessage().lines().findFirst().orElseThrow();
+    System.out.println(first);
+    assertTrue(first.matches("seed \\d+: " + fault), first);
   }
 }

@@ -16,6 +16,7 @@ import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Nat;
 import io.heddle.v1.Operation;
+import io.heddle.v1.Transaction;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -197,8 +198,16 @@ final class Tenant {
     var unused = commit(edits);
   }
 
-  /** The future never completes if the member is lost. */
+  void submit(Transaction transaction) {
+    var unused = commit(transaction);
+  }
+
   private CompletableFuture<Outcome> commit(Operation... edits) {
+    return commit(Edit.transaction(edits));
+  }
+
+  /** The future never completes if the member is lost. */
+  private CompletableFuture<Outcome> commit(Transaction transaction) {
     var member = cluster.members().get(random.nextInt(cluster.members().size()));
     var outcome = new CompletableFuture<Outcome>();
     if (member.isReady()) {
@@ -208,7 +217,7 @@ final class Tenant {
           Duration.ZERO,
           () ->
               BackgroundTasks.whenComplete(
-                  life.store().commit(Edit.transaction(edits)),
+                  life.store().commit(transaction),
                   (result, failure) -> {
                     answered(member, result);
                     outcome.complete(result);
@@ -220,6 +229,8 @@ final class Tenant {
   private void answered(SimulatedMember member, Outcome result) {
     if (result instanceof Outcome.Committed done) {
       committed.accept(member, done.receipt().getRevision());
+    } else if (result instanceof Outcome.Executed executed) {
+      committed.accept(member, executed.revision());
     } else {
       var answer = result instanceof Outcome.Refused refused ? refused.reason() : "no outcome";
       cluster.story().tell("a client of " + member.name() + " gets " + answer);
