@@ -45,7 +45,13 @@ final class Simulation {
 
   /** Words of the problems that users have caused. */
   private static final List<String> OF_USERS =
-      List.of("iface-id", Drain.INCOMPLETE, "no back end of", "translated at the gateway", "set0");
+      List.of(
+          "iface-id",
+          Drain.INCOMPLETE,
+          "no back end of",
+          "translated at the gateway",
+          "set0",
+          "\"no address\"");
 
   private final long seed;
   private final RandomGenerator random;

@@ -28,8 +28,17 @@ class SimulationTest {
           new SeedBudget(60, Duration.ofMinutes(3)),
           new SeedBudget(1_000, Duration.ZERO));
 
+  /** Together these have all kinds of {@link Setup.Event}. */
+  private static final long[] EVENTFUL = {1_003, 1_011};
+
+  /** Lives with events are long, so only the complete form has fresh ones. */
   static LongStream seeds() {
-    return BUDGET.seeds("SimulationTest");
+    if (Depth.isComplete() || Long.getLong("heddle.random.seed") != null) {
+      return BUDGET.seeds("SimulationTest");
+    }
+    return LongStream.concat(
+        Depth.isQuick() ? LongStream.empty() : LongStream.of(EVENTFUL),
+        BUDGET.seeds("SimulationTest").filter(seed -> Setup.of(seed).events().isEmpty()));
   }
 
   @ParameterizedTest
