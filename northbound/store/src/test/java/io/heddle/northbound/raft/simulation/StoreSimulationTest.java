@@ -44,7 +44,7 @@ class StoreSimulationTest {
   /** The first seed only shortens the search; the test prints a better one. */
   @ParameterizedTest
   @CsvSource({
-    "LAST_ENTRY_BEFORE_AN_EMPTY_FILE, Votes, 12",
+    "LAST_ENTRY_BEFORE_AN_EMPTY_FILE, Votes, 16",
     "REPEATED_FIRST_REQUEST, cannot remove the committed entry, 51",
     "MEMBERS_OUTLAST_A_RESTART, Members, 11",
     "REPLACED_MEMBERS_END, Members, 5",
