@@ -200,11 +200,11 @@ final class GroupCommit {
       return CompletableFuture.completedFuture(next.batch);
     }
     var messages = next.waiting.stream().map(Waiting::message).toList();
-    if (next.batch.bytes() <= RaftLimits.FORESEEN_AT_ONCE_BYTES) {
-      return CompletableFuture.completedFuture(speculativeExecution.execute(next.batch, messages));
-    }
+    boolean small = next.batch.bytes() <= RaftLimits.FORESEEN_AT_ONCE_BYTES;
+    // A stack overflow must fail the future, or no further batch would be sent.
     return CompletableFuture.supplyAsync(
-        () -> speculativeExecution.execute(next.batch, messages), speculating);
+        () -> speculativeExecution.execute(next.batch, messages),
+        small ? Runnable::run : speculating);
   }
 
   private CompletableFuture<Void> append(Batch batch) {
