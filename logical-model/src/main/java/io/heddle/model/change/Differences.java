@@ -118,7 +118,7 @@ final class Differences {
         .setSummary(named.name().isEmpty() ? summary(row(change)) : "");
   }
 
-  private static String summary(Row row) {
+  static String summary(Row row) {
     return Configuration.columns(row.kind()).stream()
         .filter(column -> column.options().getRequired() || column.name().equals("priority"))
         .filter(column -> column.references().isEmpty() && !column.isMap())

@@ -4,11 +4,13 @@ import io.heddle.model.schema.ExternalIds;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Change;
+import io.heddle.model.state.Configuration;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.Difference;
 import io.heddle.v1.LogicalSwitchPort;
 import java.util.Comparator;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -16,19 +18,20 @@ import java.util.stream.Stream;
  * Finds the rows of other clients that refer to the rows of an owner. Pruning leaves them, but they
  * change what the owner's rows do.
  */
-final class ForeignRows {
+public final class ForeignRows {
   private ForeignRows() {}
 
-  /** Ports come last, because a platform may add thousands of them. */
   static Difference of(Snapshot snapshot, String owner) {
+    return of(snapshot, row -> belongsTo(row, owner), row -> !belongsTo(row, owner));
+  }
+
+  /** Ports come last, because a platform may add thousands of them. */
+  public static Difference of(Snapshot snapshot, Predicate<Row> own, Predicate<Row> others) {
     var owned =
-        rows(snapshot)
-            .filter(row -> belongsTo(row, owner))
-            .map(row -> row.uuid().toString())
-            .collect(Collectors.toSet());
+        rows(snapshot).filter(own).map(row -> row.uuid().toString()).collect(Collectors.toSet());
     var foreign =
         rows(snapshot)
-            .filter(row -> !belongsTo(row, owner))
+            .filter(others)
             .filter(
                 row ->
                     row.kind().references().stream()
@@ -40,6 +43,12 @@ final class ForeignRows {
                     .thenComparing(Row::uuid))
             .map(row -> new Change(row.kind(), row.uuid(), Optional.empty(), Optional.of(row)));
     return new Differences(snapshot, foreign.toList()).first(ChangeLimits.FOREIGN_ROWS);
+  }
+
+  /** Names a row in a message, by its main values if it has no name. */
+  public static String called(Row row) {
+    var name = Configuration.name(row.value()).filter(own -> !own.isEmpty());
+    return row.kind().name() + " " + name.orElseGet(() -> Differences.summary(row));
   }
 
   private static Stream<Row> rows(Snapshot snapshot) {

@@ -102,6 +102,10 @@ class HttpApiTest {
         400,
         "RESOURCE_NOT_FOUND",
         post(admin, "Resources/ChangeResources", delete + vm.replace("vm1", "vm2") + "]}"));
+    var rule =
+        "{\"resources\": [{\"rule\": {\"target\": \"vm1\", \"verdict\": \"deny\", \"from\": %s}}]}";
+    expect(400, "is empty", post(admin, "Resources/ChangeResources", rule.formatted("\"\"")));
+    expect(200, "\"any\"", post(admin, "Resources/ChangeResources", rule.formatted("null")));
     expect(200, "10.0.1.2", post(reader, "Resources/GetResource", vm));
     expect(200, "vm1", post(reader, "Resources/ListResources", "{}"));
     expect(

@@ -2,6 +2,7 @@ package io.heddle.northbound.resource;
 
 import io.heddle.model.net.Address;
 import io.heddle.northbound.command.CommandFailure;
+import io.heddle.v1.ServiceResource;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -21,10 +22,22 @@ record Backends(String router, List<Backend> all, List<String> others) {
 
   record Backend(Port port, Optional<Integer> number) {}
 
-  static Backends read(Rows rows, List<String> words) {
-    if (words.isEmpty()) {
-      throw CommandFailure.invalid("a service needs backends");
+  /** Returns those that a request names, or else the present ones. */
+  static Backends of(Rows rows, ServiceResource wanted, ServiceResource present) {
+    var asked = Fields.nonEmpty("backends", wanted.getBackendsList());
+    if (!asked.isEmpty()) {
+      return read(rows, asked);
+    } else if (wanted.getBackendsCount() == 0 && present.getBackendsCount() > 0) {
+      return kept(rows, present.getBackendsList(), present.getRouter());
     }
+    var router =
+        Fields.given(wanted.getRouter())
+            .or(() -> Fields.given(present.getRouter()))
+            .orElseThrow(() -> CommandFailure.invalid("a service needs backends, or a router"));
+    return new Backends(router, List.of(), List.of());
+  }
+
+  private static Backends read(Rows rows, List<String> words) {
     var all = new ArrayList<Backend>();
     for (var word : words) {
       var parts = word.split(":", 2);
@@ -48,7 +61,7 @@ record Backends(String router, List<Backend> all, List<String> others) {
   }
 
   /** Like {@link #read}, for the back ends that a service has. */
-  static Backends kept(Rows rows, List<String> words, String router) {
+  private static Backends kept(Rows rows, List<String> words, String router) {
     var others = words.stream().filter(word -> !Addresses.in(List.of(word)).isEmpty()).toList();
     var ports = words.stream().filter(word -> !others.contains(word)).toList();
     if (ports.isEmpty()) {
@@ -56,6 +69,10 @@ record Backends(String router, List<Backend> all, List<String> others) {
     }
     var read = read(rows, ports);
     return new Backends(read.router, read.all, others);
+  }
+
+  boolean isEmpty() {
+    return all.isEmpty() && others.isEmpty();
   }
 
   boolean lacksIpv4() {

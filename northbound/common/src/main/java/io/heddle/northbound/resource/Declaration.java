@@ -6,6 +6,7 @@ import io.heddle.model.schema.Column;
 import io.heddle.model.schema.Kind;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.Schema;
+import io.heddle.model.state.Change;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.store.Edit;
 import io.heddle.northbound.command.CommandFailure;
@@ -49,6 +50,9 @@ final class Declaration {
 
   private final Set<String> created = new HashSet<>();
 
+  /** Of stored rows, with the store's cascades. */
+  private final List<Change> changes = new ArrayList<>();
+
   private record Step(Draft draft, Runnable work) {}
 
   Declaration(Request request, Rows base, Supplier<UUID> uuids) {
@@ -59,6 +63,7 @@ final class Declaration {
     request.removed().forEach(entry -> remove(entry, entry.resource()));
     request.written().forEach(entry -> write(entry, entry.resource()));
     run();
+    notes.addAll(OtherClients.notes(changes, base.unrecorded(), rows.snapshot()));
   }
 
   private <R extends Message> void remove(Request.Entry entry, Resources.Typed<R> resource) {
@@ -174,6 +179,7 @@ final class Declaration {
         throw CommandFailure.refused(refused.violations().get(0).toString());
       }
       pending.clear();
+      result.changes().stream().filter(one -> one.before().isPresent()).forEach(changes::add);
       rows.advance(result.snapshot(), result.changes());
     }
   }

@@ -352,6 +352,12 @@ final class Networks implements ResourceKind<NetworkResource> {
     draft.save(link, Router.link(link, name + "-router", network.uuid(), port.getName(), draft));
   }
 
+  /** Whether it is the port to a network's router, which has no mark. */
+  static boolean isLink(LogicalSwitchPort port) {
+    var gateway = port.getOptionsOrDefault("router-port", "");
+    return port.getName().equals(gateway.replaceFirst("-gateway$", "-router"));
+  }
+
   private static Stored<LogicalSwitchPort> link(String name, String logicalSwitch, Rows rows) {
     return Stored.first(
         rows.where(LogicalSwitchPort.class, "name", name + "-router").stream()

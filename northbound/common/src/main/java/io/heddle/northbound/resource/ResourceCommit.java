@@ -23,8 +23,9 @@ import java.util.function.Supplier;
  * that it depends on, so no address is given twice, and other commits do not hinder it.
  *
  * @param result without the receipt
+ * @param after the rows with the change
  */
-public record ResourceCommit(Transaction transaction, ResourceResult result) {
+public record ResourceCommit(Transaction transaction, ResourceResult result, Snapshot after) {
   /** Maximum number of attempts while other clients change the same rows. */
   public static final int ATTEMPTS = 50;
 
@@ -93,7 +94,8 @@ public record ResourceCommit(Transaction transaction, ResourceResult result) {
             || transaction.getPreconditionsCount() > ModelLimits.PRECONDITIONS_PER_TRANSACTION);
     return new ResourceCommit(
         transaction.build(),
-        result(change, declaration.rows().snapshot()).addAllNotes(declaration.notes()).build());
+        result(change, declaration.rows().snapshot()).addAllNotes(declaration.notes()).build(),
+        declaration.rows().snapshot());
   }
 
   /** The transaction for a plan, which other commits must not make fail. */
@@ -104,9 +106,15 @@ public record ResourceCommit(Transaction transaction, ResourceResult result) {
         .build();
   }
 
-  /** Adds the owner and the notes to the plan of {@link #planned}. */
+  /** Adds the owner, the notes and the rows of other clients to the plan of {@link #planned}. */
   public ChangePlan explained(ChangePlan plan, ResourceChange change) {
-    return plan.toBuilder().setOwner(change.getOwner()).addAllNotes(result.getNotesList()).build();
+    var owner = change.getOwner();
+    var explained = plan.toBuilder().setOwner(owner).addAllNotes(result.getNotesList());
+    Fields.given(owner)
+        .map(own -> OtherClients.staying(new Rows(after).unrecorded(), own))
+        .filter(foreign -> foreign.getAdded() > 0)
+        .ifPresent(explained::setForeignRows);
+    return explained.build();
   }
 
   private static ResourceResult.Builder result(ResourceChange change, Snapshot after) {

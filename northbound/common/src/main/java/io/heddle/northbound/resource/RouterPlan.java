@@ -104,9 +104,11 @@ final class RouterPlan {
             .filter(network -> !draft.whole().request().writes("network " + network))
             .toList();
     var former = old.id(Mark.UPLINK);
+    boolean unwanted =
+        draft.rights().exact()
+            || members.stream().allMatch(member -> member.getOutsideList().equals(List.of("")));
     var uplink =
-        Fields.given(wanted.getUplink())
-            .orElse(draft.rights().exact() && others.isEmpty() ? "" : former);
+        Fields.given(wanted.getUplink()).orElse(unwanted && others.isEmpty() ? "" : former);
     if (!uplink.equals(former)) {
       checkChange(wanted, former, others, draft);
       connector = Optional.of(wanted).filter(any -> former.isEmpty());
@@ -137,7 +139,8 @@ final class RouterPlan {
     }
     if (!former.isEmpty() && !joins && !draft.rights().rebuilds()) {
       throw CommandFailure.refused(
-          "network " + wanted.getName() + " has the uplink " + former + " already");
+          "network %s has the uplink %s already; only the file of its owner can change that"
+              .formatted(wanted.getName(), former));
     }
     for (var other : others) {
       var owner =
@@ -159,7 +162,7 @@ final class RouterPlan {
       draft.delete(port);
       if (routes) {
         defaultRoutes(draft.rows(), port.row().getLogicalRouter()).stream()
-            .filter(route -> ledThrough(route, port.id(Mark.UPLINK), draft))
+            .filter(route -> ledThrough(route.row(), port.id(Mark.UPLINK), draft.base()))
             .forEach(draft::delete);
       }
       draft.rows().marked(LogicalSwitchPort.class, Mark.ROUTER, router).forEach(draft::delete);
@@ -169,9 +172,9 @@ final class RouterPlan {
   /**
    * Routes have no mark. Heddle's are those to a next hop that the uplink had before the change.
    */
-  private static boolean ledThrough(Stored<StaticRoute> route, String uplink, Draft draft) {
-    var hop = AddressText.address(route.row().getNexthop());
-    var former = draft.base().first(LogicalSwitch.getDefaultInstance(), Mark.UPLINK, uplink);
+  static boolean ledThrough(StaticRoute route, String uplink, Rows base) {
+    var hop = AddressText.address(route.getNexthop());
+    var former = base.first(LogicalSwitch.getDefaultInstance(), Mark.UPLINK, uplink);
     return Gateway.in(List.of(former.id(Uplink.GATEWAYS).split(" ", -1))).stream()
         .anyMatch(next -> hop.equals(Optional.of(next.address())));
   }
@@ -238,7 +241,8 @@ final class RouterPlan {
       boolean needed =
           next.isPresent()
               && !others.removeIf(one -> AddressText.address(one.row().getNexthop()).equals(next));
-      var outdated = others.stream().filter(one -> ledThrough(one, former, draft)).toList();
+      var outdated =
+          others.stream().filter(one -> ledThrough(one.row(), former, draft.base())).toList();
       if (!needed) {
         outdated.forEach(draft::delete);
       } else if (all.isEmpty() || !outdated.isEmpty()) {
@@ -266,7 +270,7 @@ final class RouterPlan {
     var kept = former.filter(book::fits);
     var asked =
         members.stream()
-            .flatMap(member -> member.getOutsideList().stream())
+            .flatMap(member -> Fields.nonEmpty("outside", member.getOutsideList()).stream())
             .map(Addresses::parse)
             .filter(address -> address.isIpv6() == ipv6)
             .findFirst();

@@ -194,10 +194,7 @@ final class Services implements ResourceKind<ServiceResource> {
         Fields.given(old.id(VIP)).filter(any -> exact || wanted.getPort() != 0).orElse(vip(old));
     int port =
         Addresses.portNumber("" + (wanted.getPort() == 0 ? number(formerVip) : wanted.getPort()));
-    var backends =
-        wanted.getBackendsCount() > 0 || present.getBackendsCount() == 0
-            ? Backends.read(rows, wanted.getBackendsList())
-            : Backends.kept(rows, present.getBackendsList(), present.getRouter());
+    var backends = Backends.of(rows, wanted, present);
     if (old.exists()
         && !backends.router().equals(present.getRouter())
         && !draft.rights().rebuilds()) {
@@ -270,6 +267,9 @@ final class Services implements ResourceKind<ServiceResource> {
     if (!old.row().containsVips(vip)) {
       draft.note("service " + name + " is at " + vip);
     }
+    if (backends.isEmpty()) {
+      draft.note("warning: service " + name + " has no back ends");
+    }
     if (draft.changed()) {
       draft.later(
           Phase.CHECKS, () -> refuseRivals(new Stored<>(uuid, row.build()), address, vip, rows));
@@ -286,7 +286,9 @@ final class Services implements ResourceKind<ServiceResource> {
     boolean ipv6 =
         wanted.getIpv6()
             || backends.lacksIpv4()
-            || (!wanted.hasIpv6() && !exact && former.filter(Address::isIpv6).isPresent());
+            || (!wanted.hasIpv6()
+                && (!exact || backends.isEmpty())
+                && former.filter(Address::isIpv6).isPresent());
     // Left out, the address is by default one of the pool.
     var kept =
         former

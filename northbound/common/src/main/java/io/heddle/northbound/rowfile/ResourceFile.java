@@ -28,23 +28,20 @@ public final class ResourceFile {
   /** Fields of a rule that take a list, and whose messages have commas instead. */
   private static final Set<String> LISTS = Set.of("target", "ports", "from", "to");
 
-  /** Lists that {@code []} empties with an owner, and leaves as they are without one. */
-  private static final Set<String> EMPTIED = Set.of("dns", "routed");
+  /** Lists that {@code []} empties. */
+  private static final Set<String> EMPTIED =
+      Set.of("network.dns", "network.routed", "group.ports", "service.backends");
 
-  /** Fields that may be empty, because Heddle then chooses or ignores them. */
-  private static final Set<String> CHOSEN =
+  /** Fields that must not be empty, because leaving them out can widen access. */
+  private static final Set<String> WIDENING =
       Set.of(
-          "mac", "addresses", "mtu", "hosts", "outside", "ifaceid", "up", "acls", "inside", "vips");
-
-  /** Further fields in which an empty value counts as left out, because that opens nothing. */
-  private static final Set<String> OPTIONAL =
-      Set.of(
-          "uplink.physical",
-          "network.router",
-          "rule.name",
-          "floating.address",
-          "floating.port",
-          "service.router");
+          "rule.target",
+          "rule.protocol",
+          "rule.ports",
+          "rule.from",
+          "rule.to",
+          "group.ports",
+          "service.address");
 
   private final String called;
   private final List<FileValue> resources = new ArrayList<>();
@@ -110,7 +107,7 @@ public final class ResourceFile {
               .filter(name -> !name.isEmpty())
               .orElseThrow(() -> malformed("pruning needs an owner, in the file or in --owner")));
     }
-    readResources();
+    readResources(options.absent);
     if (change.getPrune() && change.getResourcesCount() == 0 && !listsResources) {
       throw malformed("has no resources; to delete all of its owner, write \"resources: []\"");
     }
@@ -127,13 +124,13 @@ public final class ResourceFile {
   }
 
   /** Needs the owner, which may come at the end of the file or from an option. */
-  private void readResources() throws RowFile.MalformedException {
+  private void readResources(boolean removed) throws RowFile.MalformedException {
     try {
       for (var value : resources) {
-        change.addResources(resource(value));
+        change.addResources(resource(value, removed));
       }
       for (var value : absent) {
-        change.addAbsent(resource(value));
+        change.addAbsent(resource(value, true));
       }
     } catch (FaultException e) {
       throw malformed(e.getMessage());
@@ -186,7 +183,8 @@ public final class ResourceFile {
     }
   }
 
-  private Resource resource(FileValue value) throws FaultException, RowFile.MalformedException {
+  private Resource resource(FileValue value, boolean removed)
+      throws FaultException, RowFile.MalformedException {
     if (!(value instanceof Mapping mapping)) {
       throw new FaultException("", "write a resource such as {network: {name: web}}", value.line());
     }
@@ -199,7 +197,7 @@ public final class ResourceFile {
         var kind = KindNames.plain(entry.getKey());
         if (entry.getValue() instanceof Mapping fields) {
           subject = " (" + (kind + " " + name(fields)).strip() + ")";
-          completed.fields().put(entry.getKey(), fields(kind, fields, owned));
+          completed.fields().put(entry.getKey(), fields(kind, fields, owned, removed));
         } else {
           refuseEmpty(entry.getKey(), entry.getValue());
           completed.fields().put(entry.getKey(), entry.getValue());
@@ -220,35 +218,48 @@ public final class ResourceFile {
         .orElse("");
   }
 
-  /** A template writes an empty value for an unset variable. It must not count as left out. */
-  private static Mapping fields(String kind, Mapping given, boolean owned) throws FaultException {
+  /** A template writes an empty value for an unset variable. That must not widen access. */
+  private static Mapping fields(String kind, Mapping given, boolean owned, boolean removed)
+      throws FaultException {
     var fields = new Mapping(given.line());
     for (var entry : given.fields().entrySet()) {
       var name = KindNames.plain(entry.getKey());
+      var field = kind + "." + name;
       var path = kind + "." + entry.getKey();
       var value = entry.getValue();
       if (kind.equals("rule") && LISTS.contains(name) && value instanceof Sequence list) {
         value = joined(path, list);
-      } else if (value instanceof Sequence list && meansNone(name, list)) {
-        if (owned || !EMPTIED.contains(name) || !list.elements().isEmpty()) {
-          // In messages, one empty text empties a list.
-          value = new Sequence(List.of(new Scalar("", Style.QUOTED, list.line())), list.line());
-        }
-      } else if (!CHOSEN.contains(name) && !OPTIONAL.contains(kind + "." + name)) {
+      } else if (EMPTIED.contains(field) && value instanceof Sequence && isEmpty(value)) {
+        value = none(value.line());
+      } else if (WIDENING.contains(field)
+          // Pruning would lead the uplink into the untagged network.
+          || (owned && field.equals("uplink.vlan"))
+          // The removal would take the port of any network.
+          || (removed && field.equals("port.network"))) {
         refuseEmpty(path, value);
+      } else if (field.equals("network.uplink") && isEmpty(value)) {
+        // Messages cannot tell an empty text from none. No outside addresses mean no uplink.
+        fields.fields().putIfAbsent("outside", none(value.line()));
       }
-      fields.fields().put(entry.getKey(), value);
+      if (!field.equals("network.outside") || !isEmpty(value)) {
+        fields.fields().put(entry.getKey(), value);
+      }
     }
     return fields;
   }
 
-  private static boolean meansNone(String name, Sequence list) {
-    return (list.elements().isEmpty() && (EMPTIED.contains(name) || name.equals("ports")))
-        || (name.equals("dns")
-            && list.elements().size() == 1
-            && list.elements().get(0) instanceof Scalar only
-            && only.style() == Style.QUOTED
-            && only.text().isEmpty());
+  /** In messages, one empty text empties a list. */
+  private static Sequence none(int line) {
+    return new Sequence(List.of(new Scalar("", Style.QUOTED, line)), line);
+  }
+
+  private static boolean isEmpty(FileValue value) {
+    return value instanceof Sequence list
+        ? list.elements().isEmpty()
+        : value instanceof Scalar scalar
+            && (scalar.style() == Style.ABSENT
+                || scalar.text().isBlank()
+                || MessageReader.isNull(scalar));
   }
 
   private static Scalar joined(String path, Sequence list) throws FaultException {
@@ -264,17 +275,13 @@ public final class ResourceFile {
   }
 
   private static void refuseEmpty(String path, FileValue value) throws FaultException {
-    if (value instanceof Sequence list && !list.elements().isEmpty()) {
+    if (isEmpty(value)) {
+      throw new FaultException(
+          path, "is empty; give a value, or leave the field out", value.line());
+    } else if (value instanceof Sequence list) {
       for (var element : list.elements()) {
         refuseEmpty(path, element);
       }
-    } else if (value instanceof Sequence
-        || (value instanceof Scalar scalar
-            && (scalar.style() == Style.ABSENT
-                || scalar.text().isBlank()
-                || MessageReader.isNull(scalar)))) {
-      throw new FaultException(
-          path, "is empty; give a value, or leave the field out", value.line());
     }
   }
 }

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Message;
 import io.heddle.model.Depth;
+import io.heddle.model.SourceTree;
 import io.heddle.model.apply.StateMachine;
 import io.heddle.model.schema.ExternalIds;
 import io.heddle.model.schema.FormatVersion;
@@ -25,16 +26,19 @@ import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Nat;
+import io.heddle.v1.Resource;
 import io.heddle.v1.StaticRoute;
+import java.nio.file.Files;
 import java.util.List;
-import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Slips, owners, everyday changes and large files. {@link RandomFilesTest} combines them. */
 class DeclareTest {
-  private static final String PROD =
+  static final String PROD =
       """
       - uplink: {name: public, next_hops: [198.51.100.254/24], pool: [198.51.100.10-198.51.100.99]}
       - network: {name: prod, subnets: [10.0.1.0/24], uplink: public, dns: [10.0.1.53]}
@@ -45,6 +49,7 @@ class DeclareTest {
       - floating: {port: db}
       - service: {name: shop, port: 80, backends: [db]}
       """;
+  private static final String EXPORT = "northbound/common/src/test/resources/resources-0.4.0.json";
   private static final String TEST = "- network: {name: test, subnets: [10.0.2.0/24]}\n";
 
   private final TestCluster cluster = new TestCluster();
@@ -83,9 +88,15 @@ class DeclareTest {
         - rule: {name: r, target: db, verdict: allow, protocol: ""} | is empty
         - rule: {name: r, target: db, verdict: allow, protocol: tcp, ports: } | is empty
         - rule: {name: r, target: db, verdict: deny, to: " "} | is empty
-        - service: {name: shop, backends: []} | is empty
+        - service: {name: new, port: 80, backends: []} | needs backends, or a router
+        - service: {name: shop, backends: [db, ""]} | has an empty value
+        - group: {name: g, ports: } | is empty
+        - owner: o ; - uplink: {name: public, vlan: } | is empty
+        - absent: [port: {name: db, network: ""}] | is empty
+        - absent: [rule: {name: closed, target: ""}] | is empty
         - service: {name: inner, port: 80, backends: [db], address: } | is empty
-        - network: {name: prod, uplink: ""} | is empty
+        - network: {name: prod, uplink: ""} | has the uplink public already
+        - network: {name: prod, outside: [], uplink: } | has the uplink public already
         - owner: | owner: is empty
         - {owner: o, prune: true} | has no resources
         - prune: true ; - port: {name: db} | needs an owner
@@ -386,38 +397,20 @@ class DeclareTest {
   }
 
   @Test
-  void harmlessEmptyValuesCountAsLeftOut() throws Exception {
-    var file =
-        """
-        - uplink: {name: public, next_hops: [198.51.100.254/24], pool: [198.51.100.10-198.51.100.99], physical: ""}
-        - network: {name: prod, subnets: [10.0.1.0/24], uplink: public, router: ""}
-        - port: {name: db, network: prod}
-        - rule: {name: "", target: db, verdict: deny}
-        - floating: {port: db, address: ""}
-        """;
+  void anExportOfTheLastReleaseRebuildsItsResources() throws Exception {
+    var file = Files.readString(SourceTree.path(EXPORT));
     cluster.declare(file);
-    cluster.assertUnchanged(file.replace("\"\"", ""));
-    assertEquals(1, matches("db-deny-all").size());
-    var absent = new ResourceFile.Options(Optional.empty(), false, true, false);
-    var removal = ResourceFile.parse("f.yaml", file, absent);
-    cluster.commit(ResourceCommit.of(removal, cluster.rows(), UUID::randomUUID).transaction());
-    assertEquals(List.of(), cluster.export());
+    var exported = ResourceFile.parse("", file, ResourceFile.Options.NONE).getResourcesList();
+    assertEquals(comparable(exported), comparable(cluster.export()));
   }
 
-  @Test
-  void anEmptyListEmptiesOnlyWithAnOwner() {
-    cluster.declare(PROD + "- network: {name: prod, routed: [ipv4]}");
-    var empty = "- network: {name: prod, dns: [], routed: []}\n";
-    cluster.assertUnchanged(empty);
-    cluster.declare(empty + "- owner: a");
-    var network =
-        cluster.export().stream()
-            .filter(one -> one.hasNetwork())
-            .findFirst()
-            .orElseThrow()
-            .getNetwork();
-    assertEquals(List.of(), network.getDnsList());
-    assertEquals(List.of(), network.getRoutedList());
+  /** Leaves out the ACLs, because they refer to UUIDs. */
+  private static Set<Resource> comparable(List<Resource> resources) {
+    return resources.stream()
+        .map(one -> one.toBuilder().clearSource())
+        .map(one -> one.hasRule() ? one.setRule(one.getRule().toBuilder().clearAcls()) : one)
+        .map(Resource.Builder::build)
+        .collect(Collectors.toSet());
   }
 
   private static String largeFile(int networks) {

@@ -1,0 +1,97 @@
+package io.heddle.northbound.resource;
+
+import io.heddle.model.change.ForeignRows;
+import io.heddle.model.schema.ExternalIds;
+import io.heddle.model.schema.Row;
+import io.heddle.model.state.Change;
+import io.heddle.model.state.Snapshot;
+import io.heddle.v1.Difference;
+import io.heddle.v1.HaChassis;
+import io.heddle.v1.HaChassisGroup;
+import io.heddle.v1.LogicalRouterPort;
+import io.heddle.v1.LogicalSwitchPort;
+import io.heddle.v1.StaticRoute;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Finds the rows of other clients that a change of resources concerns. */
+final class OtherClients {
+  private static final int NAMED = 10;
+
+  private OtherClients() {}
+
+  /** The rows that refer to those of an owner or to its routers. They survive pruning. */
+  static Difference staying(Rows rows, String owner) {
+    Set<String> routers =
+        rows.snapshot()
+            .values(LogicalRouterPort.class)
+            .filter(port -> owner.equals(port.getExternalIdsMap().get(ExternalIds.OWNER)))
+            .map(LogicalRouterPort::getLogicalRouter)
+            .collect(Collectors.toSet());
+    return ForeignRows.of(
+        rows.snapshot(),
+        row -> owner(row).equals(owner) || routers.contains(row.uuid().toString()),
+        row -> !owner(row).equals(owner) && !isShared(row, rows));
+  }
+
+  /**
+   * Warns of the rows that belong to no resource, and that a change deletes or edits.
+   *
+   * @param changes may have a row several times
+   */
+  static List<String> notes(Collection<Change> changes, Rows before, Snapshot after) {
+    var affected =
+        changes.stream()
+            .filter(change -> !change.kind().observed())
+            .flatMap(change -> before.snapshot().row(change.kind(), change.uuid()).stream())
+            .filter(row -> !isMarked(row) && !isShared(row, before))
+            .collect(Collectors.partitioningBy(row -> after.row(row.kind(), row.uuid()).isEmpty()));
+    return Stream.concat(note("deletes", affected.get(true)), note("edits", affected.get(false)))
+        .toList();
+  }
+
+  private static Stream<String> note(String verb, List<Row> rows) {
+    var names = rows.stream().map(ForeignRows::called).distinct().sorted().toList();
+    var more = names.size() > NAMED ? " and " + (names.size() - NAMED) + " more" : "";
+    var first = String.join(", ", names.subList(0, Math.min(NAMED, names.size())));
+    return Stream.of("warning: the change " + verb + " rows of other clients: " + first + more)
+        .filter(any -> !names.isEmpty());
+  }
+
+  /** Whether it is a part of a router or uplink, which has no owner. */
+  private static boolean isShared(Row row, Rows rows) {
+    var snapshot = rows.snapshot();
+    if (row.value() instanceof HaChassis host) {
+      return host.getGroupsList().stream()
+          .flatMap(group -> snapshot.get(HaChassisGroup.class, UUID.fromString(group)).stream())
+          .anyMatch(group -> group.containsExternalIds(Mark.UPLINK.key()));
+    } else if (row.value() instanceof StaticRoute route) {
+      var ports = rows.where(LogicalRouterPort.class, "logical_router", route.getLogicalRouter());
+      return route.getIpPrefix().endsWith("/0")
+          && RouterPlan.ledThrough(route, Router.outside(ports).id(Mark.UPLINK), rows);
+    }
+    var ids = ids(row);
+    return ids.containsKey(Mark.ROUTER.key())
+        && !ids.containsKey(Mark.SERVICE.key())
+        && !ids.containsKey(Mark.NETWORK.key());
+  }
+
+  private static boolean isMarked(Row row) {
+    var ids = ids(row);
+    return Stream.of(Mark.values()).anyMatch(mark -> ids.containsKey(mark.key()))
+        || (row.value() instanceof LogicalSwitchPort port && Networks.isLink(port));
+  }
+
+  private static String owner(Row row) {
+    return ids(row).getOrDefault(ExternalIds.OWNER, "");
+  }
+
+  private static Map<String, String> ids(Row row) {
+    return ExternalIds.existIn(row.kind()) ? ExternalIds.of(row.value()) : Map.of();
+  }
+}
