@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Message;
 import io.heddle.model.SourceTree;
@@ -144,6 +145,29 @@ class EverydayCommandsTest {
     stops("vm1 db1", "closed");
     run("rule remove closed");
     passes("vm1 db1");
+  }
+
+  @Test
+  void rulesFollowThePortsOfAGroup() {
+    run("group add front vm1", "rule add db1 deny", "rule add db1 allow tcp 5432 --from front");
+    passes("vm1 db1 tcp 5432");
+    stops("vm2 db1 tcp 5432", "db1-deny-all");
+    run("group set front vm2");
+    heddlectl.prints(0, "group list --json", "{\"group\":\"front\",\"ports\":\"vm2\"}");
+    passes("vm2 db1 tcp 5432");
+    stops("vm1 db1 tcp 5432", "db1-deny-all");
+    heddlectl.prints(1, "group remove front", "rules name group front");
+    run("rule remove db1-allow-tcp-5432-from-front", "group remove front");
+    assertEquals("", heddlectl.run(0, "group list"));
+  }
+
+  @Test
+  void onlyAGatewayWithoutTheMappingGetsAWarning() {
+    var uplink = "uplink add public --update --wait compiled 198.51.100.254/24 2001:db8::fe/64";
+    var pool = " --pool 198.51.100.10-198.51.100.13,2001:db8::10-2001:db8::ff";
+    var output = heddlectl.run(0, uplink + pool + " --vlan 7 --hosts hv1,hv2");
+    assertTrue(output.contains("hv2, which is not connected to the network public"), output);
+    assertFalse(output.contains("hv1, which is not connected"), output);
   }
 
   @Test

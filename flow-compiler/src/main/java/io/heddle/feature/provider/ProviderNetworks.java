@@ -37,12 +37,16 @@ import io.heddle.framework.topology.Topology.DatapathKey;
 import io.heddle.framework.topology.Topology.PortOf;
 import io.heddle.framework.topology.Uplinks;
 import io.heddle.model.host.ProviderPort;
+import io.heddle.model.net.BridgeMappings;
 import io.heddle.model.problem.Impact;
+import io.heddle.v1.Chassis;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.PortBinding;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -192,7 +196,8 @@ public final class ProviderNetworks implements Feature {
     var present = new TreeSet<>(network.related(BoundPorts.CHASSIS_OF, logicalSwitch));
     present.addAll(network.related(Passages.GATEWAYS_OF, logicalSwitch));
     for (var chassis : present) {
-      if (network.first(Uplinks.UPLINKS, new Site(logicalSwitch, chassis)).isEmpty()) {
+      if (network.first(Uplinks.UPLINKS, new Site(logicalSwitch, chassis)).isEmpty()
+          && !mapsAny(chassis, names.keySet(), network)) {
         out.problem(
             Impact.OUTAGE,
             "LogicalSwitchPort",
@@ -204,6 +209,15 @@ public final class ProviderNetworks implements Feature {
                 + "; add it to ovn-bridge-mappings there");
       }
     }
+  }
+
+  /** Such a host is about to get its patch port, or has a problem that names the cause. */
+  private static boolean mapsAny(UUID chassis, Set<String> names, Reads network) {
+    return network
+        .get(Chassis.class, chassis)
+        .map(row -> BridgeMappings.parse(row.getOtherConfigOrDefault(BridgeMappings.KEY, "")))
+        .filter(mappings -> !Collections.disjoint(mappings.bridges().keySet(), names))
+        .isPresent();
   }
 
   /** Reports ports without effect on a host where another one connects the switch already. */

@@ -16,6 +16,7 @@ import io.heddle.northbound.client.enrolment.RevokeCommand;
 import io.heddle.northbound.client.enrolment.WebCommand;
 import io.heddle.northbound.client.everyday.DeclareCommand;
 import io.heddle.northbound.client.everyday.FloatingCommand;
+import io.heddle.northbound.client.everyday.GroupCommand;
 import io.heddle.northbound.client.everyday.NetworkCommand;
 import io.heddle.northbound.client.everyday.PortCommand;
 import io.heddle.northbound.client.everyday.ResourcesCommand;
@@ -84,6 +85,7 @@ public final class Heddlectl implements Connector {
     COMMANDS.put("delete", DeleteCommand.class);
     COMMANDS.put("network", NetworkCommand.class);
     COMMANDS.put("port", PortCommand.class);
+    COMMANDS.put("group", GroupCommand.class);
     COMMANDS.put("rule", RuleCommand.class);
     COMMANDS.put("floating", FloatingCommand.class);
     COMMANDS.put("service", ServiceCommand.class);

@@ -45,6 +45,12 @@ public final class CommitOptions {
     return json;
   }
 
+  /** The value of --timeout, unless it is the default. */
+  public Optional<Duration> givenTimeout(CommandLine command) {
+    return Optional.of(timeout)
+        .filter(any -> command.getParseResult().hasMatchedOption("--timeout"));
+  }
+
   /** A command that commits, with the seconds of --confirm-within. */
   public interface Change {
     Receipt commit(ChangeCommands commands, Optional<Integer> within) throws Exception;

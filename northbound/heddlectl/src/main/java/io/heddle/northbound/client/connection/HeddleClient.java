@@ -110,6 +110,7 @@ public final class HeddleClient implements AutoCloseable {
   private static final int METADATA_BYTES = 64 << 10;
 
   private final Servers servers;
+  private Duration resourceTime = Duration.ZERO;
 
   /**
    * Connects with plain TCP.
@@ -384,8 +385,13 @@ public final class HeddleClient implements AutoCloseable {
     return servers.address();
   }
 
+  /** Raises the time limit of later changes and plans of resources. */
+  public void allowForResources(Duration time) {
+    resourceTime = time;
+  }
+
   public ResourceClient resources() {
-    return new ResourceClient(servers);
+    return new ResourceClient(servers, resourceTime);
   }
 
   public MigrationClient migration() {

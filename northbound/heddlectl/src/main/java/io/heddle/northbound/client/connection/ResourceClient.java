@@ -21,9 +21,11 @@ public final class ResourceClient {
   private static final int FEW = 100;
 
   private final Servers servers;
+  private final Duration leastTime;
 
-  ResourceClient(Servers servers) {
+  ResourceClient(Servers servers, Duration leastTime) {
     this.servers = servers;
+    this.leastTime = leastTime;
   }
 
   /** Commits exactly once, even if the request has to be sent several times. */
@@ -49,7 +51,8 @@ public final class ResourceClient {
     return ask(Timings.CALL, api -> api.listResources(selection.build())).getResourcesList();
   }
 
-  private <T> T ask(Duration within, Function<ResourcesGrpc.ResourcesBlockingStub, T> call) {
+  private <T> T ask(Duration usual, Function<ResourcesGrpc.ResourcesBlockingStub, T> call) {
+    var within = usual.compareTo(leastTime) < 0 ? leastTime : usual;
     try {
       return servers.ask(
           channel -> call.apply(ResourcesGrpc.newBlockingStub(channel).withDeadlineAfter(within)));

@@ -33,6 +33,7 @@ abstract class Change extends Subcommand {
   @Override
   public final Integer call() throws Exception {
     try (var client = connect()) {
+      commit.givenTimeout(commandLine()).ifPresent(client::allowForResources);
       // A command names one resource on purpose, whatever its owner. A file decides for itself.
       var change = ResourceChange.newBuilder().setAction(action()).setTakeOver(true);
       describe(change, client.resources());

@@ -1,0 +1,91 @@
+package io.heddle.northbound.client.everyday;
+
+import io.heddle.northbound.client.connection.ResourceClient;
+import io.heddle.v1.GroupResource;
+import io.heddle.v1.Resource;
+import io.heddle.v1.ResourceChange;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/** The commands for groups of ports. */
+@Command(
+    name = "group",
+    description = {
+      "Adds, lists and removes groups of ports, which rules can name.",
+      "\"heddlectl group COMMAND --help\" explains each command."
+    },
+    mixinStandardHelpOptions = true,
+    addMethodSubcommands = false,
+    subcommands = {
+      GroupCommand.Add.class,
+      GroupCommand.Replace.class,
+      GroupCommand.Show.class,
+      GroupCommand.Remove.class
+    })
+public final class GroupCommand {
+  private static final String NAME = "the name of the group";
+  private static final String PORT = "a port; all must be behind one router";
+
+  private static void add(ResourceChange.Builder change, String name, List<String> ports) {
+    var group = change.addResourcesBuilder().getGroupBuilder().setName(name);
+    ports.forEach(port -> group.addPorts(Change.given(Optional.of(port))));
+  }
+
+  @Command(name = "add", description = "Adds a group.")
+  static final class Add extends Change.Adding {
+    @Parameters(index = "0", paramLabel = "NAME", description = NAME)
+    private String name;
+
+    @Parameters(index = "1..*", arity = "1..*", paramLabel = "PORT", description = PORT)
+    private List<String> ports;
+
+    @Override
+    void describe(ResourceChange.Builder change, ResourceClient present) {
+      add(change, name, ports);
+    }
+  }
+
+  @Command(name = "set", description = "Replaces the ports of a group.")
+  static final class Replace extends Change {
+    @Parameters(index = "0", paramLabel = "NAME", description = NAME)
+    private String name;
+
+    @Parameters(index = "1..*", arity = "1..*", paramLabel = "PORT", description = PORT)
+    private List<String> ports;
+
+    @Override
+    void describe(ResourceChange.Builder change, ResourceClient present) {
+      add(change, name, ports);
+    }
+  }
+
+  @Command(name = "list", description = "Lists the groups.")
+  static final class Show extends Listing {
+    Show() {
+      super("GROUP", "PORTS");
+    }
+
+    @Override
+    Stream<List<String>> lines(ResourceClient resources) {
+      return resources
+          .list(Resource.newBuilder().setGroup(GroupResource.getDefaultInstance()))
+          .stream()
+          .map(Resource::getGroup)
+          .map(one -> List.of(one.getName(), words(one.getPortsList())));
+    }
+  }
+
+  @Command(name = "remove", description = "Removes a group, and the rules with it as their target.")
+  static final class Remove extends Change.Removing {
+    @Parameters(paramLabel = "NAME", description = NAME)
+    private String name;
+
+    @Override
+    void describe(ResourceChange.Builder change, ResourceClient present) {
+      add(change, name, List.of());
+    }
+  }
+}
