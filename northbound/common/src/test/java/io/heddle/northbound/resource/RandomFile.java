@@ -2,6 +2,7 @@ package io.heddle.northbound.resource;
 
 import io.heddle.model.net.Address;
 import io.heddle.model.net.Subnet;
+import io.heddle.model.state.Snapshot;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -15,8 +16,9 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /** A random file of resources, and the access that docs/everyday.md gives it. */
-final class RandomFile {
-  static final List<String> PROTOCOLS = List.of("tcp 22", "tcp 80", "tcp 8050", "udp 80", "icmp");
+public final class RandomFile {
+  private static final List<String> PROTOCOLS =
+      List.of("tcp 22", "tcp 80", "tcp 8050", "udp 80", "icmp");
   private static final List<String> NAMES = List.of("a-b", "a_b", "c", "d");
 
   private final Random random;
@@ -43,7 +45,7 @@ final class RandomFile {
       List<String> peers) {}
 
   /** The first packet of a connection. */
-  record Probe(
+  public record Probe(
       String from, String to, Address source, Address destination, String protocol, int number) {}
 
   RandomFile(Random random) {
@@ -198,16 +200,39 @@ final class RandomFile {
     return random.nextInt(4) == 0 ? text : "";
   }
 
-  String text() {
+  public String text() {
     return "owner: team\nprune: true\nresources:\n- " + String.join("\n- ", lines) + "\n";
   }
 
-  Set<String> ports() {
+  private Set<String> ports() {
     return ports.keySet();
   }
 
+  /** Each kind of connection between the addresses that the rows give to its ports. */
+  public List<Probe> probes(Snapshot rows) {
+    var stored = new StoredAccess(rows);
+    var probes = new ArrayList<Probe>();
+    for (var from : ports()) {
+      for (var to : ports()) {
+        for (var source : stored.addresses(from)) {
+          for (var destination : stored.addresses(to)) {
+            if (from.equals(to) || source.bits() != destination.bits()) {
+              continue;
+            }
+            for (var protocol : PROTOCOLS) {
+              var words = (protocol + " 0").split(" ", -1);
+              probes.add(
+                  new Probe(from, to, source, destination, words[0], Integer.parseInt(words[1])));
+            }
+          }
+        }
+      }
+    }
+    return probes;
+  }
+
   /** Returns "allow", "deny", "reject" or "apart". */
-  String expected(Probe probe) {
+  public String expected(Probe probe) {
     if (!router(probe.from).equals(router(probe.to))) {
       return "apart";
     }

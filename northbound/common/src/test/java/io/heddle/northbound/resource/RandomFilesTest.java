@@ -19,6 +19,7 @@ import io.heddle.v1.Nat;
 import io.heddle.v1.PortGroup;
 import io.heddle.v1.Resource;
 import io.heddle.v1.StaticRoute;
+import io.heddle.v1.Transaction;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -26,12 +27,13 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 
 /** After any earlier file and any drift, pruning leaves the network that the file describes. */
-class RandomFilesTest {
+public class RandomFilesTest {
   /** Has the subnet of one of the random networks. */
   private static final String OTHER =
       """
@@ -46,6 +48,15 @@ class RandomFilesTest {
   private static final Pattern SUFFIX = Pattern.compile("(?<=network_a_b)_[0-9a-f]+");
 
   private final TestCluster cluster = new TestCluster();
+
+  private BiConsumer<RandomFile, List<Transaction>> judge = (file, log) -> {};
+
+  /** Plays a seed, and shows all commits up to each file to a further judge. */
+  public static void play(long seed, BiConsumer<RandomFile, List<Transaction>> judge) {
+    var test = new RandomFilesTest();
+    test.judge = judge;
+    test.theSecondFileIsTheTruth(seed);
+  }
 
   @ParameterizedTest
   @Seeds(value = 100, quick = 3, seconds = 10, kept = 632775595)
@@ -94,25 +105,10 @@ class RandomFilesTest {
 
   private void checkAccess(RandomFile file) {
     var stored = new StoredAccess(cluster.rows());
-    for (var from : file.ports()) {
-      for (var to : file.ports()) {
-        for (var source : stored.addresses(from)) {
-          for (var destination : stored.addresses(to)) {
-            if (from.equals(to) || source.bits() != destination.bits()) {
-              continue;
-            }
-            for (var protocol : RandomFile.PROTOCOLS) {
-              var words = (protocol + " 0").split(" ", -1);
-              var probe =
-                  new RandomFile.Probe(
-                      from, to, source, destination, words[0], Integer.parseInt(words[1]));
-              assertEquals(
-                  file.expected(probe), stored.verdict(probe), () -> probe + "\n" + file.text());
-            }
-          }
-        }
-      }
+    for (var probe : file.probes(cluster.rows())) {
+      assertEquals(file.expected(probe), stored.verdict(probe), () -> probe + "\n" + file.text());
     }
+    judge.accept(file, cluster.log());
   }
 
   /** Ports with odd numbers leave their addresses to Heddle. */

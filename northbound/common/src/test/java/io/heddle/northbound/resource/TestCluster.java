@@ -21,6 +21,7 @@ import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.DhcpOptions;
 import io.heddle.v1.Resource;
 import io.heddle.v1.Transaction;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -31,6 +32,7 @@ import java.util.stream.Collectors;
 
 /** The real state machine with one host, and short ways to declare files and to edit rows. */
 final class TestCluster {
+  private final List<Transaction> log = new ArrayList<>();
   private Snapshot rows = Snapshot.empty();
 
   TestCluster() {
@@ -43,6 +45,12 @@ final class TestCluster {
     var host =
         Chassis.newBuilder().setName("hv1").putOtherConfig("ovn-bridge-mappings", "public:br-ex");
     commit(Edit.observation(Edit.put(host.build())));
+    log.clear();
+  }
+
+  /** The commits after the cluster's setup. */
+  List<Transaction> log() {
+    return log;
   }
 
   Snapshot rows() {
@@ -53,6 +61,7 @@ final class TestCluster {
     var result = StateMachine.apply(rows, transaction);
     assertInstanceOf(Outcome.Committed.class, result.outcome(), () -> result.outcome().toString());
     rows = result.snapshot();
+    log.add(transaction);
   }
 
   ResourceCommit plan(String file) {
