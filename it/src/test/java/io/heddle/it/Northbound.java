@@ -9,6 +9,7 @@ import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyChannelBuilder;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.store.Edit;
+import io.heddle.northbound.rowfile.ResourceFile;
 import io.heddle.northbound.rowfile.RowFile;
 import io.heddle.tls.TlsFiles;
 import io.heddle.v1.LogicalSwitchPort;
@@ -26,6 +27,7 @@ import io.heddle.v1.api.ListRequest;
 import io.heddle.v1.api.LostConnections;
 import io.heddle.v1.api.NorthboundGrpc;
 import io.heddle.v1.api.ProblemMessage;
+import io.heddle.v1.api.ResourcesGrpc;
 import io.heddle.v1.api.RowChange;
 import io.heddle.v1.api.RowMessage;
 import io.heddle.v1.api.Stage;
@@ -94,6 +96,11 @@ public final class Northbound implements AutoCloseable {
     return stub().commit(Edit.transaction(operations));
   }
 
+  /** Commits rows behind a transaction that may take long. */
+  public void commitWithin(Duration time, Operation... operations) {
+    stub(time.toSeconds()).commit(Edit.transaction(operations));
+  }
+
   /** Commits rows written in YAML. */
   public Receipt commit(String yaml) {
     try {
@@ -101,6 +108,14 @@ public final class Northbound implements AutoCloseable {
     } catch (RowFile.MalformedException e) {
       throw new IllegalArgumentException(e);
     }
+  }
+
+  /** Commits a file of resources. */
+  void declare(String yaml) throws RowFile.MalformedException {
+    ResourcesGrpc.newBlockingStub(channel)
+        .withWaitForReady()
+        .withDeadlineAfter(120, TimeUnit.SECONDS)
+        .changeResources(ResourceFile.parse("resources", yaml, ResourceFile.Options.NONE));
   }
 
   /** Commits rows and waits until every connected chassis has installed them. */

@@ -7,6 +7,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
@@ -117,6 +118,11 @@ public final class Distribution implements AutoCloseable {
     if (!process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
       process.destroyForcibly();
     }
+  }
+
+  /** The beginning of a command line for its heddlectl. */
+  public List<String> heddlectl() {
+    return List.of(HOME.resolve("bin/heddlectl").toString(), "--server", "127.0.0.1:" + grpc);
   }
 
   public ProcessHandle handle() {

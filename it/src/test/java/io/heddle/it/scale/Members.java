@@ -130,6 +130,11 @@ final class Members implements ControlPlane {
     }
   }
 
+  /** The first member. */
+  Distribution first() {
+    return running.values().iterator().next();
+  }
+
   /** The manager that a host knows at first. */
   String manager() {
     int port = running.values().iterator().next().ovsdb;
