@@ -55,8 +55,22 @@ class HealthCheckIT extends LabTest {
       - {kind: LogicalSwitchPortHealthCheck, ports: [p2], protocol: icmp, src_ip: 10.0.0.9, address: 10.0.0.12, options: {interval: "1", timeout: "1"}}
       """;
 
+  /** Probes come from the router's addresses, and no rule admits them. */
+  private static final String DECLARED =
+      """
+      - network: {name: web, subnets: [10.0.0.0/24, "fd00::/64"]}
+      - port: {name: p1, network: web, mac: "02:00:00:00:00:01", addresses: [10.0.0.11, "fd00::11"]}
+      - port: {name: p2, network: web, mac: "02:00:00:00:00:02", addresses: [10.0.0.12, "fd00::12"]}
+      - port: {name: p3, network: web, mac: "02:00:00:00:00:03", addresses: [10.0.0.13, "fd00::13"]}
+      - rule: {target: [p2, p3], verdict: deny}
+      - rule: {target: [p2, p3], verdict: deny, to: any}
+      - rule: {target: [p2, p3], verdict: allow, from: p1}
+      - service: {name: four, port: 80, address: 10.0.0.80, backends: ["p2:8080", "p3:8080"], health_check: true}
+      - service: {name: six, port: 80, address: "fd00::80", backends: ["p2:8080", "p3:8080"], health_check: true}
+      """;
+
   private static final String CONNECT =
-      "for i in $(seq %d); do timeout 5 bash -c 'exec 3<>/dev/tcp/203.0.113.80/80' || exit 1; done";
+      "for i in $(seq %d); do timeout 5 bash -c 'exec 3<>/dev/tcp/%s/80' || exit 1; done";
 
   @TempDir private Path folder;
 
@@ -105,7 +119,7 @@ class HealthCheckIT extends LabTest {
   }
 
   private static void connect(Vm client) {
-    client.run("bash", "-c", CONNECT.formatted(CONNECTIONS));
+    client.run("bash", "-c", CONNECT.formatted(CONNECTIONS, "203.0.113.80"));
   }
 
   /** The status of each check of a port, by address and protocol. */
@@ -136,6 +150,38 @@ class HealthCheckIT extends LabTest {
     Northbound.await("the ports to be " + first, PATIENCE, () -> ports().equals(first));
     serve(vm1);
     Northbound.await("the server", PATIENCE, () -> ports().get("tcp 10.0.0.11").equals("online"));
+  }
+
+  @Test
+  void aDeclaredServiceLeavesOutItsFailedBackEnd() throws Exception {
+    northbound.declare(DECLARED);
+    var client = vm(1, hv1, "10.0.0.11/24,fd00::11/64");
+    var vm2 = vm(2, hv1, "10.0.0.12/24,fd00::12/64");
+    var vm3 = vm(3, hv2, "10.0.0.13/24,fd00::13/64");
+    northbound.awaitUp("p1", "p2", "p3");
+    serve(vm2);
+    onlyOneServes("p2", client);
+    serve(vm3);
+    stop(file(vm2));
+    onlyOneServes("p3", client);
+  }
+
+  private void onlyOneServes(String port, Vm client) {
+    Northbound.await(
+        "only " + port + " to be online, in both IP versions",
+        PATIENCE,
+        () ->
+            northbound.rows(ServiceMonitor.class).stream()
+                    .filter(
+                        row ->
+                            row.getStatus()
+                                .equals(row.getLogicalPort().equals(port) ? "online" : "offline"))
+                    .count()
+                == 4);
+    northbound.awaitInstalled();
+    for (var address : List.of("10.0.0.80", "fd00::80")) {
+      client.run("bash", "-c", CONNECT.formatted(CONNECTIONS, address));
+    }
   }
 
   @Test
