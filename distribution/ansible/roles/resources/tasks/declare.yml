@@ -1,7 +1,8 @@
+# Each resource has a line, so that a message gives its position in the list.
 - name: Plan
   ansible.builtin.command:
     cmd: heddlectl declare - --plan
-    stdin: "{{ heddle_file | to_json }}"
+    stdin: "{{ heddle_file | map('to_json') | join('\n') }}"
   check_mode: false
   register: heddle_plan
   changed_when: heddle_plan.rc == 7
@@ -10,11 +11,11 @@
 - name: Show the plan
   ansible.builtin.debug:
     var: heddle_plan.stdout_lines
-  when: heddle_plan.rc == 7
+  when: heddle_plan.stdout_lines | length > 1
 
 - name: Commit
   ansible.builtin.command:
     cmd: heddlectl declare -
-    stdin: "{{ heddle_file | to_json }}"
+    stdin: "{{ heddle_file | map('to_json') | join('\n') }}"
   changed_when: true
   when: heddle_plan.rc == 7
