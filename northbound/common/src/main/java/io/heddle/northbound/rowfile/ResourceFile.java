@@ -43,6 +43,10 @@ public final class ResourceFile {
           "group.ports",
           "service.address");
 
+  /** The same with an owner: pruning would reset them to the untagged network, TCP or IPv4. */
+  private static final Set<String> RESET =
+      Set.of("uplink.vlan", "service.protocol", "service.ipv6", "floating.ipv6");
+
   private final String called;
   private final List<FileValue> resources = new ArrayList<>();
   private final List<FileValue> absent = new ArrayList<>();
@@ -232,8 +236,7 @@ public final class ResourceFile {
       } else if (EMPTIED.contains(field) && value instanceof Sequence && isEmpty(value)) {
         value = none(value.line());
       } else if (WIDENING.contains(field)
-          // Pruning would lead the uplink into the untagged network.
-          || (owned && field.equals("uplink.vlan"))
+          || (owned && RESET.contains(field))
           // The removal would take the port of any network.
           || (removed && field.equals("port.network"))) {
         refuseEmpty(path, value);

@@ -92,6 +92,9 @@ class DeclareTest {
         - service: {name: shop, backends: [db, ""]} | has an empty value
         - group: {name: g, ports: } | is empty
         - owner: o ; - uplink: {name: public, vlan: } | is empty
+        - owner: o ; - service: {name: shop, protocol: ""} | is empty
+        - owner: o ; - service: {name: shop, ipv6: } | is empty
+        - owner: o ; - floating: {port: db, ipv6: } | is empty
         - absent: [port: {name: db, network: ""}] | is empty
         - absent: [rule: {name: closed, target: ""}] | is empty
         - service: {name: inner, port: 80, backends: [db], address: } | is empty

@@ -78,6 +78,25 @@ class EmptyValuesTest {
   }
 
   @Test
+  void emptyListsTakeEffectWithAnOwnerToo() {
+    cluster.declare(DeclareTest.PROD + "- network: {name: prod, routed: [ipv4]}");
+    assertEquals(List.of("ipv4"), first(Resource::hasNetwork).getNetwork().getRoutedList());
+    cluster.declare("- network: {name: prod, dns: [], routed: []}\n- owner: a");
+    var network = first(Resource::hasNetwork).getNetwork();
+    assertEquals(List.of(), network.getDnsList());
+    assertEquals(List.of(), network.getRoutedList());
+  }
+
+  @Test
+  void aServiceWithoutBackEndsCanBeRemoved() {
+    var service = "service: {name: shop, backends: []}";
+    cluster.declare(DeclareTest.PROD);
+    cluster.declare("- " + service);
+    cluster.declare("- absent: [" + service + "]");
+    assertEquals(List.of(), cluster.all(LoadBalancer.class));
+  }
+
+  @Test
   void theOwnerDisconnectsANetworkByAnEmptyUplink() {
     var file =
         """
