@@ -1,8 +1,9 @@
 # Each resource has a line, so that a message gives its position in the list.
+# Without "string", Ansible would turn a single line into Python's syntax.
 - name: Plan
   ansible.builtin.command:
     cmd: heddlectl declare - --plan
-    stdin: "{{ heddle_file | map('to_json') | join('\n') }}"
+    stdin: "{{ heddle_file | map('to_json') | join('\n') | string }}"
   check_mode: false
   register: heddle_plan
   changed_when: heddle_plan.rc == 7
@@ -16,6 +17,6 @@
 - name: Commit
   ansible.builtin.command:
     cmd: heddlectl declare -
-    stdin: "{{ heddle_file | map('to_json') | join('\n') }}"
+    stdin: "{{ heddle_file | map('to_json') | join('\n') | string }}"
   changed_when: true
   when: heddle_plan.rc == 7

@@ -13,9 +13,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Ansible's role resources, with the packaged heddlectl and a controller on this machine. */
+@Timeout(600)
 class AnsibleResourcesIT {
   private static final String PLAYBOOK =
       """
