@@ -170,6 +170,41 @@ class OwnershipTest {
     assertEquals(List.of(), open);
   }
 
+  /** The namespace "old" has a running pod, whose new policy protects it from the new pods. */
+  @Test
+  void newPodsWaitForTheirOwnPoliciesAndThoseOfRunningPodsOnly() {
+    var store = new MemoryStore();
+    var version = ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build();
+    store.commit(Edit.observation(Edit.put(version))).join();
+    var objects = new StringBuilder();
+    for (var name : List.of("a", "b", "c")) {
+      objects.append(namespace(name, "") + pod(name + "/p", "n1", "app: x"));
+      objects.append(policy(name + "/all", "podSelector: {}, policyTypes: [Ingress, Egress]"));
+      objects.append(policy(name + "/x", "podSelector: {matchLabels: {app: x}}, ingress: [{}]"));
+    }
+    try (var small = new TestCluster(store, 1)) {
+      small.apply(twoNodes() + namespace("old", "") + pod("old/p", "n2", ""));
+      small.apply(objects + policy("old/all", "podSelector: {}"));
+      assertEquals(List.of(), small.faults());
+    }
+    var acls = store.snapshot().rows(Acl.class).values();
+    var waitedFor = new ArrayList<Long>();
+    for (var name : List.of("a", "b", "c")) {
+      var uuid = store.snapshot().index(LogicalSwitchPort.class, "name", name + "/p");
+      long port =
+          store.snapshot().rows(LogicalSwitchPort.class).get(uuid.iterator().next()).created();
+      var earlier =
+          acls.stream()
+              .filter(acl -> acl.created() < port)
+              .map(acl -> acl.as(Acl.class).getName())
+              .toList();
+      assertEquals(4, earlier.stream().filter(acl -> acl.startsWith(name + "/")).count(), name);
+      assertTrue(earlier.contains("old/all"), earlier::toString);
+      waitedFor.add(earlier.stream().filter(acl -> acl.matches("[abc]/.*")).count());
+    }
+    assertEquals(List.of(4L, 8L, 12L), waitedFor.stream().sorted().toList());
+  }
+
   private static List<String> unprotected(Snapshot snapshot) {
     var isolated =
         snapshot.rows(Acl.class).values().stream()

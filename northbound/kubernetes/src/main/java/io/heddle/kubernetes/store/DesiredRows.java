@@ -2,8 +2,6 @@ package io.heddle.kubernetes.store;
 
 import com.google.protobuf.Message;
 import io.heddle.model.schema.Kind;
-import io.heddle.model.schema.Schema;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -14,9 +12,16 @@ import java.util.stream.Stream;
 
 /** All rows that Kubernetes' objects need, and which of them may differ from the store. */
 public final class DesiredRows {
-  private final Map<String, Part> parts = new HashMap<>();
-  private final Map<UUID, Part> owners = new HashMap<>();
-  private final Map<String, Part> faulty = new HashMap<>();
+  /** A {@link Part} without the content of its rows. */
+  record Owner(String name, Optional<Part.Subject> subject, List<UUID> rows) {
+    Fault fault(String why) {
+      return new Fault(name, subject, why);
+    }
+  }
+
+  private final Map<String, Owner> owners = new HashMap<>();
+  private final Map<UUID, DesiredRow> rows = new HashMap<>();
+  private final Map<String, List<Fault>> faults = new HashMap<>();
   private final Map<String, List<Patch>> patches = new HashMap<>();
   private Map<UUID, Kind> unchecked = new LinkedHashMap<>();
   private long replaced;
@@ -25,28 +30,35 @@ public final class DesiredRows {
   public void replace(Part part) {
     replaced++;
     patches.compute(part.owner(), (owner, old) -> part.patches().isEmpty() ? null : part.patches());
-    boolean empty = part.rows().isEmpty() && part.faults().isEmpty();
-    var old = empty ? parts.remove(part.owner()) : parts.put(part.owner(), part);
-    var before = old == null ? Map.<UUID, Message>of() : old.rows();
-    before.forEach(
-        (uuid, row) -> {
-          if (!part.rows().containsKey(uuid)) {
-            owners.remove(uuid);
-            check(uuid, Schema.rows().kind(row));
-          }
-        });
-    part.rows()
-        .forEach(
-            (uuid, row) -> {
-              owners.put(uuid, part);
-              if (!row.equals(before.get(uuid))) {
-                check(uuid, Schema.rows().kind(row));
-              }
-            });
+    var owner = new Owner(part.owner(), part.subject(), List.copyOf(part.rows().keySet()));
+    // Removed first, so that the map does not keep the former name as its key.
+    var old = owners.remove(owner.name());
+    if (!owner.rows().isEmpty()) {
+      owners.put(owner.name(), owner);
+    }
+    for (var uuid : old == null ? List.<UUID>of() : old.rows()) {
+      // Another owner may have taken the row over.
+      var row = rows.get(uuid);
+      if (!part.rows().containsKey(uuid) && row != null && row.owner().name().equals(old.name())) {
+        check(uuid, rows.remove(uuid).kind());
+      }
+    }
+    part.rows().forEach((uuid, value) -> put(owner, uuid, value));
     if (part.faults().isEmpty()) {
-      faulty.remove(part.owner());
+      faults.remove(owner.name());
     } else {
-      faulty.put(part.owner(), part);
+      faults.put(owner.name(), part.faults().stream().map(owner::fault).toList());
+    }
+  }
+
+  private void put(Owner owner, UUID uuid, Message value) {
+    var old = rows.remove(uuid);
+    if (old != null && old.value().equals(value)) {
+      rows.put(uuid, new DesiredRow(owner, old));
+    } else {
+      var row = new DesiredRow(owner, value);
+      rows.put(uuid, row);
+      check(uuid, row.kind());
     }
   }
 
@@ -64,16 +76,20 @@ public final class DesiredRows {
     return replaced;
   }
 
-  Optional<Part> owner(UUID uuid) {
-    return Optional.ofNullable(owners.get(uuid));
+  Optional<DesiredRow> find(UUID uuid) {
+    return Optional.ofNullable(rows.get(uuid));
+  }
+
+  Optional<Owner> owner(UUID uuid) {
+    return find(uuid).map(DesiredRow::owner);
   }
 
   Optional<Message> row(UUID uuid) {
-    return owner(uuid).map(part -> part.rows().get(uuid));
+    return find(uuid).map(DesiredRow::value);
   }
 
-  Collection<Part> faulty() {
-    return faulty.values();
+  Stream<Fault> faults() {
+    return faults.values().stream().flatMap(List::stream);
   }
 
   /** Has the row compared with the store. */

@@ -5,6 +5,7 @@ import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.Guard;
 import io.heddle.v1.GuardResult;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +21,7 @@ final class GuardRefusals {
    * @param pending the batch and all steps after it
    */
   static Map<Step, String> culprits(
-      Outcome.Refused refusal, List<Step> batch, List<Step> pending, Snapshot snapshot) {
+      Outcome.Refused refusal, List<Step> batch, Collection<Step> pending, Snapshot snapshot) {
     var culprits = new HashMap<Step, String>();
     for (var guard : refusal.guards()) {
       // All deletions wait together, because smaller transactions would evade the limit.

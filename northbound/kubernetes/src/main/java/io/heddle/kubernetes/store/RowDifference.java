@@ -2,6 +2,7 @@ package io.heddle.kubernetes.store;
 
 import com.google.common.collect.Lists;
 import com.google.protobuf.Message;
+import io.heddle.kubernetes.object.ObjectKind;
 import io.heddle.model.observation.ObservationOptions;
 import io.heddle.model.schema.Column;
 import io.heddle.model.schema.IndexKey;
@@ -40,7 +41,9 @@ final class RowDifference {
   private final DesiredRows desired;
   private final Snapshot snapshot;
   private final Set<UUID> refused;
-  private final Map<Kind, Map<UUID, Message>> puts = new HashMap<>();
+  private final Map<Kind, List<Step>> puts = new HashMap<>();
+  private final Map<UUID, List<String>> changedPorts = new LinkedHashMap<>();
+  private final NewPods pods;
   private final Map<Kind, List<Row>> deletes = new HashMap<>();
   private final Map<Row, Row> kept = new HashMap<>();
 
@@ -51,6 +54,7 @@ final class RowDifference {
     this.desired = desired;
     this.snapshot = snapshot;
     this.refused = refused;
+    this.pods = new NewPods(snapshot);
     rows.forEach(this::compare);
   }
 
@@ -67,15 +71,19 @@ final class RowDifference {
     // First, because a pod's successor may have the same name.
     deletes.getOrDefault(PORTS, List.of()).forEach(row -> deletePort(row, steps));
     int size =
-        puts.values().stream().mapToInt(Map::size).sum()
+        puts.values().stream().mapToInt(List::size).sum()
+            + pods.size()
             + deletes.values().stream().mapToInt(List::size).sum();
     for (var kind : OwnedRows.KINDS) {
       if (kind.equals(ACLS) && size > atomic) {
-        puts.getOrDefault(PORTS, Map.of()).forEach((uuid, port) -> joinGroups(uuid, port, steps));
+        changedPorts.forEach((uuid, groups) -> joinGroups(uuid, groups, steps));
       }
-      puts.getOrDefault(kind, Map.of())
-          .forEach((uuid, row) -> steps.add(new Step(uuid, kind, Edit.put(uuid, row))));
+      steps.addAll(puts.getOrDefault(kind, List.of()));
+      if (kind.equals(ACLS)) {
+        pods.takeUrgentAcls(steps);
+      }
     }
+    pods.takeRest(steps);
     for (var kind : Lists.reverse(OwnedRows.KINDS)) {
       if (!kind.equals(PORTS)) {
         deletes.getOrDefault(kind, List.of()).forEach(row -> steps.add(delete(row)));
@@ -86,7 +94,7 @@ final class RowDifference {
 
   private void compare(UUID uuid, Kind kind) {
     var stored = snapshot.row(kind, uuid);
-    var wanted = desired.row(uuid);
+    var wanted = desired.find(uuid);
     if (refused.contains(uuid)) {
       // The former version of a rule may accept more than the refused one.
       stored
@@ -95,11 +103,36 @@ final class RowDifference {
     } else if (wanted.isEmpty()) {
       stored.filter(OwnedRows::isOwned).ifPresent(this::obsolete);
     } else {
-      var row = complete(kind, wanted.get(), stored);
-      if (stored.filter(old -> old.value().equals(row)).isEmpty()) {
-        puts.computeIfAbsent(kind, k -> new LinkedHashMap<>()).put(uuid, row);
+      var value = wanted.get().value();
+      if (stored.isEmpty() || !wanted.get().share(value, stored.get().value())) {
+        var row = complete(kind, value, stored);
+        if (stored.filter(old -> old.value().equals(row)).isEmpty()) {
+          put(new Step(uuid, kind, Edit.put(uuid, row)), row, stored.isEmpty());
+        }
       }
     }
+  }
+
+  private void put(Step step, Message row, boolean isNew) {
+    if (row instanceof LogicalSwitchPort port) {
+      if (isNew && isOfPod(step.uuid())) {
+        pods.addPort(step, port);
+        return;
+      }
+      pods.occupy(port.getPortGroupsList());
+      changedPorts.put(step.uuid(), port.getPortGroupsList());
+    } else if (isNew && row instanceof Acl acl && pods.addAcl(step, acl)) {
+      return;
+    }
+    puts.computeIfAbsent(step.kind(), kind -> new ArrayList<>()).add(step);
+  }
+
+  private boolean isOfPod(UUID row) {
+    return desired
+        .owner(row)
+        .flatMap(DesiredRows.Owner::subject)
+        .filter(subject -> subject.id().kind() == ObjectKind.POD)
+        .isPresent();
   }
 
   /** Adds the columns that Heddle fills, and references to the rows of other clients. */
@@ -110,7 +143,7 @@ final class RowDifference {
     var row = wanted.toBuilder();
     var old = stored.map(Row::value).orElse(kind.prototype());
     for (var column : kind.columns()) {
-      if (column.observed() || column.allotted() || column.allocated().isPresent()) {
+      if (DesiredRow.isFilledByHeddle(column)) {
         if (!column.isDefault(old)) {
           column.write(row, column.value(old));
         }
@@ -193,7 +226,7 @@ final class RowDifference {
     if (!OwnedRows.isOwned(row)) {
       return Optional.of(row);
     }
-    return desired.row(row.uuid()).isEmpty() ? dependent(row) : Optional.empty();
+    return desired.find(row.uuid()).isEmpty() ? dependent(row) : Optional.empty();
   }
 
   private void deletePort(Row port, List<Step> steps) {
@@ -207,11 +240,11 @@ final class RowDifference {
   }
 
   /** Puts an existing port into its new groups before the ACLs change, and leaves it in the old. */
-  private void joinGroups(UUID uuid, Message wanted, List<Step> steps) {
+  private void joinGroups(UUID uuid, List<String> wanted, List<Step> steps) {
     var stored = snapshot.get(LogicalSwitchPort.class, uuid);
     if (stored.isPresent()) {
       var groups = new LinkedHashSet<>(stored.get().getPortGroupsList());
-      if (groups.addAll(((LogicalSwitchPort) wanted).getPortGroupsList())) {
+      if (groups.addAll(wanted)) {
         var row = LogicalSwitchPort.newBuilder().addAllPortGroups(groups).build();
         steps.add(new Step(uuid, PORTS, Edit.update(uuid, row, "port_groups")));
       }

@@ -12,7 +12,9 @@ import io.heddle.model.store.Store;
 import io.heddle.v1.Origin;
 import io.heddle.v1.Transaction;
 import java.time.Clock;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -126,12 +128,13 @@ public final class RowWriter {
     compared += rows.size();
     var difference = new RowDifference(desired, store.snapshot(), refused.keySet(), rows);
     difference.kept().forEach(this::keep);
-    return commit(
-        rows, difference.steps(most).stream().filter(step -> !stays(step)).toList(), most);
+    var steps = new ArrayDeque<>(difference.steps(most));
+    steps.removeIf(this::stays);
+    return commit(rows, steps, most);
   }
 
   /** Commits one batch after the other. After a refusal, it compares the rows again. */
-  private CompletableFuture<Void> commit(Map<UUID, Kind> rows, List<Step> steps, int most) {
+  private CompletableFuture<Void> commit(Map<UUID, Kind> rows, Deque<Step> steps, int most) {
     if (steps.isEmpty()) {
       return CompletableFuture.completedFuture(null);
     }
@@ -145,7 +148,8 @@ public final class RowWriter {
                 return write(
                     rows, blame(refusal, batch, steps) ? operations : (batch.size() + 1) / 2);
               }
-              return commit(rows, steps.subList(batch.size(), steps.size()), most);
+              batch.forEach(written -> steps.remove());
+              return commit(rows, steps, most);
             });
   }
 
@@ -158,7 +162,7 @@ public final class RowWriter {
   }
 
   /** Sets the refused rows aside. Returns false if only a smaller batch can show them. */
-  private boolean blame(Outcome.Refused refusal, List<Step> batch, List<Step> steps) {
+  private boolean blame(Outcome.Refused refusal, List<Step> batch, Deque<Step> steps) {
     if (refusal.reason() != Outcome.Reason.GUARD) {
       setAside(batch, refusal);
       return true;
@@ -177,12 +181,15 @@ public final class RowWriter {
     return new Obstacle(step.kind(), desired.row(step.uuid()), why, stays);
   }
 
-  private static List<Step> batch(List<Step> steps, int most) {
-    int count = 0;
-    for (long bytes = 0; count < Math.min(most, steps.size()) && bytes < BYTES; count++) {
-      bytes += steps.get(count).operation().getSerializedSize();
+  private static List<Step> batch(Deque<Step> steps, int most) {
+    var batch = new ArrayList<Step>();
+    long bytes = 0;
+    for (var each = steps.iterator(); each.hasNext() && batch.size() < most && bytes < BYTES; ) {
+      var step = each.next();
+      batch.add(step);
+      bytes += step.operation().getSerializedSize();
     }
-    return steps.subList(0, count);
+    return batch;
   }
 
   private Transaction transaction(List<Step> steps) {
@@ -223,10 +230,7 @@ public final class RowWriter {
 
   /** Returns the faults of all objects, and of their rows. */
   public List<Fault> faults() {
-    var faults = new ArrayList<Fault>();
-    for (var part : desired.faulty()) {
-      part.faults().forEach(why -> faults.add(new Fault(part.owner(), part.subject(), why)));
-    }
+    var faults = new ArrayList<>(desired.faults().toList());
     faults.addAll(refusals());
     kept.forEach((uuid, obstacle) -> faults.add(fault(uuid, obstacle.why)));
     return faults;
@@ -239,8 +243,10 @@ public final class RowWriter {
 
   /** Returns a fault of a row's owner. It has no subject if no object needs the row. */
   public Fault fault(UUID row, String why) {
-    var part = desired.owner(row).orElseGet(() -> Part.of("rows"));
-    return new Fault(part.owner(), part.subject(), why);
+    return desired
+        .owner(row)
+        .map(owner -> owner.fault(why))
+        .orElseGet(() -> new Fault("rows", Optional.empty(), why));
   }
 
   /** Returns how many rows were compared so far, a measure of work. */
