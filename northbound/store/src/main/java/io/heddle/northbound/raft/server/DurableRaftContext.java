@@ -18,6 +18,7 @@ import io.heddle.northbound.raft.log.DurableLog;
 import io.heddle.northbound.raft.log.DurableLogWriter;
 import io.heddle.northbound.raft.settings.RaftLimits;
 import io.heddle.northbound.raft.state.RowsPrimitive;
+import io.heddle.runtime.Loop;
 import io.heddle.runtime.Scheduler;
 import java.util.Optional;
 import java.util.Set;
@@ -42,6 +43,7 @@ final class DurableRaftContext extends ElectionContext {
   private ConfigurationFile configurationFile;
 
   private final RaftLogReader reader;
+  private final Loop snapshotThread;
   private final Snapshots snapshots;
   private final Configurations configurations;
   private final ReadIndex readIndex;
@@ -64,7 +66,8 @@ final class DurableRaftContext extends ElectionContext {
     super(member, membership, messages, storage, rows, scheduler);
     super.getLogReader().close();
     this.reader = getLog().openReader(1);
-    this.snapshots = new Snapshots(storage, getThreadContext()::isCurrentContext);
+    this.snapshotThread = scheduler.loop("heddle-store-snapshots");
+    this.snapshots = new Snapshots(storage, new SnapshotServer(this), snapshotThread);
     this.configurations = new Configurations(this, getLog());
     this.readIndex = new ReadIndex(this, messages);
     this.pacing = new ApplyPacing(this, scheduler);
@@ -329,6 +332,8 @@ final class DurableRaftContext extends ElectionContext {
 
   @Override
   public void close() {
+    snapshotThread.close();
+    snapshots.close();
     super.close();
     getLogWriter().close();
     configurationFile.close();

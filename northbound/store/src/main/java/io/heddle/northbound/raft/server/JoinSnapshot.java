@@ -36,6 +36,7 @@ final class JoinSnapshot {
       taking = true;
       var unused =
           CompletableFuture.supplyAsync(this::take, raft.getServiceManager().executor())
+              .thenCompose(written -> written)
               .exceptionally(JoinSnapshot::failed)
               .thenAcceptAsync(this::keep, raft.getThreadContext());
     }
@@ -74,16 +75,16 @@ final class JoinSnapshot {
   /**
    * Runs on the state machine's thread. Before the first session, a snapshot would lack the rows.
    */
-  private Optional<Snapshot> take() {
+  private CompletableFuture<Optional<Snapshot>> take() {
     if (raft.getLastApplied() <= raft.lastSaved() || !raft.getServices().iterator().hasNext()) {
-      return Optional.empty();
+      return CompletableFuture.completedFuture(Optional.empty());
     }
     try {
       var method = RaftServiceManager.class.getDeclaredMethod("snapshot");
       method.setAccessible(true);
-      return Optional.of(((Snapshot) method.invoke(raft.getServiceManager())).persist());
+      return Snapshots.write((Snapshot) method.invoke(raft.getServiceManager()));
     } catch (InvocationTargetException e) {
-      return failed(e.getCause());
+      return CompletableFuture.failedFuture(e.getCause());
     } catch (ReflectiveOperationException e) {
       throw new LinkageError("Heddle does not support this release of Atomix", e);
     }

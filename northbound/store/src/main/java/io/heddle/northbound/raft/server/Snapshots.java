@@ -6,27 +6,37 @@ import io.atomix.protocols.raft.storage.snapshot.SnapshotDescriptor;
 import io.atomix.protocols.raft.storage.snapshot.SnapshotReader;
 import io.atomix.protocols.raft.storage.snapshot.SnapshotStore;
 import io.atomix.protocols.raft.storage.snapshot.SnapshotWriter;
+import io.atomix.storage.buffer.HeapBuffer;
 import io.atomix.utils.time.WallClockTimestamp;
 import io.heddle.northbound.raft.log.DurableFiles;
+import io.heddle.northbound.raft.state.Checkpoint;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The library's snapshots, with three differences:
+ * The library's snapshots, with these differences:
  *
  * <ul>
+ *   <li>No snapshot is held in memory. Each is streamed into a {@link SnapshotDraft}, and this
+ *       member's own ones on a thread for which no commit waits.
  *   <li>The name of a snapshot is on disk before the older snapshot and the log are deleted.
  *   <li>A snapshot that could not be written, perhaps because the disk was full, is given up. The
  *       library would wait for it for ever and never compact the log again. It takes the next one
  *       when the log has grown by a file.
- *   <li>Of two snapshots of the same entry, only the first is written and completed. If nothing is
+ *   <li>Of two snapshots of the same entry, only the first is kept and completed. If nothing is
  *       committed for a while, a member may take a snapshot and receive the leader's snapshot of
  *       the same entry, which has the same file name. The library would write both into that file
  *       at the same time, delete it as not needed, then compact the log, and not apply the entries
@@ -35,52 +45,91 @@ import org.slf4j.LoggerFactory;
  */
 final class Snapshots extends SnapshotStore {
   private static final Logger LOG = LoggerFactory.getLogger(Snapshots.class);
+  private static final String DRAFT = ".draft";
+
+  /** The Raft server that has the snapshots. */
+  interface Server {
+    /** Whether the calling thread is installing another member's snapshot. */
+    boolean receives();
+
+    /** The state that belongs to the snapshot that the calling thread has just taken. */
+    Optional<Checkpoint> takeState();
+
+    /** The thread on which the library completes its snapshots. */
+    Executor stateThread();
+
+    /** Deletes log files that a completed snapshot replaces. */
+    void compact(long index);
+  }
 
   private final RaftStorage storage;
-  private final BooleanSupplier received;
+  private final Server server;
+  private final Executor writing;
 
   /** Snapshots that are written and not yet completed, by their entry. */
   private final NavigableMap<Long, Snapshot> written = new TreeMap<>();
 
+  /** The entry of the library's newest snapshot. Its older ones that still wait are not written. */
+  private final AtomicLong newestOwn = new AtomicLong();
+
+  /** Held while an own snapshot is written. */
+  private final Object ownWrite = new Object();
+
+  private volatile boolean closed;
+
   /**
-   * @param received whether the calling thread is installing another member's snapshot; the library
-   *     handles failures of those itself
+   * @param writing runs one task at a time
    */
-  Snapshots(RaftStorage storage, BooleanSupplier received) {
+  Snapshots(RaftStorage storage, Server server, Executor writing) {
     super(storage);
     this.storage = storage;
-    this.received = received;
+    this.server = server;
+    this.writing = writing;
+    try (var drafts = Files.newDirectoryStream(folder(), "*" + DRAFT)) {
+      drafts.forEach(Snapshots::discard);
+    } catch (IOException e) {
+      LOG.warn("Unfinished snapshots cannot be deleted", e);
+    }
   }
 
   @Override
   public Snapshot newTemporarySnapshot(long index, WallClockTimestamp timestamp) {
-    var made = super.newTemporarySnapshot(index, timestamp);
-    return new Temporary(made, received.getAsBoolean());
+    return server.receives() ? new Received(index, timestamp) : new Own(index, timestamp);
+  }
+
+  /** Writes a snapshot that this member has taken. The result is empty if it is given up. */
+  static CompletableFuture<Optional<Snapshot>> write(Snapshot own) {
+    return ((Own) own).begin(() -> false);
+  }
+
+  /** Waits for the snapshot that is being written, because another server may open the folder. */
+  @Override
+  public void close() {
+    synchronized (ownWrite) {
+      closed = true;
+    }
   }
 
   /**
-   * Writes the snapshot, unless the same one is on disk already; writing it again would leave it
-   * incomplete for a while. If two threads write the same one, the second waits and gets the
-   * snapshot of the first.
+   * Gives a finished draft its name, unless the same snapshot is on disk already; replacing that
+   * would leave it incomplete for a while.
    */
-  private synchronized Snapshot persist(Snapshot made) {
+  private synchronized Snapshot keep(SnapshotDraft draft, long index, WallClockTimestamp timestamp)
+      throws IOException {
     var current = getCurrentSnapshot();
     if (current != null) {
       written.headMap(current.index(), true).clear();
     }
-    return holds(made.index(), current)
-        ? current
-        : written.computeIfAbsent(made.index(), index -> write(made));
-  }
-
-  private Snapshot write(Snapshot made) {
-    var file = made.persist();
-    try {
-      DurableFiles.flush(storage.directory().toPath());
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+    var same = holds(index, current) ? current : written.get(index);
+    if (same != null) {
+      discard(draft.file());
+      return same;
     }
-    return file;
+    var name = folder().resolve(storage.prefix() + "-" + index + ".snapshot");
+    Files.move(draft.file(), name, StandardCopyOption.ATOMIC_MOVE);
+    DurableFiles.flush(folder());
+    written.put(index, newSnapshot(index, timestamp));
+    return written.get(index);
   }
 
   @Override
@@ -94,98 +143,179 @@ final class Snapshots extends SnapshotStore {
     return current != null && current.index() == index;
   }
 
-  private Path file(long index) {
-    return storage.directory().toPath().resolve(storage.prefix() + "-" + index + ".snapshot");
+  private Path folder() {
+    return storage.directory().toPath();
   }
 
-  private static SnapshotDescriptor descriptor(long index) {
-    return SnapshotDescriptor.builder().withIndex(index).withTimestamp(0).build();
+  private static void discard(Path file) {
+    try {
+      Files.deleteIfExists(file);
+    } catch (IOException e) {
+      LOG.warn("{} cannot be deleted before the next start", file, e);
+    }
   }
 
-  /** A snapshot that is in memory until it is persisted. */
-  private final class Temporary extends Snapshot {
-    private final Snapshot made;
-    private final boolean wasReceived;
+  /** A snapshot that the library writes in one or more pieces. */
+  private abstract class Unfinished extends Snapshot {
+    final SnapshotDraft draft;
 
-    /**
-     * @param wasReceived whether it comes from another member
-     */
-    Temporary(Snapshot made, boolean wasReceived) {
-      super(descriptor(made.index()), Snapshots.this);
-      this.made = made;
-      this.wasReceived = wasReceived;
+    Unfinished(String origin, long index, WallClockTimestamp timestamp) {
+      super(
+          SnapshotDescriptor.builder()
+              .withIndex(index)
+              .withTimestamp(timestamp.unixTimestamp())
+              .build(),
+          Snapshots.this);
+      var file = folder().resolve(origin + DRAFT);
+      this.draft = new SnapshotDraft(file, index, timestamp.unixTimestamp());
     }
 
-    @Override
-    public Snapshot persist() {
-      try {
-        return Snapshots.this.persist(made);
-      } catch (RuntimeException e) {
-        discard();
-        if (wasReceived) {
-          throw e;
-        }
-        LOG.error("The snapshot of entry {} cannot be written, so the log is kept", index(), e);
-        return new GivenUp();
-      }
-    }
-
-    private void discard() {
-      var file = file(index());
-      try {
-        Files.deleteIfExists(file);
-      } catch (IOException e) {
-        LOG.warn("{} cannot be deleted before the next start", file, e);
-      }
-    }
+    abstract void take(byte[] piece);
 
     @Override
     public SnapshotWriter openWriter() {
-      return made.openWriter();
+      return new SnapshotWriter(HeapBuffer.allocate(), this);
+    }
+
+    @Override
+    protected void closeWriter(SnapshotWriter writer) {
+      var piece = new byte[writer.buffer().position()];
+      writer.buffer().flip().read(piece);
+      take(piece);
     }
 
     @Override
     public SnapshotReader openReader() {
-      return made.openReader();
+      throw new IllegalStateException("the snapshot is not complete");
     }
 
     @Override
     public boolean isPersisted() {
       return false;
     }
+  }
+
+  /** A snapshot of the leader. The library handles its failures. */
+  private final class Received extends Unfinished {
+    Received(long index, WallClockTimestamp timestamp) {
+      super("received", index, timestamp);
+    }
 
     @Override
-    public void close() {
-      made.close();
+    void take(byte[] piece) {
+      try {
+        draft.append(piece);
+      } catch (IOException e) {
+        throw failed(e);
+      }
+    }
+
+    @Override
+    public Snapshot persist() {
+      try {
+        draft.finish();
+        return keep(draft, index(), timestamp());
+      } catch (IOException e) {
+        throw failed(e);
+      }
+    }
+
+    private UncheckedIOException failed(IOException cause) {
+      delete();
+      return new UncheckedIOException(cause);
+    }
+
+    @Override
+    public void delete() {
+      discard(draft.file());
     }
   }
 
   /**
-   * Replaces a snapshot that could not be written. It is of entry 0, so the log is not compacted.
+   * A snapshot of this member. The library completes it some seconds after {@link #persist}, and
+   * then compacts the log up to {@link #index}.
    */
-  private final class GivenUp extends Snapshot {
-    GivenUp() {
-      super(descriptor(0), Snapshots.this);
+  private final class Own extends Unfinished {
+    private final CompletableFuture<Optional<Snapshot>> file = new CompletableFuture<>();
+    private byte[] sessions;
+    private Optional<Checkpoint> state = Optional.empty();
+    private boolean keepsLog;
+
+    Own(long index, WallClockTimestamp timestamp) {
+      super("own", index, timestamp);
     }
 
     @Override
-    public Snapshot complete() {
+    void take(byte[] piece) {
+      sessions = piece;
+      state = server.takeState();
+    }
+
+    @Override
+    public Snapshot persist() {
+      newestOwn.set(index());
+      var unused = begin(() -> descriptor.index() < newestOwn.get());
       return this;
     }
 
-    @Override
-    public SnapshotWriter openWriter() {
-      throw new IllegalStateException("this snapshot was given up");
+    CompletableFuture<Optional<Snapshot>> begin(BooleanSupplier obsolete) {
+      writing.execute(
+          () -> {
+            synchronized (ownWrite) {
+              file.complete(closed || obsolete.getAsBoolean() ? Optional.empty() : write());
+              state = Optional.empty();
+            }
+          });
+      return file;
     }
 
-    @Override
-    public SnapshotReader openReader() {
-      throw new IllegalStateException("this snapshot was given up");
+    private Optional<Snapshot> write() {
+      try {
+        draft.append(sessions);
+        if (state.isPresent()) {
+          if (ByteBuffer.wrap(sessions).getInt() != sessions.length - Integer.BYTES) {
+            throw new IllegalStateException("the log has more than one service");
+          }
+          draft.append(state.get());
+        }
+        draft.finish();
+        return Optional.of(keep(draft, descriptor.index(), timestamp()));
+      } catch (IOException | RuntimeException e) {
+        discard(draft.file());
+        LOG.error(
+            "The snapshot of entry {} cannot be written, so the log is kept",
+            descriptor.index(),
+            e);
+        return Optional.empty();
+      }
     }
 
+    /** If the file is not ready, it is completed and the log is compacted as soon as it is. */
     @Override
-    public boolean isPersisted() {
-      return true;
+    public Snapshot complete() {
+      var ready = file.getNow(Optional.empty());
+      keepsLog = ready.isEmpty();
+      if (keepsLog) {
+        var unused = file.thenAcceptAsync(this::completeLate, server.stateThread());
+      }
+      ready.ifPresent(Snapshot::complete);
+      return this;
+    }
+
+    private void completeLate(Optional<Snapshot> ready) {
+      try {
+        if (!closed && ready.isPresent()) {
+          server.compact(ready.get().complete().index());
+        }
+      } catch (RuntimeException e) {
+        LOG.error("The snapshot of entry {} cannot be completed", descriptor.index(), e);
+      }
+    }
+
+    /** 0 after a completion without a file, so that the library compacts nothing. */
+    @Override
+    public long index() {
+      return keepsLog ? 0 : descriptor.index();
     }
   }
 }

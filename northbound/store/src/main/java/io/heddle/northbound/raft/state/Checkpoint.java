@@ -78,17 +78,22 @@ public record Checkpoint(
         new DataOutputStream(
             new CheckedOutputStream(new BufferedOutputStream(Files.newOutputStream(next)), crc))) {
       out.writeLong(index);
-      SnapshotFile.write(snapshot, out);
-      commits.write(out);
-      parts.write(out);
-      audit.write(out);
-      History.write(snapshot, out);
-      if (hash != HistoryHashes.NONE) {
-        out.writeLong(hash);
-      }
+      writeState(out);
       out.writeLong(crc.getValue());
     }
     return Files.size(next);
+  }
+
+  /** Writes all parts but the index. Raft's snapshots have the same. */
+  void writeState(DataOutputStream out) throws IOException {
+    SnapshotFile.write(snapshot, out);
+    commits.write(out);
+    parts.write(out);
+    audit.write(out);
+    History.write(snapshot, out);
+    if (hash != HistoryHashes.NONE) {
+      out.writeLong(hash);
+    }
   }
 
   static void publish(Path folder) throws IOException {

@@ -13,12 +13,9 @@ import io.heddle.model.store.Store.Listener;
 import io.heddle.model.store.Store.Subscription;
 import io.heddle.northbound.raft.settings.RaftLimits;
 import io.heddle.northbound.raft.state.SpeculativeExecution.Step;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
-import java.io.UncheckedIOException;
+import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -40,8 +37,9 @@ public final class Replica {
    * An encoded state.
    *
    * @param index the log entry that was applied last
+   * @param bytes their checksum is verified; {@link InputStream#available} is 0 only at their end
    */
-  record Saved(long index, byte[] snapshot) {}
+  record Saved(long index, InputStream bytes) {}
 
   private final BiFunction<Batch, Snapshot, Optional<List<Step>>> speculated;
   private final BiConsumer<Batch, List<Outcome>> answers;
@@ -273,28 +271,15 @@ public final class Replica {
   }
 
   /**
-   * Encodes the state, from which a member can start without the log before it.
+   * Returns the state, from which a member can start without the log before it. Any thread may
+   * encode it.
    *
    * @throws IllegalStateException if this member has stopped applying entries, so that the state
    *     lacks some
    */
-  synchronized Saved save() {
+  synchronized Checkpoint save() {
     assertUndamaged();
-    try {
-      var bytes = new ByteArrayOutputStream();
-      SnapshotFile.write(current, bytes);
-      var rest = new DataOutputStream(bytes);
-      commits.write(rest);
-      parts.write(rest);
-      audit.write(rest);
-      History.write(current, rest);
-      if (hashes.running() != HistoryHashes.NONE) {
-        rest.writeLong(hashes.running());
-      }
-      return new Saved(index, bytes.toByteArray());
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return new Checkpoint(index, current, commits, parts, audit, hashes.running());
   }
 
   /** Replaces the state by a saved one if that is newer, and sends the difference to listeners. */
@@ -304,7 +289,7 @@ public final class Replica {
       return;
     }
     try {
-      var in = new DataInputStream(new ByteArrayInputStream(saved.snapshot()));
+      var in = new DataInputStream(saved.bytes());
       var restored = SnapshotFile.read(in);
       // Snapshots of older versions of Heddle end here.
       boolean more = in.available() > 0;

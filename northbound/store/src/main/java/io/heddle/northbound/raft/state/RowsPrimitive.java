@@ -20,14 +20,13 @@ import io.atomix.utils.serializer.Namespace;
 import io.atomix.utils.serializer.Namespaces;
 import io.atomix.utils.serializer.Serializer;
 import io.atomix.utils.time.WallClockTimestamp;
-import io.heddle.model.state.SnapshotFile;
+import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
-import java.util.zip.CRC32C;
 
 /**
  * The replica as an Atomix primitive. Its operations take and return bytes, so the library's object
@@ -49,6 +48,7 @@ public final class RowsPrimitive
 
   private final Replica replica;
   private final BooleanSupplier awaited;
+  private final AtomicReference<Checkpoint> saved = new AtomicReference<>();
 
   /**
    * @param awaited whether a local caller waits for entries to be applied
@@ -86,21 +86,11 @@ public final class RowsPrimitive
   }
 
   /**
-   * Searches the bytes of a snapshot's file for the state that {@code backup} has written. The
-   * library's data around it may be damaged.
+   * Returns the state that belongs at the end of the snapshot that the library has just taken on
+   * this thread. Empty if it has not asked for one, as before the first session.
    */
-  static Optional<Replica.Saved> find(byte[] file) {
-    var bytes = ByteBuffer.wrap(file);
-    for (int at = 3 * Long.BYTES; at + Integer.BYTES <= file.length; at++) {
-      long length = bytes.getLong(at - 2 * Long.BYTES);
-      if (bytes.getInt(at) == SnapshotFile.MAGIC && length > 0 && length <= file.length - at) {
-        var state = Arrays.copyOfRange(file, at, at + (int) length);
-        if (Service.checksum(state) == bytes.getLong(at - Long.BYTES)) {
-          return Optional.of(new Replica.Saved(bytes.getLong(at - 3 * Long.BYTES), state));
-        }
-      }
-    }
-    return Optional.empty();
+  public Optional<Checkpoint> takeSaved() {
+    return Optional.ofNullable(saved.getAndSet(null));
   }
 
   /** The settings with which a session is opened, encoded. */
@@ -145,16 +135,18 @@ public final class RowsPrimitive
 
   @Override
   public PrimitiveService newService(ServiceConfig config) {
-    return new Service(replica);
+    return new Service(replica, saved);
   }
 
   private static final class Service implements PrimitiveService {
     private static final Serializer SERIALIZER = Serializer.using(Namespaces.BASIC);
 
     private final Replica replica;
+    private final AtomicReference<Checkpoint> saved;
 
-    Service(Replica replica) {
+    Service(Replica replica, AtomicReference<Checkpoint> saved) {
       this.replica = replica;
+      this.saved = saved;
     }
 
     @Override
@@ -163,20 +155,15 @@ public final class RowsPrimitive
       return NOTHING;
     }
 
-    /** Index (8 bytes), length (8), CRC-32C (8) and the bytes of the snapshot. */
+    /** Writes nothing, because commits wait for this thread; see {@link #takeSaved}. */
     @Override
     public void backup(BackupOutput output) {
-      Replica.Saved saved;
       try {
-        saved = replica.save();
+        saved.set(replica.save());
       } catch (RuntimeException e) {
         // The library would treat an exception as a finished snapshot and then delete the log.
         throw new AssertionError("the state could not be saved, so the log is kept", e);
       }
-      output.writeLong(saved.index());
-      output.writeLong(saved.snapshot().length);
-      output.writeLong(checksum(saved.snapshot()));
-      output.write(saved.snapshot());
     }
 
     /**
@@ -186,35 +173,12 @@ public final class RowsPrimitive
     @Override
     public void restore(BackupInput input) {
       try {
-        long index = input.readLong();
-        long length = input.readLong();
-        long expected = input.readLong();
-        if (length < 0 || length > input.remaining()) {
-          replica.damaged(
-              "the snapshot of log entry "
-                  + index
-                  + " has "
-                  + input.remaining()
-                  + " of its "
-                  + length
-                  + " bytes");
-          return;
-        }
-        var bytes = input.readBytes((int) length);
-        if (checksum(bytes) != expected) {
-          replica.damaged("the snapshot of log entry " + index + " has a wrong checksum");
-          return;
-        }
-        replica.restore(new Replica.Saved(index, bytes));
+        replica.restore(SavedState.read(input));
+      } catch (IOException e) {
+        replica.damaged(e.getMessage());
       } catch (RuntimeException e) {
         replica.damaged("the snapshot cannot be read: " + e);
       }
-    }
-
-    private static long checksum(byte[] bytes) {
-      var crc = new CRC32C();
-      crc.update(bytes);
-      return crc.getValue();
     }
 
     @Override

@@ -79,7 +79,7 @@ public final class Salvage {
   private void consider(Path snapshot) throws AccessDeniedException {
     try {
       var saved =
-          RowsPrimitive.find(Files.readAllBytes(snapshot))
+          SavedState.find(Files.readAllBytes(snapshot))
               .orElseThrow(() -> new IOException("it is damaged or incomplete"));
       if (saved.index() > index) {
         var restored = replicas.apply(Checkpoint.NOTHING);

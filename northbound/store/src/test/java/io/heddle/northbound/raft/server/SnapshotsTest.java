@@ -1,20 +1,30 @@
 package io.heddle.northbound.raft.server;
 
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.atomix.protocols.raft.storage.snapshot.Snapshot;
+import io.atomix.protocols.raft.storage.snapshot.SnapshotStore;
 import io.atomix.utils.time.WallClockTimestamp;
 import io.heddle.model.Depth;
 import io.heddle.northbound.raft.settings.StoreSettings;
+import io.heddle.northbound.raft.state.Checkpoint;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,9 +38,37 @@ class SnapshotsTest {
 
   @TempDir Path folder;
 
+  private final List<Long> compacted = new ArrayList<>();
+  private Optional<Checkpoint> state = Optional.empty();
+
   private Snapshots snapshots(boolean received) {
-    var storage = OpenLog.storage(StoreSettings.alone(folder), folder);
-    return new Snapshots(storage, () -> received);
+    return snapshots(() -> received, Runnable::run);
+  }
+
+  private Snapshots snapshots(BooleanSupplier received, Executor writing) {
+    var server =
+        new Snapshots.Server() {
+          @Override
+          public boolean receives() {
+            return received.getAsBoolean();
+          }
+
+          @Override
+          public Optional<Checkpoint> takeState() {
+            return state;
+          }
+
+          @Override
+          public Executor stateThread() {
+            return Runnable::run;
+          }
+
+          @Override
+          public void compact(long index) {
+            compacted.add(index);
+          }
+        };
+    return new Snapshots(OpenLog.storage(StoreSettings.alone(folder), folder), server, writing);
   }
 
   private static Snapshot written(Snapshots snapshots, long index) {
@@ -41,9 +79,9 @@ class SnapshotsTest {
     return snapshot;
   }
 
-  /** Makes writing the snapshot of that entry fail for lack of space. */
-  private Path fullDisk(long entry) throws Exception {
-    var file = folder.resolve("heddle-" + entry + ".snapshot");
+  /** Makes writing that snapshot fail for lack of space. */
+  private Path fullDisk(String draft) throws Exception {
+    var file = folder.resolve(draft + ".draft");
     return Files.createSymbolicLink(file, Path.of("/dev/full"));
   }
 
@@ -51,10 +89,11 @@ class SnapshotsTest {
   @Test
   void failedSnapshotIsDiscardedAndTheNextIsKept() throws Exception {
     var snapshots = snapshots(false);
-    var full = fullDisk(5);
+    var full = fullDisk("own");
     var lost = written(snapshots, 5).persist();
-    assertEquals(0, lost.index());
     lost.complete();
+    assertEquals(0, lost.index());
+    assertEquals(List.of(), compacted);
     assertNull(snapshots.getCurrentSnapshot());
     assertFalse(Files.exists(full, LinkOption.NOFOLLOW_LINKS), "there is no room for the rest");
 
@@ -92,8 +131,7 @@ class SnapshotsTest {
   @Test
   void completeSnapshotIsNotOverwritten() throws Exception {
     var anothers = new AtomicBoolean();
-    var storage = OpenLog.storage(StoreSettings.alone(folder), folder);
-    var snapshots = new Snapshots(storage, anothers::get);
+    var snapshots = snapshots(anothers::get, Runnable::run);
     var own = written(snapshots, 5).persist();
     anothers.set(true);
     var received = written(snapshots, 5);
@@ -112,8 +150,7 @@ class SnapshotsTest {
   @Test
   void concurrentSnapshotsOfOneEntryLeaveACompleteOne() throws Exception {
     var raft = Thread.currentThread();
-    var storage = OpenLog.storage(StoreSettings.alone(folder), folder);
-    var snapshots = new Snapshots(storage, () -> Thread.currentThread() == raft);
+    var snapshots = snapshots(() -> Thread.currentThread() == raft, Runnable::run);
     for (long entry = 1; entry <= ENTRIES; entry++) {
       var received = filled(snapshots, entry, 1);
       long index = entry;
@@ -140,10 +177,96 @@ class SnapshotsTest {
     return snapshot;
   }
 
+  /** The library completes a snapshot after ten seconds, and then compacts up to its index. */
+  @Test
+  void logIsKeptUntilASlowSnapshotIsWritten() {
+    var writes = new ArrayDeque<Runnable>();
+    var snapshots = snapshots(() -> false, writes::add);
+    var slow = written(snapshots, 5).persist();
+    slow.complete();
+    assertEquals(0, slow.index());
+    assertNull(snapshots.getCurrentSnapshot());
+    assertEquals(List.of(), compacted);
+
+    writes.remove().run();
+    assertEquals(List.of(5L), compacted);
+    assertEquals(5, snapshots(false).getCurrentSnapshot().index());
+  }
+
+  /** Waiting snapshots keep old states in memory, but a joining member waits for its own. */
+  @Test
+  void newerSnapshotReplacesWaitingOnesExceptThatForAJoin() {
+    var writes = new ArrayDeque<Runnable>();
+    var snapshots = snapshots(() -> false, writes::add);
+    var forJoin = Snapshots.write(written(snapshots, 4));
+    written(snapshots, 5).persist().complete();
+    written(snapshots, 6).persist().complete();
+    writes.forEach(Runnable::run);
+    assertEquals(4, forJoin.join().orElseThrow().index());
+    assertEquals(List.of(6L), compacted);
+  }
+
+  @Test
+  void closedServerPublishesNoSnapshot() {
+    var writes = new ArrayDeque<Runnable>();
+    var snapshots = snapshots(() -> false, writes::add);
+    written(snapshots, 5).persist().complete();
+    snapshots.close();
+    writes.remove().run();
+    assertEquals(List.of(), List.of(folder.toFile().list()));
+    assertEquals(List.of(), compacted);
+  }
+
+  @Test
+  void receivedPiecesGoToDiskAndARestartDeletesThem() throws Exception {
+    var received = snapshots(true).newTemporarySnapshot(5, new WallClockTimestamp());
+    for (int pieces = 1; pieces < 4; pieces++) {
+      try (var writer = received.openWriter()) {
+        writer.write(new byte[32 << 10]);
+      }
+      assertEquals(pieces * 32, Files.size(folder.resolve("received.draft")) >> 10);
+    }
+    assertNull(snapshots(true).getCurrentSnapshot());
+    assertEquals(List.of(), List.of(folder.toFile().list()));
+  }
+
+  /** Released versions let the library write these bytes, and read them with it. */
+  @Test
+  void fileEqualsThatOfTheLibrary(@TempDir Path other) throws Exception {
+    var time = new WallClockTimestamp(77);
+    // A checkpoint has the same state, between its index and its checksum.
+    Checkpoint.NOTHING.write(other);
+    var checkpoint = Files.readAllBytes(other.resolve(Checkpoint.FILE));
+    var rows = Arrays.copyOfRange(checkpoint, Long.BYTES, checkpoint.length - Long.BYTES);
+    var crc = new CRC32C();
+    crc.update(rows);
+    var library =
+        new SnapshotStore(OpenLog.storage(StoreSettings.alone(other), other))
+            .newTemporarySnapshot(5, time);
+    try (var writer = library.openWriter()) {
+      writer.writeInt(4 * Long.BYTES + rows.length).writeLong(42);
+      writer.writeLong(0).writeLong(rows.length).writeLong(crc.getValue());
+      writer.write(rows);
+    }
+    library.persist().complete();
+
+    state = Optional.of(Checkpoint.NOTHING);
+    var own = snapshots(false).newTemporarySnapshot(5, time);
+    try (var writer = own.openWriter()) {
+      writer.writeInt(Long.BYTES).writeLong(42);
+    }
+    own.persist().complete();
+    // Both are padded with zeros, to different sizes.
+    assertArrayEquals(
+        Arrays.copyOf(Files.readAllBytes(other.resolve("heddle-5.snapshot")), 4096),
+        Arrays.copyOf(Files.readAllBytes(folder.resolve("heddle-5.snapshot")), 4096));
+  }
+
   @Test
   void failedWriteOfAReceivedSnapshotIsAnError() throws Exception {
-    var full = fullDisk(5);
-    assertThrows(RuntimeException.class, written(snapshots(true), 5)::persist);
+    var snapshots = snapshots(true);
+    var full = fullDisk("received");
+    assertThrows(RuntimeException.class, () -> written(snapshots, 5).persist());
     assertFalse(Files.exists(full, LinkOption.NOFOLLOW_LINKS), "it would keep the disk full");
   }
 }

@@ -60,7 +60,7 @@ class CrashAtEveryWriteTest {
   @ParameterizedTest
   @CsvSource({
     "LAST_ENTRY_BEFORE_AN_EMPTY_FILE, LOG_OF_A_FOLLOWER, Votes, 56",
-    "SNAPSHOT_COUNTS_IN_A_VOTE, INSTALLATION, Votes, 44",
+    "SNAPSHOT_COUNTS_IN_A_VOTE, INSTALLATION, Votes, 28",
     "MEMBERS_OUTLAST_A_RESTART, CHANGE_AT_A_FOLLOWER, Members, 2"
   })
   void anUndoneRepairIsFound(Repair repair, CrashScenario scenario, String rule, int first) {

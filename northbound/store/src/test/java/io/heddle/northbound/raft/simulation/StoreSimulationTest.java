@@ -44,12 +44,12 @@ class StoreSimulationTest {
   /** The first seed only shortens the search; the test prints a better one. */
   @ParameterizedTest
   @CsvSource({
-    "LAST_ENTRY_BEFORE_AN_EMPTY_FILE, Votes, 16",
-    "REPEATED_FIRST_REQUEST, cannot remove the committed entry, 51",
-    "MEMBERS_OUTLAST_A_RESTART, Members, 11",
+    "LAST_ENTRY_BEFORE_AN_EMPTY_FILE, Votes, 12",
+    "REPEATED_FIRST_REQUEST, cannot remove the committed entry, 66",
+    "MEMBERS_OUTLAST_A_RESTART, Members, 14",
     "REPLACED_MEMBERS_END, Members, 5",
     "MEMBERS_OF_A_FORMER_LEADER, Members, 10",
-    "COMMIT_AFTER_A_HEARTBEAT, Commitment, 650"
+    "COMMIT_AFTER_A_HEARTBEAT, Commitment, 841"
   })
   void anUndoneRepairIsFound(Repair repair, String rule, long first) {
     search(repair, rule, first, RandomFaults::run);

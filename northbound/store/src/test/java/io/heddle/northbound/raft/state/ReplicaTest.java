@@ -7,6 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.heddle.model.store.Edit;
 import io.heddle.northbound.raft.RaftStoreTest;
 import io.heddle.v1.LogicalSwitch;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,9 +35,16 @@ class ReplicaTest {
         (batch, outcomes) -> {});
   }
 
+  private static Replica.Saved saved(Replica replica) throws IOException {
+    var state = replica.save();
+    var bytes = new ByteArrayOutputStream();
+    state.writeState(new DataOutputStream(bytes));
+    return new Replica.Saved(state.index(), new ByteArrayInputStream(bytes.toByteArray()));
+  }
+
   /** Clients of this member may wait for a revision that another member has returned. */
   @Test
-  void listenersReceiveASnapshotWithEqualRows() {
+  void listenersReceiveASnapshotWithEqualRows() throws IOException {
     try (var checkpoints = TestCheckpoints.in(folder)) {
       var ahead = replica(checkpoints);
       ahead.apply(1, batch("one"));
@@ -46,8 +57,8 @@ class ReplicaTest {
             assertEquals(List.of(), changes);
             revisions.add(after.revision());
           });
-      behind.restore(ahead.save());
-      behind.restore(ahead.save());
+      behind.restore(saved(ahead));
+      behind.restore(saved(ahead));
       assertEquals(List.of(2L), revisions);
     }
   }
