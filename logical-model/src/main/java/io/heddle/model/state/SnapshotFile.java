@@ -18,12 +18,15 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -47,38 +50,68 @@ public final class SnapshotFile {
   private SnapshotFile() {}
 
   public static void write(Snapshot snapshot, OutputStream to) throws IOException {
-    var crc = new CRC32C();
-    var out = new DataOutputStream(new CheckedOutputStream(to, crc));
-    out.writeInt(MAGIC);
-    out.writeInt(FORMAT);
-    out.writeLong(snapshot.revision());
-    long records =
-        snapshot.allRows().values().stream().mapToLong(Map::size).sum()
-            + snapshot.receipts.requests().size()
-            + snapshot.pools.size();
-    out.writeLong(records);
-    for (var rows : snapshot.allRows().values()) {
-      for (var row : rows.values()) {
-        record(row).writeDelimitedTo(out);
+    var writer = new Writer(snapshot, to);
+    while (writer.hasNext()) {
+      writer.writeNext();
+    }
+  }
+
+  /** Writes a snapshot record by record, so that its caller can wait for a slow receiver. */
+  public static final class Writer {
+    private final CRC32C crc = new CRC32C();
+    private final OutputStream to;
+    private final DataOutputStream out;
+    private final Queue<Iterator<SnapshotRecord>> records = new ArrayDeque<>();
+    private boolean ended;
+
+    /** Writes the header. */
+    public Writer(Snapshot snapshot, OutputStream to) throws IOException {
+      this.to = to;
+      this.out = new DataOutputStream(new CheckedOutputStream(to, crc));
+      var kinds = snapshot.allRows().values();
+      var requests = snapshot.receipts.requests();
+      kinds.forEach(
+          rows -> records.add(rows.values().stream().map(SnapshotFile::record).iterator()));
+      records.add(requests.iterator().map(request -> receipt(request, snapshot)));
+      records.add(snapshot.pools.entrySet().stream().map(SnapshotFile::cursor).iterator());
+      out.writeInt(MAGIC);
+      out.writeInt(FORMAT);
+      out.writeLong(snapshot.revision());
+      out.writeLong(
+          kinds.stream().mapToLong(Map::size).sum() + requests.size() + snapshot.pools.size());
+    }
+
+    public boolean hasNext() {
+      return !ended;
+    }
+
+    /** Writes the next record, or the checksum after the last one. */
+    public void writeNext() throws IOException {
+      while (!records.isEmpty() && !records.element().hasNext()) {
+        records.remove();
+      }
+      if (!records.isEmpty()) {
+        records.element().next().writeDelimitedTo(out);
+      } else {
+        ended = true;
+        new DataOutputStream(to).writeLong(crc.getValue());
+        to.flush();
       }
     }
-    for (var request : snapshot.receipts.requests()) {
-      var receipt = snapshot.receipts.of(request).orElseThrow();
-      SnapshotRecord.newBuilder()
-          .setReceipt(StoredReceipt.newBuilder().setRequestId(request).setReceipt(receipt))
-          .build()
-          .writeDelimitedTo(out);
-    }
-    for (var pool : snapshot.pools.entrySet()) {
-      SnapshotRecord.newBuilder()
-          .setCursor(
-              AllocationCursor.newBuilder().setPool(pool.getKey()).setLast(pool.getValue().last()))
-          .build()
-          .writeDelimitedTo(out);
-    }
-    out.flush();
-    new DataOutputStream(to).writeLong(crc.getValue());
-    to.flush();
+  }
+
+  private static SnapshotRecord receipt(String request, Snapshot snapshot) {
+    var receipt = snapshot.receipts.of(request).orElseThrow();
+    return SnapshotRecord.newBuilder()
+        .setReceipt(StoredReceipt.newBuilder().setRequestId(request).setReceipt(receipt))
+        .build();
+  }
+
+  private static SnapshotRecord cursor(Map.Entry<String, NumberPool> pool) {
+    return SnapshotRecord.newBuilder()
+        .setCursor(
+            AllocationCursor.newBuilder().setPool(pool.getKey()).setLast(pool.getValue().last()))
+        .build();
   }
 
   private static SnapshotRecord record(Row row) {

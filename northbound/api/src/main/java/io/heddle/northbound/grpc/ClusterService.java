@@ -1,6 +1,5 @@
 package io.heddle.northbound.grpc;
 
-import com.google.protobuf.ByteString;
 import com.google.rpc.Code;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -9,8 +8,6 @@ import io.heddle.model.activity.LogLevels;
 import io.heddle.model.cluster.Cluster;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Outcome;
-import io.heddle.model.state.Snapshot;
-import io.heddle.model.state.SnapshotFile;
 import io.heddle.model.store.Store;
 import io.heddle.runtime.BackgroundTasks;
 import io.heddle.v1.ChangePlan;
@@ -29,7 +26,6 @@ import io.heddle.v1.api.RestoreResponse;
 import io.heddle.v1.api.SetLogLevelRequest;
 import io.heddle.v1.api.SetLogLevelResponse;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
@@ -159,7 +155,7 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
       return;
     }
     var call = (ServerCallStreamObserver<BackupPiece>) client;
-    var sending = new Sending(call, limits.pageBytes());
+    var sending = new BackupSender(call, limits.pageBytes());
     call.setOnCancelHandler(backups::release);
     call.setOnCloseHandler(backups::release);
     call.setOnReadyHandler(sending);
@@ -208,50 +204,5 @@ final class ClusterService extends ClusterGrpc.ClusterImplBase {
       return new RestoreRequest.Ignored();
     }
     return new RestoreRequest<>(action, limits, call, restores::release);
-  }
-
-  /** Sends a backup piece by piece, as fast as the client takes it. */
-  private static final class Sending implements Runnable {
-    private final ServerCallStreamObserver<BackupPiece> client;
-    private final int pieceBytes;
-    private long revision;
-    private ByteString rest = ByteString.EMPTY;
-
-    Sending(ServerCallStreamObserver<BackupPiece> client, int pieceBytes) {
-      this.client = client;
-      this.pieceBytes = pieceBytes;
-    }
-
-    synchronized void begin(Snapshot snapshot) {
-      revision = snapshot.revision();
-      rest = file(snapshot);
-      run();
-    }
-
-    @Override
-    public synchronized void run() {
-      while (client.isReady() && !rest.isEmpty()) {
-        int length = Math.min(pieceBytes, rest.size());
-        client.onNext(
-            BackupPiece.newBuilder()
-                .setRevision(revision)
-                .setData(rest.substring(0, length))
-                .build());
-        rest = rest.substring(length);
-        if (rest.isEmpty()) {
-          client.onCompleted();
-        }
-      }
-    }
-  }
-
-  private static ByteString file(Snapshot snapshot) {
-    var bytes = ByteString.newOutput();
-    try {
-      SnapshotFile.write(snapshot, bytes);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-    return bytes.toByteString();
   }
 }
