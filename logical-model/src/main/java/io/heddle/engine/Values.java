@@ -1,6 +1,7 @@
 package io.heddle.engine;
 
 import java.util.AbstractSet;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -21,7 +22,7 @@ abstract class Values extends AbstractSet<Object> {
 
   abstract Map<Object, Integer> counts();
 
-  /** Sets the count of a value, which 0 removes. Several values are changed in place. */
+  /** Sets the count of a value, which 0 removes. The result may be this object. */
   abstract Values with(Object value, int count, Optional<Comparator<Object>> order);
 
   Optional<Object> first() {
@@ -59,8 +60,10 @@ abstract class Values extends AbstractSet<Object> {
         times = count;
         return count == 0 ? NONE : this;
       }
-      Map<Object, Integer> counts =
-          order.isPresent() ? new TreeMap<>(order.get()) : new HashMap<>(4);
+      if (order.isEmpty()) {
+        return new Few(new Object[] {only, times}).with(value, count, order);
+      }
+      var counts = new TreeMap<Object, Integer>(order.get());
       counts.put(only, times);
       return new Several(counts).with(value, count, order);
     }
@@ -83,6 +86,85 @@ abstract class Values extends AbstractSet<Object> {
     @Override
     public Stream<Object> stream() {
       return Stream.of(only);
+    }
+  }
+
+  /** Values without an order, for which a hash table would take three times the memory. */
+  private static final class Few extends Values {
+    private static final int FEW = 8;
+
+    /** Each value and its count in turn, sorted by hash so that history does not decide. */
+    private final Object[] entries;
+
+    Few(Object[] entries) {
+      this.entries = entries;
+    }
+
+    private int find(Object value) {
+      for (int at = 0; at < entries.length; at += 2) {
+        if (entries[at].equals(value)) {
+          return at;
+        }
+      }
+      return -1;
+    }
+
+    @Override
+    int count(Object value) {
+      int at = find(value);
+      return at < 0 ? 0 : (Integer) entries[at + 1];
+    }
+
+    @Override
+    Map<Object, Integer> counts() {
+      return Collections.unmodifiableMap(table());
+    }
+
+    private Map<Object, Integer> table() {
+      var counts = new HashMap<Object, Integer>();
+      for (int at = 0; at < entries.length; at += 2) {
+        counts.put(entries[at], (Integer) entries[at + 1]);
+      }
+      return counts;
+    }
+
+    @Override
+    Values with(Object value, int count, Optional<Comparator<Object>> order) {
+      int at = find(value);
+      if (at < 0) {
+        return size() == FEW ? new Several(table()).with(value, count, order) : plus(value, count);
+      } else if (count != 0) {
+        entries[at + 1] = count;
+        return this;
+      }
+      var rest = Arrays.copyOf(entries, entries.length - 2);
+      System.arraycopy(entries, at + 2, rest, at, rest.length - at);
+      return rest.length == 2 ? new One(rest[0], (Integer) rest[1]) : new Few(rest);
+    }
+
+    private Values plus(Object value, int count) {
+      var more = Arrays.copyOf(entries, entries.length + 2);
+      int hash = value.hashCode();
+      int at = entries.length;
+      while (at > 0 && entries[at - 2].hashCode() > hash) {
+        at -= 2;
+      }
+      System.arraycopy(entries, at, more, at + 2, entries.length - at);
+      more[at] = value;
+      more[at + 1] = count;
+      return new Few(more);
+    }
+
+    @Override
+    public int size() {
+      return entries.length / 2;
+    }
+
+    @Override
+    public Iterator<Object> iterator() {
+      var values = new Object[size()];
+      Arrays.setAll(values, number -> entries[2 * number]);
+      return Arrays.asList(values).iterator();
     }
   }
 

@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
  * allow.
  */
 final class ValueSets {
-  /** Limit on diagram nodes per expression; a node takes about 100 bytes. */
+  /** Limit on diagram nodes per expression; a node takes up to 100 bytes. */
   static final int NODES = 1 << 20;
 
   static final int NONE = 0;
@@ -27,21 +27,7 @@ final class ValueSets {
   private static final List<Bits> SINGLE =
       IntStream.range(0, 128).mapToObj(Bits.of(1)::shiftLeft).toList();
 
-  private record Node(int bit, int zero, int one) {
-    @Override
-    public boolean equals(Object other) {
-      return other instanceof Node node && bit == node.bit && zero == node.zero && one == node.one;
-    }
-
-    /**
-     * With the usual factor 31, the nodes of one value collide, because bit and child grow
-     * together.
-     */
-    @Override
-    public int hashCode() {
-      return ((bit * 0x9e37_79b9 + zero) * 0x9e37_79b9 + one) * 0x9e37_79b9;
-    }
-  }
+  private record Node(int bit, int zero, int one) {}
 
   /** Looks up the members of an address set. */
   interface Members {
@@ -54,7 +40,13 @@ final class ValueSets {
   private record Pair(int a, int b) {}
 
   private final List<Node> nodes = new ArrayList<>();
-  private final Map<Node, Integer> numbers = new HashMap<>();
+
+  /**
+   * The numbers of the nodes in a hash table, of which at least half is empty (0). It needs no
+   * object for an entry, and each address in a rule has up to 128 nodes.
+   */
+  private int[] numbers = new int[256];
+
   private final Map<Pair, Integer> meets = new HashMap<>();
   private final Map<Pair, Integer> joins = new HashMap<>();
   private final Map<Integer, Integer> complements = new HashMap<>();
@@ -275,17 +267,38 @@ final class ValueSets {
     if (zero == one) {
       return zero;
     }
-    var node = new Node(bit, zero, one);
-    var known = numbers.get(node);
-    if (known != null) {
-      return known;
+    int slot = slot(bit, zero, one);
+    if (numbers[slot] != 0) {
+      return numbers[slot];
     }
     if (nodes.size() >= NODES) {
       throw new BadExpression("its sets of values are too complex; split the rule");
     }
-    nodes.add(node);
-    numbers.put(node, nodes.size() - 1);
+    numbers[slot] = nodes.size();
+    nodes.add(new Node(bit, zero, one));
+    if (2 * nodes.size() > numbers.length) {
+      numbers = new int[2 * numbers.length];
+      for (int number = ALL + 1; number < nodes.size(); number++) {
+        var node = nodes.get(number);
+        numbers[slot(node.bit(), node.zero(), node.one())] = number;
+      }
+    }
     return nodes.size() - 1;
+  }
+
+  /** The slot of a node's number, or the free one where it belongs. */
+  private int slot(int bit, int zero, int one) {
+    // With the usual factor 31, the nodes of one value collide, as bit and child grow together.
+    int hash = ((bit * 0x9e37_79b9 + zero) * 0x9e37_79b9 + one) * 0x9e37_79b9;
+    int slot = hash >>> Integer.numberOfLeadingZeros(numbers.length - 1);
+    while (numbers[slot] != 0) {
+      var node = nodes.get(numbers[slot]);
+      if (node.bit() == bit && node.zero() == zero && node.one() == one) {
+        break;
+      }
+      slot = (slot + 1) & (numbers.length - 1);
+    }
+    return slot;
   }
 
   static long plus(long a, long b) {

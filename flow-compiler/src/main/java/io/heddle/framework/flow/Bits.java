@@ -11,6 +11,9 @@ public record Bits(long high, long low) {
 
   private static final Bits[] ONES = new Bits[WIDEST + 1];
 
+  /** The values of recent matches, by their hash. Threads may replace each other's values. */
+  private static final Bits[] RECENT = new Bits[1 << 14];
+
   static {
     for (int low = 0; low < SMALL.length; low++) {
       SMALL[low] = new Bits(0, low);
@@ -41,6 +44,20 @@ public record Bits(long high, long low) {
 
   public static Bits of(long low) {
     return 0 <= low && low < SMALL.length ? SMALL[(int) low] : new Bits(0, low);
+  }
+
+  /** Returns an equal object that other matches probably have too, which saves memory. */
+  Bits shared() {
+    if (high == 0 && 0 <= low && low < SMALL.length) {
+      return SMALL[(int) low];
+    }
+    int slot = hashCode() * 0x9e37_79b9 >>> Integer.numberOfLeadingZeros(RECENT.length - 1);
+    var known = RECENT[slot];
+    if (equals(known)) {
+      return known;
+    }
+    RECENT[slot] = this;
+    return this;
   }
 
   /** Converts at most 16 bytes in network byte order. */

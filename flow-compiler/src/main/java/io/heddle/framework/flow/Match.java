@@ -91,8 +91,8 @@ public final class Match {
     }
     var moreBits = Arrays.copyOf(bits, bits.length + 2);
     System.arraycopy(bits, 2 * at, moreBits, 2 * at + 2, bits.length - 2 * at);
-    moreBits[2 * at] = value;
-    moreBits[2 * at + 1] = mask;
+    moreBits[2 * at] = value.shared();
+    moreBits[2 * at + 1] = mask.shared();
     return new Match(shape.with(field, at), moreBits);
   }
 
@@ -102,8 +102,8 @@ public final class Match {
       throw new IllegalArgumentException(field(at) + " is matched twice");
     }
     var both = bits.clone();
-    both[2 * at] = value.or(bits[2 * at]);
-    both[2 * at + 1] = mask.or(mask(at));
+    both[2 * at] = value.or(bits[2 * at]).shared();
+    both[2 * at + 1] = mask.or(mask(at)).shared();
     return new Match(shape, both);
   }
 

@@ -1,10 +1,12 @@
 package io.heddle.model.schema;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Internal;
 import com.google.protobuf.Message;
 import com.google.protobuf.MessageOrBuilder;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 
 /**
@@ -30,14 +32,22 @@ final class FieldReader {
   private Function<MessageOrBuilder, Object> linkedValue() {
     var linked = value;
     if (linked == null) {
-      linked =
-          GeneratedMethods.serve(field)
-              ? method(
-                  type, "get" + GeneratedMethods.name(field) + (field.isRepeated() ? "list" : ""))
-              : row -> row.getField(field);
+      linked = reader();
       value = linked;
     }
     return linked;
+  }
+
+  private Function<MessageOrBuilder, Object> reader() {
+    var getter = "get" + GeneratedMethods.name(field);
+    if (TextMaps.serve(field)) {
+      var map = method(type, getter + "map");
+      var entry = TextMaps.prototype(field, Internal.getDefaultInstance(type));
+      return row -> TextMaps.entries((Map<?, ?>) map.apply(row), entry);
+    }
+    return GeneratedMethods.serve(field)
+        ? method(type, getter + (field.isRepeated() ? "list" : ""))
+        : row -> row.getField(field);
   }
 
   private Function<MessageOrBuilder, Object> linkedPresence() {

@@ -3,6 +3,7 @@ package io.heddle.model.schema;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import java.util.Arrays;
+import java.util.List;
 import java.util.function.BiFunction;
 
 /**
@@ -33,6 +34,10 @@ final class FieldWriter {
   }
 
   private BiFunction<Message.Builder, Object, Object> setter() {
+    if (TextMaps.serve(field)) {
+      var putting = method(type, "putall" + GeneratedMethods.name(field));
+      return (row, value) -> putting.apply(row.clearField(field), TextMaps.map((List<?>) value));
+    }
     if (!GeneratedMethods.serve(field)) {
       return (row, value) -> row.setField(field, value);
     }

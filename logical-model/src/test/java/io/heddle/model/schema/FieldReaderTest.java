@@ -41,6 +41,12 @@ class FieldReaderTest {
         field.isRepeated() ? row.getRepeatedFieldCount(field) == 0 : !row.hasField(field);
     assertEquals(row.getField(field), column.value(row), name);
     assertEquals(unset, column.isDefault(row), name);
+    if (field.isRepeated()) {
+      var other = row.getDefaultInstanceForType().toBuilder();
+      other.addRepeatedField(field, sample(other, field));
+      column.write(other, column.value(row));
+      assertEquals(row.getField(field), other.build().getField(field), name);
+    }
   }
 
   private static Object sample(Message.Builder row, FieldDescriptor field) {
