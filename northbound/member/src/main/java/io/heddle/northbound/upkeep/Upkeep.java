@@ -15,7 +15,10 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 
-/** Runs the backups of this member, and describes its installation for {@code heddlectl doctor}. */
+/**
+ * Runs the backups of this member, watches its heap, and describes its installation for {@code
+ * heddlectl doctor}.
+ */
 public final class Upkeep implements AutoCloseable {
   private static final Duration TICK = Duration.ofSeconds(5);
 
@@ -33,6 +36,7 @@ public final class Upkeep implements AutoCloseable {
   private final Loop thread;
   private final Optional<ScheduledBackups> backups;
   private final Deque<Long> heap = new ArrayDeque<>();
+  private final HeapWarning warning;
   private volatile Installation sampled;
 
   /**
@@ -59,8 +63,9 @@ public final class Upkeep implements AutoCloseable {
             .setStoreFolder(data.toAbsolutePath().toString())
             .addAllListeners(setup.listeners())
             .build();
-    sample();
     var member = log.membership().view().self();
+    this.warning = new HeapWarning(member, sampled.getHeapBytes(), problems);
+    sample();
     this.backups =
         setup
             .backups()
@@ -91,6 +96,7 @@ public final class Upkeep implements AutoCloseable {
             .setLiveHeapBytes(Collections.min(heap))
             .setFreeDiskBytes(data.toFile().getUsableSpace())
             .build();
+    warning.follow(sampled.getLiveHeapBytes());
   }
 
   /** Of the heap's pools, only the one for long-lived objects supports a threshold. */
@@ -104,6 +110,7 @@ public final class Upkeep implements AutoCloseable {
   @Override
   public void close() {
     thread.close();
+    warning.close();
     backups.ifPresent(ScheduledBackups::close);
   }
 }

@@ -28,6 +28,7 @@ enum Check {
     return switch (problem.getKind()) {
       case "TLS" -> TLS;
       case "Backup" -> BACKUPS;
+      case "Heap" -> HEAP;
       case "Chassis" -> text.contains("passes the tunnel") ? TUNNELS : HOSTS;
       case "Controller" ->
           text.startsWith("TLS") ? TLS : text.contains("the disk is full") ? DISK : MAJORITY;
