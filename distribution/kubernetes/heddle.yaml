@@ -597,7 +597,6 @@ spec:
           args: [/opt/heddle/bin/heddle, run]
           env:
             - {name: HEDDLE_DATA, value: /var/lib/heddle/data}
-            - {name: HEDDLE_HEAP, value: "1g"}
             - {name: HEDDLE_OPENFLOW_PORT, value: "6653"}
             - {name: HEDDLE_KUBERNETES_ENABLED, value: "true"}
             - {name: HEDDLE_KUBERNETES_SERVICE_NETWORKS, value: ""}
@@ -617,7 +616,7 @@ spec:
           resources:
             requests:
               cpu: 250m
-              memory: 400Mi
+              memory: 1Gi
           volumeMounts:
             - {name: state, mountPath: /var/lib/heddle}
       volumes:

@@ -66,11 +66,13 @@ controller:
   count: 1
   # Controllers are chosen among the nodes with these labels, and stay where their data is. Empty: the control plane.
   nodeSelector: {}
-  heap: 1g
+  # The largest Java heap, such as 2g. Empty: half of resources.limits.memory, or of the node's memory without a limit.
+  heap: ""
   # Further environment variables, such as HEDDLE_LOG_LEVEL: DEBUG.
   env: {}
+  # For up to 1,000 pods; docs/sizing.md has the memory for more.
   resources:
-    requests: {cpu: 250m, memory: 400Mi}
+    requests: {cpu: 250m, memory: 1Gi}
 
 node:
   cniBinFolder: /opt/cni/bin

@@ -53,7 +53,9 @@ spec:
           args: [/opt/heddle/bin/heddle, run]
           env:
             - {name: HEDDLE_DATA, value: /var/lib/heddle/data}
-            - {name: HEDDLE_HEAP, value: {{ quote .Values.controller.heap }}}
+            {{- with .Values.controller.heap }}
+            - {name: HEDDLE_HEAP, value: {{ quote . }}}
+            {{- end }}
             - {name: HEDDLE_OPENFLOW_PORT, value: {{ quote .Values.ports.openflow }}}
             - {name: HEDDLE_KUBERNETES_ENABLED, value: "true"}
             - {name: HEDDLE_KUBERNETES_SERVICE_NETWORKS, value: {{ join "," .Values.serviceNetworks | quote }}}
