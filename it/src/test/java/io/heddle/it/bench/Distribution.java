@@ -86,7 +86,7 @@ public final class Distribution implements AutoCloseable {
     Northbound.await("the controller", PATIENCE, this::ready);
   }
 
-  private boolean ready() {
+  boolean ready() {
     checkRuns();
     return said().lines().anyMatch(line -> line.startsWith("Heddle is ready"));
   }

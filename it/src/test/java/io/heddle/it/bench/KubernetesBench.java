@@ -7,67 +7,181 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.grpc.Status.Code;
+import io.grpc.StatusRuntimeException;
 import io.heddle.compiler.Network;
 import io.heddle.compiler.TestNetwork;
 import io.heddle.feature.Features;
+import io.heddle.it.Northbound;
 import io.heddle.kubernetes.Manifests;
-import io.heddle.kubernetes.Reconciler;
 import io.heddle.kubernetes.TestCluster;
-import io.heddle.kubernetes.object.ClusterObject;
-import io.heddle.kubernetes.object.ObjectId;
-import io.heddle.kubernetes.rows.Translation;
-import io.heddle.kubernetes.store.DesiredRows;
-import io.heddle.kubernetes.store.RowWriter;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Outcome;
-import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Edit;
 import io.heddle.northbound.raft.RaftStore;
 import io.heddle.northbound.raft.settings.StoreSettings;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.PortBinding;
-import java.lang.management.ManagementFactory;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.time.Duration;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Time and memory from Kubernetes' objects to rows, in the shape of Antrea's published test: each
+ * Time and memory from Kubernetes' objects to flows, in the shape of Antrea's published test: each
  * namespace has four pods and three policies.
  */
 class KubernetesBench {
-  private static final int NAMESPACES = Integer.getInteger("heddle.bench.namespaces", 25_000);
+  private static final int PODS = Integer.getInteger("heddle.bench.pods", 100_000);
+
+  /** The container's memory, as docs/sizing.md advises. The heap follows from it. */
+  private static final String MEMORY = System.getProperty("heddle.bench.memory", "12g");
+
+  private static final int NAMESPACES = PODS / 4;
   private static final int PODS_PER_NODE = 100;
-  private static final int REPETITIONS = 200;
+  private static final int SAMPLES = 1_000;
+  private static final Duration PATIENCE = Duration.ofMinutes(30);
+
+  /** The time without commits after which the watcher has written everything. */
+  private static final Duration QUIET = Duration.ofSeconds(5);
+
+  private static final Set<Code> NOT_YET =
+      Set.of(Code.NOT_FOUND, Code.UNAVAILABLE, Code.DEADLINE_EXCEEDED);
 
   @TempDir Path folder;
 
+  /** The packaged controller, without hosts. It is killed before its second start. */
   @Test
-  void fromObjectsToRows() throws Exception {
-    var objects = objects();
-    translate(objects);
-    try (var store = RaftStore.open(StoreSettings.alone(folder));
-        var reconciler =
-            new Reconciler(
-                store, TestCluster.SETTINGS, TestCluster.AUTHOR, RowWriter.OPERATIONS, () -> {})) {
-      var version = ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build();
-      store.commit(Edit.observation(Edit.put(version))).get();
-      long start = System.nanoTime();
-      reconciler.update(TestCluster.read(objects)).join();
-      print(
-          "from objects to %,d committed rows: %.1f s",
-          store.snapshot().allRows().values().stream().mapToInt(Map::size).sum(), seconds(start));
-      assertEquals(List.of(), reconciler.faults());
-      reconciler.update(Map.of()).join();
-      addPods(reconciler);
+  @Timeout(value = 1, unit = TimeUnit.HOURS)
+  void fromListsToFlows() throws Exception {
+    try (var server = new ListingApiServer()) {
+      addObjects(server::add);
+      var settings =
+          Map.of(
+              "HEDDLE_KUBERNETES_ENABLED",
+              "true",
+              "HEDDLE_KUBERNETES_CONFIG",
+              Files.writeString(folder.resolve("config"), server.kubeconfig()).toString(),
+              "HEDDLE_HEAP",
+              "",
+              "HEDDLE_JAVA_OPTS",
+              "-XX:MaxRAM=" + MEMORY);
+      try (var controller = new Distribution(folder, settings)) {
+        measure("first sync", controller, "ns0/p0");
+        controller.handle().destroyForcibly();
+        controller.handle().onExit().join();
+        server.add(pod("ns0", "later", "a", 0));
+        controller.startAgain();
+        measure("restart", controller, "ns0/later");
+      }
     }
+  }
+
+  /**
+   * @param first a pod that the store does not have yet
+   */
+  private static void measure(String step, Distribution controller, String first) throws Exception {
+    long start = System.nanoTime();
+    Northbound.await("the controller", PATIENCE, controller::ready);
+    try (var client = new Northbound(controller.grpc)) {
+      awaitPod(first, controller, client);
+      print(
+          "%s: the first new pod has its port after %.0f s, %.0f CPU s",
+          step, seconds(start), controller.cpuSeconds());
+      for (int n = NAMESPACES - 1; n >= 0; n -= Math.max(1, NAMESPACES / SAMPLES)) {
+        awaitPod("ns" + n + "/p" + n % 4, controller, client);
+      }
+      double ended;
+      long revision;
+      do {
+        await("the flows", controller, () -> isCompiled(client));
+        ended = seconds(start);
+        revision = client.status().getCompiled();
+        Thread.sleep(QUIET.toMillis());
+      } while (client.status().getRevision() != revision);
+      double cpu = controller.cpuSeconds();
+      long live = liveHeap(controller);
+      print(
+          "%s of %,d pods and %,d policies: %.0f s, %.0f CPU s, %,d MB of live heap, %.1f KB for"
+              + " a pod, at most %,d MB resident",
+          step,
+          PODS,
+          3 * NAMESPACES,
+          ended,
+          cpu,
+          live >> 20,
+          live / 1024.0 / PODS,
+          mostResident(controller) >> 10);
+    }
+  }
+
+  private static boolean isCompiled(Northbound client) {
+    var status = client.status();
+    return status.getCompiled() == status.getRevision();
+  }
+
+  private static void awaitPod(String name, Distribution controller, Northbound client) {
+    await(name, controller, () -> hasPort(name, client));
+  }
+
+  private static boolean hasPort(String name, Northbound client) {
+    client.up(name);
+    return true;
+  }
+
+  /** On a busy machine, a pause of the collector can outlast a request. */
+  private static void await(String what, Distribution controller, BooleanSupplier condition) {
+    Northbound.await(
+        what,
+        PATIENCE,
+        () -> {
+          controller.checkRuns();
+          try {
+            return condition.getAsBoolean();
+          } catch (StatusRuntimeException e) {
+            if (NOT_YET.contains(e.getStatus().getCode())) {
+              return false;
+            }
+            throw e;
+          }
+        });
+  }
+
+  /** Bytes after a full collection. */
+  private static long liveHeap(Distribution controller) throws IOException {
+    var jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
+    var histogram =
+        new ProcessBuilder(jcmd, "" + controller.handle().pid(), "GC.class_histogram").start();
+    return number(
+        "Total +\\d+ +(\\d+)",
+        new String(histogram.getInputStream().readAllBytes(), StandardCharsets.UTF_8));
+  }
+
+  /** In KB; see proc(5). */
+  private static long mostResident(Distribution controller) throws IOException {
+    var status = Path.of("/proc", "" + controller.handle().pid(), "status");
+    return number("VmHWM:\\s+(\\d+)", Files.readString(status));
+  }
+
+  private static long number(String pattern, String text) {
+    var found = Pattern.compile(pattern).matcher(text);
+    assertTrue(found.find(), text);
+    return Long.parseLong(found.group(1));
   }
 
   /** Each network has a namespace, a pod and a policy. Hosts are not included. */
@@ -126,50 +240,23 @@ class KubernetesBench {
         Outcome.Committed.class, store.commit(Edit.observation(Edit.put(binding.build()))).join());
   }
 
-  private static void translate(List<Map<?, ?>> objects) {
-    long before = usedHeap();
-    long start = System.nanoTime();
-    var translation = new Translation(TestCluster.SETTINGS, new DesiredRows());
-    translation.update(TestCluster.read(objects), Snapshot.empty());
-    double seconds = seconds(start);
-    print(
-        "%,d pods, %,d policies, %,d namespaces, from objects to rows: %.1f s, %,d MB of heap",
-        4 * NAMESPACES, 3 * NAMESPACES, NAMESPACES, seconds, (usedHeap() - before) >> 20);
-    assertTrue(translation.work() > 7L * NAMESPACES);
-  }
-
-  private static void addPods(Reconciler reconciler) throws Exception {
-    var times = new double[REPETITIONS];
-    for (int i = 0; i < REPETITIONS; i++) {
-      Map<ObjectId, Optional<ClusterObject>> pod =
-          TestCluster.read(List.of(pod("ns" + i % NAMESPACES, "new" + i, "a", i % nodes())));
-      long start = System.nanoTime();
-      reconciler.update(pod).join();
-      times[i] = seconds(start) * 1000;
-    }
-    print(
-        "one more pod, until committed: median %.1f ms, p95 %.1f ms",
-        median(times), percentile(times, 95));
-  }
-
   private static int nodes() {
     return Math.max(2, 4 * NAMESPACES / PODS_PER_NODE);
   }
 
-  private static List<Map<?, ?>> objects() {
-    var all = new ArrayList<Map<?, ?>>();
-    all.add(
+  private static void addObjects(Consumer<Map<?, ?>> all) {
+    all.accept(
         object(
             "ServiceCIDR", "", "kubernetes", Map.of(), Map.of("cidrs", List.of("10.96.0.0/16"))));
     for (int n = 0; n < nodes(); n++) {
       var network = "10." + (128 + n / 256) + "." + n % 256 + ".0/24";
-      all.add(object("Node", "", "n" + n, Map.of(), Map.of("podCIDR", network)));
+      all.accept(object("Node", "", "n" + n, Map.of(), Map.of("podCIDR", network)));
     }
     for (int n = 0; n < NAMESPACES; n++) {
       var namespace = "ns" + n;
-      all.add(object("Namespace", "", namespace, Map.of("team", namespace), Map.of()));
+      all.accept(object("Namespace", "", namespace, Map.of("team", namespace), Map.of()));
       var both = List.of("Ingress", "Egress");
-      all.add(
+      all.accept(
           object(
               "NetworkPolicy",
               namespace,
@@ -189,13 +276,12 @@ class KubernetesBench {
                 List.of(Map.of("from", peers)),
                 "egress",
                 List.of(Map.of("to", peers)));
-        all.add(object("NetworkPolicy", namespace, app, Map.of(), spec));
+        all.accept(object("NetworkPolicy", namespace, app, Map.of(), spec));
       }
       for (int p = 0; p < 4; p++) {
-        all.add(pod(namespace, "p" + p, p < 2 ? "a" : "b", (4 * n + p) % nodes()));
+        all.accept(pod(namespace, "p" + p, p < 2 ? "a" : "b", (4 * n + p) % nodes()));
       }
     }
-    return all;
   }
 
   private static Map<?, ?> pod(String namespace, String name, String app, int node) {
@@ -205,17 +291,15 @@ class KubernetesBench {
   private static Map<?, ?> object(
       String kind, String namespace, String name, Map<String, String> labels, Map<String, ?> spec) {
     var uid = UUID.randomUUID().toString();
-    var metadata = Map.of("namespace", namespace, "name", name, "uid", uid, "labels", labels);
+    var metadata = new HashMap<String, Object>(Map.of("name", name, "uid", uid, "labels", labels));
+    metadata.put("resourceVersion", "1");
+    if (!namespace.isEmpty()) {
+      metadata.put("namespace", namespace);
+    }
     return Map.of("kind", kind, "metadata", metadata, "spec", spec);
   }
 
   private static double seconds(long start) {
     return (System.nanoTime() - start) / 1e9;
-  }
-
-  private static long usedHeap() {
-    var memory = ManagementFactory.getMemoryMXBean();
-    memory.gc();
-    return memory.getHeapMemoryUsage().getUsed();
   }
 }
