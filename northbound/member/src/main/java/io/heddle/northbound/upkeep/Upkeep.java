@@ -6,6 +6,7 @@ import io.heddle.runtime.Loop;
 import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Installation;
 import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryPoolMXBean;
 import java.lang.management.MemoryType;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -96,15 +97,23 @@ public final class Upkeep implements AutoCloseable {
             .setLiveHeapBytes(Collections.min(heap))
             .setFreeDiskBytes(data.toFile().getUsableSpace())
             .build();
-    warning.follow(sampled.getLiveHeapBytes());
+    if (heap.size() == HEAP_SAMPLES) {
+      warning.follow(sampled.getLiveHeapBytes());
+    }
   }
 
   /** Of the heap's pools, only the one for long-lived objects supports a threshold. */
   private static long oldGeneration() {
     return ManagementFactory.getMemoryPoolMXBeans().stream()
         .filter(pool -> pool.getType() == MemoryType.HEAP && pool.isUsageThresholdSupported())
-        .mapToLong(pool -> pool.getUsage().getUsed())
+        .mapToLong(Upkeep::used)
         .sum();
+  }
+
+  /** Other collectors than G1 may leave garbage until the pool is full. */
+  private static long used(MemoryPoolMXBean pool) {
+    var collected = pool.getName().startsWith("G1") ? null : pool.getCollectionUsage();
+    return (collected == null ? pool.getUsage() : collected).getUsed();
   }
 
   @Override
