@@ -51,7 +51,7 @@ public record Bits(long high, long low) {
     if (high == 0 && 0 <= low && low < SMALL.length) {
       return SMALL[(int) low];
     }
-    int slot = hashCode() * 0x9e37_79b9 >>> Integer.numberOfLeadingZeros(RECENT.length - 1);
+    int slot = (hashCode() * 0x9e37_79b9) >>> Integer.numberOfLeadingZeros(RECENT.length - 1);
     var known = RECENT[slot];
     if (equals(known)) {
       return known;

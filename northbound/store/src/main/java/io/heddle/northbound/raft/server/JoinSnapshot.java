@@ -35,8 +35,8 @@ final class JoinSnapshot {
     if (taken.isEmpty() && !taking) {
       taking = true;
       var unused =
-          CompletableFuture.supplyAsync(this::take, raft.getServiceManager().executor())
-              .thenCompose(written -> written)
+          CompletableFuture.completedFuture(null)
+              .thenComposeAsync(nothing -> take(), raft.getServiceManager().executor())
               .exceptionally(JoinSnapshot::failed)
               .thenAcceptAsync(this::keep, raft.getThreadContext());
     }

@@ -224,7 +224,7 @@ class SnapshotsTest {
       try (var writer = received.openWriter()) {
         writer.write(new byte[32 << 10]);
       }
-      assertEquals(pieces * 32, Files.size(folder.resolve("received.draft")) >> 10);
+      assertEquals(pieces * 32L, Files.size(folder.resolve("received.draft")) >> 10);
     }
     assertNull(snapshots(true).getCurrentSnapshot());
     assertEquals(List.of(), List.of(folder.toFile().list()));
