@@ -44,6 +44,7 @@ func TestJoinWaitsForItsFilesAndWritesTheConfigurationLast(t *testing.T) {
 	h.awaitState("ready")
 	h.run(h.program, "ready", "--ready-file", h.folder+"/ready")
 	has(t, h.file("net.d/05-heddle.conflist"), `"type": "heddle-cni"`, `"cniVersion": "1.0.0"`, h.socket)
+	lacks(t, h.file("net.d/05-heddle.conflist"), "cniVersions")
 	has(t, h.sh("CNI_COMMAND=VERSION %s/bin/heddle-cni </dev/null", h.folder), "1.1.0")
 
 	// The controller adds a member, the list changes, and a start script of Open vSwitch resets the name.
@@ -156,9 +157,10 @@ func TestInvalidFlagsEndTheCommand(t *testing.T) {
 func TestChainedPluginsOutlastAStart(t *testing.T) {
 	t.Parallel()
 	h := newHost(t)
-	h.sh(`cd %s; mkdir net.d; echo '{"cniVersion": "0.4.0", "plugins": [{"type": "heddle-cni", "ovsdb": "/old"}, {"type": "mesh"}]}' >net.d/05-heddle.conflist`, h.folder)
+	h.sh(`cd %s; mkdir net.d; echo '{"cniVersion": "0.4.0", "cniVersions": ["1.1.0"], "plugins": [{"type": "heddle-cni", "ovsdb": "/old"}, {"type": "mesh"}]}' >net.d/05-heddle.conflist`, h.folder)
 	h.startDaemon("--controllers", "tcp:192.0.2.11:6640")
 	h.configure()
 	h.awaitState("ready")
 	has(t, h.file("net.d/05-heddle.conflist"), h.socket, `"type": "mesh"`, "0.4.0")
+	lacks(t, h.file("net.d/05-heddle.conflist"), "cniVersions")
 }

@@ -6,8 +6,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-
-	"heddle.io/cni/internal/plugin"
 )
 
 const pluginName = "heddle-cni"
@@ -49,9 +47,11 @@ func writeConfiguration(o options) error {
 	})
 	if place >= 0 && len(plugins) > 1 {
 		plugins[place] = own
-	} else { // Runtimes that do not know cniVersions do not know version 1.1.0 either.
-		list = map[string]any{"cniVersion": "1.0.0", "cniVersions": plugin.Versions, "name": "heddle", "plugins": []any{own}}
+	} else {
+		list = map[string]any{"cniVersion": "1.0.0", "name": "heddle", "plugins": []any{own}}
 	}
+	// Multus' thin plugin would ask for the highest of these versions, and pass that result to a runtime that cannot read it.
+	delete(list, "cniVersions")
 	text, _ := json.MarshalIndent(list, "", "  ")
 	return replaceFile(o.configuration(), append(text, '\n'), 0o644)
 }
