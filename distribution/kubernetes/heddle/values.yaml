@@ -28,6 +28,12 @@ noMasquerade: []
 # The DNS servers of pods besides the service kube-dns, such as NodeLocal DNSCache.
 dnsServers: []
 
+# The cluster's DNS domain, for the search list that VMs get by DHCP.
+dnsDomain: cluster.local
+
+# true closes what 0.4.0 left open, and enforces EgressFirewalls. Empty: true in a new cluster, and otherwise as before.
+strict: ""
+
 # true: Heddle serves only further interfaces, beside another pod network.
 secondary: false
 

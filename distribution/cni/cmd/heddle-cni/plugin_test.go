@@ -57,6 +57,22 @@ func TestUserspaceDatapathAnotherBridgeAndNoGateway(t *testing.T) {
 	has(t, h.vsctl("get", "Interface", pod.port(), "external_ids:iface-id"), fmt.Sprintf(`"shop/%s~%x"`, name[:185], sha256.Sum256([]byte("shop/"+name))))
 }
 
+func TestOnlyTheGuestOfAVMGetsItsIPv4Address(t *testing.T) {
+	pod := newPodHost(t).newSandbox("c1", "launcher", "u1")
+	result := pod.begin("ADD", "1.0.0", "").answer(strings.Replace(dualStackNote, "{", `{"guest":true,`, 1)).succeeds()
+	has(t, result, "10.244.1.5/24")
+	has(t, pod.sh("ip address show eth0"), "fd00:1::5/64")
+	lacks(t, pod.sh("ip address show eth0; ip route"), "10.244.1.")
+	pod.begin("CHECK", "1.0.0", `,"prevResult":`+result).succeeds()
+}
+
+func TestAFurtherNetworkCannotBeTheFirstInterface(t *testing.T) {
+	pod := newPodHost(t).newSandbox("c1", "web-0", "u1")
+	for _, field := range []string{`,"network":"shop/more"`, `,"switch":"blue"`} {
+		pod.begin("ADD", "1.0.0", field).fails(7, "cannot be the pod's first interface")
+	}
+}
+
 // The expected results follow SPEC.md of each version.
 func TestResultsHaveTheFormatOfTheirVersion(t *testing.T) {
 	h := newPodHost(t)

@@ -23,6 +23,7 @@ type podNote struct {
 	MTU       int
 	Probes    string // the port that a tenant's pod has in the pod network
 	Port      string // the port of the pod's VM, which has the real note
+	Guest     bool   // whether only a VM's guest gets the IPv4 address, by the controller's DHCP
 
 	mac net.HardwareAddr
 }
@@ -59,6 +60,9 @@ func (n podNote) behind(gateway netip.Addr) []netip.Prefix {
 	}
 	return slices.DeleteFunc(slices.Clone(n.Routes), func(network netip.Prefix) bool { return network.Addr().Is4() != gateway.Is4() })
 }
+
+// isForGuest is true for addresses that the pod's interface must lack. KubeVirt would serve them by DHCP too.
+func (n podNote) isForGuest(address netip.Addr) bool { return n.Guest && address.Is4() }
 
 func (n podNote) hasIPv6() bool {
 	for _, address := range n.Addresses {

@@ -90,6 +90,9 @@ func (v *veth) configure(note podNote) error {
 			return v.answerOnly(link)
 		}
 		for _, address := range note.Addresses {
+			if note.isForGuest(address.Addr()) {
+				continue
+			}
 			if err := linux.AddAddress(link, address); err != nil {
 				return err
 			}
@@ -99,7 +102,7 @@ func (v *veth) configure(note podNote) error {
 }
 
 func (v *veth) addRoutes(link netlink.Link) error {
-	for _, gateway := range v.note.Gateways {
+	for _, gateway := range slices.DeleteFunc(slices.Clone(v.note.Gateways), v.note.isForGuest) {
 		for _, network := range v.note.behind(gateway) {
 			route := netlink.Route{LinkIndex: link.Attrs().Index, Dst: linux.IPNet(network), Gw: gateway.AsSlice()}
 			// A fixed address is a network of its own, without the gateway.
@@ -137,7 +140,7 @@ func (v *veth) compare(note podNote, earlier *result) error {
 			return err
 		}
 		for _, address := range note.Addresses {
-			if !slices.Contains(addresses, address) {
+			if !slices.Contains(addresses, address) && !note.isForGuest(address.Addr()) {
 				return differs("%s lacks the address %v", name, address)
 			}
 		}

@@ -33,7 +33,7 @@ rules:
     verbs: [list, watch]
   - apiGroups: [k8s.cni.cncf.io]
     resources: [network-attachment-definitions]
-    verbs: [list, watch, create, delete]
+    verbs: [list, watch, create, patch, delete]
   - apiGroups: [k8s.cni.cncf.io]
     resources: [ipamclaims, multi-networkpolicies]
     verbs: [list, watch]

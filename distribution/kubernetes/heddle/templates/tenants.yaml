@@ -8,13 +8,35 @@ properties:
     type: string
     maxLength: 16
     x-kubernetes-validations: [{rule: self == oldSelf, message: running pods cannot follow a change}]
-  {{- range list "layer2" "layer3" "localnet" }}
+  layer3:
+    type: object
+    x-kubernetes-preserve-unknown-fields: true
+    properties:
+      role: {type: string, maxLength: 16}
+      mtu: {type: integer}
+      subnets:
+        type: array
+        maxItems: 400
+        items:
+          type: object
+          x-kubernetes-preserve-unknown-fields: true
+          required: [cidr]
+          properties: {cidr: {type: string, maxLength: 49}, hostSubnet: {type: integer}}
+    x-kubernetes-validations:
+      - rule: >-
+          self == oldSelf || self.role == 'Primary' && oldSelf.role == 'Primary' &&
+          self.?mtu == oldSelf.?mtu && size(self.subnets) > size(oldSelf.subnets) &&
+          oldSelf.subnets.all(old, self.subnets.indexOf(old) == oldSelf.subnets.indexOf(old)) &&
+          self.subnets.all(one, oldSelf.subnets.exists(old, old.cidr.contains(':') == one.cidr.contains(':')))
+        message: running pods cannot follow a change; only a primary network can get further subnets of its IP versions, at the end
+  {{- range list "layer2" "localnet" }}
   {{ . }}:
     type: object
     x-kubernetes-preserve-unknown-fields: true
     x-kubernetes-validations: [{rule: self == oldSelf, message: running pods cannot follow a change}]
   {{- end }}
 {{- end }}
+{{- $short := dict "UserDefinedNetwork" "udn" "ClusterUserDefinedNetwork" "cudn" }}
 {{- range $kind, $api := dict "UserDefinedNetwork" "k8s.ovn.org/v1" "ClusterUserDefinedNetwork" "k8s.ovn.org/v1" "IPAMClaim" "k8s.cni.cncf.io/v1alpha1" }}
 {{- $name := printf "%ss.%s" (lower $kind) (dir $api) }}
 {{- $present := lookup "apiextensions.k8s.io/v1" "CustomResourceDefinition" "" $name }}
@@ -30,7 +52,7 @@ metadata:
 spec:
   group: {{ dir $api }}
   scope: {{ hasPrefix "Cluster" $kind | ternary "Cluster" "Namespaced" }}
-  names: {kind: {{ $kind }}, plural: {{ lower $kind }}s}
+  names: {kind: {{ $kind }}, plural: {{ lower $kind }}s, shortNames: [{{ get $short $kind }}]}
   versions:
     - name: {{ base $api }}
       served: true

@@ -77,6 +77,8 @@ final class LauncherSettings {
           Map.entry("kubernetes.server", ""),
           Map.entry("kubernetes.config", ""),
           Map.entry("kubernetes.secondary", "false"),
+          Map.entry("kubernetes.strict", ""),
+          Map.entry("kubernetes.dns.domain", "cluster.local"),
           Map.entry("kubernetes.tenant.links", ""),
           Map.entry("kubernetes.pod.networks", ""),
           Map.entry("kubernetes.dns.servers", ""),

@@ -27,6 +27,7 @@ final class UnknownSettings {
           backup.interval backup.folder backup.keep
           kubernetes.enabled kubernetes.server kubernetes.config kubernetes.service.networks
           kubernetes.pod.networks kubernetes.dns.servers kubernetes.tenant.links kubernetes.secondary
+          kubernetes.dns.domain kubernetes.strict
           """);
 
   /** Variables that only the commands read. */

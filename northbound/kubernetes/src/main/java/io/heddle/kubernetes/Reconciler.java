@@ -1,5 +1,6 @@
 package io.heddle.kubernetes;
 
+import io.heddle.kubernetes.cluster.StrictMode;
 import io.heddle.kubernetes.cluster.ClusterSettings;
 import io.heddle.kubernetes.object.ClusterObject;
 import io.heddle.kubernetes.object.ObjectId;
@@ -50,7 +51,7 @@ public final class Reconciler implements AutoCloseable {
               committed.run();
             });
 
-    this.translation = new Translation(settings, rows);
+    this.translation = new Translation(StrictMode.decide(settings, store.snapshot()), rows);
     this.writer = new RowWriter(store, rows, author, operations);
   }
 

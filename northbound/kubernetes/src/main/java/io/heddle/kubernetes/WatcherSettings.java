@@ -1,5 +1,6 @@
 package io.heddle.kubernetes;
 
+import io.heddle.model.net.DomainPattern;
 import com.google.common.base.CharMatcher;
 import com.google.common.base.Splitter;
 import io.heddle.kubernetes.api.ApiServer;
@@ -81,7 +82,13 @@ public final class WatcherSettings {
         ofEachVersion(values, "pod.networks"),
         list(values, "dns.servers", AddressText::address, "an IP address"),
         links.isEmpty() ? LINKS : links,
-        Boolean.parseBoolean(values.getOrDefault("secondary", "").strip()));
+        Boolean.parseBoolean(values.getOrDefault("secondary", "").strip()),
+        list(values, "dns.domain", DomainPattern::name, "a domain name").stream().findFirst().orElse("cluster.local"),
+        list(values, "strict", WatcherSettings::flag, "true or false").stream().findFirst());
+  }
+
+  private static Optional<Boolean> flag(String text) {
+    return Optional.of(text).filter(one -> one.matches("(?i)true|false")).map(Boolean::valueOf);
   }
 
   /** Returns the defaults, except for the networks of services. */

@@ -129,6 +129,8 @@ final class TracedCluster {
             .forEach(old -> observe(List.of(Edit.delete(PortBinding.class, old))));
         if (snapshot.index(Chassis.class, "name", node).isEmpty()) {
           observe(TestNetwork.chassis(node, Integer.parseInt(node.substring(1)), "geneve"));
+          // Guests get the MTU of the tunnels.
+          cluster.settle();
         }
         var binding =
             PortBinding.newBuilder()

@@ -1,5 +1,6 @@
 package io.heddle.kubernetes.cluster;
 
+import java.util.Optional;
 import io.heddle.kubernetes.object.Cidr;
 import io.heddle.model.net.Address;
 import java.util.List;
@@ -14,6 +15,8 @@ import java.util.SortedSet;
  * @param dnsServers those of pods, besides the service kube-dns
  * @param tenantLinks the networks in which each primary tenant network gets one address
  * @param secondary whether Heddle serves only further interfaces
+ * @param dnsDomain the cluster's, for the search list of guests
+ * @param strict see {@link StrictMode}; empty if the store decides
  */
 public record ClusterSettings(
     SortedSet<Integer> controllerPorts,
@@ -21,4 +24,15 @@ public record ClusterSettings(
     List<Cidr> podNetworks,
     List<Address> dnsServers,
     List<Cidr> tenantLinks,
-    boolean secondary) {}
+    boolean secondary,
+    String dnsDomain,
+    Optional<Boolean> strict) {
+  public boolean isStrict() {
+    return strict.orElse(true);
+  }
+
+  ClusterSettings withStrict(boolean on) {
+    return new ClusterSettings(
+        controllerPorts, serviceNetworks, podNetworks, dnsServers, tenantLinks, secondary, dnsDomain, Optional.of(on));
+  }
+}

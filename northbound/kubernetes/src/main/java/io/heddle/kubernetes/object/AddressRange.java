@@ -68,7 +68,7 @@ public record AddressRange(Address first, Address last) {
   }
 
   /** Whether the range is free of loopback, link-local, multicast and unspecified addresses. */
-  boolean isUnicast() {
+  public boolean isUnicast() {
     return NOT_UNICAST.stream().noneMatch(this::overlaps);
   }
 

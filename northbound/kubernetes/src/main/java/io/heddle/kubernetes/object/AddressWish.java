@@ -12,12 +12,13 @@ import java.util.Optional;
  * The addresses that a pod asks for, for one interface.
  *
  * @param ips at most one of each IP version
+ * @param subnets those of the ips that have a prefix length
  * @param claim its {@link AddressClaim}
  */
 public record AddressWish(
-    Optional<Address> mac, List<Address> ips, Optional<ObjectId> claim, Optional<String> fault) {
+    Optional<Address> mac, List<Address> ips, List<Cidr> subnets, Optional<ObjectId> claim, Optional<String> fault) {
   public static final AddressWish NONE =
-      new AddressWish(Optional.empty(), List.of(), Optional.empty(), Optional.empty());
+      new AddressWish(Optional.empty(), List.of(), List.of(), Optional.empty(), Optional.empty());
 
   /**
    * @param claim the name of the claim, unless the element has one; may be empty
@@ -40,10 +41,16 @@ public record AddressWish(
     return new AddressWish(
         mac,
         ips,
+        Cidr.valid(element.at("ips").texts().stream().filter(one -> one.contains("/")).toList()),
         Optional.of(element.at("ipam-claim-reference").text(claim))
             .filter(name -> !name.isEmpty())
             .map(name -> new ObjectId(ObjectKind.ADDRESS_CLAIM, namespace, name)),
         fault);
+  }
+
+  /** Returns the subnet that the pod has named for an address. */
+  public Optional<Cidr> subnet(Address ip) {
+    return subnets.stream().filter(one -> one.contains(ip)).findFirst();
   }
 
   /** Reads addresses with or without the length of their prefix. */

@@ -10,8 +10,9 @@ import java.util.stream.Stream;
  * @param name that of the configuration, which claims refer to
  * @param ofTenant whether the plugin has the field "network", as the definitions of tenant networks
  *     do
+ * @param subnets the field "subnets" of these; may be empty
  */
-public record AttachmentDefinition(String logicalSwitch, String name, boolean ofTenant)
+public record AttachmentDefinition(String logicalSwitch, String name, boolean ofTenant, String subnets)
     implements ClusterObject {
   static Optional<AttachmentDefinition> read(Fields object) {
     var config = Fields.parse(object.at("spec", "config").text());
@@ -23,6 +24,7 @@ public record AttachmentDefinition(String logicalSwitch, String name, boolean of
                 new AttachmentDefinition(
                     plugin.at("switch").text(),
                     config.at("name").text(object.at("metadata", "name").text()),
-                    plugin.at("network").isPresent()));
+                    plugin.at("network").isPresent(),
+                    plugin.at("subnets").text()));
   }
 }

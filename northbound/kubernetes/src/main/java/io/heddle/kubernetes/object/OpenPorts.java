@@ -36,12 +36,21 @@ public final class OpenPorts {
     }
   }
 
+  /** Returns whether the result of {@link #matches} has a port. */
+  public static boolean has(List<String> matches, Protocol protocol, int port) {
+    return matches.contains(match(protocol, port));
+  }
+
+  public static String match(Protocol protocol, int port) {
+    return protocol.word() + ".dst == " + port;
+  }
+
   private static Optional<String> match(Fields entry) {
     int port = entry.at("port").number(0);
     return entry.at("protocol").text().equalsIgnoreCase("icmp")
         ? Optional.of("icmp")
         : Protocol.read(entry.at("protocol"))
             .filter(any -> 0 < port && port <= Policy.LAST_PORT)
-            .map(protocol -> protocol.word() + ".dst == " + port);
+            .map(protocol -> match(protocol, port));
   }
 }

@@ -13,6 +13,7 @@ import java.util.stream.Stream;
  * @param sandboxUid the UID that the CNI plugin gets; a static pod has another one than its mirror
  * @param node for a machine in the pod network, the one with the switch of its port
  * @param addresses those in its status
+ * @param probedPorts the TCP ports of its probes and hooks
  * @param annotations only those that Heddle reads
  */
 public record Pod(
@@ -22,6 +23,7 @@ public record Pod(
     Map<String, String> labels,
     List<Address> addresses,
     List<Port> ports,
+    List<Integer> probedPorts,
     Map<String, String> annotations,
     Optional<Launcher> launcher,
     Optional<Machine> machine)
@@ -96,6 +98,7 @@ public record Pod(
             object.at("metadata", "labels").map(),
             Cidr.addresses(object.at("status", "podIPs").texts("ip")),
             ports(spec),
+            ProbedPorts.read(spec),
             Map.copyOf(annotations),
             Launcher.read(object),
             Optional.empty()));
@@ -128,6 +131,13 @@ public record Pod(
     return annotation(NETWORKS)
         .map(text -> NetworkSelection.parse(text, namespace))
         .orElse(List.of());
+  }
+
+  /** Returns the definition that the pod asks Multus to use instead of the pod network. */
+  public Optional<ObjectId> firstNetwork(String namespace) {
+    return annotation(FIRST_NETWORK)
+        .flatMap(text -> NetworkSelection.parse(text, namespace).stream().findFirst())
+        .map(NetworkSelection::definition);
   }
 
   /** Returns the wish for the interface with the default route. */
@@ -174,7 +184,7 @@ public record Pod(
 
   public Pod withoutLauncher() {
     return new Pod(
-        uid, sandboxUid, node, labels, addresses, ports, annotations, Optional.empty(), machine);
+        uid, sandboxUid, node, labels, addresses, ports, probedPorts, annotations, Optional.empty(), machine);
   }
 
   /**
@@ -184,6 +194,6 @@ public record Pod(
     var all = new HashMap<>(annotations);
     newest.annotation(NETWORKS).ifPresent(text -> all.put(NETWORKS, text));
     return new Pod(
-        uid, "", home, labels, addresses, ports, all, Optional.empty(), Optional.of(place));
+        uid, "", home, labels, addresses, ports, probedPorts, all, Optional.empty(), Optional.of(place));
   }
 }

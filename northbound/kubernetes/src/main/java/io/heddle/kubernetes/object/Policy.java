@@ -51,11 +51,18 @@ public record Policy(
             .count();
   }
 
-  /** The tiers in the order of their evaluation. */
+  /** The tiers, which are evaluated in the order of their numbers. */
   public enum Tier {
     ADMIN,
     NAMESPACE,
-    BASELINE
+    BASELINE,
+    /** An EgressFirewall. It comes before the others, and passes what it allows on to them. */
+    FIREWALL;
+
+    /** Returns the tier of its ACLs. */
+    public int number() {
+      return this == FIREWALL ? 0 : ordinal() + 1;
+    }
   }
 
   public enum Direction {

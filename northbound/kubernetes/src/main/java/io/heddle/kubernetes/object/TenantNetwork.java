@@ -50,6 +50,11 @@ public record TenantNetwork(Spec spec, Selector namespaces, String message)
       return primary || topology == Topology.LAYER3;
     }
 
+    /** Returns a valid network with only these subnets. */
+    public Spec with(List<Block> subnets) {
+      return new Spec(uid, created, topology, primary, subnets, reserved, excluded, gateways, persistent, mtu, physicalNetwork, vlan, List.of());
+    }
+
     public List<Cidr> networks() {
       return blocks.stream().map(Block::network).toList();
     }

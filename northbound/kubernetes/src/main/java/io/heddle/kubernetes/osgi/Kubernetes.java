@@ -36,6 +36,10 @@ public final class Kubernetes {
 
     String kubernetes_secondary() default "";
 
+    String kubernetes_dns_domain() default "";
+
+    String kubernetes_strict() default "";
+
     String openflow_port();
 
     String ovsdb_port();
@@ -70,7 +74,7 @@ public final class Kubernetes {
                     "tenant.links",
                     config.kubernetes_tenant_links(),
                     "secondary",
-                    config.kubernetes_secondary()),
+                    config.kubernetes_secondary(), "dns.domain", config.kubernetes_dns_domain(), "strict", config.kubernetes_strict()),
                 config.openflow_port(),
                 config.ovsdb_port(),
                 config.cluster_port(),

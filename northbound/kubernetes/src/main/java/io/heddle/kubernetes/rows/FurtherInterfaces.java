@@ -88,6 +88,7 @@ final class FurtherInterfaces {
       pods.remove(port);
       claimOfPort.remove(port);
     }
+    pod.flatMap(one -> one.firstNetwork(id.namespace())).ifPresent(one -> checkFirst(id, one, part));
     var names = new HashSet<String>();
     for (var selection : pod.map(one -> one.furtherInterfaces(id.namespace())).orElse(List.of())) {
       named.put(id, selection.definition());
@@ -145,6 +146,18 @@ final class FurtherInterfaces {
     }
   }
 
+  private void checkFirst(ObjectId id, ObjectId name, Part part) {
+    named.put(id, name);
+    naming.put(name, id);
+    var definition = definitions.get(name);
+    if (definition != null && (definition.ofTenant() || !definition.logicalSwitch().isEmpty())) {
+      part.faults()
+          .add(
+              "%s cannot be its first interface; name it in %s instead, or remove multus.default from the VM"
+                  .formatted(name.path(), Pod.NETWORKS));
+    }
+  }
+
   private boolean isUsed(ObjectId claim) {
     return topics.claims().pods(claim).stream()
         .flatMap(pod -> ports.get(pod).stream())
@@ -192,7 +205,7 @@ final class FurtherInterfaces {
 
   private void addTenantPort(ObjectId id, Seat seat, Part part) {
     var groups = topics.selections().groupsOf(id, seat.network());
-    seat.port(List.of(), part)
+    seat.port(topics.dhcp(), part)
         .ifPresent(
             port ->
                 part.add(

@@ -1,5 +1,6 @@
 package io.heddle.kubernetes.rows;
 
+import io.heddle.kubernetes.cluster.Notes;
 import com.google.common.base.Joiner;
 import com.google.common.collect.BiMap;
 import com.google.common.collect.HashBiMap;
@@ -75,7 +76,7 @@ final class PodNetworkPorts {
 
   /** Returns the pod's port if it can have one. */
   Optional<Draft> draft(
-      ObjectId id, Pod pod, List<Address> dnsServers, Snapshot snapshot, Part part) {
+      ObjectId id, Pod pod, Snapshot snapshot, Part part) {
     var granted = pod.annotation(Pod.ADDRESSES).map(any -> fixed.of(id, part));
     if (granted.filter(List::isEmpty).isPresent()) {
       return Optional.empty();
@@ -86,7 +87,7 @@ final class PodNetworkPorts {
             : granted
                 .or(() -> lease(id, pod, part))
                 .flatMap(ips -> attach(id, pod, ips, snapshot, part))
-                .map(one -> inOwnSwitch(id, pod, one, dnsServers, part));
+                .map(one -> inOwnSwitch(id, pod, one, part));
     draft
         .map(Draft::addresses)
         .filter(given -> !given.isEmpty() && !given.containsAll(pod.addresses()))
@@ -127,7 +128,7 @@ final class PodNetworkPorts {
   }
 
   private Draft inOwnSwitch(
-      ObjectId id, Pod pod, Attachment attachment, List<Address> dnsServers, Part part) {
+      ObjectId id, Pod pod, Attachment attachment, Part part) {
     var port = port(id, pod, Names.nodeSwitch(pod.node()));
     attachment.configure(port);
     if (pod.annotation(Pod.ADDRESSES).isPresent()) {
@@ -137,7 +138,11 @@ final class PodNetworkPorts {
     pod.machine()
         .ifPresent(
             machine -> {
-              GuestRows.lease(port, machine, attachment, dnsServers, part);
+              GuestRows.lease(port, machine, attachment, topics.dhcp().offer(id.namespace(), true), part);
+              // KubeVirt would be a second DHCP server if the pod's interface had the address.
+              if (topics.settings().isStrict()) {
+Notes.extendPod(port, "guest", true);
+}
               port.putExternalIds(Machines.HOME, Joiner.on(' ').join(attachment.subnets()))
                   .putExternalIds(Machines.EXIT, machine.exit());
               var away =

@@ -1,5 +1,6 @@
 package io.heddle.kubernetes.rows;
 
+import io.heddle.kubernetes.tenant.ProbePort;
 import com.google.common.collect.Iterables;
 import io.heddle.kubernetes.cluster.Acls;
 import io.heddle.kubernetes.cluster.Names;
@@ -44,7 +45,6 @@ final class PodRows {
   private final PodNetworkPorts podNetwork;
   private final FurtherInterfaces further;
   private final Set<ObjectId> machines = new HashSet<>();
-  private List<Address> dnsServers = List.of();
 
   PodRows(
       Topics topics, SelfConnections self, Leases leases, FixedAddresses fixed, EgressRows egress) {
@@ -68,13 +68,6 @@ final class PodRows {
 
   Set<ObjectId> machines() {
     return machines;
-  }
-
-  /** Replaces the servers that guests get by DHCP, and returns the VMs that this concerns. */
-  Set<ObjectId> setDnsServers(List<Address> servers) {
-    boolean same = dnsServers.equals(servers);
-    dnsServers = servers;
-    return same ? Set.of() : machines;
   }
 
   void update(Set<ObjectId> pods, Set<ObjectId> changedClaims, Snapshot snapshot) {
@@ -145,7 +138,7 @@ final class PodRows {
     }
     boolean own = topics.inventory().isInPodNetwork(id, pod);
     var usual =
-        own ? podNetwork.draft(id, pod, dnsServers, snapshot, part) : Optional.<Draft>empty();
+        own ? podNetwork.draft(id, pod, snapshot, part) : Optional.<Draft>empty();
     var addresses = usual.map(Draft::addresses).orElse(List.of());
     if (own && !isolated) {
       return usual.filter(draft -> add(id, pod, draft, part)).isPresent() ? addresses : List.of();
@@ -184,7 +177,7 @@ final class PodRows {
     }
     return seat.flatMap(
         one ->
-            one.port(dnsServers, part)
+            one.port(topics.dhcp(), part)
                 .map(
                     port ->
                         new Draft(
@@ -207,28 +200,9 @@ final class PodRows {
     return true;
   }
 
-  private static void addForProbes(ObjectId id, Pod pod, Draft draft, Part part) {
+  private void addForProbes(ObjectId id, Pod pod, Draft draft, Part part) {
     var port = draft.port().setName(Names.podPort(id, PROBES)).addPortGroups(PROBED);
-    var open = pod.annotation(Pod.OPEN_PORTS).map(OpenPorts::matches);
-    if (open.filter(all -> !all.isEmpty()).isPresent()) {
-      var rule =
-          Acls.ingress(
-              "open ports", "outport == \"" + port.getName() + "\" && " + Acls.or(open.get()));
-      part.add(
-          Names.uuid("open ports of " + id),
-          rule.addSwitches(port.getLogicalSwitch())
-              .setPriority(TenantRows.LOCKS + 1)
-              .setAction("pass"));
-    } else {
-      // Only its node reaches the port, so guards about the namespace leave it out.
-      port.removeExternalIds(KubernetesMarks.LABELS);
-      open.ifPresent(
-          none ->
-              part.faults()
-                  .add(
-                      Pod.OPEN_PORTS
-                          + " opens nothing; write a list such as [{protocol: tcp, port: 80}]"));
-    }
+    ProbePort.open(id, pod, port, topics.nodes().networks(pod.node()), topics.settings(), part);
     part.add(draft.uuid(), port);
   }
 }

@@ -228,7 +228,7 @@ final class PolicyAcls {
         direction == Direction.INGRESS
             ? Acls.ingress(id.origin().path(), "outport == @" + subject.name() + " && " + match)
             : Acls.egress(id.origin().path(), "inport == @" + subject.name() + " && " + match);
-    return acl.addPortGroups(subject.reference()).setTier(policy.tier().ordinal() + 1);
+    return acl.addPortGroups(subject.reference()).setTier(policy.tier().number());
   }
 
   private void add(String key, Acl.Builder acl) {

@@ -1,5 +1,7 @@
 package io.heddle.kubernetes.rows;
 
+import io.heddle.kubernetes.cluster.ClusterSettings;
+import io.heddle.kubernetes.cluster.StrictMode;
 import com.google.common.collect.Maps;
 import io.heddle.kubernetes.cluster.Names;
 import io.heddle.kubernetes.store.Part;
@@ -36,12 +38,13 @@ final class RouterRows {
         && !networks(change.before().stream()).equals(networks(change.after().stream()));
   }
 
-  static Part part(Snapshot snapshot) {
+  static Part part(ClusterSettings settings, Snapshot snapshot) {
     var part = Part.of("router");
     var router =
         LogicalRouter.newBuilder()
             .setName(Names.ROUTER)
             .putAllOptions(routing(snapshot.row(LogicalRouter.class, Names.uuid(Names.ROUTER))));
+    StrictMode.record(settings, router);
     for (var network : networks(snapshot.rows(Chassis.class).values().stream())) {
       router.putOptions("transport", "direct");
       var logicalSwitch = Names.uuid("direct " + network);

@@ -1,5 +1,6 @@
 package io.heddle.kubernetes.rows;
 
+import io.heddle.kubernetes.vm.GuestDhcp;
 import io.heddle.kubernetes.cluster.Claims;
 import io.heddle.kubernetes.cluster.ClusterSettings;
 import io.heddle.kubernetes.cluster.Inventory;
@@ -19,4 +20,5 @@ record Topics(
     Selections selections,
     Tenants tenants,
     TenantLeases tenantLeases,
-    Claims claims) {}
+    Claims claims,
+ GuestDhcp dhcp) {}

@@ -1,5 +1,6 @@
 package io.heddle.kubernetes.rows;
 
+import io.heddle.kubernetes.vm.GuestDhcp;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Multimaps;
 import com.google.common.collect.Sets;
@@ -103,7 +104,7 @@ public final class Translation {
         new NodeDuties(rows, nodes, settings.secondary() ? List.of() : settings.podNetworks());
     this.self = new SelfConnections(rows, inventory, outdated::add);
     this.wayOut = new WayOut(rows, nodes, notes, settings);
-    this.tenantRows = new TenantRows(rows, wayOut, scopes::balancersChanged);
+    this.tenantRows = new TenantRows(rows, settings, wayOut, scopes::balancersChanged);
     this.tenants = new Tenants(rows, tenantRows);
     this.tenantPolicies = new TenantPolicies(rows, tenants, inventory, policies::set);
     var addressClaims = new Claims(rows);
@@ -118,7 +119,8 @@ public final class Translation {
             selections,
             tenants,
             tenantLeases,
-            addressClaims);
+            addressClaims,
+            new GuestDhcp(settings));
     this.external = new ExternalAddresses(rows, nodes, inventory, selections, announced, notes);
     this.refusedEgress = new RefusedEgress(rows, nodes, selections, external.egress(), notes);
     this.claims = new ExternalIpClaims(settings.controllerPorts());
@@ -136,6 +138,7 @@ public final class Translation {
     keys.changed(change);
     duties.changed(change);
     machines.changed(change);
+    topics.dhcp().changed(change);
   }
 
   /**
@@ -171,7 +174,9 @@ public final class Translation {
     }
     each(byKind, ClusterObject.class, ObjectKind.MULTI_POLICY, tenantPolicies::set);
     each(byKind, Pod.class, ObjectKind.POD, (id, pod) -> setPod(id, pod, regrouped));
-    outdated.addAll(pods.setDnsServers(policies.dnsServers()));
+    if (topics.dhcp().update(policies.dnsServers(), snapshot)) {
+      outdated.addAll(pods.machines());
+    }
     each(byKind, Service.class, ObjectKind.SERVICE, services::setService);
     each(byKind, EndpointSlice.class, ObjectKind.ENDPOINT_SLICE, services::setSlice);
     regrouped.forEach(selections::update);
@@ -317,7 +322,7 @@ public final class Translation {
       rows.replace(ClusterRows.nodeAddresses(nodes.all()));
     }
     if (outdatedRouter) {
-      rows.replace(RouterRows.part(snapshot));
+      rows.replace(RouterRows.part(settings, snapshot));
     }
     outdatedAddresses = false;
     outdatedRouter = false;

@@ -1,5 +1,6 @@
 package io.heddle.kubernetes.tenant;
 
+import com.google.common.base.Joiner;
 import com.google.common.collect.HashMultimap;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Maps;
@@ -30,10 +31,13 @@ final class NetworkStatus {
   /** The most faults of one network that are reported. */
   private static final int FAULTS = 5;
 
+  /** The most namespaces in a condition, whose message may have 32,768 characters. */
+  private static final int NAMESPACES = 400;
+
   private static final Gson JSON = new Gson();
 
   private final DesiredRows rows;
-  private final Map<ObjectId, String> configurations = new HashMap<>();
+  private final Map<ObjectId, AttachmentDefinition> configurations = new HashMap<>();
   private final SetMultimap<String, ObjectId> definitions = HashMultimap.create();
 
   NetworkStatus(DesiredRows rows) {
@@ -41,9 +45,9 @@ final class NetworkStatus {
   }
 
   void setDefinition(ObjectId id, Optional<AttachmentDefinition> definition) {
-    definitions.remove(configurations.remove(id), id);
+    Optional.ofNullable(configurations.remove(id)).ifPresent(old -> definitions.remove(old.name(), id));
     if (definition.filter(AttachmentDefinition::ofTenant).isPresent()) {
-      configurations.put(id, definition.get().name());
+      configurations.put(id, definition.get());
       definitions.put(definition.get().name(), id);
     }
   }
@@ -64,16 +68,27 @@ final class NetworkStatus {
               faults.stream(), namespaces.values().stream().flatMap(Optional::stream).sorted())
           .limit(FAULTS)
           .forEach(part.faults()::add);
-      setConditions(network.get(), part);
+      setConditions(network.get(), created(id, namespaces.keySet()), part);
     }
     tenant.ifPresent(
         one -> define(one, Maps.filterValues(namespaces, Optional::isEmpty).keySet(), part));
     rows.replace(part);
   }
 
-  private static void setConditions(TenantNetwork network, Part part) {
+  private static String created(ObjectId id, Set<String> namespaces) {
+    var message = "Heddle has created the network";
+    if (!id.namespace().isEmpty()) {
+      return message;
+    }
+    return message
+        + " in the following namespaces: "
+        + namespaces.stream().sorted().limit(NAMESPACES).toList()
+        + (namespaces.size() > NAMESPACES ? " and " + (namespaces.size() - NAMESPACES) + " more" : "");
+  }
+
+  private static void setConditions(TenantNetwork network, String created, Part part) {
     boolean works = part.faults().isEmpty();
-    var message = works ? "Heddle has created the network" : String.join(". ", part.faults());
+    var message = works ? created : String.join(". ", part.faults());
     if (!message.equals(network.message())) {
       var conditions =
           Stream.of(TenantNetwork.CREATED, "NetworkAllocationSucceeded")
@@ -92,8 +107,14 @@ final class NetworkStatus {
     var present =
         Sets.filter(
             definitions.get(tenant.configuration()), id -> id.name().equals(tenant.id.name()));
-    for (var id : Sets.symmetricDifference(wanted, present)) {
+    for (var id : Sets.union(wanted, present)) {
       var verb = wanted.contains(id) ? Patch.Verb.CREATE : Patch.Verb.DELETE;
+      if (wanted.contains(id) && present.contains(id)) {
+        if (configurations.get(id).subnets().equals(subnets(tenant))) {
+          continue;
+        }
+        verb = Patch.Verb.PATCH;
+      }
       part.patches()
           .add(
               new Patch(
@@ -101,8 +122,12 @@ final class NetworkStatus {
     }
   }
 
+  private static String subnets(Tenant tenant) {
+    return Joiner.on(',').join(tenant.spec.networks());
+  }
+
   /**
-   * Kubernetes deletes it with its owner. KubeVirt's ipam-extensions read the last two fields of
+   * Kubernetes deletes it with its owner. KubeVirt's ipam-extensions read the last three fields of
    * its configuration.
    */
   private static Map<String, ?> definition(ObjectId id, Tenant tenant) {
@@ -119,7 +144,9 @@ final class NetworkStatus {
             "role",
             tenant.spec.primary() ? "primary" : "secondary",
             "allowPersistentIPs",
-            tenant.spec.persistent());
+            tenant.spec.persistent(),
+            "subnets",
+            subnets(tenant));
     var kind = tenant.id.kind();
     var owner =
         Map.of(

@@ -1,5 +1,8 @@
 package io.heddle.kubernetes.tenant;
 
+import io.heddle.kubernetes.object.AddressRange;
+import io.heddle.kubernetes.object.Cidr;
+import io.heddle.kubernetes.vm.GuestDhcp;
 import io.heddle.kubernetes.cluster.Attachment;
 import io.heddle.kubernetes.cluster.Names;
 import io.heddle.kubernetes.cluster.Notes;
@@ -77,7 +80,7 @@ public final class Seat {
   }
 
   /** Returns the port without its groups, or else adds a fault. */
-  public Optional<LogicalSwitchPort.Builder> port(List<Address> dnsServers, Part part) {
+  public Optional<LogicalSwitchPort.Builder> port(GuestDhcp dhcp, Part part) {
     if (fault.isPresent()) {
       part.faults().add("interface " + Quoted.of(interfaceName) + " " + fault.get());
       return Optional.empty();
@@ -90,8 +93,10 @@ public final class Seat {
     var attachment = attachment();
     attachment.configure(port);
     Notes.extendPod(port, "topology", tenant.spec.topology().name().toLowerCase(Locale.ROOT));
+    // Without IPAM, the network may have another DHCP server.
     pod.machine()
-        .ifPresent(machine -> GuestRows.lease(port, machine, attachment, dnsServers, part));
+        .filter(any -> !tenant.spec.blocks().isEmpty())
+        .ifPresent(machine -> GuestRows.lease(port, machine, attachment, dhcp.offer(id.namespace(), tenant.spec.primary()), part));
     return Optional.of(port);
   }
 
@@ -101,12 +106,26 @@ public final class Seat {
     return new Attachment(
         mac.orElseThrow().toString(),
         ips(),
-        segment.subnets,
+        segment.subnets.isEmpty()
+            ? ips().stream().map(ip -> wish.subnet(ip).orElse(Cidr.of(ip))).toList()
+            : segment.subnets,
         segment.gateways,
         spec.hasRouter() && !spec.primary() ? spec.networks() : List.of(),
         spec.mtu() == 0 && spec.topology() == TenantNetwork.Topology.LOCALNET
             ? ETHERNET_MTU
             : spec.mtu());
+  }
+
+  /** Without IPAM, nothing else checks an address or names its subnet. */
+  Optional<String> wishFault() {
+    return wish.fault()
+        .or(
+            () ->
+                wish.ips().stream()
+                    .filter(ip -> tenant.spec.blocks().isEmpty())
+                    .filter(ip -> wish.subnet(ip).isEmpty() || !AddressRange.of(Cidr.of(ip)).isUnicast())
+                    .findFirst()
+                    .map(ip -> "cannot have " + ip + "; without IPAM, name a unicast address with its prefix length"));
   }
 
   /** The addresses that the running pod has. Its annotation outlasts the loss of the store. */

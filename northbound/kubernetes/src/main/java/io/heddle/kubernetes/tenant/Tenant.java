@@ -1,5 +1,7 @@
 package io.heddle.kubernetes.tenant;
 
+import java.util.ArrayList;
+import java.util.List;
 import io.heddle.kubernetes.cluster.Names;
 import io.heddle.kubernetes.cluster.Scope;
 import io.heddle.kubernetes.object.AddressClaim;
@@ -18,6 +20,9 @@ public final class Tenant {
 
   /** The ports of its VMs. */
   final Set<UUID> machines = new HashSet<>();
+
+  /** The reasons why it has only a part of its subnets. */
+  final List<String> faults = new ArrayList<>();
 
   Tenant(ObjectId id, TenantNetwork.Spec spec) {
     this.id = id;
@@ -56,7 +61,11 @@ public final class Tenant {
   }
 
   String rowName(String suffix) {
-    return Names.fit("k8s.tenant/" + name() + suffix);
+    return rowName(id, suffix);
+  }
+
+  static String rowName(ObjectId id, String suffix) {
+    return Names.fit("k8s.tenant/" + id.path() + suffix);
   }
 
   static UUID logicalSwitch(ObjectId id, int segment) {

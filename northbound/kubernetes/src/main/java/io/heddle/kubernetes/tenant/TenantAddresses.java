@@ -99,6 +99,10 @@ final class TenantAddresses {
 
   private Optional<Lease> take(Segment segment, List<Address> wished) {
     var ips = new ArrayList<Address>();
+    if (segment.subnets.isEmpty()) {
+      // Without IPAM, pods choose any unused address.
+      wished.stream().filter(ip -> !used.contains(ip)).forEach(ips::add);
+    }
     for (int i = 0; i < segment.subnets.size(); i++) {
       var own = wished.stream().filter(segment.subnets.get(i)::contains).findFirst();
       (own.isPresent() ? own.filter(ip -> isFree(segment, ip)) : free(segment, i))

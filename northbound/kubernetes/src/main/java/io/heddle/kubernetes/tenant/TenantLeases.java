@@ -232,7 +232,7 @@ public final class TenantLeases {
                     "was in the network "
                         + Quoted.of(name)
                         + ", and does not move; create the pod again")
-            .or(seat.wish::fault)
+            .or(seat::wishFault)
             .or(() -> seat.wish.claim().flatMap(claim -> useClaim(seat, claim)))
             .or(() -> lease(seat));
     if (seat.fault.isEmpty()) {

@@ -1,5 +1,6 @@
 package io.heddle.kubernetes.tenant;
 
+import io.heddle.kubernetes.cluster.ClusterSettings;
 import io.heddle.kubernetes.cluster.Acls;
 import io.heddle.kubernetes.cluster.ClusterRows;
 import io.heddle.kubernetes.cluster.Names;
@@ -33,13 +34,11 @@ public final class TenantRows {
   /** The group of the interfaces that tenants' pods have in the pod network. */
   public static final String PROBED = "k8s_probed";
 
-  /** The priority of its rules in tier 0: below the pod's own node. */
-  public static final int LOCKS = Acls.ADMITS - 3;
-
   /** The group of the further interfaces with a policy. */
   public static final String TRACKED = "k8s_tracked";
 
   private final DesiredRows rows;
+  private final ClusterSettings settings;
   private final WayOut wayOut;
   private final Consumer<Scope> groups;
   private final Map<ObjectId, Tenant> tenants = new HashMap<>();
@@ -48,8 +47,9 @@ public final class TenantRows {
   /**
    * @param groups is called for the load balancer groups that come or go
    */
-  public TenantRows(DesiredRows rows, WayOut wayOut, Consumer<Scope> groups) {
+  public TenantRows(DesiredRows rows, ClusterSettings settings, WayOut wayOut, Consumer<Scope> groups) {
     this.rows = rows;
+    this.settings = settings;
     this.wayOut = wayOut;
     this.groups = groups;
   }
@@ -82,8 +82,28 @@ public final class TenantRows {
     return all;
   }
 
-  /** Adds a network, or returns the reasons against it. */
+  /**
+   * Adds a network, or returns the reasons against it. A running network outlasts a further subnet
+   * that cannot work.
+   */
   List<String> add(
+      ObjectId id, TenantNetwork.Spec spec, List<Cidr> serviceNetworks, Snapshot snapshot) {
+    var faults = tryToAdd(id, spec, serviceNetworks, snapshot);
+    var running =
+        spec.blocks().stream()
+            .takeWhile(block -> WayOut.translates(id, block.network(), snapshot))
+            .toList();
+    if (faults.isEmpty()
+        || spec.topology() != TenantNetwork.Topology.LAYER3
+        || running.isEmpty()
+        || !tryToAdd(id, spec.with(running), serviceNetworks, snapshot).isEmpty()) {
+      return faults;
+    }
+    faults.forEach(why -> tenants.get(id).faults.add("its further subnets are not used: " + why));
+    return List.of();
+  }
+
+  private List<String> tryToAdd(
       ObjectId id, TenantNetwork.Spec spec, List<Cidr> serviceNetworks, Snapshot snapshot) {
     if (!spec.faults().isEmpty()) {
       return spec.faults();
@@ -115,6 +135,7 @@ public final class TenantRows {
   }
 
   private void build(Tenant tenant, Part part) {
+    part.faults().addAll(tenant.faults);
     tenant.addresses.segments().forEach(segment -> addSwitch(tenant, segment, part));
     var router = LogicalRouter.newBuilder().setName(tenant.rowName(""));
     if (tenant.spec.primary()) {
@@ -178,13 +199,13 @@ public final class TenantRows {
               Acls.beforeServices("only for probes", "inport == @" + PROBED + " && ip"))) {
         part.add(
             Names.uuid(lock.getMatch()),
-            lock.addPortGroups(Names.uuid(PROBED).toString()).setPriority(LOCKS).setAction("drop"));
+            lock.addPortGroups(Names.uuid(PROBED).toString()).setPriority(ProbePort.lockPriority(settings)).setAction("drop"));
       }
       // After all policies. It makes the switch track connections, so that replies pass a policy
       // without rules.
       var last =
           Acls.ingress("no policy", "outport == @" + TRACKED + " && ip")
-              .setTier(Policy.Tier.values().length);
+              .setTier(Policy.Tier.BASELINE.number());
       part.add(
           Names.uuid(last.getMatch()),
           last.addPortGroups(Names.uuid(TRACKED).toString()).setAction("allow-related"));

@@ -135,21 +135,26 @@ public final class WayOut {
     }
     var stored = snapshot.byName(LogicalRouterPort.class, port(tenant));
     var links = settings.tenantLinks();
+    var added =
+        tenant.spec.networks().stream()
+            .filter(network -> stored.isEmpty() || (link(network.first()).isPresent() && !translates(tenant.id, network, snapshot)))
+            .toList();
     var cluster =
         Stream.of(serviceNetworks, settings.podNetworks(), nodes.fixedNetworks())
             .flatMap(List::stream)
-            .filter(any -> stored.isEmpty())
+            .filter(any -> !added.isEmpty())
             .collect(Collectors.toCollection(ArrayList::new));
-    for (var node : stored.isEmpty() ? nodes.all() : List.<Node>of()) {
+    for (var node : added.isEmpty() ? List.<Node>of() : nodes.all()) {
       cluster.addAll(node.networks());
       node.addresses().forEach(ip -> cluster.add(Cidr.of(ip)));
     }
     var fault =
-        overlap(links, cluster)
+        overlap(stored.isEmpty() ? links : List.of(), cluster)
             .map(why -> why + "; set kubernetes.tenant.links to unused networks")
             .or(
                 () ->
-                    overlap(tenant.spec.networks(), Iterables.concat(cluster, links))
+                    overlap(added, cluster)
+                        .or(() -> overlap(tenant.spec.networks(), links))
                         .map(why -> why + "; choose another subnet"));
     if (fault.isEmpty()) {
       stored
@@ -159,6 +164,15 @@ public final class WayOut {
               number -> numbers.put(tenant.id, number), () -> unnumbered.add(tenant.id));
     }
     return fault;
+  }
+
+  /** Returns whether a subnet of a network already has its way out. */
+  static boolean translates(ObjectId id, Cidr subnet, Snapshot snapshot) {
+    return snapshot.get(Nat.class, nat(id, subnet)).isPresent();
+  }
+
+  private static UUID nat(ObjectId id, Cidr subnet) {
+    return Names.uuid(Tenant.rowName(id, ":out") + " " + subnet);
   }
 
   void remove(ObjectId id) {
@@ -227,7 +241,7 @@ public final class WayOut {
               link -> {
                 route(tenant.router(), "", link, part);
                 part.add(
-                    Names.uuid(name + " " + network),
+                    nat(tenant.id, network),
                     Nat.newBuilder()
                         .addRouters(tenant.router().toString())
                         .setType("snat")

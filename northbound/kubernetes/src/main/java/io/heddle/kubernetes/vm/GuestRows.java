@@ -31,11 +31,14 @@ public final class GuestRows {
       LogicalSwitchPort.Builder port,
       Machine machine,
       Attachment attachment,
-      List<Address> dnsServers,
+      GuestDhcp.Offer offer,
       Part part) {
     var requests = new ArrayList<String>();
     for (int i = 0; i < attachment.ips().size(); i++) {
       boolean ipv6 = attachment.ips().get(i).isIpv6();
+      if (!ipv6 && !offer.ipv4()) {
+        continue;
+      }
       var server =
           attachment.gateways().isEmpty()
               ? attachment.subnets().get(i).address(1)
@@ -46,7 +49,10 @@ public final class GuestRows {
       putList(
           row,
           "dns_server",
-          dnsServers.stream().filter(ip -> ip.isIpv6() == ipv6).map(Address::toString));
+          offer.dnsServers().stream().filter(ip -> ip.isIpv6() == ipv6).map(Address::toString));
+      if (!offer.searchList().isEmpty()) {
+        row.putOptions(ipv6 ? "domain_search" : "domain_search_list", '"' + String.join(",", offer.searchList()) + '"');
+      }
       if (ipv6) {
         port.setDhcpv6Options(uuid.toString());
         row.putOptions("server_id", mac);
@@ -55,7 +61,7 @@ public final class GuestRows {
         port.setDhcpv4Options(uuid.toString());
         row.putOptions("server_mac", mac)
             .putOptions("hostname", "\"" + machine.launcher().vm() + "\"");
-        describe(row, server, attachment);
+        describe(row, server, attachment, offer);
         requests.add("(ip4.dst == {255.255.255.255, " + server + "} && udp.dst == 67)");
       }
       part.add(uuid, row);
@@ -98,7 +104,7 @@ public final class GuestRows {
         part);
   }
 
-  private static void describe(DhcpOptions.Builder row, Address server, Attachment attachment) {
+  private static void describe(DhcpOptions.Builder row, Address server, Attachment attachment, GuestDhcp.Offer offer) {
     row.putOptions("server_id", server.toString()).putOptions("lease_time", LEASE_SECONDS);
     putList(
         row,
@@ -107,8 +113,9 @@ public final class GuestRows {
     if (attachment.routes().isEmpty() && !attachment.gateways().isEmpty()) {
       row.putOptions("router", server.toString());
     }
-    if (attachment.mtu() != 0) {
-      row.putOptions("mtu", "" + attachment.mtu());
+    int mtu = attachment.mtu() == 0 ? offer.mtu() : attachment.mtu();
+    if (mtu != 0) {
+      row.putOptions("mtu", "" + mtu);
     }
   }
 
