@@ -48,6 +48,47 @@ metadata:
 apiVersion: apiextensions.k8s.io/v1
 kind: CustomResourceDefinition
 metadata:
+  name: egressfirewalls.k8s.ovn.org
+  annotations:
+    helm.sh/resource-policy: keep
+spec:
+  group: k8s.ovn.org
+  scope: Namespaced
+  names: {kind: EgressFirewall, plural: egressfirewalls}
+  versions:
+    - name: v1
+      served: true
+      storage: true
+      subresources: {status: {}}
+      additionalPrinterColumns:
+        - {name: State, type: string, jsonPath: .status.status}
+      schema:
+        openAPIV3Schema:
+          type: object
+          required: [spec]
+          properties:
+            metadata:
+              type: object
+              properties:
+                name: {type: string, pattern: ^default$}
+            status: {type: object, x-kubernetes-preserve-unknown-fields: true}
+            spec:
+              type: object
+              required: [egress]
+              properties:
+                egress:
+                  type: array
+                  items:
+                    type: object
+                    x-kubernetes-preserve-unknown-fields: true
+                    required: [type, to]
+                    properties:
+                      type: {type: string, enum: [Allow, Deny]}
+                      to: {type: object, x-kubernetes-preserve-unknown-fields: true}
+---
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata:
   name: addresspools.k8s.heddle.io
   annotations:
     helm.sh/resource-policy: keep # Deleting a definition deletes its objects.
@@ -242,7 +283,7 @@ metadata:
 spec:
   group: k8s.ovn.org
   scope: Cluster
-  names: {kind: ClusterUserDefinedNetwork, plural: clusteruserdefinednetworks}
+  names: {kind: ClusterUserDefinedNetwork, plural: clusteruserdefinednetworks, shortNames: [cudn]}
   versions:
     - name: v1
       served: true
@@ -285,11 +326,28 @@ spec:
                       type: string
                       maxLength: 16
                       x-kubernetes-validations: [{rule: self == oldSelf, message: running pods cannot follow a change}]
-                    layer2:
+                    layer3:
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
-                      x-kubernetes-validations: [{rule: self == oldSelf, message: running pods cannot follow a change}]
-                    layer3:
+                      properties:
+                        role: {type: string, maxLength: 16}
+                        mtu: {type: integer}
+                        subnets:
+                          type: array
+                          maxItems: 400
+                          items:
+                            type: object
+                            x-kubernetes-preserve-unknown-fields: true
+                            required: [cidr]
+                            properties: {cidr: {type: string, maxLength: 49}, hostSubnet: {type: integer}}
+                      x-kubernetes-validations:
+                        - rule: >-
+                            self == oldSelf || self.role == 'Primary' && oldSelf.role == 'Primary' &&
+                            self.?mtu == oldSelf.?mtu && size(self.subnets) > size(oldSelf.subnets) &&
+                            oldSelf.subnets.all(old, self.subnets.indexOf(old) == oldSelf.subnets.indexOf(old)) &&
+                            self.subnets.all(one, oldSelf.subnets.exists(old, old.cidr.contains(':') == one.cidr.contains(':')))
+                          message: running pods cannot follow a change; only a primary network can get further subnets of its IP versions, at the end
+                    layer2:
                       type: object
                       x-kubernetes-preserve-unknown-fields: true
                       x-kubernetes-validations: [{rule: self == oldSelf, message: running pods cannot follow a change}]
@@ -307,7 +365,7 @@ metadata:
 spec:
   group: k8s.cni.cncf.io
   scope: Namespaced
-  names: {kind: IPAMClaim, plural: ipamclaims}
+  names: {kind: IPAMClaim, plural: ipamclaims, shortNames: []}
   versions:
     - name: v1alpha1
       served: true
@@ -334,7 +392,7 @@ metadata:
 spec:
   group: k8s.ovn.org
   scope: Namespaced
-  names: {kind: UserDefinedNetwork, plural: userdefinednetworks}
+  names: {kind: UserDefinedNetwork, plural: userdefinednetworks, shortNames: [udn]}
   versions:
     - name: v1
       served: true
@@ -357,11 +415,28 @@ spec:
                   type: string
                   maxLength: 16
                   x-kubernetes-validations: [{rule: self == oldSelf, message: running pods cannot follow a change}]
-                layer2:
+                layer3:
                   type: object
                   x-kubernetes-preserve-unknown-fields: true
-                  x-kubernetes-validations: [{rule: self == oldSelf, message: running pods cannot follow a change}]
-                layer3:
+                  properties:
+                    role: {type: string, maxLength: 16}
+                    mtu: {type: integer}
+                    subnets:
+                      type: array
+                      maxItems: 400
+                      items:
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                        required: [cidr]
+                        properties: {cidr: {type: string, maxLength: 49}, hostSubnet: {type: integer}}
+                  x-kubernetes-validations:
+                    - rule: >-
+                        self == oldSelf || self.role == 'Primary' && oldSelf.role == 'Primary' &&
+                        self.?mtu == oldSelf.?mtu && size(self.subnets) > size(oldSelf.subnets) &&
+                        oldSelf.subnets.all(old, self.subnets.indexOf(old) == oldSelf.subnets.indexOf(old)) &&
+                        self.subnets.all(one, oldSelf.subnets.exists(old, old.cidr.contains(':') == one.cidr.contains(':')))
+                      message: running pods cannot follow a change; only a primary network can get further subnets of its IP versions, at the end
+                layer2:
                   type: object
                   x-kubernetes-preserve-unknown-fields: true
                   x-kubernetes-validations: [{rule: self == oldSelf, message: running pods cannot follow a change}]
@@ -383,7 +458,7 @@ rules:
     verbs: [list, watch]
   - apiGroups: [k8s.cni.cncf.io]
     resources: [network-attachment-definitions]
-    verbs: [list, watch, create, delete]
+    verbs: [list, watch, create, patch, delete]
   - apiGroups: [k8s.cni.cncf.io]
     resources: [ipamclaims, multi-networkpolicies]
     verbs: [list, watch]
@@ -394,7 +469,11 @@ rules:
     resources: [userdefinednetworks, clusteruserdefinednetworks]
     verbs: [list, watch]
   - apiGroups: [k8s.ovn.org]
-    resources: [userdefinednetworks/status, clusteruserdefinednetworks/status]
+    resources: [egressfirewalls, egressips, egressservices, egressqoses, networkqoses, adminpolicybasedexternalroutes,
+      routeadvertisements, clusternetworkconnects, vteps, uplinks]
+    verbs: [list, watch]
+  - apiGroups: [k8s.ovn.org]
+    resources: [userdefinednetworks/status, clusteruserdefinednetworks/status, egressfirewalls/status]
     verbs: [patch]
   - apiGroups: [networking.k8s.io]
     resources: [networkpolicies, servicecidrs]
@@ -604,6 +683,8 @@ spec:
             - {name: HEDDLE_KUBERNETES_DNS_SERVERS, value: ""}
             - {name: HEDDLE_KUBERNETES_TENANT_LINKS, value: ""}
             - {name: HEDDLE_KUBERNETES_SECONDARY, value: "false"}
+            - {name: HEDDLE_KUBERNETES_DNS_DOMAIN, value: "cluster.local"}
+            - {name: HEDDLE_KUBERNETES_STRICT, value: ""}
           # No liveness probe: Heddle exits when it cannot start or runs out of memory.
           readinessProbe:
             exec: {command: [test, -e, /tmp/ready]}

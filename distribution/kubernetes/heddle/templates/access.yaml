@@ -44,7 +44,11 @@ rules:
     resources: [userdefinednetworks, clusteruserdefinednetworks]
     verbs: [list, watch]
   - apiGroups: [k8s.ovn.org]
-    resources: [userdefinednetworks/status, clusteruserdefinednetworks/status]
+    resources: [egressfirewalls, egressips, egressservices, egressqoses, networkqoses, adminpolicybasedexternalroutes,
+      routeadvertisements, clusternetworkconnects, vteps, uplinks]
+    verbs: [list, watch]
+  - apiGroups: [k8s.ovn.org]
+    resources: [userdefinednetworks/status, clusteruserdefinednetworks/status, egressfirewalls/status]
     verbs: [patch]
   - apiGroups: [networking.k8s.io]
     resources: [networkpolicies, servicecidrs]

@@ -1,7 +1,7 @@
 package io.heddle.kubernetes;
 
-import io.heddle.kubernetes.cluster.StrictMode;
 import io.heddle.kubernetes.cluster.ClusterSettings;
+import io.heddle.kubernetes.cluster.StrictMode;
 import io.heddle.kubernetes.object.ClusterObject;
 import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.rows.Translation;

@@ -1,12 +1,12 @@
 package io.heddle.kubernetes;
 
-import io.heddle.model.net.DomainPattern;
 import com.google.common.base.CharMatcher;
 import com.google.common.base.Splitter;
 import io.heddle.kubernetes.api.ApiServer;
 import io.heddle.kubernetes.cluster.ClusterSettings;
 import io.heddle.kubernetes.object.Cidr;
 import io.heddle.model.net.AddressText;
+import io.heddle.model.net.DomainPattern;
 import io.heddle.model.net.Quoted;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -83,7 +83,9 @@ public final class WatcherSettings {
         list(values, "dns.servers", AddressText::address, "an IP address"),
         links.isEmpty() ? LINKS : links,
         Boolean.parseBoolean(values.getOrDefault("secondary", "").strip()),
-        list(values, "dns.domain", DomainPattern::name, "a domain name").stream().findFirst().orElse("cluster.local"),
+        list(values, "dns.domain", DomainPattern::name, "a domain name").stream()
+            .findFirst()
+            .orElse("cluster.local"),
         list(values, "strict", WatcherSettings::flag, "true or false").stream().findFirst());
   }
 

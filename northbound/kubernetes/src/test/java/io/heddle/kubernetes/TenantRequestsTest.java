@@ -27,16 +27,24 @@ class TenantRequestsTest {
   private final TestCluster cluster = traced.cluster;
 
   private static String asking(String name, String ips) {
-    return annotated(pod("shop/" + name, "n1", ""), Pod.NETWORKS, "[{'name': 'own', 'ips': [" + ips + "]}]");
+    return annotated(
+        pod("shop/" + name, "n1", ""), Pod.NETWORKS, "[{'name': 'own', 'ips': [" + ips + "]}]");
   }
 
   private static String definition(String path, String fields) {
-    var config = "{'type': 'heddle-cni', 'name': '%s', 'network': '%s'%s}".formatted(path.replace('/', '_'), path, fields);
-    return object("NetworkAttachmentDefinition", path, "", "spec: {config: '" + config.replace('\'', '"') + "'}");
+    var config =
+        "{'type': 'heddle-cni', 'name': '%s', 'network': '%s'%s}"
+            .formatted(path.replace('/', '_'), path, fields);
+    return object(
+        "NetworkAttachmentDefinition",
+        path,
+        "",
+        "spec: {config: '" + config.replace('\'', '"') + "'}");
   }
 
   private static String divided(String subnets) {
-    return network("red/net", "Layer3", "role: Primary, subnets: [{cidr: 10.0.0.0/24}" + subnets + "]");
+    return network(
+        "red/net", "Layer3", "role: Primary, subnets: [{cidr: 10.0.0.0/24}" + subnets + "]");
   }
 
   @Test
@@ -51,7 +59,10 @@ class TenantRequestsTest {
     cluster.assertPatch("Pod shop/a", "10.9.0.10/24", "fd09::a/64");
     assertEquals("shop/b/net1", traced.receiver("shop/a/net1 10.9.0.11 tcp 80"));
     assertEquals("shop/b/net1", traced.receiver("shop/a/net1 fd09::b tcp 80"));
-    cluster.apply(asking("twin", "'10.9.0.10/24'") + asking("bare", "'10.9.0.12'") + asking("group", "'224.0.0.5/24'"));
+    cluster.apply(
+        asking("twin", "'10.9.0.10/24'")
+            + asking("bare", "'10.9.0.12'")
+            + asking("group", "'224.0.0.5/24'"));
     cluster.assertFault("cannot have [10.9.0.10]: that is in use");
     cluster.assertFault("cannot have 10.9.0.12; without IPAM");
     cluster.assertFault("cannot have 224.0.0.5; without IPAM");
@@ -62,7 +73,11 @@ class TenantRequestsTest {
 
   @Test
   void aFullNetworkGetsAFurtherSubnet() {
-    cluster.apply(twoNodes() + namespace("red", Namespace.ISOLATED + ": ''") + divided("") + pod("red/a", "n1", ""));
+    cluster.apply(
+        twoNodes()
+            + namespace("red", Namespace.ISOLATED + ": ''")
+            + divided("")
+            + pod("red/a", "n1", ""));
     var first = cluster.port("red/a");
     cluster.apply(pod("red/b", "n2", ""));
     cluster.assertFault("finds no free address");
@@ -75,9 +90,17 @@ class TenantRequestsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"10.244.0.0/16, overlaps the cluster", "10.0.0.0/16, overlaps another", "10.7.0.0/33, no network"})
+  @CsvSource({
+    "10.244.0.0/16, overlaps the cluster",
+    "10.0.0.0/16, overlaps another",
+    "10.7.0.0/33, no network"
+  })
   void aNetworkOutlastsAFurtherSubnetThatCannotWork(String subnet, String fault) {
-    cluster.apply(twoNodes() + namespace("red", Namespace.ISOLATED + ": ''") + divided("") + pod("red/a", "n1", ""));
+    cluster.apply(
+        twoNodes()
+            + namespace("red", Namespace.ISOLATED + ": ''")
+            + divided("")
+            + pod("red/a", "n1", ""));
     var first = cluster.port("red/a");
     cluster.apply(divided(", {cidr: " + subnet + "}") + pod("red/b", "n2", ""));
     cluster.assertFault(fault);
@@ -99,7 +122,10 @@ class TenantRequestsTest {
 
   @Test
   void aNetworkOfTheClusterListsItsNamespaces() {
-    cluster.apply(twoNodes() + namespace("red", "team: ''") + network("team", "Layer2", "role: Secondary, subnets: [10.1.0.0/24]"));
+    cluster.apply(
+        twoNodes()
+            + namespace("red", "team: ''")
+            + network("team", "Layer2", "role: Secondary, subnets: [10.1.0.0/24]"));
     cluster.apply(namespace("blue", "team: ''"));
     cluster.assertPatch("ClusterUserDefinedNetwork team", "namespaces: [blue, red]");
     cluster.delete(namespace("red", ""));
@@ -108,7 +134,9 @@ class TenantRequestsTest {
 
   @Test
   void aSecondaryNetworkCannotBeTheFirstInterface() {
-    cluster.apply(twoNodes() + annotated(pod("shop/a", "n1", ""), "v1.multus-cni.io/default-network", "shop/more"));
+    cluster.apply(
+        twoNodes()
+            + annotated(pod("shop/a", "n1", ""), "v1.multus-cni.io/default-network", "shop/more"));
     cluster.apply(definition("shop/more", ""));
     cluster.assertFault("shop/more cannot be its first interface");
   }
@@ -122,10 +150,17 @@ class TenantRequestsTest {
     assertEquals(List.of(), traced.problems());
     var first = cluster.port("shop/vm:db").orElseThrow();
     assertTrue(first.getExternalIdsOrThrow("heddle-host:pod").contains("\"guest\":true"));
-    var options = traced.store.snapshot().get(DhcpOptions.class, UUID.fromString(first.getDhcpv4Options())).orElseThrow();
+    var options =
+        traced
+            .store
+            .snapshot()
+            .get(DhcpOptions.class, UUID.fromString(first.getDhcpv4Options()))
+            .orElseThrow();
     // Geneve with one option over IPv4 takes 58 of 1500 bytes.
     assertEquals("1442", options.getOptionsOrThrow("mtu"));
-    assertEquals("\"shop.svc.cluster.local,svc.cluster.local,cluster.local\"", options.getOptionsOrThrow("domain_search_list"));
+    assertEquals(
+        "\"shop.svc.cluster.local,svc.cluster.local,cluster.local\"",
+        options.getOptionsOrThrow("domain_search_list"));
     assertFalse(cluster.port("shop/vm:db/net1").orElseThrow().hasDhcpv4Options());
     assertTrue(cluster.port("shop/vm:db/net1").orElseThrow().hasDhcpv6Options());
     cluster.configure("strict", "false");

@@ -113,7 +113,14 @@ public final class ApiServer implements ClusterObjects {
 
   @Override
   public boolean isCurrent() {
-    return watches.stream().allMatch(KindWatch::isCurrent);
+    return needed().allMatch(KindWatch::isCurrent);
+  }
+
+  /** Pods do not wait for kinds that have no effect. */
+  private Stream<KindWatch> needed() {
+    return Stream.of(ObjectKind.values())
+        .filter(kind -> !kind.isOnlyReported())
+        .map(kind -> watches.get(kind.ordinal()));
   }
 
   @Override
@@ -125,7 +132,7 @@ public final class ApiServer implements ClusterObjects {
 
   @Override
   public Optional<String> fault() {
-    return watches.stream()
+    return needed()
         .flatMap(watch -> watch.fault().stream())
         .findFirst()
         .map(

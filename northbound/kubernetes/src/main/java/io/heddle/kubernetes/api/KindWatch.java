@@ -27,6 +27,9 @@ final class KindWatch {
   /** The pause between requests for a kind that the server lacks or does not deliver. */
   private static final Duration PAUSE = Duration.ofSeconds(2);
 
+  /** The same for kinds without effect, which most clusters lack. */
+  private static final Duration LONG_PAUSE = Duration.ofSeconds(8);
+
   /**
    * The number of replies that a kind with objects does not exist, after which that is believed.
    */
@@ -41,7 +44,7 @@ final class KindWatch {
       Optional.empty();
   private volatile boolean absent;
   private volatile Optional<String> fault = Optional.empty();
-  private long asked = System.nanoTime() - PAUSE.toNanos();
+  private long asked = System.nanoTime() - LONG_PAUSE.toNanos();
   private volatile boolean expected;
   private int misses;
   private boolean closed;
@@ -87,7 +90,8 @@ final class KindWatch {
   void check() {
     if (!absent && isCurrent()) {
       fault = Optional.empty();
-    } else if (System.nanoTime() - asked >= PAUSE.toNanos()) {
+    } else if (System.nanoTime() - asked
+        >= (kind.isOnlyReported() ? LONG_PAUSE : PAUSE).toNanos()) {
       ask();
       asked = System.nanoTime();
     }

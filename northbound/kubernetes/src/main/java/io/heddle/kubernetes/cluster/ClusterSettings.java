@@ -1,9 +1,9 @@
 package io.heddle.kubernetes.cluster;
 
-import java.util.Optional;
 import io.heddle.kubernetes.object.Cidr;
 import io.heddle.model.net.Address;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedSet;
 
 /**
@@ -33,6 +33,13 @@ public record ClusterSettings(
 
   ClusterSettings withStrict(boolean on) {
     return new ClusterSettings(
-        controllerPorts, serviceNetworks, podNetworks, dnsServers, tenantLinks, secondary, dnsDomain, Optional.of(on));
+        controllerPorts,
+        serviceNetworks,
+        podNetworks,
+        dnsServers,
+        tenantLinks,
+        secondary,
+        dnsDomain,
+        Optional.of(on));
   }
 }

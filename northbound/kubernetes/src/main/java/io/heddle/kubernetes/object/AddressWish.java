@@ -16,7 +16,11 @@ import java.util.Optional;
  * @param claim its {@link AddressClaim}
  */
 public record AddressWish(
-    Optional<Address> mac, List<Address> ips, List<Cidr> subnets, Optional<ObjectId> claim, Optional<String> fault) {
+    Optional<Address> mac,
+    List<Address> ips,
+    List<Cidr> subnets,
+    Optional<ObjectId> claim,
+    Optional<String> fault) {
   public static final AddressWish NONE =
       new AddressWish(Optional.empty(), List.of(), List.of(), Optional.empty(), Optional.empty());
 

@@ -12,8 +12,8 @@ import java.util.stream.Stream;
  *     do
  * @param subnets the field "subnets" of these; may be empty
  */
-public record AttachmentDefinition(String logicalSwitch, String name, boolean ofTenant, String subnets)
-    implements ClusterObject {
+public record AttachmentDefinition(
+    String logicalSwitch, String name, boolean ofTenant, String subnets) implements ClusterObject {
   static Optional<AttachmentDefinition> read(Fields object) {
     var config = Fields.parse(object.at("spec", "config").text());
     return Stream.concat(Stream.of(config), config.at("plugins").list().stream())

@@ -17,4 +17,6 @@ public sealed interface ClusterObject
         AddressClaim,
         AddressPool,
         AttachmentDefinition,
-        EgressAddress {}
+        EgressAddress,
+        EgressFirewall,
+        Unsupported {}

@@ -161,7 +161,7 @@ final class ClusterPolicyReader {
     return faults.size() == before ? peers : List.of();
   }
 
-  private static List<Peer> domains(List<String> names, String annotation, List<String> faults) {
+  static List<Peer> domains(List<String> names, String annotation, List<String> faults) {
     var written = Splitter.on(',').trimResults().omitEmptyStrings().splitToList(annotation);
     var servers = Cidr.addresses(written);
     if (servers.size() < written.size()) {

@@ -68,6 +68,14 @@ public final class Fields {
     return value.isPresent();
   }
 
+  boolean isList() {
+    return value.orElse(null) instanceof List;
+  }
+
+  boolean isMap() {
+    return value.orElse(null) instanceof Map;
+  }
+
   int number(int otherwise) {
     return value.orElse(null) instanceof Number number && number.doubleValue() == number.intValue()
         ? number.intValue()

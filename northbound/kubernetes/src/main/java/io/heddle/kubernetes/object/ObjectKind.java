@@ -25,7 +25,20 @@ public enum ObjectKind {
   BASELINE_POLICY(
       "BaselineAdminNetworkPolicy",
       "policy.networking.k8s.io/v1alpha1",
-      "baselineadminnetworkpolicies");
+      "baselineadminnetworkpolicies"),
+  EGRESS_FIREWALL("EgressFirewall", "k8s.ovn.org/v1", "egressfirewalls"),
+
+  // The following kinds are only reported.
+  EGRESS_IP("EgressIP", "k8s.ovn.org/v1", "egressips"),
+  EGRESS_SERVICE("EgressService", "k8s.ovn.org/v1", "egressservices"),
+  EGRESS_QOS("EgressQoS", "k8s.ovn.org/v1", "egressqoses"),
+  NETWORK_QOS("NetworkQoS", "k8s.ovn.org/v1alpha1", "networkqoses"),
+  EXTERNAL_ROUTE(
+      "AdminPolicyBasedExternalRoute", "k8s.ovn.org/v1", "adminpolicybasedexternalroutes"),
+  ROUTE_ADVERTISEMENTS("RouteAdvertisements", "k8s.ovn.org/v1", "routeadvertisements"),
+  NETWORK_CONNECT("ClusterNetworkConnect", "k8s.ovn.org/v1", "clusternetworkconnects"),
+  VTEP("VTEP", "k8s.ovn.org/v1", "vteps"),
+  UPLINK("Uplink", "k8s.ovn.org/v1alpha1", "uplinks");
 
   private final String text;
   private final String apiVersion;
@@ -59,7 +72,16 @@ public enum ObjectKind {
         || this == ATTACHMENT_DEFINITION
         || this == SERVICE
         || this == ENDPOINT_SLICE
-        || this == NETWORK_POLICY;
+        || this == NETWORK_POLICY
+        || this == EGRESS_FIREWALL
+        || this == EGRESS_SERVICE
+        || this == EGRESS_QOS
+        || this == NETWORK_QOS;
+  }
+
+  /** Returns whether its objects get an event instead of rows. */
+  public boolean isOnlyReported() {
+    return compareTo(EGRESS_IP) >= 0;
   }
 
   /** Returns whether an API server may lack the kind. */
@@ -84,11 +106,15 @@ public enum ObjectKind {
   }
 
   public boolean isPolicy() {
-    return this == NETWORK_POLICY || apiVersion.startsWith("policy.");
+    return this == NETWORK_POLICY || this == EGRESS_FIREWALL || apiVersion.startsWith("policy.");
   }
 
   /** Reads the fields that rows depend on; empty if the object needs no rows. */
   public Optional<? extends ClusterObject> read(Fields object) {
+    return Unsupported.read(this, object, supported(object).map(ClusterObject.class::cast));
+  }
+
+  private Optional<? extends ClusterObject> supported(Fields object) {
     return switch (this) {
       case NAMESPACE -> Optional.of(Namespace.read(object));
       case NODE -> Optional.of(Node.read(object));
@@ -108,6 +134,17 @@ public enum ObjectKind {
       case ADMIN_POLICY, BASELINE_POLICY ->
           Optional.of(
               ClusterPolicyReader.read(AdminPolicies.current(object, this == BASELINE_POLICY)));
+      case EGRESS_FIREWALL -> Optional.of(EgressFirewall.read(object));
+      case EGRESS_IP,
+          EGRESS_SERVICE,
+          EGRESS_QOS,
+          NETWORK_QOS,
+          EXTERNAL_ROUTE,
+          ROUTE_ADVERTISEMENTS,
+          NETWORK_CONNECT,
+          VTEP,
+          UPLINK ->
+          Optional.empty();
     };
   }
 }

@@ -184,7 +184,16 @@ public record Pod(
 
   public Pod withoutLauncher() {
     return new Pod(
-        uid, sandboxUid, node, labels, addresses, ports, probedPorts, annotations, Optional.empty(), machine);
+        uid,
+        sandboxUid,
+        node,
+        labels,
+        addresses,
+        ports,
+        probedPorts,
+        annotations,
+        Optional.empty(),
+        machine);
   }
 
   /**
@@ -194,6 +203,15 @@ public record Pod(
     var all = new HashMap<>(annotations);
     newest.annotation(NETWORKS).ifPresent(text -> all.put(NETWORKS, text));
     return new Pod(
-        uid, "", home, labels, addresses, ports, probedPorts, all, Optional.empty(), Optional.of(place));
+        uid,
+        "",
+        home,
+        labels,
+        addresses,
+        ports,
+        probedPorts,
+        all,
+        Optional.empty(),
+        Optional.of(place));
   }
 }

@@ -9,10 +9,10 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
- * A NetworkPolicy or ClusterNetworkPolicy. Parts that cannot be realised are already replaced by
- * ones that deny at least as much.
+ * A NetworkPolicy, ClusterNetworkPolicy or {@link EgressFirewall}. Parts that cannot be realised
+ * are already replaced by ones that deny at least as much.
  *
- * @param priority within the tier; lower numbers come first
+ * @param priority within the tier; lower numbers come first. For a firewall, that of its first ACL
  * @param isolated the directions in which the subject's other traffic is denied
  * @param faults what was replaced, for users
  */

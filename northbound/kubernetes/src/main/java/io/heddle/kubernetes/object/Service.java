@@ -80,6 +80,22 @@ public record Service(
     return with(externalAddresses, false);
   }
 
+  /** Returns a service with only these ports of the cluster IPs. */
+  public Service inside(List<Port> some) {
+    return new Service(
+        uid,
+        clusterAddresses,
+        some.stream().map(port -> new Port(port.name, port.protocol, port.number, 0)).toList(),
+        List.of(),
+        List.of(),
+        List.of(),
+        internalLocal,
+        false,
+        affinitySeconds,
+        0,
+        Optional.empty());
+  }
+
   private Service with(List<Address> addresses, boolean local) {
     return new Service(
         uid,

@@ -52,7 +52,20 @@ public record TenantNetwork(Spec spec, Selector namespaces, String message)
 
     /** Returns a valid network with only these subnets. */
     public Spec with(List<Block> subnets) {
-      return new Spec(uid, created, topology, primary, subnets, reserved, excluded, gateways, persistent, mtu, physicalNetwork, vlan, List.of());
+      return new Spec(
+          uid,
+          created,
+          topology,
+          primary,
+          subnets,
+          reserved,
+          excluded,
+          gateways,
+          persistent,
+          mtu,
+          physicalNetwork,
+          vlan,
+          List.of());
     }
 
     public List<Cidr> networks() {

@@ -68,12 +68,18 @@ record DomainRows(
   }
 
   /** Adds the set of a name to a policy's rows and returns true, or else adds a fault. */
-  boolean add(Policy.Domain domain, UUID clients, Part policy) {
+  boolean add(Policy.Domain domain, UUID clients, Policy.Action action, Part policy) {
     var trusted =
         domain.servers().isEmpty()
             ? Stream.concat(servers.stream(), further.stream()).distinct().toList()
             : domain.servers();
-    var fault = obstacle(trusted).map(why -> "domainNames accept nothing, because " + why);
+    var effect =
+        switch (action) {
+          case ACCEPT -> "domainNames accept nothing";
+          case PASS -> "a dnsName allows nothing";
+          case DENY -> "a dnsName denies all destinations";
+        };
+    var fault = obstacle(trusted).map(why -> effect + ", because " + why);
     if (fault.isPresent()) {
       fault.filter(text -> !policy.faults().contains(text)).ifPresent(policy.faults()::add);
       return false;

@@ -88,7 +88,8 @@ final class FurtherInterfaces {
       pods.remove(port);
       claimOfPort.remove(port);
     }
-    pod.flatMap(one -> one.firstNetwork(id.namespace())).ifPresent(one -> checkFirst(id, one, part));
+    pod.flatMap(one -> one.firstNetwork(id.namespace()))
+        .ifPresent(one -> checkFirst(id, one, part));
     var names = new HashSet<String>();
     for (var selection : pod.map(one -> one.furtherInterfaces(id.namespace())).orElse(List.of())) {
       named.put(id, selection.definition());

@@ -1,6 +1,5 @@
 package io.heddle.kubernetes.rows;
 
-import io.heddle.kubernetes.cluster.Notes;
 import com.google.common.base.Joiner;
 import com.google.common.collect.BiMap;
 import com.google.common.collect.HashBiMap;
@@ -9,6 +8,7 @@ import io.heddle.kubernetes.cluster.Attachment;
 import io.heddle.kubernetes.cluster.ClusterRows;
 import io.heddle.kubernetes.cluster.Names;
 import io.heddle.kubernetes.cluster.NodeAddresses;
+import io.heddle.kubernetes.cluster.Notes;
 import io.heddle.kubernetes.cluster.Ports;
 import io.heddle.kubernetes.object.AddressWish;
 import io.heddle.kubernetes.object.Cidr;
@@ -75,8 +75,7 @@ final class PodNetworkPorts {
   }
 
   /** Returns the pod's port if it can have one. */
-  Optional<Draft> draft(
-      ObjectId id, Pod pod, Snapshot snapshot, Part part) {
+  Optional<Draft> draft(ObjectId id, Pod pod, Snapshot snapshot, Part part) {
     var granted = pod.annotation(Pod.ADDRESSES).map(any -> fixed.of(id, part));
     if (granted.filter(List::isEmpty).isPresent()) {
       return Optional.empty();
@@ -127,8 +126,7 @@ final class PodNetworkPorts {
             });
   }
 
-  private Draft inOwnSwitch(
-      ObjectId id, Pod pod, Attachment attachment, Part part) {
+  private Draft inOwnSwitch(ObjectId id, Pod pod, Attachment attachment, Part part) {
     var port = port(id, pod, Names.nodeSwitch(pod.node()));
     attachment.configure(port);
     if (pod.annotation(Pod.ADDRESSES).isPresent()) {
@@ -138,11 +136,12 @@ final class PodNetworkPorts {
     pod.machine()
         .ifPresent(
             machine -> {
-              GuestRows.lease(port, machine, attachment, topics.dhcp().offer(id.namespace(), true), part);
+              GuestRows.lease(
+                  port, machine, attachment, topics.dhcp().offer(id.namespace(), true), part);
               // KubeVirt would be a second DHCP server if the pod's interface had the address.
               if (topics.settings().isStrict()) {
-Notes.extendPod(port, "guest", true);
-}
+                Notes.extendPod(port, "guest", true);
+              }
               port.putExternalIds(Machines.HOME, Joiner.on(' ').join(attachment.subnets()))
                   .putExternalIds(Machines.EXIT, machine.exit());
               var away =

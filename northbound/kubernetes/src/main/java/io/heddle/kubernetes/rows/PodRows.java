@@ -1,8 +1,6 @@
 package io.heddle.kubernetes.rows;
 
-import io.heddle.kubernetes.tenant.ProbePort;
 import com.google.common.collect.Iterables;
-import io.heddle.kubernetes.cluster.Acls;
 import io.heddle.kubernetes.cluster.Names;
 import io.heddle.kubernetes.cluster.Notes;
 import io.heddle.kubernetes.cluster.Ports;
@@ -10,13 +8,12 @@ import io.heddle.kubernetes.object.AttachmentDefinition;
 import io.heddle.kubernetes.object.Machine;
 import io.heddle.kubernetes.object.Namespace;
 import io.heddle.kubernetes.object.ObjectId;
-import io.heddle.kubernetes.object.OpenPorts;
 import io.heddle.kubernetes.object.Pod;
 import io.heddle.kubernetes.rows.PodNetworkPorts.Draft;
 import io.heddle.kubernetes.store.Part;
+import io.heddle.kubernetes.tenant.ProbePort;
 import io.heddle.kubernetes.tenant.TenantRows;
 import io.heddle.kubernetes.vm.GuestRows;
-import io.heddle.model.analysis.KubernetesMarks;
 import io.heddle.model.net.Address;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
@@ -137,8 +134,7 @@ final class PodRows {
       return List.of();
     }
     boolean own = topics.inventory().isInPodNetwork(id, pod);
-    var usual =
-        own ? podNetwork.draft(id, pod, snapshot, part) : Optional.<Draft>empty();
+    var usual = own ? podNetwork.draft(id, pod, snapshot, part) : Optional.<Draft>empty();
     var addresses = usual.map(Draft::addresses).orElse(List.of());
     if (own && !isolated) {
       return usual.filter(draft -> add(id, pod, draft, part)).isPresent() ? addresses : List.of();

@@ -41,6 +41,9 @@ final class PolicyAcls {
   private final Part part;
   private final Set<String> persistent = new HashSet<>();
 
+  /** Whether an earlier rule of a firewall has allowed a domain name. */
+  private boolean afterDomain;
+
   /**
    * @param groups returns the port groups of a selection
    * @param nodes returns the name of the address set of some nodes
@@ -93,8 +96,10 @@ final class PolicyAcls {
       for (var peer : rule.peers()) {
         if (!(peer instanceof Policy.Domain domain)) {
           others.add(peer);
-        } else if (domains.add(domain, subject.uuid(), part)) {
+        } else if (domains.add(domain, subject.uuid(), rule.action(), part)) {
           rules.add(withPeers(rule, List.of(peer)));
+        } else if (rule.action() == Policy.Action.DENY) {
+          rules.add(withPeers(rule, List.of()));
         }
       }
       if (!others.isEmpty() || rule.peers().isEmpty()) {
@@ -206,12 +211,18 @@ final class PolicyAcls {
           case PASS -> "pass";
         };
     int priority =
-        policy.tier() == Policy.Tier.NAMESPACE
-            ? ADMITS
-            : FIRST - policy.priority() * Policy.RULES - policy.rank(rule);
-
-    var acl = acl(rule.direction(), subject, match).setAction(action).setPriority(priority);
-    if (!rule.peers().isEmpty() && rule.peers().get(0) instanceof Policy.Domain) {
+        switch (policy.tier()) {
+          case NAMESPACE -> ADMITS;
+          case FIREWALL -> policy.priority() - rule.index();
+          case ADMIN, BASELINE -> FIRST - policy.priority() * Policy.RULES - policy.rank(rule);
+        };
+    boolean ofDomain = !rule.peers().isEmpty() && rule.peers().get(0) instanceof Policy.Domain;
+    // Connections must outlast the TTL of their address, but a rule that passes cannot persist.
+    afterDomain |= ofDomain && rule.action() == Policy.Action.PASS;
+    var narrowed =
+        afterDomain && rule.action() == Policy.Action.DENY ? match + " && ct.new" : match;
+    var acl = acl(rule.direction(), subject, narrowed).setAction(action).setPriority(priority);
+    if (ofDomain && rule.action() == Policy.Action.ACCEPT) {
       // Connections outlast the TTL of their address. They end with the row, which therefore
       // depends
       // on the match alone. Of two rules with one match, the second never decides.

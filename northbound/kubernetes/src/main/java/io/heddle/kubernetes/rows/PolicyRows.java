@@ -7,6 +7,7 @@ import io.heddle.kubernetes.object.ObjectKind;
 import io.heddle.kubernetes.object.Policy;
 import io.heddle.kubernetes.rows.Selections.Selection;
 import io.heddle.kubernetes.store.DesiredRows;
+import io.heddle.kubernetes.store.Part;
 import io.heddle.model.net.Address;
 import io.heddle.model.state.Snapshot;
 import java.util.HashMap;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 
 /** Keeps the ACLs of policies up to date, and the groups and sets that they name. */
 final class PolicyRows {
@@ -25,9 +27,19 @@ final class PolicyRows {
   private final Selections selections;
   private final NodeSets nodeSets;
   private final Map<ObjectId, Known> policies = new HashMap<>();
+  private final BiConsumer<ObjectId, Part> built;
   private DomainRows domains;
 
-  PolicyRows(DesiredRows rows, Selections selections, NodeSets nodeSets, List<Address> dnsServers) {
+  /**
+   * @param built gets the new rows and faults of each policy
+   */
+  PolicyRows(
+      DesiredRows rows,
+      Selections selections,
+      NodeSets nodeSets,
+      List<Address> dnsServers,
+      BiConsumer<ObjectId, Part> built) {
+    this.built = built;
     this.domains = new DomainRows(List.of(), dnsServers, Map.of(), false);
     this.rows = rows;
     this.selections = selections;
@@ -84,7 +96,9 @@ final class PolicyRows {
                 return nodeSets.use(peer, id);
               },
               domains);
-      rows.replace(acls.part());
+      var part = acls.part();
+      rows.replace(part);
+      built.accept(id, part);
       policies.put(id, new Known(known.policy, Set.copyOf(used.keySet()), Set.copyOf(nodes)));
     }
     if (old.isPresent()) {

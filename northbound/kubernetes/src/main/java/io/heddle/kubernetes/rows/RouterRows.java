@@ -1,9 +1,9 @@
 package io.heddle.kubernetes.rows;
 
-import io.heddle.kubernetes.cluster.ClusterSettings;
-import io.heddle.kubernetes.cluster.StrictMode;
 import com.google.common.collect.Maps;
+import io.heddle.kubernetes.cluster.ClusterSettings;
 import io.heddle.kubernetes.cluster.Names;
+import io.heddle.kubernetes.cluster.StrictMode;
 import io.heddle.kubernetes.store.Part;
 import io.heddle.model.bgp.RoutingOptions;
 import io.heddle.model.net.BridgeMappings;

@@ -68,6 +68,9 @@ final class ServiceBalancers {
   /** Takes the place of {@link Scope#CLUSTER}. */
   private final Scope everywhere;
 
+  /** The ports of the cluster IPs that the switches of nodes give to another load balancer. */
+  private final List<Service.Port> taken;
+
   private final Part part;
   private final Map<Key, LoadBalancer.Builder> balancers = new LinkedHashMap<>();
   private final List<Notes.Entrance> entrances = new ArrayList<>();
@@ -83,7 +86,9 @@ final class ServiceBalancers {
       Collection<EndpointSlice> slices,
       NodeRows nodes,
       Set<Integer> controllerPorts,
-      Scope everywhere) {
+      Scope everywhere,
+      List<Service.Port> taken) {
+    this.taken = taken;
     this.everywhere = everywhere;
     this.controllerPorts = controllerPorts;
     this.id = id;
@@ -159,13 +164,17 @@ final class ServiceBalancers {
     var external = sameVersion(service.externalAddresses(), clusterIp);
     var balanced = sameVersion(service.balancerAddresses(), clusterIp);
     boolean exposed = port.nodePort() != 0 || !external.isEmpty() || !balanced.isEmpty();
-    int clusterPort = service.internalLocal() ? spare : port.number();
+    int clusterPort =
+        service.internalLocal() || (exposed && taken.contains(port)) ? spare : port.number();
     int localPort = service.internalLocal() ? port.number() : spare;
     var sources = sources(clusterIp);
 
     if (exposed || !service.internalLocal()) {
       // Pods reach external addresses without their node, unless it must check their source.
       var vips = new LinkedHashSet<>(List.of(Backends.text(clusterIp, clusterPort)));
+      if (!service.internalLocal()) {
+        vips.add(Backends.text(clusterIp, port.number()));
+      }
       Stream.concat(external.stream(), sources.isEmpty() ? balanced.stream() : Stream.empty())
           .forEach(address -> vips.add(Backends.text(address, port.number())));
       affinity.forEach(number -> vips.add(Backends.text(clusterIp, number)));

@@ -133,7 +133,8 @@ final class ServiceRows {
     var balancers =
         tenant.isPresent()
             ? ofTenants.translate(id, service, own, tenant.get())
-            : new ServiceBalancers(id, service, own, nodes, controllerPorts, Scope.CLUSTER);
+            : new ServiceBalancers(
+                id, service, own, nodes, controllerPorts, Scope.CLUSTER, List.of());
     if (tenant.isEmpty()) {
       ofTenants.share(id, service, own, balancers);
     }

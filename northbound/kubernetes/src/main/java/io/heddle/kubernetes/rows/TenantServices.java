@@ -8,12 +8,14 @@ import io.heddle.kubernetes.cluster.SharedEntries;
 import io.heddle.kubernetes.object.EndpointSlice;
 import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.object.ObjectKind;
+import io.heddle.kubernetes.object.OpenPorts;
 import io.heddle.kubernetes.object.Pod;
 import io.heddle.kubernetes.object.Service;
 import io.heddle.kubernetes.tenant.Tenant;
 import io.heddle.kubernetes.tenant.WayOut;
 import io.heddle.model.net.Address;
 import io.heddle.v1.LoadBalancer;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -54,18 +56,26 @@ final class TenantServices {
   ServiceBalancers translate(
       ObjectId id, Service service, Collection<EndpointSlice> slices, Tenant tenant) {
     var own = map(slices, endpoint -> address(id, endpoint));
+    var opened = opened(id, slices);
+    var openPorts =
+        service.ports().stream()
+            .filter(
+                port ->
+                    opened.stream()
+                        .anyMatch(slice -> slice.ports().get(0).name().equals(port.name())))
+            .toList();
     var balancers =
-        balancers(id, service.withoutLocalPolicy(), own, tenant.scope(Scope.Level.TENANT));
+        balancers(
+            id, service.withoutLocalPolicy(), own, tenant.scope(Scope.Level.TENANT), openPorts);
     var part = balancers.part();
     if (tenant.hasMachines()) {
       part.rows().replaceAll((uuid, row) -> sameOnAllNodes((LoadBalancer) row));
     }
+    part.faults()
+        .addAll(
+            new TenantServiceFaults(service, tenant.subnets(), topics, balancers.isExposed())
+                .of(slices, one -> address(id, one)));
     if (balancers.isExposed()) {
-      if (service.externalLocal()) {
-        part.faults()
-            .add(
-                "clients of a tenant network lose their address in spite of externalTrafficPolicy Local; set Cluster, and use loadBalancerSourceRanges");
-      }
       part.rows()
           .forEach(
               (uuid, row) -> {
@@ -79,6 +89,9 @@ final class TenantServices {
               });
       service.clusterAddresses().forEach(ip -> wayOut.expose(tenant, ip, part));
     }
+    var forPodNetwork = balancers(id, service.inside(openPorts), opened, Scope.CLUSTER, List.of());
+    part.rows().putAll(forPodNetwork.part().rows());
+    balancers.attachments().addAll(forPodNetwork.attachments());
     return balancers;
   }
 
@@ -93,7 +106,8 @@ final class TenantServices {
             id,
             service.withoutLocalPolicy(),
             map(slices, one -> Optional.of(one.address())),
-            Scope.TENANTS);
+            Scope.TENANTS,
+            List.of());
     shared
         .part()
         .rows()
@@ -116,9 +130,42 @@ final class TenantServices {
   }
 
   private ServiceBalancers balancers(
-      ObjectId id, Service service, List<EndpointSlice> slices, Scope scope) {
+      ObjectId id,
+      Service service,
+      List<EndpointSlice> slices,
+      Scope scope,
+      List<Service.Port> taken) {
     return new ServiceBalancers(
-        id, service, slices, topics.nodes(), topics.settings().controllerPorts(), scope);
+        id, service, slices, topics.nodes(), topics.settings().controllerPorts(), scope, taken);
+  }
+
+  /** Returns a slice for each port that pods have opened to the pod network, with these pods. */
+  private List<EndpointSlice> opened(ObjectId service, Collection<EndpointSlice> slices) {
+    var opened = new ArrayList<EndpointSlice>();
+    for (var slice : slices) {
+      for (var port : slice.ports()) {
+        var endpoints =
+            slice.endpoints().stream()
+                .filter(one -> isPod(one) && opens(service, one, port))
+                .map(one -> one.at(one.address()))
+                .toList();
+        if (!endpoints.isEmpty()) {
+          opened.add(new EndpointSlice(slice.service(), List.of(port), endpoints));
+        }
+      }
+    }
+    return opened;
+  }
+
+  private boolean opens(
+      ObjectId service, EndpointSlice.Endpoint endpoint, EndpointSlice.Port port) {
+    return topics
+        .inventory()
+        .pod(new ObjectId(ObjectKind.POD, service.namespace(), endpoint.pod()))
+        .flatMap(pod -> pod.annotation(Pod.OPEN_PORTS))
+        .map(OpenPorts::matches)
+        .filter(open -> OpenPorts.has(open, port.protocol(), port.number()))
+        .isPresent();
   }
 
   /** Kubernetes knows only the address that a pod has for probes. */

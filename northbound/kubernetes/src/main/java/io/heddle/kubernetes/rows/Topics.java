@@ -1,6 +1,5 @@
 package io.heddle.kubernetes.rows;
 
-import io.heddle.kubernetes.vm.GuestDhcp;
 import io.heddle.kubernetes.cluster.Claims;
 import io.heddle.kubernetes.cluster.ClusterSettings;
 import io.heddle.kubernetes.cluster.Inventory;
@@ -9,6 +8,7 @@ import io.heddle.kubernetes.cluster.SharedEntries;
 import io.heddle.kubernetes.store.DesiredRows;
 import io.heddle.kubernetes.tenant.TenantLeases;
 import io.heddle.kubernetes.tenant.Tenants;
+import io.heddle.kubernetes.vm.GuestDhcp;
 
 /** What the rows of pods and of services both depend on. */
 record Topics(
@@ -21,4 +21,4 @@ record Topics(
     Tenants tenants,
     TenantLeases tenantLeases,
     Claims claims,
- GuestDhcp dhcp) {}
+    GuestDhcp dhcp) {}

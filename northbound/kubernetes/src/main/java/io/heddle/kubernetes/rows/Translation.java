@@ -1,6 +1,5 @@
 package io.heddle.kubernetes.rows;
 
-import io.heddle.kubernetes.vm.GuestDhcp;
 import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Multimaps;
 import com.google.common.collect.Sets;
@@ -33,6 +32,7 @@ import io.heddle.kubernetes.tenant.TenantPolicies;
 import io.heddle.kubernetes.tenant.TenantRows;
 import io.heddle.kubernetes.tenant.Tenants;
 import io.heddle.kubernetes.tenant.WayOut;
+import io.heddle.kubernetes.vm.GuestDhcp;
 import io.heddle.kubernetes.vm.Machines;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
@@ -83,6 +83,8 @@ public final class Translation {
   private final FixedNetworks fixedNetworks;
   private final FixedAddresses fixed;
 
+  private final UnsupportedObjects unsupported;
+  private final Firewalls firewalls;
   private final PolicyRows policies;
   private final PodRows pods;
   private final ExternalAddresses external;
@@ -99,7 +101,10 @@ public final class Translation {
     this.leases = new Leases(rows, inventory);
     this.fixedNetworks = new FixedNetworks(rows, nodes, notes);
     this.fixed = new FixedAddresses(inventory, nodes, fixedNetworks);
-    this.policies = new PolicyRows(rows, selections, nodeSets, settings.dnsServers());
+    this.unsupported = new UnsupportedObjects(rows, settings);
+    this.firewalls = new Firewalls(rows, settings);
+    this.policies =
+        new PolicyRows(rows, selections, nodeSets, settings.dnsServers(), firewalls::built);
     this.duties =
         new NodeDuties(rows, nodes, settings.secondary() ? List.of() : settings.podNetworks());
     this.self = new SelfConnections(rows, inventory, outdated::add);
@@ -144,16 +149,17 @@ public final class Translation {
   /**
    * Updates the desired rows. The first call must have all objects.
    *
-   * @param changes the changed objects; empty for deleted ones
+   * @param written the changed objects; empty for deleted ones
    */
-  public void update(Map<ObjectId, Optional<ClusterObject>> changes, Snapshot snapshot) {
+  public void update(Map<ObjectId, Optional<ClusterObject>> written, Snapshot snapshot) {
+    var changes = unsupported.filter(written);
     changes.forEach(
         (id, object) -> {
           if (id.kind() == ObjectKind.SERVICE_CIDR) {
             setServiceCidr(id, object.map(ServiceCidr.class::cast));
           }
         });
-    var relevant = settings.secondary() ? SecondaryOnly.filter(changes) : changes;
+    var relevant = settings.secondary() ? SecondaryOnly.filter(changes) : firewalls.filter(changes);
     var objects = claims.filter(machines.filter(relevant, snapshot), serviceNetworks());
     objects.forEach(external::set);
     var byKind = Multimaps.index(objects.entrySet(), change -> change.getKey().kind());

@@ -45,7 +45,8 @@ final class NetworkStatus {
   }
 
   void setDefinition(ObjectId id, Optional<AttachmentDefinition> definition) {
-    Optional.ofNullable(configurations.remove(id)).ifPresent(old -> definitions.remove(old.name(), id));
+    Optional.ofNullable(configurations.remove(id))
+        .ifPresent(old -> definitions.remove(old.name(), id));
     if (definition.filter(AttachmentDefinition::ofTenant).isPresent()) {
       configurations.put(id, definition.get());
       definitions.put(definition.get().name(), id);
@@ -83,7 +84,9 @@ final class NetworkStatus {
     return message
         + " in the following namespaces: "
         + namespaces.stream().sorted().limit(NAMESPACES).toList()
-        + (namespaces.size() > NAMESPACES ? " and " + (namespaces.size() - NAMESPACES) + " more" : "");
+        + (namespaces.size() > NAMESPACES
+            ? " and " + (namespaces.size() - NAMESPACES) + " more"
+            : "");
   }
 
   private static void setConditions(TenantNetwork network, String created, Part part) {

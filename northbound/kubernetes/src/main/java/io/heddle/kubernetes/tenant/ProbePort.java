@@ -53,7 +53,8 @@ public final class ProbePort {
     if (settings.isStrict() && !forNode.isEmpty() && !networks.isEmpty()) {
       var node =
           networks.stream()
-              .flatMap(one -> Stream.of(NodeAddresses.NODE, NodeAddresses.OWN_SOURCE).map(one::address))
+              .flatMap(
+                  one -> Stream.of(NodeAddresses.NODE, NodeAddresses.OWN_SOURCE).map(one::address))
               .toList();
       var rule = rule("probes", port, Acls.any("src", node) + " && " + Acls.or(forNode));
       part.add(

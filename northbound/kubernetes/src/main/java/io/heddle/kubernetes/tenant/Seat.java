@@ -1,17 +1,17 @@
 package io.heddle.kubernetes.tenant;
 
-import io.heddle.kubernetes.object.AddressRange;
-import io.heddle.kubernetes.object.Cidr;
-import io.heddle.kubernetes.vm.GuestDhcp;
 import io.heddle.kubernetes.cluster.Attachment;
 import io.heddle.kubernetes.cluster.Names;
 import io.heddle.kubernetes.cluster.Notes;
 import io.heddle.kubernetes.cluster.Ports;
+import io.heddle.kubernetes.object.AddressRange;
 import io.heddle.kubernetes.object.AddressWish;
+import io.heddle.kubernetes.object.Cidr;
 import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.object.Pod;
 import io.heddle.kubernetes.object.TenantNetwork;
 import io.heddle.kubernetes.store.Part;
+import io.heddle.kubernetes.vm.GuestDhcp;
 import io.heddle.kubernetes.vm.GuestRows;
 import io.heddle.model.analysis.KubernetesMarks;
 import io.heddle.model.net.Address;
@@ -96,7 +96,14 @@ public final class Seat {
     // Without IPAM, the network may have another DHCP server.
     pod.machine()
         .filter(any -> !tenant.spec.blocks().isEmpty())
-        .ifPresent(machine -> GuestRows.lease(port, machine, attachment, dhcp.offer(id.namespace(), tenant.spec.primary()), part));
+        .ifPresent(
+            machine ->
+                GuestRows.lease(
+                    port,
+                    machine,
+                    attachment,
+                    dhcp.offer(id.namespace(), tenant.spec.primary()),
+                    part));
     return Optional.of(port);
   }
 
@@ -123,9 +130,15 @@ public final class Seat {
             () ->
                 wish.ips().stream()
                     .filter(ip -> tenant.spec.blocks().isEmpty())
-                    .filter(ip -> wish.subnet(ip).isEmpty() || !AddressRange.of(Cidr.of(ip)).isUnicast())
+                    .filter(
+                        ip ->
+                            wish.subnet(ip).isEmpty() || !AddressRange.of(Cidr.of(ip)).isUnicast())
                     .findFirst()
-                    .map(ip -> "cannot have " + ip + "; without IPAM, name a unicast address with its prefix length"));
+                    .map(
+                        ip ->
+                            "cannot have "
+                                + ip
+                                + "; without IPAM, name a unicast address with its prefix length"));
   }
 
   /** The addresses that the running pod has. Its annotation outlasts the loss of the store. */

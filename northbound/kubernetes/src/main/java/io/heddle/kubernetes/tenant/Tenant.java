@@ -1,14 +1,15 @@
 package io.heddle.kubernetes.tenant;
 
-import java.util.ArrayList;
-import java.util.List;
 import io.heddle.kubernetes.cluster.Names;
 import io.heddle.kubernetes.cluster.Scope;
 import io.heddle.kubernetes.object.AddressClaim;
+import io.heddle.kubernetes.object.Cidr;
 import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.object.ObjectKind;
 import io.heddle.kubernetes.object.TenantNetwork;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 
@@ -37,6 +38,10 @@ public final class Tenant {
 
   public Scope scope(Scope.Level level) {
     return new Scope(level, name());
+  }
+
+  public List<Cidr> subnets() {
+    return spec.networks();
   }
 
   public boolean hasMachines() {

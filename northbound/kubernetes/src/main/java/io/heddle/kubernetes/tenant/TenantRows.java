@@ -1,8 +1,8 @@
 package io.heddle.kubernetes.tenant;
 
-import io.heddle.kubernetes.cluster.ClusterSettings;
 import io.heddle.kubernetes.cluster.Acls;
 import io.heddle.kubernetes.cluster.ClusterRows;
+import io.heddle.kubernetes.cluster.ClusterSettings;
 import io.heddle.kubernetes.cluster.Names;
 import io.heddle.kubernetes.cluster.Ports;
 import io.heddle.kubernetes.cluster.Scope;
@@ -47,7 +47,8 @@ public final class TenantRows {
   /**
    * @param groups is called for the load balancer groups that come or go
    */
-  public TenantRows(DesiredRows rows, ClusterSettings settings, WayOut wayOut, Consumer<Scope> groups) {
+  public TenantRows(
+      DesiredRows rows, ClusterSettings settings, WayOut wayOut, Consumer<Scope> groups) {
     this.rows = rows;
     this.settings = settings;
     this.wayOut = wayOut;
@@ -199,7 +200,9 @@ public final class TenantRows {
               Acls.beforeServices("only for probes", "inport == @" + PROBED + " && ip"))) {
         part.add(
             Names.uuid(lock.getMatch()),
-            lock.addPortGroups(Names.uuid(PROBED).toString()).setPriority(ProbePort.lockPriority(settings)).setAction("drop"));
+            lock.addPortGroups(Names.uuid(PROBED).toString())
+                .setPriority(ProbePort.lockPriority(settings))
+                .setAction("drop"));
       }
       // After all policies. It makes the switch track connections, so that replies pass a policy
       // without rules.

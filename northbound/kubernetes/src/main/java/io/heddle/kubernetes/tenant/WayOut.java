@@ -2,7 +2,6 @@ package io.heddle.kubernetes.tenant;
 
 import com.google.common.collect.BiMap;
 import com.google.common.collect.HashBiMap;
-import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import com.google.common.collect.Streams;
@@ -137,7 +136,11 @@ public final class WayOut {
     var links = settings.tenantLinks();
     var added =
         tenant.spec.networks().stream()
-            .filter(network -> stored.isEmpty() || (link(network.first()).isPresent() && !translates(tenant.id, network, snapshot)))
+            .filter(
+                network ->
+                    stored.isEmpty()
+                        || (link(network.first()).isPresent()
+                            && !translates(tenant.id, network, snapshot)))
             .toList();
     var cluster =
         Stream.of(serviceNetworks, settings.podNetworks(), nodes.fixedNetworks())

@@ -48,7 +48,8 @@ public final class GuestDhcp {
   public Offer offer(String namespace, boolean first) {
     var domain = settings.dnsDomain();
     return first
-        ? new Offer(dnsServers, List.of(namespace + ".svc." + domain, "svc." + domain, domain), mtu, true)
+        ? new Offer(
+            dnsServers, List.of(namespace + ".svc." + domain, "svc." + domain, domain), mtu, true)
         : new Offer(List.of(), List.of(), mtu, !settings.isStrict());
   }
 }

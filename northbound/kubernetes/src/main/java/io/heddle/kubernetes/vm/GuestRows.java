@@ -51,7 +51,9 @@ public final class GuestRows {
           "dns_server",
           offer.dnsServers().stream().filter(ip -> ip.isIpv6() == ipv6).map(Address::toString));
       if (!offer.searchList().isEmpty()) {
-        row.putOptions(ipv6 ? "domain_search" : "domain_search_list", '"' + String.join(",", offer.searchList()) + '"');
+        row.putOptions(
+            ipv6 ? "domain_search" : "domain_search_list",
+            '"' + String.join(",", offer.searchList()) + '"');
       }
       if (ipv6) {
         port.setDhcpv6Options(uuid.toString());
@@ -104,7 +106,8 @@ public final class GuestRows {
         part);
   }
 
-  private static void describe(DhcpOptions.Builder row, Address server, Attachment attachment, GuestDhcp.Offer offer) {
+  private static void describe(
+      DhcpOptions.Builder row, Address server, Attachment attachment, GuestDhcp.Offer offer) {
     row.putOptions("server_id", server.toString()).putOptions("lease_time", LEASE_SECONDS);
     putList(
         row,
