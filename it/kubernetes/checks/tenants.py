@@ -6,7 +6,7 @@ import json
 import time
 import unittest
 
-from cluster import EMULATED, HERE, Refused, api, create, delete, get, heddlectl, on, run, until
+from cluster import EMULATED, HERE, Refused, api, create, delete, get, heddlectl, kubectl, on, run, until
 from interfaces import define_kind, plugin
 from policies import namespaced
 from pools import page
@@ -129,6 +129,31 @@ class Primary(unittest.TestCase):
             time.sleep(2)
             run(HERE / "cluster", "plug", "n2")
 
+    def test_a_node_reaches_only_probes_and_opened_ports(self):
+        _, second = tenant("oak")
+        outcomes = {8080: DROPPED, 8081: second.name, 8082: second.name}
+        expect(Case(N2, "tcp", ip, port, {outcomes[port]}) for ip in second.addresses for port in outcomes)
+
+    def test_the_pod_network_reaches_opened_ports_by_the_cluster_ip(self):
+        (b1,), (first, second) = pods("b1"), tenant("oak")
+        web = service(self, "opened", {"name": second.name}, port=8081, namespace="oak", type="NodePort")
+        wanted = [Case(pod, "tcp", ip, 80, {second.name}) for pod in (b1, first) for ip in web.addresses]
+        wanted += [Case(b1, "udp", ip, 80, {DROPPED}) for ip in web.addresses]
+        expect(wanted + [Case(OUT, p, N1.addresses[f], web.node_ports[p], {second.name}) for f, p in KINDS])
+
+    def test_further_subnets(self):
+        path, more = f"{networks('elm')}/net", {"cidr": "10.7.0.0/16"}
+        for subnets in ([more] + DIVIDED, DIVIDED[:1], [DIVIDED[0] | {"hostSubnet": 25}, DIVIDED[1], more]):
+            with self.assertRaisesRegex(Refused, "cannot follow"):
+                api("PATCH", path, {"spec": {"layer3": {"subnets": subnets}}})
+        define_kind(self)
+        until("definition", lambda: get(definition("net", "elm")))
+        first, second = tenant("elm", "Layer3")
+        with lossless(direct(first, inside(second))):
+            api("PATCH", path, {"spec": {"layer3": {"subnets": DIVIDED + [more]}}})
+            until("further subnet", lambda: more["cidr"] in get(definition("net", "elm"))["spec"]["config"])
+        self.assertIn("net", kubectl("-n", "elm", "get", "udn,cudn"))
+
     def test_refusals(self):
         path, _ = create(self, networks("oak"), network("odd", "Layer2", role="Secondary", subnets=SUBNETS, later=1))
         await_condition(path, "False")
@@ -178,5 +203,5 @@ def attach(test, name):
     return [Case(client, "tcp", ends[1][family], 8080, {server.name}, ends[0][family]) for family in FAMILIES]
 
 
-def definition(name):
-    return f"/apis/k8s.cni.cncf.io/v1/namespaces/red/network-attachment-definitions/{name}"
+def definition(name, namespace="red"):
+    return f"/apis/k8s.cni.cncf.io/v1/namespaces/{namespace}/network-attachment-definitions/{name}"
