@@ -10,6 +10,7 @@ import io.heddle.kubernetes.cluster.Inventory;
 import io.heddle.kubernetes.cluster.NodeRows;
 import io.heddle.kubernetes.cluster.Notes;
 import io.heddle.kubernetes.cluster.Scope;
+import io.heddle.kubernetes.cluster.UnsupportedObjects;
 import io.heddle.kubernetes.object.AddressClaim;
 import io.heddle.kubernetes.object.AttachmentDefinition;
 import io.heddle.kubernetes.object.Cidr;

@@ -1,9 +1,8 @@
-package io.heddle.kubernetes.rows;
+package io.heddle.kubernetes.cluster;
 
 import com.google.common.collect.HashBasedTable;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Table;
-import io.heddle.kubernetes.cluster.ClusterSettings;
 import io.heddle.kubernetes.object.ClusterObject;
 import io.heddle.kubernetes.object.Namespace;
 import io.heddle.kubernetes.object.ObjectId;
@@ -17,7 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Reports the objects and annotations without effect, and hides them from all other topics. */
-final class UnsupportedObjects {
+public final class UnsupportedObjects {
   private final DesiredRows rows;
   private final ClusterSettings settings;
 
@@ -26,12 +25,13 @@ final class UnsupportedObjects {
 
   private final Set<String> isolated = new HashSet<>();
 
-  UnsupportedObjects(DesiredRows rows, ClusterSettings settings) {
+  public UnsupportedObjects(DesiredRows rows, ClusterSettings settings) {
     this.rows = rows;
     this.settings = settings;
   }
 
-  Map<ObjectId, Optional<ClusterObject>> filter(Map<ObjectId, Optional<ClusterObject>> changes) {
+  public Map<ObjectId, Optional<ClusterObject>> filter(
+      Map<ObjectId, Optional<ClusterObject>> changes) {
     // Beside another pod network, ovn-kubernetes itself may serve them.
     if (!settings.secondary()) {
       changes.forEach(this::set);
