@@ -44,14 +44,16 @@ class Multus(unittest.TestCase):
 
     def test_thin(self):
         folders = [f"--{option}=/host/etc/cni/net.d" for option in ("multus-autoconfig-dir", "cni-conf-dir")]
-        self.install("multus", ["thin_entrypoint", "--multus-conf-file=auto", *folders], {})
+        command = ["thin_entrypoint", "--multus-conf-file=auto", "--multus-bin-file=/multus/multus", *folders]
+        self.install("multus", command, {"/host/opt/cni/bin": "/opt/cni/bin"})
         self.pods_have_several_networks("thin")
 
     def test_thick(self):
         config = {"chrootDir": "/hostroot", "cniVersion": "0.3.1", "multusConfigFile": "auto", "logToStderr": True}
         config.update(cniConfigDir="/host/etc/cni/net.d", multusAutoconfigDir="/host/etc/cni/net.d")
         (STATE / "multus/daemon.json").write_text(json.dumps(config | {"socketDir": "/host/run/multus/"}))
-        mounts = {"/hostroot": "/", "/host/run": "/run", "/run/netns": "/run/netns", "/opt/cni/bin": "/opt/cni/bin"}
+        mounts = {"/hostroot": "/", "/host/run": "/run", "/opt/cni/bin": "/opt/cni/bin"}
+        mounts["/var/run/netns"] = "/run/netns"
         self.install("multus-shim", ["multus-daemon", "--config=/multus/daemon.json"], mounts)
         self.pods_have_several_networks("thick")
 
@@ -94,7 +96,7 @@ class Multus(unittest.TestCase):
         wrong = start("first", "n2", **{"v1.multus-cni.io/default-network": "red/more"})
         await_fault(wrong.name, "cannot be its first interface")
         events = f"/api/v1/events?fieldSelector=reason=FailedCreatePodSandBox,involvedObject.name={wrong.name}"
-        until("error of the plugin", lambda: "cannot be the pod's first interface" in str(get(events)))
+        until("error of the plugin", lambda: "first interface; name it in" in str(get(events)))
 
     def add_network(self, namespace, name, **config):
         create(self, networks(namespace), network(name, "Layer2", role="Secondary", **config))
@@ -126,7 +128,10 @@ class Multus(unittest.TestCase):
         spec["volumes"] = [{"name": f"v{i}", "hostPath": {"path": path}} for i, path in enumerate(mounts.values())]
         for node in NODES:
             on(node, f"cp /run/cluster/multus/{plugin} /opt/cni/bin")
-            container["env"] = [{"name": "MULTUS_NODE_NAME", "value": node}]
+            # The image has no /etc/passwd, in which the daemon would look for its user.
+            container["env"] = [{"name": "MULTUS_NODE_NAME", "value": node}, {"name": "USER", "value": "root"}]
+            # Multus 4.2.2 puts the address in brackets, which newer versions of Go accept only for IPv6.
+            container["env"].append({"name": "KUBERNETES_SERVICE_HOST", "value": "::ffff:10.96.0.1"})
             body = {"metadata": {"name": f"multus-{node}"}, "spec": spec | {"nodeName": node}}
             api("POST", f"{SYSTEM}/pods", body)
             self.addCleanup(uninstall, node)
