@@ -123,3 +123,21 @@ securityContext:
   hostPath: {path: /var/lib/rancher, type: DirectoryOrCreate}
 {{- end }}
 {{- end }}
+
+{{- /*
+The value strict, or else that of the running controllers, which outlasts the loss of the store. Those of 0.4.0 lack the
+variable. An empty result must be left out, so that "kubectl apply" keeps what "kubectl set env" has set.
+*/}}
+{{- define "heddle.strict" -}}
+{{- $strict := kindIs "invalid" .Values.strict | ternary "" .Values.strict | toString }}
+{{- $running := lookup "apps/v1" "DaemonSet" (include "heddle.namespace" .) "heddle-controller" }}
+{{- if and $running (not $strict) }}
+{{- $strict = "false" }}
+{{- range $running.spec.template.spec.containers }}
+{{- range .env }}
+{{- if eq .name "HEDDLE_KUBERNETES_STRICT" }}{{ $strict = .value | default "" }}{{ end }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- $strict }}
+{{- end }}

@@ -64,7 +64,7 @@ spec:
             - {name: HEDDLE_KUBERNETES_TENANT_LINKS, value: {{ join "," (.Values.tenants).links | quote }}}
             - {name: HEDDLE_KUBERNETES_SECONDARY, value: {{ .Values.secondary | default false | quote }}}
             - {name: HEDDLE_KUBERNETES_DNS_DOMAIN, value: {{ .Values.dnsDomain | default "cluster.local" | quote }}}
-            - {name: HEDDLE_KUBERNETES_STRICT, value: {{ kindIs "invalid" .Values.strict | ternary "" .Values.strict | quote }}}
+            - {name: HEDDLE_KUBERNETES_STRICT{{ with include "heddle.strict" . }}, value: {{ quote . }}{{ end }}}
             {{- range $name, $value := .Values.controller.env }}
             - {name: {{ $name }}, value: {{ quote $value }}}
             {{- end }}
