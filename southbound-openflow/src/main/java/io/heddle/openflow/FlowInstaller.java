@@ -296,6 +296,10 @@ final class FlowInstaller {
   private Bundle compare() {
     var zones = board.shared().takeLastSession(chassis).zones();
     var bundle = reconciler.resync(inventory.flows(), inventory.meters(), zones);
+    if (inventory.flows().size() == 0) {
+      // The host may restore its saved flows meanwhile, which are older than the plan.
+      bundle.replaceAll();
+    }
     if (inventory.flows().areForeign() && board.directory().comesFromOvn(chassis)) {
       bundle.keepConnections();
       inventory.meters().none(setupXid).ifPresent(outbox::send);

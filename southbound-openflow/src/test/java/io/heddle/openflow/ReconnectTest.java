@@ -13,6 +13,7 @@ import io.heddle.openflow.message.Protocol;
 import java.nio.ByteBuffer;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -28,6 +29,9 @@ class ReconnectTest {
 
   /** Messages that change flows or meters. */
   private final AtomicInteger changes = new AtomicInteger();
+
+  /** Runs once, before the switch gets the next part of a bundle. */
+  private final AtomicReference<Runnable> beforeBundle = new AtomicReference<>(() -> {});
 
   private OvsSwitch host;
   private OpenflowSide controller;
@@ -68,6 +72,9 @@ class ReconnectTest {
             && message.getInt(12) == Protocol.ONF_BUNDLE_ADD
             && message.get(25) == Protocol.FLOW_MOD)) {
       changes.incrementAndGet();
+    }
+    if (type == Protocol.EXPERIMENTER && message.getInt(12) == Protocol.ONF_BUNDLE_ADD) {
+      beforeBundle.getAndSet(() -> {}).run();
     }
   }
 
@@ -127,6 +134,18 @@ class ReconnectTest {
     reconnect(() -> {});
     assertEquals(1, dumps.get());
     assertEquals(0, changes.get());
+  }
+
+  @Test
+  void flowsThatAnEmptySwitchRestoresAfterItWasReadAreReplaced() {
+    var old = "cookie=0x1234567812345678,table=3,priority=1,actions=drop";
+    reconnect(
+        () -> {
+          host.ofctl("del-flows");
+          beforeBundle.set(() -> host.ofctl("add-flow", old));
+        });
+    assertEquals(keys(units(0, FLOWS)), host.born().keySet());
+    assertEquals(FLOWS, host.count());
   }
 
   @ParameterizedTest

@@ -49,6 +49,12 @@ final class StandInFlows {
   private final LongObjectHashMap<Stored> flows = new LongObjectHashMap<>();
   private long modifications;
 
+  static boolean deletesAll(ByteBuf mod) {
+    return mod.getByte(25) == Protocol.FLOW_DELETE
+        && mod.getUnsignedByte(24) == Protocol.ALL_TABLES
+        && mod.getLong(16) == 0;
+  }
+
   static Modification read(ByteBuf mod) {
     long cookie = mod.getLong(8);
     if (mod.getByte(25) != Protocol.FLOW_ADD) {
@@ -87,6 +93,10 @@ final class StandInFlows {
         .flow()
         .ifPresentOrElse(
             flow -> flows.put(change.cookie(), flow), () -> flows.remove(change.cookie()));
+  }
+
+  void clear() {
+    flows.clear();
   }
 
   /** The number of flows that were added or deleted. */

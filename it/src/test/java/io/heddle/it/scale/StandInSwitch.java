@@ -267,6 +267,8 @@ final class StandInSwitch {
       if (mod.getByte(1) == Protocol.GROUP_MOD) {
         var kept = Unpooled.copiedBuffer(mod);
         bundle.add(() -> summaries.group(kept));
+      } else if (StandInFlows.deletesAll(mod)) {
+        bundle.add(flows::clear);
       } else {
         var change = StandInFlows.read(mod);
         bundle.add(() -> flows.apply(change));

@@ -19,6 +19,7 @@ import java.util.stream.Stream;
  */
 final class SharedFlows {
   private static final int COOKIE = 8;
+  private static final int COOKIE_MASK = 16;
   private static final int TABLE = 24;
 
   private final Map<Long, Flow> byCookie = new HashMap<>();
@@ -104,7 +105,11 @@ final class SharedFlows {
     void delete(ByteBuf mod) {
       var flow = byCookie.get(mod.getLong(COOKIE));
       int table = mod.getUnsignedByte(TABLE);
-      if (flow != null && has(flow) && (table == flow.table() || table == Protocol.ALL_TABLES)) {
+      if (mod.getLong(COOKIE_MASK) == 0 && table == Protocol.ALL_TABLES) {
+        clear();
+      } else if (flow != null
+          && has(flow)
+          && (table == flow.table() || table == Protocol.ALL_TABLES)) {
         cookieSum -= flow.cookie;
         if (!own.remove(flow)) {
           shared.clear(flow.number);

@@ -72,10 +72,19 @@ public final class FlowBytes {
 
   /** Appends the message that deletes all flows with the cookie from a table. */
   public static void delete(MessageBuffer out, int table, long cookie) {
+    delete(out, table, cookie, -1);
+  }
+
+  /** Appends the message that deletes all flows of all tables. */
+  public static void deleteAll(MessageBuffer out) {
+    delete(out, Protocol.ALL_TABLES, 0, 0);
+  }
+
+  private static void delete(MessageBuffer out, int table, long cookie, long mask) {
     int start = out.size();
     header(out);
     int mod = out.size();
-    out.u64(cookie).u64(-1).u8(table).u8(Protocol.FLOW_DELETE);
+    out.u64(cookie).u64(mask).u8(table).u8(Protocol.FLOW_DELETE);
     out.u16(0).u16(0).u16(0);
     out.u32(Protocol.NO_BUFFER).u32(Protocol.ANY).u32(Protocol.ANY).u16(0).zeros(2);
     match(out, Match.ALL);

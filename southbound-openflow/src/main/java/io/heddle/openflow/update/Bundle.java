@@ -47,6 +47,11 @@ public final class Bundle {
     }
   }
 
+  /** Also deletes the flows that the switch has got since it was read. This counts as no change. */
+  public void replaceAll() {
+    FlowBytes.deleteAll(deletions);
+  }
+
   private void cutDeletions() {
     if (deletions.size() > 0) {
       deleted.add(ByteSlice.of(deletions.toArray()));
