@@ -1,13 +1,13 @@
 # shellcheck shell=sh disable=SC2154,SC2034 # the parts of heddle-join share their variables
-# Keeps the flows through restarts of ovs-vswitchd.
+# Saves the flows of the bridge in the current directory, and restores them.
 
 ofctl() { ovs-ofctl --timeout=120 -O OpenFlow13 --no-names "$@"; }
 
-switch_pid() { cat "${OVS_RUNDIR:-/var/run/openvswitch}/ovs-vswitchd.pid" 2>/dev/null; }
-
-# Heddle changes this group together with the flows.
+# Each bundle of a member writes this group.
 checksum_group=group_id=16777216
 checksum() { groups=$(ofctl dump-groups "$bridge" 2>/dev/null) && echo "$groups" | sed -n "/$checksum_group,/p"; }
+
+has_no_flows() { ofctl dump-aggregate "$bridge" | grep -q 'flow_count=0$'; }
 
 # The number, UUID and logical port of each interface in the bridge.
 interfaces() {
@@ -15,16 +15,33 @@ interfaces() {
     awk -F, 'NF == 1 { own[$1] } $3 in own { print $1, $2, match($0, /iface-id=[^ ]*/) ? substr($0, RSTART, RLENGTH) : "" }'
 }
 
+# The file "flows" exists only while the copy is complete.
 save_flows() {
   # Some interfaces come after their flows. A number keeps the owner that it had first.
   interfaces | awk '!seen[$1]++' ports - >ports.new && mv ports.new ports && [ -s ports ] || return
   ofctl dump-tlv-map "$bridge" >options && ofctl dump-meters "$bridge" >meters && ofctl dump-groups "$bridge" >groups &&
-    ofctl --no-stats dump-flows "$bridge" >flows.new && [ "$(checksum)" = "$known" ] && mv flows.new flows
+    ofctl --no-stats dump-flows "$bridge" >flows.new && ask_switch && [ ! -e changed ] && mv flows.new flows
 }
 
-restore_flows() {
-  ofctl dump-aggregate "$bridge" | grep -q 'flow_count=0$' || return 0
+# Prints a METER_MOD for each meter. "ovs-ofctl add-meter" would take a process for each, and a gateway has thousands.
+meter_messages() {
+  awk 'function word(n) { return sprintf("%04x%04x", int(n / 65536), n % 65536) }
+    { count = split($0, part, /[ =]/) }
+    /^meter=/ { id = part[2]; flags = (/ kbps/ ? 1 : 2) + (/ burst/ ? 4 : 0) }
+    /^type=drop/ { print "041d002000000000" word(flags) word(id) "00010010" word(part[4]) word(count > 5 ? part[6] : 0) word(0) }' meters
+}
+
+# A bundle fails without these, and cannot contain them. They may exist already.
+restore_options_and_meters() {
+  awk '$1 ~ /^0x/ { printf "{class=%s,type=%s,len=%s}->%s\n", $1, $2, $3, $4 }' options |
+    while read -r line; do ofctl add-tlv-map "$bridge" "$line" 2>/dev/null || true; done
+  meter_messages | send && ask_switch
+}
+
+# The bundle adds the group with the checksum, so it fails as a whole after any bundle of a member.
+write_bundle() {
   interfaces | grep -Fxf ports >unchanged || return
+  sed -n "/$checksum_group,/{s/^ */group add /p;d}; s/^ *group_id=/group add_or_mod &/p" groups >bundle || return
   # This leaves out learned flows, and those of port numbers that are free or have another owner.
   awk 'NR == FNR { same[$1]; next } /^[^(]*_timeout=/ { next } {
     for (rest = $0; match(rest, /(in_port=|output:)[0-9]+/); rest = substr(rest, RSTART + RLENGTH)) {
@@ -32,54 +49,41 @@ restore_flows() {
       sub(/^[^0-9]*/, "", number)
       if (!(number in same)) next
     }
-    print }' unchanged flows >flows.new
-  # These may exist already. The bundle fails if it lacks one.
-  awk '$1 ~ /^0x/ { printf "{class=%s,type=%s,len=%s}->%s\n", $1, $2, $3, $4 }' options |
-    while read -r line; do ofctl add-tlv-map "$bridge" "$line"; done
-  awk '/^meter=/ { printf "\n" } !/^OFPST/ { printf "%s ", $0 } END { printf "\n" }' meters | grep meter= |
-    while read -r line; do ofctl add-meter "$bridge" "$line"; done
-  grep group_id= groups | grep -v "$checksum_group," | ofctl add-groups "$bridge" -
-  ofctl dump-aggregate "$bridge" | grep -q 'flow_count=0$' || return 0
-  ofctl --bundle add-flows "$bridge" flows.new || return
-  # A member may have been at work meanwhile. Now it compares all flows.
-  ofctl del-groups "$bridge" "$checksum_group"
-  ovs-appctl --timeout=60 bridge/reconnect "$bridge"
-  known=
-  echo "Restored $(wc -l <flows.new) flows of $bridge."
+    print "flow add", $0 }' unchanged flows >>bundle
 }
 
-# Saves the flows when they rest, and gives them to a new ovs-vswitchd. A change discards the copy, so that no old rule returns.
-keep_flows() {
-  work=$(mktemp -d)
-  trap 'rm -rf "$work"' EXIT
-  trap 'exit 0' TERM INT
-  cd "$work" || exit
-  last='' known='' pause=3 due=0
-  while sleep 1; do
-    pid=$(switch_pid) || continue
-    if [ "$pid" != "$last" ]; then
-      bridge=$(external_id ovn-bridge)
-      : "${bridge:=br-int}"
-      # ovs-ctl restores flows itself, unless they need meters.
-      waits=$(vsctl --if-exists get Open_vSwitch . other_config:flow-restore-wait) || continue
-      [ "$waits" != '"true"' ] || continue
-      checksum >/dev/null || continue
-      # Otherwise ACLs would not see the ports of first fragments.
-      ofctl set-frags "$bridge" nx-match || continue
-      [ ! -e flows ] || restore_flows || { sleep 5 && continue; }
-      last=$pid
-    fi
-    sum=$(checksum) || continue
-    [ "$(switch_pid)" = "$last" ] || continue
-    if [ "$sum" != "$known" ]; then
-      rm -f flows
-      interfaces >ports
-      known=$sum due=$pause
-    elif [ -n "$known" ] && [ ! -e flows ] && [ $((due -= 1)) -le 0 ]; then
-      began=$(date +%s%3N)
-      ! save_flows || echo "Saved $(wc -l <flows) flows of $bridge."
-      # Dumps get at most a tenth of ovs-vswitchd's time.
-      pause=$((3 + ($(date +%s%3N) - began) / 100)) due=$pause
-    fi
+# Open vSwitch updates the state of its controllers every five seconds.
+await_member() {
+  waited=0
+  while has_no_flows; do
+    [ $((waited += 1)) -le 7 ] || vsctl --bare --columns=_uuid find Controller role=master is_connected=true | grep -q . || return 0
+    sleep 1
   done
+}
+
+commit_bundle() {
+  if [ "$claim" = unclaimed ]; then
+    # "ovs-ctl restart" restores the groups even if it then fails with the flows.
+    ofctl del-groups "$bridge" "$checksum_group" && ask_switch && [ "$claim" = unclaimed ] || return
+  fi
+  ofctl bundle "$bridge" bundle
+}
+
+# Gives the copy to an empty bridge, unless a member is connected and brings newer flows.
+restore_flows() {
+  [ "$claim" = unclaimed ] || await_member
+  has_no_flows || return 0
+  write_bundle || return
+  failure=0
+  restore_options_and_meters && commit_bundle || failure=$?
+  [ "$failure" != 0 ] || echo "Restored $(grep -c '^flow' bundle) flows of $bridge."
+  rm -f bundle
+  ask_switch || return
+  if [ "$claim" = unclaimed ]; then
+    rm -f changed
+  else
+    # A member that has connected meanwhile must read the flows and meters again.
+    ovs-appctl --timeout=60 bridge/reconnect "$bridge"
+  fi
+  return "$failure"
 }
