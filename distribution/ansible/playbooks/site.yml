@@ -22,8 +22,18 @@
   roles: [heddle.cluster.client]
 
 - name: Networks
-  hosts: "{{ heddle_member | default('heddle_members[0]') }}"
+  hosts: "{{ heddle_member | default('heddle_members') }}"
   become: true
   gather_facts: false
+  strategy: linear
   tags: networks
-  roles: [heddle.cluster.resources]
+  tasks:
+    - name: Choose a member # noqa: run-once[task] the play has the strategy "linear"
+      ansible.builtin.import_role:
+        name: heddle.cluster.ready_member
+      run_once: true
+
+    - name: Declare the resources there
+      ansible.builtin.import_role:
+        name: heddle.cluster.resources
+      when: inventory_hostname == heddle_ready_member

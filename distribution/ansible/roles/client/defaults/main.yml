@@ -1,3 +1,2 @@
-heddle_member: "{{ groups.heddle_members[0] }}"
 heddle_update_cache: true
 heddle_programs: []

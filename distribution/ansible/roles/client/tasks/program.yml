@@ -2,6 +2,7 @@
   ansible.builtin.file:
     path: "{{ heddle_program.folder }}"
     owner: "{{ heddle_program.user | default('root') }}"
+    mode: u=rwx,g-w,o=
     state: directory
 
 - name: Look for the key
@@ -12,10 +13,14 @@
 - name: Join the cluster
   when: not heddle_key.stat.exists
   block:
+    - name: Choose a member
+      ansible.builtin.include_role:
+        name: heddle.cluster.ready_member
+
     - name: Invite the program
       ansible.builtin.command:
         argv: [heddlectl, invite, client, "{{ heddle_program.name }}.{{ inventory_hostname }}", --role, "{{ heddle_program.role }}"]
-      delegate_to: "{{ heddle_member }}"
+      delegate_to: "{{ heddle_ready_member | default(inventory_hostname) }}"
       register: heddle_invitation
       changed_when: true
 

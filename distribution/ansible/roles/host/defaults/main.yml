@@ -1,4 +1,3 @@
 heddle_host_name: "{{ inventory_hostname }}"
-heddle_member: "{{ groups.heddle_members[0] }}"
 heddle_update_cache: true
 heddle_external_ids: {}

@@ -21,28 +21,21 @@
   changed_when: heddle_setting.stdout == 'changed'
   when: not (ansible_check_mode and heddle_packages is changed)
 
-- name: Look for the host's key
+- name: Install or upgrade heddle-host
+  ansible.builtin.import_tasks: package.yml
+  when: heddle_host_package is defined
+
+- name: Look for the host's key, and for an interrupted join
   ansible.builtin.stat:
-    path: /etc/openvswitch/heddle/key.pem
-  register: heddle_key
+    path: /etc/openvswitch/heddle/{{ item }}
+  loop: [key.pem, joining]
+  register: heddle_files
 
-- name: Join the cluster
-  when: not heddle_key.stat.exists
-  block:
-    - name: Invite the host
-      ansible.builtin.command:
-        argv: [heddlectl, invite, host, "{{ heddle_host_name }}"]
-      delegate_to: "{{ heddle_member }}"
-      register: heddle_invitation
-      changed_when: true
-
-    # The token stays out of the task's arguments, which the machine logs.
-    - name: Use the invitation
-      ansible.builtin.shell:
-        cmd: eval "$HEDDLE_INVITATION"
-        creates: /etc/openvswitch/heddle/key.pem
-      environment:
-        HEDDLE_INVITATION: "{{ heddle_invitation.stdout | default('') }}"
+- name: Join the cluster, or update the host with its own key
+  ansible.builtin.include_tasks:
+    file: "{{ 'update.yml' if found == [true, false] else 'join.yml' }}"
+  vars:
+    found: "{{ heddle_files.results | map(attribute='stat.exists') | list }}"
 
 # The playbook does not invite a host that has a key, because that would undo a revocation.
 - name: Check that the host is connected

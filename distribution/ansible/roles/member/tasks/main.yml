@@ -22,10 +22,16 @@
 - name: Join the cluster
   when: heddle_joined | length > 0 and inventory_hostname not in heddle_joined
   block:
+    - name: Choose a member
+      ansible.builtin.include_role:
+        name: heddle.cluster.ready_member
+      vars:
+        heddle_candidates: "{{ heddle_joined }}"
+
     - name: Invite the member
       ansible.builtin.command:
         argv: [heddlectl, invite, member, "{{ heddle_name }}", --valid, 10m, --json]
-      delegate_to: "{{ heddle_joined[0] }}"
+      delegate_to: "{{ heddle_ready_member | default(inventory_hostname) }}"
       register: heddle_invitation
       changed_when: true
 
@@ -44,7 +50,8 @@
     enabled: true
   when: not ansible_check_mode or inventory_hostname in heddle_joined
 
-- name: Wait for an upgraded or new member
+# A handler would not run for a member that an earlier run has installed.
+- name: Wait for an upgraded or new member # noqa: no-handler
   ansible.builtin.command:
     argv: [heddlectl, status, --until-ready, "{{ heddle_timeout }}"]
   changed_when: false

@@ -1,0 +1,1 @@
+heddle_candidates: "{{ groups.heddle_members }}"
