@@ -38,10 +38,11 @@ migration: ## move a network from OVN to three members with TLS and back under t
 	@$(if $(DISTRIBUTION),,it/tools/build)
 	@it/migration/migration $(if $(filter-out 0,$(ONCE)),--once)
 
-production: build ## follow docs/production.md and ansible.md with the package on bare Debian 12 and 13; DEBIAN=13 takes one
+production: build ## follow docs/production.md and ansible.md with the package, and upgrade the last release, on bare Debian 12 and 13; DEBIAN=13 takes one
 	@it/setup test ansible
 	@package=$$(it/packaging/package) && for release in $(or $(DEBIAN),12 13); do \
-	  it/production/production $$release "$$package" && it/production/ansible $$release "$$package" || exit; done
+	  it/production/production $$release "$$package" && it/production/ansible $$release "$$package" && \
+	  it/production/upgrade $$release "$$(it/storm/released --package)" "$$package" || exit; done
 
 simulate: ## further seeds of the cluster's simulation; SEEDS=20000 sets their number, SEED the first one, THREADS the cores; STORE=1 simulates the Raft store
 	@it/setup build
