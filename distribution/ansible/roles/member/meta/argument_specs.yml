@@ -15,9 +15,6 @@ argument_specs:
         description: Seconds to wait for members.
         type: int
         default: 600
-      heddle_member:
-        description: The member that invites and commits. By default, the first one that is ready.
-        type: str
       heddle_update_cache:
         description: Whether apt updates its lists.
         type: bool

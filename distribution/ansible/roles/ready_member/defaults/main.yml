@@ -1,1 +1,1 @@
-heddle_candidates: "{{ groups.heddle_members }}"
+heddle_candidates: "{{ [heddle_member] if heddle_member is defined else groups.heddle_members }}"

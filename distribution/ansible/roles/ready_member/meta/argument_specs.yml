@@ -3,7 +3,7 @@ argument_specs:
     short_description: Sets heddle_ready_member to the first member that is ready
     options:
       heddle_candidates:
-        description: The machines to try. By default, the group heddle_members.
+        description: The machines to try. By default, heddle_member or the group heddle_members.
         type: list
         elements: str
       heddle_member:

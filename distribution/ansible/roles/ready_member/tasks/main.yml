@@ -8,19 +8,16 @@
   check_mode: false
   changed_when: false
   failed_when: false
-  when:
-    - heddle_member is undefined
-    - item == heddle_candidates[0] or not (heddle_probe is skipped or heddle_probe.rc | default(1) == 0)
+  when: item == heddle_candidates[0] or not (heddle_probe is skipped or heddle_probe.rc | default(1) == 0)
 
-# The check mode also runs before the cluster exists.
+# If none is ready, the next command on a reachable one names the cause.
 - name: Note its name
   ansible.builtin.set_fact:
-    heddle_ready_member: >-
-      {{ heddle_member | default(ready[0]) | default(heddle_candidates[0] if ansible_check_mode else '') }}
+    heddle_ready_member: "{{ (reached | selectattr('rc', 'eq', 0) | list + reached) | map(attribute='item') | first | default('') }}"
   vars:
-    ready: "{{ heddle_probe.results | selectattr('rc', 'defined') | selectattr('rc', 'eq', 0) | map(attribute='item') | list }}"
+    reached: "{{ heddle_probe.results | selectattr('rc', 'defined') | list }}"
 
 - name: Stop without one
   ansible.builtin.fail:
-    msg: None of the members {{ heddle_candidates | join(', ') }} is reachable and ready. Run "heddlectl doctor" on one of them.
+    msg: None of the members {{ heddle_candidates | join(', ') }} is reachable.
   when: not heddle_ready_member
