@@ -28,12 +28,13 @@
   strategy: linear
   tags: networks
   tasks:
-    - name: Choose a member # noqa: run-once[task] the play has the strategy "linear"
+    # With run_once, an unreachable member would end the play.
+    - name: Choose a member
       ansible.builtin.import_role:
         name: heddle.cluster.ready_member
-      run_once: true
+      when: inventory_hostname == ansible_play_hosts[0]
 
     - name: Declare the resources there
       ansible.builtin.import_role:
         name: heddle.cluster.resources
-      when: inventory_hostname == heddle_ready_member
+      when: inventory_hostname == hostvars[ansible_play_hosts[0]].heddle_ready_member | default('')

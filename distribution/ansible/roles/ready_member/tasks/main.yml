@@ -1,4 +1,4 @@
-# Within the loop, the registered variable holds the result of the previous member.
+# Within the loop, the registered variable holds the result of the last member that was reachable or skipped.
 - name: Look for a member that is ready
   ansible.builtin.command: heddlectl status --until-ready 10
   delegate_to: "{{ item }}"
@@ -8,7 +8,7 @@
   check_mode: false
   changed_when: false
   failed_when: false
-  when: item == heddle_candidates[0] or not (heddle_probe is skipped or heddle_probe.rc | default(1) == 0)
+  when: item == heddle_candidates[0] or not (heddle_probe.skipped | default(false) or heddle_probe.rc | default(1) == 0)
 
 # If none is ready, the next command on a reachable one names the cause.
 - name: Note its name
