@@ -5,13 +5,14 @@
     mode: u=rwx,g-w,o=
     state: directory
 
-- name: Look for the key
+- name: Look for the key, and for an interrupted join
   ansible.builtin.stat:
-    path: "{{ heddle_program.folder }}/key.pem"
-  register: heddle_key
+    path: "{{ heddle_program.folder }}/{{ item }}"
+  loop: [key.pem, joining]
+  register: heddle_files
 
 - name: Join the cluster
-  when: not heddle_key.stat.exists
+  when: heddle_files.results | map(attribute='stat.exists') | list != [true, false]
   block:
     - name: Choose a member
       ansible.builtin.include_role:
@@ -28,7 +29,7 @@
     - name: Use the invitation
       ansible.builtin.shell:
         cmd: eval "$HEDDLE_INVITATION" '--folder "$HEDDLE_FOLDER"'
-        creates: "{{ heddle_program.folder }}/key.pem"
       environment:
         HEDDLE_INVITATION: "{{ heddle_invitation.stdout | default('') }}"
         HEDDLE_FOLDER: "{{ heddle_program.folder }}"
+      changed_when: true
