@@ -16,10 +16,12 @@ import { Row } from "./views/Row";
 import { Search } from "./views/Search";
 import { Topology } from "./views/Topology";
 import { Trace } from "./views/Trace";
+import { Traffic } from "./views/Traffic";
 
 /** The views by their names in the URL. Those with an entry are in the menu. */
 const VIEWS = new Map<string, { view: ComponentType<ViewProps>; entry?: [string, IconName] }>([
   ["", { view: Overview, entry: ["Overview", "overview"] }],
+  ["traffic", { view: Traffic, entry: ["Traffic", "balancer"] }],
   ["connections", { view: Connections, entry: ["Connections", "connections"] }],
   ["trace", { view: Trace, entry: ["Trace", "trace"] }],
   ["topology", { view: Topology, entry: ["Topology", "topology"] }],

@@ -44,9 +44,12 @@ function EndCell({ end }: { end: ConnectionEnd | undefined }) {
   );
 }
 
-function Line({ connection, now }: { connection: ObservedConnection; now: number }) {
+export const COLUMNS = ["Verdict", "Source", "Destination", "Service", "Decided by", "Packets", "Last seen", ""];
+
+/** `outside` is the trace of a sender that has no port. */
+export function Line({ connection, now, outside }: { connection: ObservedConnection; now: number; outside?: string }) {
   const { verdict, protocol, port, row, network, host, last = "" } = connection;
-  const trace = traceHref(connection);
+  const trace = outside ?? traceHref(connection);
   const reason = sentence(connection.reason);
   const place = [network && `in ${network.name}`, host && `on ${host}`].filter(Boolean).join(" ");
   const byRule = row !== undefined && ["Acl", "LogicalRouterPolicy", "StaticRoute"].includes(row.kind);
@@ -96,10 +99,7 @@ export function ConnectionTable({
   );
   if (lines.length > 0) {
     return (
-      <Table
-        name="Connections"
-        columns={["Verdict", "Source", "Destination", "Service", "Decided by", "Packets", "Last seen", ""]}
-      >
+      <Table name="Connections" columns={COLUMNS}>
         {lines.map((connection) => (
           <Line key={connection.id} connection={connection} now={now} />
         ))}

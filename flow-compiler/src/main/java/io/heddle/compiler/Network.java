@@ -288,6 +288,11 @@ public final class Network {
     return units.getOrDefault(layer, Units.NONE);
   }
 
+  /** The present versions of all layers, which later updates do not change. */
+  Map<Layer, Units> units() {
+    return new HashMap<>(units);
+  }
+
   /** The whole plan of a chassis; empty if the chassis does not exist. */
   public Stream<Unit> plan(UUID chassis) {
     return layers(chassis).stream().flatMap(layer -> units(layer).stream());

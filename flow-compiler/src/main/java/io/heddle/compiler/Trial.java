@@ -2,6 +2,7 @@ package io.heddle.compiler;
 
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Iterables;
+import io.heddle.analysis.explain.ConnectionReplay;
 import io.heddle.engine.Engine;
 import io.heddle.engine.Query;
 import io.heddle.framework.flow.Flow;
@@ -9,9 +10,11 @@ import io.heddle.framework.plan.Emission;
 import io.heddle.framework.plan.EmissionQuery;
 import io.heddle.framework.plan.Layer;
 import io.heddle.framework.plan.Unit;
+import io.heddle.framework.plan.Units;
 import io.heddle.model.analysis.Forecast;
 import io.heddle.model.bgp.Destination;
 import io.heddle.model.change.ChangeLimits;
+import io.heddle.model.observation.Replay;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
@@ -29,7 +32,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -98,8 +103,11 @@ final class Trial {
 
   /** The plan that a chassis would have. */
   List<Unit> plan(UUID chassis) {
-    var layers =
-        placements.getOrDefault(chassis, LayerChanges.NONE).appliedTo(network.layers(chassis));
+    return plan(chassis, network.layers(chassis), network::units);
+  }
+
+  private List<Unit> plan(UUID chassis, Set<Layer> before, Function<Layer, Units> present) {
+    var layers = placements.getOrDefault(chassis, LayerChanges.NONE).appliedTo(before);
     var replaced = new HashSet<List<Object>>();
     var units = new ArrayList<Unit>();
     emissions.forEach(
@@ -108,7 +116,7 @@ final class Trial {
           emission.ifPresent(now -> units.addAll(units(query, now, layers)));
         });
     layers.stream()
-        .flatMap(layer -> network.units(layer).stream())
+        .flatMap(layer -> present.apply(layer).stream())
         .filter(
             unit ->
                 !replaced.contains(
@@ -156,7 +164,25 @@ final class Trial {
         Problem.planned(network.problems()),
         Problem.planned(after),
         hosts,
-        routes());
+        routes(),
+        replay(result.snapshot().valid()));
+  }
+
+  /** Copies the references to the present layers, so that replays do not delay the compiler. */
+  private Supplier<Replay> replay(Snapshot after) {
+    var before = network.snapshot();
+    var units = network.units();
+    var layers = new HashMap<UUID, List<Layer>>();
+    network.chassis().forEach(host -> layers.put(host, List.copyOf(network.layers(host))));
+    Function<UUID, List<Layer>> at = host -> layers.getOrDefault(host, List.of());
+    Function<Layer, Units> present = layer -> units.getOrDefault(layer, Units.NONE);
+    return () ->
+        new ConnectionReplay(
+            before,
+            host ->
+                at.apply(host).stream().flatMap(layer -> present.apply(layer).stream()).toList(),
+            after,
+            host -> plan(host, new HashSet<>(at.apply(host)), present));
   }
 
   private PlannedRoutes routes() {

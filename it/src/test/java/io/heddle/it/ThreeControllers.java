@@ -102,6 +102,17 @@ final class ThreeControllers implements AutoCloseable {
     return doors.get(member);
   }
 
+  /** The options with which heddlectl reaches a member. */
+  List<String> options(String member) {
+    var files = pki.files("operator");
+    return List.of(
+        "--server=" + address(member) + ":" + member(member).ports().grpc(),
+        "--server-name=" + member,
+        "--ca=" + files.authorities().file(),
+        "--certificate=" + files.certificate().file(),
+        "--key=" + files.key().file());
+  }
+
   ControllerNamespace seat(String member) {
     return seats.get(member);
   }

@@ -58,6 +58,12 @@ public final class Apply extends HeddleCommand {
           "Roll the commit back unless heddle:confirm follows within this time, such as 2m")
   private String within = "";
 
+  @Option(
+      name = "--keep-observed",
+      description =
+          "Refuse the change if an observed connection would fail, or if samples are lacking")
+  private boolean keepObserved;
+
   @Override
   List<String> trailing() {
     return trailing;
@@ -67,7 +73,9 @@ public final class Apply extends HeddleCommand {
   void run(Session session) throws Exception {
     var rows = ConsoleChanges.read(file, prune, owner);
     var receipt =
-        changes().apply(rows, ConsoleChanges.given(within).map(ConfirmationTime::seconds));
+        changes()
+            .keepingObserved(keepObserved)
+            .apply(rows, ConsoleChanges.given(within).map(ConfirmationTime::seconds));
     awaitCompiled(receipt.getRevision());
     var snapshot = service(Store.class).snapshot();
     for (var problem :

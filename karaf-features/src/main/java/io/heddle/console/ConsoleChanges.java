@@ -4,6 +4,7 @@ import io.heddle.model.analysis.AccessAnalysis;
 import io.heddle.model.analysis.Reachability;
 import io.heddle.model.change.PastChanges;
 import io.heddle.model.change.Planner;
+import io.heddle.model.observation.ConnectionReader;
 import io.heddle.model.store.Store;
 import io.heddle.northbound.command.CommandFiles;
 import io.heddle.northbound.rowfile.RowFile;
@@ -47,7 +48,10 @@ final class ConsoleChanges {
   static Planner.Planned plan(HeddleCommand command, Transaction transaction) {
     long revision = past(command).snapshot().revision();
     var planner =
-        new Planner(command.service(Reachability.class), command.service(AccessAnalysis.class));
+        new Planner(
+            command.service(Reachability.class),
+            command.service(AccessAnalysis.class),
+            command.service(ConnectionReader.class));
     try {
       var forecast = available(() -> planner.forecast(transaction, revision).join());
       return available(() -> planner.plan(transaction, forecast).join());

@@ -49,6 +49,12 @@ public final class DeclareCommand extends HeddleCommand {
   @Option(name = "--plan", description = "Show what would change, and change nothing")
   private boolean plan;
 
+  @Option(
+      name = "--keep-observed",
+      description =
+          "Refuse the change if an observed connection would fail, or if samples are lacking")
+  private boolean keepObserved;
+
   @Override
   List<String> trailing() {
     return trailing;
@@ -59,9 +65,10 @@ public final class DeclareCommand extends HeddleCommand {
     var options = new ResourceFile.Options(ConsoleChanges.given(owner), prune, absent, takeOver);
     var change = CommandFiles.resources(Optional.of(Path.of(file)), options);
     if (!plan) {
-      changes().change(change, Optional.empty());
-    } else if (changes().planChange(change).isRefused()) {
-      throw new IllegalArgumentException("A guard would refuse the commit.");
+      changes().keepingObserved(keepObserved).change(change, Optional.empty());
+    } else if (changes().keepingObserved(keepObserved).planChange(change).isRefused()) {
+      throw new IllegalArgumentException(
+          keepObserved ? "The commit would be refused." : "A guard would refuse the commit.");
     }
   }
 }

@@ -49,6 +49,12 @@ public final class PlanCommand extends HeddleCommand {
   @Option(name = "--json", description = "Print JSON")
   private boolean json;
 
+  @Option(
+      name = "--keep-observed",
+      description =
+          "Refuse the change if an observed connection would fail, or if samples are lacking")
+  private boolean keepObserved;
+
   @Override
   List<String> trailing() {
     return trailing;
@@ -57,9 +63,10 @@ public final class PlanCommand extends HeddleCommand {
   @Override
   void run(Session session) {
     var rows = ConsoleChanges.read(file, prune, owner);
-    var commands = new LocalController(this, session).commands(json);
+    var commands = new LocalController(this, session).commands(json).keepingObserved(keepObserved);
     if (commands.plan(rows, ConsoleChanges.given(out).map(Path::of)).isRefused()) {
-      throw new IllegalArgumentException("A guard would refuse the commit.");
+      throw new IllegalArgumentException(
+          keepObserved ? "The commit would be refused." : "A guard would refuse the commit.");
     }
   }
 }

@@ -37,6 +37,12 @@ public final class RollbackCommand extends HeddleCommand {
       description = "Undo the rollback unless heddle:confirm follows within this time, such as 2m")
   private String within = "";
 
+  @Option(
+      name = "--keep-observed",
+      description =
+          "Refuse the change if an observed connection would fail, or if samples are lacking")
+  private boolean keepObserved;
+
   @Override
   List<String> trailing() {
     return trailing;
@@ -45,9 +51,11 @@ public final class RollbackCommand extends HeddleCommand {
   @Override
   void run(Session session) throws Exception {
     if (dryRun) {
-      changes().planRollback(revision());
+      changes().keepingObserved(keepObserved).planRollback(revision());
     } else {
-      changes().rollback(revision(), ConsoleChanges.given(within).map(ConfirmationTime::seconds));
+      changes()
+          .keepingObserved(keepObserved)
+          .rollback(revision(), ConsoleChanges.given(within).map(ConfirmationTime::seconds));
     }
   }
 

@@ -74,6 +74,9 @@ final class WebData {
       case PORTS -> answer.setPorts(PortData.page(store.snapshot(), request));
       case TRACE -> answer.setTrace(await(() -> TraceData.of(sources, request)));
       case CONNECTIONS -> answer.setConnections(await(() -> connections(request)));
+      case TRAFFIC ->
+          answer.setTraffic(
+              TrafficData.of(await(sources.connections()::traffic), store.snapshot(), request));
       case GUARDS -> answer.setGuards(Page.Guards.newBuilder().addAllGuards(await(this::guards)));
       case COMMITS -> answer.setCommits(Page.Commits.newBuilder().addAllCommits(commits(request)));
       case COMMIT -> answer.setCommit(commit(request));

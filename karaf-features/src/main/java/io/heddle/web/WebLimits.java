@@ -22,5 +22,11 @@ final class WebLimits {
   /** Values of one field that are shown. */
   static final int VALUES = 200;
 
+  /** Edges that the map of traffic draws. */
+  static final int EDGES = 24;
+
+  /** Connections that are listed for one edge. */
+  static final int EDGE_LINES = 20;
+
   private WebLimits() {}
 }

@@ -2,13 +2,14 @@ package io.heddle.analysis.explain;
 
 import io.heddle.analysis.explain.FirstHop.Hop;
 import io.heddle.analysis.explain.NeighbourSearch.Asker;
+import io.heddle.analysis.explain.PacketPath.Arrival;
+import io.heddle.analysis.explain.PacketPath.Departure;
+import io.heddle.analysis.explain.PacketPath.Start;
 import io.heddle.analysis.trace.LearnedState;
 import io.heddle.analysis.trace.Trace;
-import io.heddle.analysis.trace.Trace.Delivery;
 import io.heddle.analysis.trace.TraceText;
 import io.heddle.analysis.trace.TracedNetwork;
 import io.heddle.framework.flow.IpAddress;
-import io.heddle.framework.flow.ReservedPorts;
 import io.heddle.framework.packet.Packet;
 import io.heddle.model.analysis.Reachability.Step;
 import io.heddle.model.host.RemoteChassis;
@@ -29,18 +30,12 @@ import java.util.function.Predicate;
  * to them.
  */
 public final class Explainer {
-  /**
-   * Number of physical networks and network functions that a packet passes at most between its
-   * ends.
-   */
-  private static final int CROSSINGS = 8;
-
   private final Snapshot snapshot;
   private final TracedNetwork network;
   private final Question question;
   private final Places places;
   private final PhysicalNetwork physical;
-  private final FunctionHosts functions;
+  private final PacketPath path;
   private final Arrivals arrivals;
   private final List<Explanation.Leg> legs = new ArrayList<>();
   private final Set<String> assumptions = new LinkedHashSet<>();
@@ -55,7 +50,7 @@ public final class Explainer {
     this.question = question;
     this.places = new Places(snapshot);
     this.physical = new PhysicalNetwork(snapshot, network);
-    this.functions = new FunctionHosts(snapshot, network);
+    this.path = new PacketPath(snapshot, network, places, question, legs);
     this.arrivals = new Arrivals(snapshot, question, physical);
   }
 
@@ -132,13 +127,6 @@ public final class Explainer {
 
   private record Route(PortEnd.Held source, IpAddress destination) {}
 
-  /** The packet has reached a remote chassis or a VTEP. Heddle does not know the flows there. */
-  private static final class Departure extends Exception {
-    Departure(String sentence) {
-      super(sentence);
-    }
-  }
-
   private String connect() throws Obstacle, Departure {
     var names = new Names(snapshot);
     var from = names.sender(question.from());
@@ -179,7 +167,7 @@ public final class Explainer {
     legs.clear();
     try {
       var again = new Start(start.chassis(), start.ofport(), learned);
-      var later = follow(false, again, Probe.later(question, request), to.port(), receiver);
+      var later = path.follow(false, again, Probe.later(question, request), to.port(), receiver);
       reply(later, hopBack, asker, route);
     } catch (Obstacle obstacle) {
       throw new Obstacle("the first packet and its reply pass, but then " + obstacle.getMessage());
@@ -251,43 +239,6 @@ public final class Explainer {
         .formatted(from.name(), six ? "IPv6" : "IPv4", question.to(), to.addresses().get(0).text());
   }
 
-  /** Copies of a flood count only on the host of the receiver. */
-  private void endAtRemote(boolean reply, Trace trace, Optional<UUID> receiver) throws Departure {
-    for (var sent : trace.departures()) {
-      var chassis = sent.tunnel().chassis();
-      if (sent.outport() < ReservedPorts.FLOOD || receiver.equals(Optional.of(chassis))) {
-        var way = reply ? "%s reaches %s (%s), and replies go to" : "%s sends to %s (%s) by";
-        throw new Departure(
-            way.formatted(question.from(), question.to(), question.service())
-                + " the remote chassis "
-                + network.host(chassis).name()
-                + ", where the trace ends");
-      }
-    }
-  }
-
-  /** Copies of a flood do not count if a port must receive the packet. */
-  private void endAtVtep(Trace trace, Optional<PortEnd> target) throws Departure {
-    var sent = trace.arrivals().stream().filter(Delivery::toVtep).toList();
-    if (target.isEmpty() && !sent.isEmpty()) {
-      var way =
-          sent.size() == 1 ? sent.get(0).to().name() : "to all %d VTEPs".formatted(sent.size());
-      throw new Departure(
-          "%s sends to %s (%s) by EVPN, %s, where the trace ends"
-              .formatted(question.from(), question.to(), question.service(), way));
-    }
-  }
-
-  /** Where a packet begins. */
-  private record Start(UUID chassis, int ofport, LearnedState learned) {}
-
-  private record Arrival(Delivery at, LearnedState learned) {
-    /** Whether the sender got a reply already, because a router has the address. */
-    boolean answered(PortEnd from) {
-      return at.to().logicalPort().equals(from.carrier()) && Probe.isReply(at.packet());
-    }
-  }
-
   /**
    * Follows a packet, and then checks what its sender needs first. A cause that also drops the
    * packet itself, such as port security, is easier to understand there.
@@ -303,7 +254,7 @@ public final class Explainer {
     assumptions.addAll(hop.assumptions());
     Arrival arrival;
     try {
-      arrival = follow(reply, start, packet, target, receiver);
+      arrival = path.follow(reply, start, packet, target, receiver);
     } catch (Departure departure) {
       require(reply, hop);
       throw departure;
@@ -320,50 +271,6 @@ public final class Explainer {
       legs.add(new Explanation.Leg(reply, trace));
       assumptions.addAll(hop.failure().get().assumptions());
       throw new Obstacle(hop.failure().get().sentence());
-    }
-  }
-
-  /**
-   * Follows a packet.
-   *
-   * @param target the port that must receive it; without one, any may
-   * @param receiver the target's host
-   */
-  private Arrival follow(
-      boolean reply, Start start, Packet packet, Optional<PortEnd> target, Optional<UUID> receiver)
-      throws Obstacle, Departure {
-    Predicate<Delivery> expected =
-        target
-            .map(PortEnd::carrier)
-            .<Predicate<Delivery>>map(name -> at -> at.to().logicalPort().equals(name))
-            .orElse(at -> physical.of(at).isEmpty() && !functions.got(at) && !at.toVtep());
-    var trace = physical.enter(start.chassis(), start.ofport(), start.learned(), packet);
-    for (int crossing = 0; ; crossing++) {
-      var now = trace;
-      legs.add(new Explanation.Leg(reply, now));
-      var arrived = now.arrivals().stream().filter(expected).findFirst();
-      if (arrived.isPresent()) {
-        return new Arrival(arrived.get(), now.learned());
-      }
-      var left = now.arrivals().stream().filter(at -> physical.of(at).isPresent()).findFirst();
-      var onward =
-          left.flatMap(at -> physical.carry(at, now.learned(), receiver))
-              .or(() -> functions.carry(now))
-              .or(() -> new RouterSearch(network, physical).carry(now));
-      if (onward.isEmpty()) {
-        endAtRemote(reply, now, receiver);
-        endAtVtep(now, target);
-      }
-      if (onward.isEmpty() && left.isPresent() && target.isEmpty()) {
-        return new Arrival(left.get(), now.learned());
-      }
-      if (onward.isEmpty() || crossing == CROSSINGS) {
-        var request =
-            legs.stream().filter(leg -> !leg.reply()).map(Explanation.Leg::trace).toList();
-        throw new Loss(snapshot, network, places, physical, question, now, request, reply)
-            .obstacle(packet);
-      }
-      trace = onward.get();
     }
   }
 }

@@ -38,6 +38,12 @@ final class Probe {
             : "%s %d > %d".formatted(question.protocol().word(), CLIENT, question.port()));
   }
 
+  /** The first packet of an IP protocol that questions do not have, such as GRE. */
+  static Packet other(
+      int protocol, long mac, long hop, int tag, IpAddress source, IpAddress destination) {
+    return packet(Question.ANY, mac, hop, tag, source, destination, "proto " + protocol);
+  }
+
   /** The client's next packet, after it has got the reply to this one. */
   static Packet later(Question question, Packet first) {
     return first.get(Field.TCP_FLAGS).isEmpty()

@@ -1,5 +1,7 @@
 package io.heddle.model.change;
 
+import java.time.Duration;
+
 /** Limits for the replies about plans and the history. */
 public final class ChangeLimits {
   /** Bytes of the rows that a plan or a difference lists. */
@@ -16,6 +18,12 @@ public final class ChangeLimits {
 
   /** Rows that are named for each commit of the history. */
   public static final int NAMED_ROWS = 3;
+
+  /** Refused connections that a plan lists. */
+  public static final int LISTED_CONNECTIONS = 1_000;
+
+  /** Time in which a plan replays observed connections. */
+  public static final Duration REPLAY_TIME = Duration.ofSeconds(30);
 
   private ChangeLimits() {}
 }

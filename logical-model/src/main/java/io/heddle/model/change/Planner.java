@@ -3,11 +3,13 @@ package io.heddle.model.change;
 import io.heddle.model.analysis.AccessAnalysis;
 import io.heddle.model.analysis.Forecast;
 import io.heddle.model.analysis.Reachability;
+import io.heddle.model.observation.ConnectionReader;
 import io.heddle.model.problem.ChangedRows;
 import io.heddle.model.problem.Impact;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Outcome;
+import io.heddle.runtime.Scheduler;
 import io.heddle.v1.AccessReport;
 import io.heddle.v1.ChangePlan;
 import io.heddle.v1.PlannedProblem;
@@ -24,10 +26,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 
 /**
- * Tells what a transaction would do, from the state machine, the compiler and the analysis of
- * access.
+ * Tells what a transaction would do, from the state machine, the compiler, the analysis of access
+ * and the observed connections.
  */
-public record Planner(Reachability compiler, AccessAnalysis analysis) {
+public record Planner(Reachability compiler, AccessAnalysis analysis, ConnectionReader observed) {
+  /** A planner without observed connections. */
+  public Planner(Reachability compiler, AccessAnalysis analysis) {
+    this(compiler, analysis, ConnectionReader.NOTHING);
+  }
+
   /** The store would refuse the transaction. */
   public static final class RefusedException extends RuntimeException {
     private final transient Outcome.Refused refusal;
@@ -76,8 +83,9 @@ public record Planner(Reachability compiler, AccessAnalysis analysis) {
   }
 
   /**
-   * Makes the plan from a transaction's forecast. It compares the rows on the caller's thread,
-   * which should not be the compiler's. The future completes with the analysis.
+   * Makes the plan from a transaction's forecast. It compares the rows and replays the observed
+   * connections on the caller's thread, which must not be the compiler's. The future completes with
+   * the analysis.
    *
    * @throws RefusedException if the transaction is invalid or a precondition is not met
    */
@@ -102,6 +110,8 @@ public record Planner(Reachability compiler, AccessAnalysis analysis) {
             .addAllHosts(forecast.hosts())
             .setRoutes(forecast.routes());
     addProblems(forecast, plan);
+    TrafficForecast.of(transaction, forecast, observed, Scheduler.system())
+        .ifPresent(plan::setTraffic);
     if (!transaction.getOwner().isEmpty()) {
       var foreign = ForeignRows.of(result.snapshot(), transaction.getOwner());
       if (foreign.getAdded() > 0) {

@@ -27,7 +27,7 @@ public final class ConnectionFilter {
           .thenComparing(ObservedConnection::getId);
 
   /** Samples of one packet from several hosts arrive within this time, in milliseconds. */
-  private static final long SAME_PACKET = 2_000;
+  static final long SAME_PACKET = 2_000;
 
   private static final List<String> ACCEPTING =
       Stream.of(Cause.values())
@@ -89,16 +89,8 @@ public final class ConnectionFilter {
   /** Merges the answers of members, and adds the options of the snapshot. */
   public ConnectionReport merge(List<ConnectionReport> answers, Snapshot snapshot) {
     var byId = new HashMap<String, ObservedConnection>();
-    var options = ObservationOptions.of(snapshot);
-    var sampling =
-        Sampling.newBuilder()
-            .setEverywhere(options.everywhere())
-            .setSwitches(ObservationOptions.switches(snapshot).size())
-            .setOneIn(options.oneIn())
-            .setRate(options.rate());
     for (var answer : answers) {
       answer.getConnectionsList().forEach(c -> byId.merge(c.getId(), c, ConnectionFilter::sum));
-      add(sampling, answer.getSampling());
     }
     var shown =
         standing(byId.values().stream())
@@ -110,8 +102,21 @@ public final class ConnectionFilter {
         .addAllConnections(shown.subList(0, Math.min(limit(), shown.size())))
         .setTruncated(
             shown.size() > limit() || answers.stream().anyMatch(ConnectionReport::getTruncated))
-        .setSampling(sampling)
+        .setSampling(sampling(answers.stream().map(ConnectionReport::getSampling), snapshot))
         .build();
+  }
+
+  /** The options of the snapshot, with the sums of the members' counters. */
+  static Sampling sampling(Stream<Sampling> members, Snapshot snapshot) {
+    var options = ObservationOptions.of(snapshot);
+    var sampling =
+        Sampling.newBuilder()
+            .setEverywhere(options.everywhere())
+            .setSwitches(ObservationOptions.switches(snapshot).size())
+            .setOneIn(options.oneIn())
+            .setRate(options.rate());
+    members.forEach(more -> add(sampling, more));
+    return sampling.build();
   }
 
   static long lastMillis(ObservedConnection connection) {
@@ -160,7 +165,7 @@ public final class ConnectionFilter {
   }
 
   /** Two members have the same sum if one has taken the host over from the other. */
-  private static ObservedConnection sum(ObservedConnection one, ObservedConnection other) {
+  static ObservedConnection sum(ObservedConnection one, ObservedConnection other) {
     var newer = lastMillis(one) >= lastMillis(other) ? one : other;
     var older = one.getFirst().getSeconds() <= other.getFirst().getSeconds() ? one : other;
     return newer.toBuilder()
@@ -213,7 +218,7 @@ public final class ConnectionFilter {
    * The place of a decision on a packet's way. Only a decision of the receiver's rules is as final
    * as a refusal.
    */
-  private static int step(ObservedConnection connection) {
+  static int step(ObservedConnection connection) {
     boolean waits = connection.getVerdict() == Verdict.WAITING;
     int accepting = ACCEPTING.indexOf(waits ? Cause.ALLOWED_ONWARD.text() : connection.getCause());
     return accepting >= 0 ? accepting : ACCEPTING.size() - 1;

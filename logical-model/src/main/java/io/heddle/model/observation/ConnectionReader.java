@@ -15,4 +15,9 @@ public interface ConnectionReader {
    * @throws IllegalArgumentException if the query is invalid; the message is for users
    */
   CompletableFuture<ConnectionReport> read(ConnectionQuery query);
+
+  /** Returns all sums, without the limit of a report. */
+  default CompletableFuture<Traffic> traffic() {
+    return CompletableFuture.completedFuture(Traffic.NONE);
+  }
 }

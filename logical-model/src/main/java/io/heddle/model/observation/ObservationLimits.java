@@ -25,6 +25,9 @@ public final class ObservationLimits {
   /** How many of these one port may have, so that a scan does not displace all others. */
   public static final int SUMS_PER_SENDER = 1_000;
 
+  /** Ports of one address, or addresses that fail, which one source tries in a scan. */
+  public static final int SCAN = 20;
+
   /** Time without a sample after which a sum is forgotten. */
   public static final Duration AGE = Duration.ofHours(1);
 
@@ -35,6 +38,9 @@ public final class ObservationLimits {
 
   /** Time for other members to send their sums. */
   public static final Duration MEMBER_TIME = Timings.ANSWER;
+
+  /** The same for all its sums, for a plan, a suggestion or the map. */
+  public static final Duration TRAFFIC_TIME = MEMBER_TIME.multipliedBy(3);
 
   private ObservationLimits() {}
 }

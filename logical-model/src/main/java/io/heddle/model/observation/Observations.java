@@ -1,12 +1,14 @@
 package io.heddle.model.observation;
 
 import com.google.protobuf.Timestamp;
+import io.heddle.model.state.Snapshot;
 import io.heddle.v1.ConnectionReport;
+import io.heddle.v1.MemberTraffic;
 import io.heddle.v1.ObservedConnection;
 import io.heddle.v1.ObservedConnection.Verdict;
 import io.heddle.v1.Sampling;
+import java.time.Instant;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
 
@@ -20,6 +22,14 @@ public final class Observations {
   private final Sums refused;
   private final Sampling.Builder counters = Sampling.newBuilder();
   private final LongSupplier overRate;
+  private final ObservedTime time = new ObservedTime();
+
+  /**
+   * Accepted sums that were evicted, with pauses of less than the age of sums; and the last time.
+   */
+  private long evicted;
+
+  private Instant lastEviction = Instant.EPOCH;
 
   /**
    * @param overRate the number of packets that the meters of hosts kept from being sampled
@@ -42,7 +52,8 @@ public final class Observations {
    * @param names looks up the rows, now, because they may be deleted before the sum is read
    */
   public synchronized void add(SampledPacket sample, long packets, SampleNames names) {
-    var sums = sample.mark().cause().verdict() == Verdict.ACCEPTED ? accepted : refused;
+    boolean passed = sample.mark().cause().verdict() == Verdict.ACCEPTED;
+    var sums = passed ? accepted : refused;
     var instant = clock.instant();
     var now =
         Timestamp.newBuilder()
@@ -62,9 +73,22 @@ public final class Observations {
         named.toBuilder()
             .setFirst(same.map(ObservedConnection::getFirst).orElse(now))
             .setLast(now)
+            .setUntracked(named.getProtocol().equals("udp") && names.isUntracked(packets))
             .setPackets(same.map(ObservedConnection::getPackets).orElse(0L) + packets);
-    sums.put(sample, new Sums.Sum(sum.build(), revision));
+    if (sums.put(sample, new Sums.Sum(sum.build(), revision)) && passed) {
+      evicted = recentlyEvicted() + 1;
+      lastEviction = instant;
+    }
     counters.setRecords(counters.getRecords() + 1);
+  }
+
+  private long recentlyEvicted() {
+    return lastEviction.plus(ObservationLimits.AGE).isAfter(clock.instant()) ? evicted : 0;
+  }
+
+  /** Notes that this member receives the samples of all that the snapshot observes. */
+  public synchronized void receiving(Snapshot snapshot) {
+    time.follow(snapshot, clock.instant());
   }
 
   /** Counts records that a host sent and that did not arrive. */
@@ -79,17 +103,24 @@ public final class Observations {
 
   /** Returns this member's part of a report, for {@link ConnectionFilter#merge}. */
   public ConnectionReport read(ConnectionFilter filter) {
-    var report = ConnectionReport.newBuilder();
-    var copies = new ArrayList<ObservedConnection>();
+    var all = traffic();
+    var report = ConnectionReport.newBuilder().setSampling(all.getSampling());
+    filter.select(all.getSumsList(), report);
+    return report.build();
+  }
+
+  /** Returns this member's part of the {@link Traffic}, without the member's name. */
+  public MemberTraffic traffic() {
+    var report = MemberTraffic.newBuilder();
     synchronized (this) {
       for (var sums : List.of(accepted, refused)) {
         sums.expire(clock.millis() - ObservationLimits.AGE.toMillis());
-        copies.addAll(sums.all());
+        report.addAllSums(sums.all());
       }
       report.setSampling(counters.setEvicted(accepted.evicted() + refused.evicted()));
+      report.setSeconds(time.seconds(clock.instant())).setEvicted(recentlyEvicted());
     }
     report.getSamplingBuilder().setOverRate(overRate.getAsLong());
-    filter.select(copies, report);
     return report.build();
   }
 }

@@ -49,6 +49,12 @@ public final class SampleNames {
     return snapshot.revision();
   }
 
+  /** Whether a record of this many packets is of UDP without connection tracking. */
+  synchronized boolean isUntracked(long packets) {
+    return packets >= ObservationLimits.DATAGRAMS_ONE_IN
+        && packets >= 2L * ObservationOptions.of(snapshot).oneIn();
+  }
+
   /** Describes a sample, without counts and times. */
   synchronized ObservedConnection describe(SampledPacket sample) {
     var mark = sample.mark();

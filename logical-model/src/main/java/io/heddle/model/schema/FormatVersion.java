@@ -219,6 +219,9 @@ public record FormatVersion(int version, String schema) {
   /** From this version on, a transaction can ask for higher limits. */
   public static final int LARGE_TRANSACTIONS = 10;
 
+  /** From this version on, all members check a transaction that must keep observed connections. */
+  public static final int KEEP_OBSERVED = 10;
+
   /** From this version on, one invitation can admit many hosts. */
   public static final int SHARED_INVITATIONS = 9;
 

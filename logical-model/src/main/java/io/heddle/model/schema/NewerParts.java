@@ -40,8 +40,9 @@ public final class NewerParts {
       return List.of();
     }
     return (formatVersion >= FormatVersion.HISTORY
-            ? Stream.of("large")
-            : Stream.of("owner", "confirm_within_seconds", "rollback", "confirm", "large"))
+            ? Stream.of("large", "keep_observed")
+            : Stream.of(
+                "owner", "confirm_within_seconds", "rollback", "confirm", "large", "keep_observed"))
         .map(Transaction.getDescriptor()::findFieldByName)
         .filter(transaction::hasField)
         .toList();

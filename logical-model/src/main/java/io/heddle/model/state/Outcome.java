@@ -41,6 +41,8 @@ public sealed interface Outcome {
     /** The transaction would break a guard, or leave it undecided. */
     GUARD,
     /** There are guards, and the transaction was not checked against them in the present state. */
-    STALE
+    STALE,
+    /** The transaction must keep the observed connections, and would not or may not. */
+    TRAFFIC
   }
 }

@@ -39,7 +39,7 @@ class ObservationsTest {
   private final SampleNames names = new SampleNames(store.snapshot());
   private String destination = "10.0.2.9";
   private Instant now = Instant.ofEpochSecond(1_000_000);
-  private final Observations observations = new Observations(() -> now, () -> 0, 10, 4);
+  private Observations observations = new Observations(() -> now, () -> 0, 10, 4);
 
   ObservationsTest() {
     store.subscribe(names::committed);
@@ -256,6 +256,46 @@ class ObservationsTest {
 
     IntStream.range(100, 200).forEach(sender -> sample(Cause.NO_ROUTE, "b1", sender, sender));
     assertEquals(10, read(all()).size());
+  }
+
+  private Traffic traffic() {
+    return Traffic.of(List.of(observations.traffic()), List.of(), store.snapshot());
+  }
+
+  @Test
+  void aScanEvictsNoOtherConnectionOfItsSenderAndIsReported() {
+    observations = new Observations(() -> now, () -> 0, 1_000, 50);
+    sample(Cause.UNFILTERED, "a1", 77, 443);
+    destination = "10.0.2.10";
+    IntStream.range(1, 201).forEach(port -> sample(Cause.UNFILTERED, "a1", 77, port));
+
+    var seen = new Conversations(traffic(), store.snapshot());
+    assertEquals(50, seen.opened().size());
+    assertEquals(
+        List.of(443),
+        seen.opened().stream().filter(one -> !seen.isScan(one)).map(one -> one.getPort()).toList());
+    var gaps = traffic().basis().getGapsList();
+    assertTrue(gaps.stream().anyMatch(gap -> gap.startsWith("151 sums of")), gaps::toString);
+  }
+
+  @Test
+  void theObservedTimeBeginsAgainWhenMoreIsObserved() {
+    commit(
+        Edit.put(
+            LogicalSwitch.newBuilder().setName("c").putOtherConfig("observe", "true").build()));
+    observations.receiving(store.snapshot());
+    now = now.plusSeconds(90);
+    assertEquals(90, traffic().basis().getSeconds());
+    assertTrue(traffic().basis().getGaps(0).endsWith("not observed: a1, a2, b1, b2"));
+
+    commit(
+        Edit.put(
+            LogicalSwitch.newBuilder().setName("d").putOtherConfig("observe", "true").build()));
+    observations.receiving(store.snapshot());
+    now = now.plusSeconds(5);
+    assertEquals(5, traffic().basis().getSeconds());
+    now = now.plus(ObservationLimits.AGE);
+    assertEquals(ObservationLimits.AGE.toSeconds(), traffic().basis().getSeconds());
   }
 
   @Test

@@ -67,11 +67,15 @@ public final class Collector implements AutoCloseable {
   }
 
   private void update() {
-    if (closed || !ObservationOptions.anywhere(store.snapshot())) {
+    var snapshot = store.snapshot();
+    if (closed || !ObservationOptions.anywhere(snapshot)) {
       receiver.ifPresent(Receiver::close);
       receiver = Optional.empty();
     } else if (receiver.isEmpty() && !failed) {
       open();
+    }
+    if (!failed) {
+      observations.receiving(snapshot);
     }
   }
 

@@ -72,7 +72,7 @@ final class GrpcErrors {
         switch (refused.reason()) {
           case INVALID -> Code.INVALID_ARGUMENT;
           case CONFLICT, STALE -> Code.ABORTED;
-          case GUARD -> Code.FAILED_PRECONDITION;
+          case GUARD, TRAFFIC -> Code.FAILED_PRECONDITION;
           case LIMIT -> Code.RESOURCE_EXHAUSTED;
         },
         fields);

@@ -148,7 +148,7 @@ public final class GrpcServer implements AutoCloseable {
             refusals);
     var threads = new CallThreads(executor);
     var commits = new CommitRequests(store, language, limits, refusals);
-    var planner = new Planner(reachability, analysis);
+    var planner = new Planner(reachability, analysis, observed);
     var changes = new ChangeRequests(store, planner, commits, executor, limits, refusals);
     var service =
         new NorthboundService(
@@ -167,7 +167,8 @@ public final class GrpcServer implements AutoCloseable {
     var self = cluster.map(Cluster::self).orElse("");
     var builder = builder(settings, threads, new Endpoint("grpc", self, settings.access()));
     builder.addService(service).addService(new AuditService(store, limits, refusals));
-    builder.addService(new ResourceService(store, commits, changes, executor, limits, refusals));
+    builder.addService(
+        new ResourceService(store, commits, changes, observed, executor, limits, refusals));
     builder.addService(new MigrationService(store, progress, settings.program(), limits, refusals));
     cluster.ifPresent(
         c ->

@@ -44,6 +44,7 @@ final class MethodRoles {
               ResourcesGrpc.getGetResourceMethod(),
               ResourcesGrpc.getListResourcesMethod(),
               ResourcesGrpc.getPlanResourcesMethod(),
+              ResourcesGrpc.getSuggestRulesMethod(),
               ClusterGrpc.getGetMembersMethod(),
               OvnMigrationGrpc.getGetMigrationMethod(),
               ServerReflectionGrpc.getServerReflectionInfoMethod(),

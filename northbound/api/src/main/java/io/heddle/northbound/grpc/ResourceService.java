@@ -4,11 +4,13 @@ import com.google.rpc.Code;
 import io.grpc.Context;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
+import io.heddle.model.observation.ConnectionReader;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Store;
 import io.heddle.northbound.command.CommandFailure;
 import io.heddle.northbound.resource.ResourceCommit;
 import io.heddle.northbound.resource.Resources;
+import io.heddle.northbound.suggestion.Suggestion;
 import io.heddle.runtime.BackgroundTasks;
 import io.heddle.v1.ChangePlan;
 import io.heddle.v1.Resource;
@@ -18,6 +20,8 @@ import io.heddle.v1.ResourceResult;
 import io.heddle.v1.Transaction;
 import io.heddle.v1.api.PlanRequest;
 import io.heddle.v1.api.ResourcesGrpc;
+import io.heddle.v1.api.SuggestRulesRequest;
+import io.heddle.v1.api.SuggestRulesResponse;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CancellationException;
@@ -36,6 +40,7 @@ final class ResourceService extends ResourcesGrpc.ResourcesImplBase {
   private final Store store;
   private final CommitRequests commits;
   private final ChangeRequests changes;
+  private final ConnectionReader observed;
   private final Executor threads;
   private final GrpcErrors refusals;
 
@@ -46,12 +51,14 @@ final class ResourceService extends ResourcesGrpc.ResourcesImplBase {
       Store store,
       CommitRequests commits,
       ChangeRequests changes,
+      ConnectionReader observed,
       Executor threads,
       ApiLimits limits,
       GrpcErrors refusals) {
     this.store = store;
     this.commits = commits;
     this.changes = changes;
+    this.observed = observed;
     this.threads = threads;
     this.refusals = refusals;
     this.changing =
@@ -124,6 +131,18 @@ final class ResourceService extends ResourcesGrpc.ResourcesImplBase {
                     ResourceList.newBuilder()
                         .addAllResources(Resources.list(selection, rows))
                         .build()));
+  }
+
+  @Override
+  public void suggestRules(
+      SuggestRulesRequest request, StreamObserver<SuggestRulesResponse> client) {
+    answer(
+        client,
+        Code.FAILED_PRECONDITION,
+        () ->
+            observed
+                .traffic()
+                .thenCompose(traffic -> read(rows -> Suggestion.of(request, traffic, rows))));
   }
 
   private <T> CompletableFuture<T> read(Function<Snapshot, T> reading) {

@@ -86,6 +86,7 @@ class RolesTest {
           Map.entry("heddle.v1.Resources/GetResource", "read"),
           Map.entry("heddle.v1.Resources/ListResources", "read"),
           Map.entry("heddle.v1.Resources/PlanResources", "read"),
+          Map.entry("heddle.v1.Resources/SuggestRules", "read"),
           Map.entry("heddle.v1.Resources/ChangeResources", "write"),
           Map.entry("heddle.v1.Audit/ListCommits", "admin"),
           Map.entry("heddle.v1.OvnMigration/GetMigration", "read"),

@@ -18,6 +18,7 @@ import io.heddle.northbound.collector.SilentMembers;
 import io.heddle.northbound.collector.StoreWatch;
 import io.heddle.northbound.division.ChassisDivider;
 import io.heddle.northbound.guard.GuardedStore;
+import io.heddle.northbound.guard.TrafficKeepingStore;
 import io.heddle.northbound.writer.ChassisNumbers;
 import io.heddle.northbound.writer.ChassisSwitches;
 import io.heddle.northbound.writer.ConfigurationNumbers;
@@ -36,7 +37,7 @@ import java.util.function.Supplier;
  */
 public final class MemberParts implements AutoCloseable {
   private final Assembly parts = new Assembly();
-  private final GuardedStore guarded;
+  private final Store clients;
   private final Speaker speaker;
   private final ClusterCounters counters;
   private final ClusterActivity activity;
@@ -61,7 +62,7 @@ public final class MemberParts implements AutoCloseable {
     var problems = boards.problems();
     var progress = boards.progress();
     try {
-      guarded = parts.add(new GuardedStore(store, boards.analysis(), messenger, scheduler));
+      var guarded = parts.add(new GuardedStore(store, boards.analysis(), messenger, scheduler));
       parts.add(new RollingUpgrade(store, membership, log.cluster(), scheduler));
       parts.add(new ConfigurationNumbers(store, membership, progress, problems, scheduler));
       parts.add(new ChassisNumbers(store, progress, scheduler));
@@ -79,6 +80,9 @@ public final class MemberParts implements AutoCloseable {
           parts.add(
               new ClusterConnections(
                   boards.observations(), store, membership, messenger, scheduler));
+      clients =
+          parts.add(
+              new TrafficKeepingStore(guarded, boards.reachability(), connections, scheduler));
       speaker =
           parts.add(
               new Speaker(store, membership, boards.announcements(), problems, peers, scheduler));
@@ -92,7 +96,7 @@ public final class MemberParts implements AutoCloseable {
 
   /** The store for all other bundles and for clients. */
   public Store guarded() {
-    return guarded;
+    return clients;
   }
 
   public Speaker speaker() {

@@ -27,12 +27,38 @@ import java.util.stream.Collectors;
  *
  * @param out prints whole lines at once
  * @param json formats results for {@code --json}; empty for text
+ * @param keepsObserved whether changes must keep the observed connections
  */
 public record ChangeCommands(
     Controller controller,
     Terminal terminal,
     Consumer<String> out,
-    Optional<Function<Message, String>> json) {
+    Optional<Function<Message, String>> json,
+    boolean keepsObserved) {
+  public ChangeCommands(
+      Controller controller,
+      Terminal terminal,
+      Consumer<String> out,
+      Optional<Function<Message, String>> json) {
+    this(controller, terminal, out, json, false);
+  }
+
+  /** The same commands with or without {@code --keep-observed}. */
+  public ChangeCommands keepingObserved(boolean wanted) {
+    return new ChangeCommands(controller, terminal, out, json, wanted);
+  }
+
+  /** A file or a saved plan may have the option itself. */
+  private RowFile kept(RowFile rows) {
+    return keepsObserved
+        ? new RowFile(rows.labels(), rows.transaction().toBuilder().setKeepObserved(true).build())
+        : rows;
+  }
+
+  private ResourceChange kept(ResourceChange change) {
+    return keepsObserved ? change.toBuilder().setKeepObserved(true).build() : change;
+  }
+
   /**
    * @param within seconds after which the commit is rolled back unless it is confirmed
    */
@@ -46,7 +72,7 @@ public record ChangeCommands(
   public PlanView plan(RowFile rows, Optional<Path> save) {
     return shown(
         controller.plan(
-            rows, save.map(file -> saved -> CommandFiles.write(file, RowJson.file(saved)))));
+            kept(rows), save.map(file -> saved -> CommandFiles.write(file, RowJson.file(saved)))));
   }
 
   /**
@@ -55,7 +81,7 @@ public record ChangeCommands(
   public Receipt change(ResourceChange change, Optional<Integer> within) {
     var result =
         controller.changeResources(
-            change.toBuilder().setConfirmWithinSeconds(within.orElse(0)).build());
+            kept(change).toBuilder().setConfirmWithinSeconds(within.orElse(0)).build());
     var notes =
         result.getNotesList().stream()
             .map(note -> terminal.safe(note) + "\n")
@@ -67,7 +93,7 @@ public record ChangeCommands(
   }
 
   public PlanView planChange(ResourceChange change) {
-    return shown(controller.planResources(change));
+    return shown(controller.planResources(kept(change)));
   }
 
   private PlanView shown(ChangePlan plan) {
@@ -116,7 +142,7 @@ public record ChangeCommands(
   private Receipt commit(
       RowFile rows, Optional<Integer> within, Function<ReceiptView, String> sentence)
       throws Exception {
-    var transaction = rows.transaction().toBuilder();
+    var transaction = kept(rows).transaction().toBuilder();
     within.ifPresent(transaction::setConfirmWithinSeconds);
     var receipt = controller.commit(new RowFile(rows.labels(), transaction.build()));
     print(receipt, () -> sentence.apply(new ReceiptView(receipt, terminal)));

@@ -74,6 +74,7 @@ public record ResourceCommit(Transaction transaction, ResourceResult result, Sna
         Transaction.newBuilder()
             .setRequestId(change.getRequestId())
             .setConfirmWithinSeconds(change.getConfirmWithinSeconds())
+            .setKeepObserved(change.getKeepObserved())
             .addAllOperations(declaration.operations());
     boolean large = FormatVersion.of(base) >= FormatVersion.LARGE_TRANSACTIONS;
     int operations = transaction.getOperationsCount();
@@ -103,6 +104,7 @@ public record ResourceCommit(Transaction transaction, ResourceResult result, Sna
     return Transaction.newBuilder()
         .addAllOperations(transaction.getOperationsList())
         .setLarge(transaction.getLarge())
+        .setKeepObserved(transaction.getKeepObserved())
         .build();
   }
 

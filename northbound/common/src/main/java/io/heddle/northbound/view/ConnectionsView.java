@@ -119,7 +119,7 @@ public final class ConnectionsView {
     };
   }
 
-  private static String end(ConnectionEnd end) {
+  static String end(ConnectionEnd end) {
     var name = end.hasRow() ? end.getRow().getName() : end.getInterface();
     if (name.isEmpty() || end.getAddress().isEmpty()) {
       return name.isEmpty() && end.getAddress().isEmpty() ? "-" : name + end.getAddress();

@@ -1,6 +1,8 @@
 package io.heddle.northbound.view;
 
 import io.heddle.model.change.ChangeLimits;
+import io.heddle.model.observation.Traffic;
+import io.heddle.v1.AccessChange;
 import io.heddle.v1.ChangePlan;
 import io.heddle.v1.GuardResult;
 import io.heddle.v1.HostFlows;
@@ -14,8 +16,12 @@ public record PlanView(ChangePlan plan) {
     return !new DifferenceView(plan.getDifference()).isEmpty();
   }
 
-  /** Whether a guard would refuse the commit. */
+  /** Whether a guard or the observed connections would refuse the commit. */
   public boolean isRefused() {
+    return breaksGuard() || plan.getTraffic().getRefuses();
+  }
+
+  private boolean breaksGuard() {
     return plan.getAccess().getGuardsList().stream().anyMatch(GuardResult::getRefuses);
   }
 
@@ -30,6 +36,7 @@ public record PlanView(ChangePlan plan) {
       var access = AccessView.lines(plan.getAccess());
       section(
           "Access", access.isEmpty() ? List.of("No port gains or loses access.") : access, lines);
+      section("Observed connections", traffic(), lines);
     }
     section("Rows of other clients that refer to these rows, and stay", foreign(), lines);
     section("Notes", plan.getNotesList(), lines);
@@ -56,6 +63,18 @@ public record PlanView(ChangePlan plan) {
       lines.add("The list ends at its limit.");
     }
     return lines;
+  }
+
+  /** Without samples, only a plan that takes access away mentions their lack. */
+  private List<String> traffic() {
+    var traffic = plan.getTraffic();
+    boolean wanted =
+        traffic.getObserved() > 0
+            || traffic.getRefuses()
+            || Traffic.isOn(traffic.getBasis())
+            || plan.getAccess().getChangesList().stream()
+                .anyMatch(change -> change.getType() == AccessChange.Type.LOST);
+    return wanted ? TrafficView.lines(traffic) : List.of();
   }
 
   private List<String> foreign() {
@@ -111,6 +130,7 @@ public record PlanView(ChangePlan plan) {
                 rows.getDeleted(),
                 hosts,
                 hosts == 1 ? "host" : "hosts")
-        + (isRefused() ? " A guard refuses it." : "");
+        + (breaksGuard() ? " A guard refuses it." : "")
+        + (plan.getTraffic().getRefuses() ? " --keep-observed refuses it." : "");
   }
 }

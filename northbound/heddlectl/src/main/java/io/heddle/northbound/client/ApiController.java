@@ -9,6 +9,7 @@ import io.heddle.northbound.client.connection.HeddleClient;
 import io.heddle.northbound.client.text.ErrorMessages;
 import io.heddle.northbound.client.text.RowText;
 import io.heddle.northbound.command.ChangeCommands;
+import io.heddle.northbound.command.CommandFailure;
 import io.heddle.northbound.command.Controller;
 import io.heddle.northbound.rowfile.RowFile;
 import io.heddle.northbound.view.Terminal;
@@ -39,6 +40,7 @@ record ApiController(Connector connector, HeddleClient client) implements Contro
   @Override
   public Receipt commit(RowFile rows) {
     try {
+      requireCheck(rows.transaction().getKeepObserved());
       if (!NewerParts.of(rows.transaction(), FormatVersion.OLDEST).isEmpty()) {
         // Fails at an older controller, which would commit and ignore the fields that it lacks.
         client.history(ListHistoryRequest.newBuilder().setBefore(1).build());
@@ -53,6 +55,7 @@ record ApiController(Connector connector, HeddleClient client) implements Contro
   public ChangePlan plan(RowFile rows, Optional<Consumer<Transaction>> saved) {
     var request = PlanRequest.newBuilder().setTransaction(rows.transaction());
     try {
+      requireCheck(rows.transaction().getKeepObserved());
       var response = client.plan(request.setSave(saved.isPresent()).build());
       saved.ifPresent(file -> file.accept(response.getSaved()));
       return response.getPlan();
@@ -82,6 +85,13 @@ record ApiController(Connector connector, HeddleClient client) implements Contro
     return client.planRestore(backup);
   }
 
+  /** An older member would ignore the option, and commit. */
+  private void requireCheck(boolean keepObserved) {
+    if (keepObserved && client.members().getVersion() < FormatVersion.KEEP_OBSERVED) {
+      throw CommandFailure.refused("--keep-observed " + NewerParts.CAUSE);
+    }
+  }
+
   private Heddlectl.FailedException failed(StatusRuntimeException e, RowFile rows) {
     var failure =
         new Heddlectl.FailedException(
@@ -92,11 +102,13 @@ record ApiController(Connector connector, HeddleClient client) implements Contro
 
   @Override
   public ResourceResult changeResources(ResourceChange change) {
+    requireCheck(change.getKeepObserved());
     return client.resources().change(change);
   }
 
   @Override
   public ChangePlan planResources(ResourceChange change) {
+    requireCheck(change.getKeepObserved());
     return client.resources().plan(change);
   }
 }

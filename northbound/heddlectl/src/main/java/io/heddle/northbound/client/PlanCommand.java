@@ -1,5 +1,6 @@
 package io.heddle.northbound.client;
 
+import io.heddle.northbound.client.argument.KeepObserved;
 import io.heddle.northbound.client.argument.Subcommand;
 import io.heddle.northbound.client.text.ErrorMessages;
 import java.nio.file.Path;
@@ -23,6 +24,8 @@ final class PlanCommand extends Subcommand {
       description = "save the plan for apply, which refuses it once the configuration has changed")
   private Optional<Path> out;
 
+  @Mixin private KeepObserved keep = new KeepObserved();
+
   @Option(names = "--json", description = "print the plan as JSON")
   private boolean json;
 
@@ -30,7 +33,7 @@ final class PlanCommand extends Subcommand {
   public Integer call() {
     var rows = file.rows();
     try (var client = connect()) {
-      return ErrorMessages.exitCode(changes(client, json).plan(rows, out));
+      return ErrorMessages.exitCode(keep.appliedTo(changes(client, json)).plan(rows, out));
     }
   }
 }

@@ -29,7 +29,7 @@ final class RollbackCommand extends Subcommand {
     var revision = revision();
     if (dryRun) {
       try (var client = connect()) {
-        var commands = changes(client, options.json());
+        var commands = options.commands(client, commandLine());
         return ErrorMessages.exitCode(commands.planRollback(revision));
       }
     }

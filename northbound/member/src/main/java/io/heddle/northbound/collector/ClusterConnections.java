@@ -8,6 +8,7 @@ import io.heddle.model.observation.ConnectionFilter;
 import io.heddle.model.observation.ConnectionReader;
 import io.heddle.model.observation.ObservationLimits;
 import io.heddle.model.observation.Observations;
+import io.heddle.model.observation.Traffic;
 import io.heddle.model.store.Store;
 import io.heddle.runtime.Loop;
 import io.heddle.runtime.Scheduler;
@@ -38,6 +39,7 @@ public final class ClusterConnections implements ConnectionReader, AutoCloseable
   private final Loop searching;
 
   private final AtomicInteger waiting = new AtomicInteger();
+  private final ClusterTraffic traffic;
 
   public ClusterConnections(
       Observations own,
@@ -50,7 +52,15 @@ public final class ClusterConnections implements ConnectionReader, AutoCloseable
     this.store = store;
     this.questions = new MemberQuestions<>("connections", membership, messenger, scheduler);
     questions.listen(
-        this::queue, answer -> Map.entry(answer.getLong(), ConnectionReport.parseFrom(answer)));
+        question -> queue(() -> asked(question)),
+        answer -> Map.entry(answer.getLong(), ConnectionReport.parseFrom(answer)));
+    var all = new MemberQuestions<byte[]>("traffic", membership, messenger, scheduler);
+    this.traffic = new ClusterTraffic(own, store, membership, all, searching, this::queue);
+  }
+
+  @Override
+  public CompletableFuture<Traffic> traffic() {
+    return traffic.read();
   }
 
   @Override
@@ -71,12 +81,12 @@ public final class ClusterConnections implements ConnectionReader, AutoCloseable
     return ByteBuffer.allocate(Long.BYTES + bytes.length).putLong(number).put(bytes).array();
   }
 
-  private void queue(byte[] question) {
+  private void queue(Runnable answering) {
     if (waiting.getAndUpdate(count -> Math.min(count + 1, WAITING)) < WAITING) {
       searching.execute(
           () -> {
             waiting.decrementAndGet();
-            asked(question);
+            answering.run();
           });
     }
   }
@@ -95,6 +105,7 @@ public final class ClusterConnections implements ConnectionReader, AutoCloseable
   @Override
   public void close() {
     questions.close();
-    searching.close();
+    traffic.close();
+    searching.finish();
   }
 }

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
@@ -38,11 +39,14 @@ public final class CommitOptions {
           "roll the commit back unless heddlectl confirm follows within this time, such as 90s or 2m")
   private Optional<String> within;
 
+  @Mixin private KeepObserved keep = new KeepObserved();
+
   @Option(names = "--json", description = "print the receipt as JSON")
   private boolean json;
 
-  public boolean json() {
-    return json;
+  /** The commands with these options, for a plan or a commit. */
+  public ChangeCommands commands(HeddleClient client, CommandLine command) {
+    return keep.appliedTo(Connector.of(command).changes(client, command, json));
   }
 
   /** The value of --timeout, unless it is the default. */
@@ -77,7 +81,7 @@ public final class CommitOptions {
       throw new ParameterException(command, "--confirm-within: " + e.getMessage(), e);
     }
     long begun = System.nanoTime();
-    var receipt = change.commit(Connector.of(command).changes(client, command, json), seconds);
+    var receipt = change.commit(commands(client, command), seconds);
     var took = Duration.ofNanos(System.nanoTime() - begun);
     try {
       stage.ifPresent(s -> client.waitFor(receipt.getRevision(), s, timeout));

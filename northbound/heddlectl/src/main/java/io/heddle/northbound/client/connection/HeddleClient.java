@@ -217,7 +217,8 @@ public final class HeddleClient implements AutoCloseable {
         transaction.getRequestId().isEmpty()
             ? transaction.toBuilder().setRequestId(UUID.randomUUID().toString()).build()
             : transaction;
-    return repeating(() -> ask(Timings.CALL, api -> api.commit(once)));
+    var within = transaction.getKeepObserved() ? PLAN_TIME : Timings.CALL;
+    return repeating(() -> ask(within, api -> api.commit(once)));
   }
 
   /** Repeats a call with a request ID while its outcome is unknown. */

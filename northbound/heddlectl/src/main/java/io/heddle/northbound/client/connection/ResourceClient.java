@@ -10,6 +10,8 @@ import io.heddle.v1.Resource;
 import io.heddle.v1.ResourceChange;
 import io.heddle.v1.ResourceResult;
 import io.heddle.v1.api.ResourcesGrpc;
+import io.heddle.v1.api.SuggestRulesRequest;
+import io.heddle.v1.api.SuggestRulesResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
@@ -35,12 +37,16 @@ public final class ResourceClient {
             ? change.toBuilder().setRequestId(UUID.randomUUID().toString()).build()
             : change;
     boolean large = change.getPrune() || change.getResourcesCount() + change.getAbsentCount() > FEW;
-    var within = large ? HeddleClient.PLAN_TIME : Timings.CALL;
+    var within = large || change.getKeepObserved() ? HeddleClient.PLAN_TIME : Timings.CALL;
     return HeddleClient.repeating(() -> ask(within, api -> api.changeResources(once)));
   }
 
   public ChangePlan plan(ResourceChange change) {
     return ask(HeddleClient.PLAN_TIME, api -> api.planResources(change));
+  }
+
+  public SuggestRulesResponse suggest(SuggestRulesRequest request) {
+    return ask(Timings.CALL, api -> api.suggestRules(request));
   }
 
   public Resource get(Resource.Builder wanted) {

@@ -38,7 +38,8 @@ abstract class Change extends Subcommand {
       var change = ResourceChange.newBuilder().setAction(action()).setTakeOver(true);
       describe(change, client.resources());
       if (plan) {
-        return ErrorMessages.exitCode(changes(client, commit.json()).planChange(change.build()));
+        return ErrorMessages.exitCode(
+            commit.commands(client, commandLine()).planChange(change.build()));
       }
       commit.commit(
           client,

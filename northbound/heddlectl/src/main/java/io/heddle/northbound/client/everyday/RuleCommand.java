@@ -1,12 +1,15 @@
 package io.heddle.northbound.client.everyday;
 
+import io.heddle.northbound.client.argument.Subcommand;
 import io.heddle.northbound.client.connection.ResourceClient;
+import io.heddle.northbound.client.text.RowText;
 import io.heddle.northbound.resource.Mark;
 import io.heddle.northbound.resource.Rule;
 import io.heddle.v1.Acl;
 import io.heddle.v1.Resource;
 import io.heddle.v1.ResourceChange;
 import io.heddle.v1.RuleResource;
+import io.heddle.v1.api.SuggestRulesRequest;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -19,12 +22,17 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "rule",
     description = {
-      "Adds, lists and removes rules that allow or deny connections.",
+      "Adds, lists, removes and suggests rules that allow or deny connections.",
       "\"heddlectl rule COMMAND --help\" explains each command."
     },
     mixinStandardHelpOptions = true,
     addMethodSubcommands = false,
-    subcommands = {RuleCommand.Add.class, RuleCommand.Show.class, RuleCommand.Remove.class})
+    subcommands = {
+      RuleCommand.Add.class,
+      RuleCommand.Show.class,
+      RuleCommand.Remove.class,
+      RuleCommand.Suggest.class
+    })
 public final class RuleCommand {
   @Command(
       name = "add",
@@ -125,6 +133,43 @@ public final class RuleCommand {
                       String.valueOf(acl.getPriority()),
                       acl.getAction(),
                       acl.getMatch()));
+    }
+  }
+
+  @Command(
+      name = "suggest",
+      description =
+          "Prints a file for declare that allows the observed connections of a network, and denies all others.")
+  static final class Suggest extends Subcommand {
+    @Parameters(paramLabel = "NETWORK", description = "the network whose ports get the rules")
+    private String network;
+
+    @Option(
+        names = "--owner",
+        paramLabel = "NAME",
+        description = "the file's owner (default: NETWORK-rules)")
+    private Optional<String> owner;
+
+    @Option(names = "--incoming-only", description = "leave outgoing connections open")
+    private boolean incomingOnly;
+
+    @Override
+    public Integer call() {
+      var request =
+          SuggestRulesRequest.newBuilder()
+              .setNetwork(network)
+              .setOwner(Change.given(owner))
+              .setIncomingOnly(incomingOnly);
+      try (var client = connect()) {
+        client
+            .resources()
+            .suggest(request.build())
+            .getFile()
+            .lines()
+            .map(RowText::safe)
+            .forEach(out()::println);
+      }
+      return 0;
     }
   }
 

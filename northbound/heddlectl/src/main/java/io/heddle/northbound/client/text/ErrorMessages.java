@@ -4,6 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.rpc.BadRequest;
 import com.google.rpc.BadRequest.FieldViolation;
+import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
 import io.heddle.northbound.client.connection.UnusableServer;
@@ -69,7 +70,8 @@ public final class ErrorMessages {
     }
     var lines = new ArrayList<String>();
     violations.forEach(v -> lines.add(line(v, labels)));
-    if (violations.size() > 1) {
+    // The lines about observed connections are one refusal.
+    if (violations.size() > 1 && failure.getStatus().getCode() != Code.FAILED_PRECONDITION) {
       lines.add(failure.getStatus().getDescription().replaceFirst(".*(\\(.*\\))$", "$1"));
     }
     return lines;
