@@ -230,4 +230,14 @@ class ChangeCommandsTest {
     run(0, "get", "LogicalSwitch", "blue");
     assertContains("was rolled back by revision", run(1, "confirm", lost));
   }
+
+  @Test
+  void keepingObservedConnectionsNeedsSamples() throws Exception {
+    var blue = file("blue.yaml", BLUE);
+    assertTrue(run(1, "plan", "--keep-observed", blue).contains("--keep-observed refuses it"));
+    assertTrue(run(1, "apply", "--keep-observed", blue).contains("nothing is observed"));
+    run(7, "plan", blue);
+    apply("--prune", blue);
+    run(0, "apply", "--keep-observed", "--prune", blue);
+  }
 }

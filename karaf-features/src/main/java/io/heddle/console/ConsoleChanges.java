@@ -48,13 +48,11 @@ final class ConsoleChanges {
   static Planner.Planned plan(HeddleCommand command, Transaction transaction) {
     long revision = past(command).snapshot().revision();
     var planner =
-        new Planner(
-            command.service(Reachability.class),
-            command.service(AccessAnalysis.class),
-            command.service(ConnectionReader.class));
+        new Planner(command.service(Reachability.class), command.service(AccessAnalysis.class));
     try {
       var forecast = available(() -> planner.forecast(transaction, revision).join());
-      return available(() -> planner.plan(transaction, forecast).join());
+      var traffic = command.service(ConnectionReader.class).traffic().join();
+      return available(() -> planner.plan(transaction, forecast, traffic, System::nanoTime).join());
     } catch (Planner.RefusedException refused) {
       throw LocalController.refusal(refused.refusal().violations());
     }

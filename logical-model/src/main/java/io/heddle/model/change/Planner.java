@@ -3,13 +3,12 @@ package io.heddle.model.change;
 import io.heddle.model.analysis.AccessAnalysis;
 import io.heddle.model.analysis.Forecast;
 import io.heddle.model.analysis.Reachability;
-import io.heddle.model.observation.ConnectionReader;
+import io.heddle.model.observation.Traffic;
 import io.heddle.model.problem.ChangedRows;
 import io.heddle.model.problem.Impact;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Outcome;
-import io.heddle.runtime.Scheduler;
 import io.heddle.v1.AccessReport;
 import io.heddle.v1.ChangePlan;
 import io.heddle.v1.PlannedProblem;
@@ -23,18 +22,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 
 /**
  * Tells what a transaction would do, from the state machine, the compiler, the analysis of access
  * and the observed connections.
  */
-public record Planner(Reachability compiler, AccessAnalysis analysis, ConnectionReader observed) {
-  /** A planner without observed connections. */
-  public Planner(Reachability compiler, AccessAnalysis analysis) {
-    this(compiler, analysis, ConnectionReader.NOTHING);
-  }
-
+public record Planner(Reachability compiler, AccessAnalysis analysis) {
   /** The store would refuse the transaction. */
   public static final class RefusedException extends RuntimeException {
     private final transient Outcome.Refused refusal;
@@ -82,14 +77,21 @@ public record Planner(Reachability compiler, AccessAnalysis analysis, Connection
     return compiler.forecast(transaction, revision);
   }
 
+  /** Makes a plan without observed connections. */
+  public CompletableFuture<Planned> plan(Transaction transaction, Forecast forecast) {
+    return plan(transaction, forecast, Traffic.NONE, () -> 0);
+  }
+
   /**
    * Makes the plan from a transaction's forecast. It compares the rows and replays the observed
    * connections on the caller's thread, which must not be the compiler's. The future completes with
    * the analysis.
    *
+   * @param nanos the clock for the replay's time limit
    * @throws RefusedException if the transaction is invalid or a precondition is not met
    */
-  public CompletableFuture<Planned> plan(Transaction transaction, Forecast forecast) {
+  public CompletableFuture<Planned> plan(
+      Transaction transaction, Forecast forecast, Traffic traffic, LongSupplier nanos) {
     var result = forecast.result();
     if (result.outcome() instanceof Outcome.Refused refused) {
       throw new RefusedException(refused);
@@ -110,8 +112,7 @@ public record Planner(Reachability compiler, AccessAnalysis analysis, Connection
             .addAllHosts(forecast.hosts())
             .setRoutes(forecast.routes());
     addProblems(forecast, plan);
-    TrafficForecast.of(transaction, forecast, observed, Scheduler.system())
-        .ifPresent(plan::setTraffic);
+    TrafficForecast.of(transaction, forecast, traffic, nanos).ifPresent(plan::setTraffic);
     if (!transaction.getOwner().isEmpty()) {
       var foreign = ForeignRows.of(result.snapshot(), transaction.getOwner());
       if (foreign.getAdded() > 0) {

@@ -1,7 +1,6 @@
 package io.heddle.model.change;
 
 import io.heddle.model.analysis.Forecast;
-import io.heddle.model.observation.ConnectionReader;
 import io.heddle.model.observation.Conversations;
 import io.heddle.model.observation.Entrances;
 import io.heddle.model.observation.ObservationOptions;
@@ -10,7 +9,6 @@ import io.heddle.model.observation.Target;
 import io.heddle.model.observation.Traffic;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Change;
-import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Acl;
 import io.heddle.v1.ConnectionEnd;
 import io.heddle.v1.LogicalSwitchPort;
@@ -22,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -39,31 +38,31 @@ public final class TrafficForecast {
   }
 
   /**
-   * Waits for the members' sums, and replays them on the caller's thread.
+   * Replays the traffic on the caller's thread.
    *
    * @return empty if no row would change
    */
   public static Optional<PlannedTraffic> of(
-      Transaction transaction, Forecast forecast, ConnectionReader members, Scheduler scheduler) {
+      Transaction transaction, Forecast forecast, Traffic traffic, LongSupplier nanos) {
     if (forecast.result().changes().isEmpty()) {
       return Optional.empty();
     }
-    var plan = new TrafficForecast(members.traffic().join(), forecast).replay(scheduler);
+    var plan = new TrafficForecast(traffic, forecast).replay(nanos);
     boolean objects = plan.getRefused() + plan.getDoubtsCount() > 0;
     return Optional.of(plan.setRefuses(objects && transaction.getKeepObserved()).build());
   }
 
-  private PlannedTraffic.Builder replay(Scheduler scheduler) {
+  private PlannedTraffic.Builder replay(LongSupplier nanos) {
     var lines = conversations.opened();
     plan.setBasis(traffic.basis()).setObserved(lines.size());
     addDoubts(lines);
     var replay = forecast.replay().get();
     var entrances = new Entrances(lines, forecast.before());
-    long end = scheduler.nanos() + ChangeLimits.REPLAY_TIME.toNanos();
+    long end = nanos.getAsLong() + ChangeLimits.REPLAY_TIME.toNanos();
     var unknown = new ArrayList<String>();
     int idle = 0;
     int done = 0;
-    for (; done < lines.size() && scheduler.nanos() - end < 0; done++) {
+    for (; done < lines.size() && nanos.getAsLong() - end < 0; done++) {
       var line = lines.get(done);
       var fate =
           Conversations.isPort(line.getSource())

@@ -3,6 +3,7 @@ package io.heddle.northbound.grpc;
 import com.google.rpc.Code;
 import io.heddle.model.change.PastChanges;
 import io.heddle.model.change.Planner;
+import io.heddle.model.observation.ConnectionReader;
 import io.heddle.model.schema.Secrets;
 import io.heddle.model.store.Store;
 import io.heddle.northbound.access.EndpointClient;
@@ -31,6 +32,7 @@ final class ChangeRequests {
 
   private final Store store;
   private final Planner planner;
+  private final ConnectionReader observed;
   private final CommitRequests commits;
   private final Executor threads;
   private final ApiLimits limits;
@@ -49,12 +51,14 @@ final class ChangeRequests {
   ChangeRequests(
       Store store,
       Planner planner,
+      ConnectionReader observed,
       CommitRequests commits,
       Executor threads,
       ApiLimits limits,
       GrpcErrors refusals) {
     this.store = store;
     this.planner = planner;
+    this.observed = observed;
     this.commits = commits;
     this.threads = threads;
     this.limits = limits;
@@ -87,7 +91,9 @@ final class ChangeRequests {
     var asked = request.getTransaction();
     try {
       var shown = seesSecrets ? asked : Secrets.randomIn(asked);
-      var tried = planner.plan(shown, planner.forecast(shown, revision).join()).join();
+      var traffic = observed.traffic();
+      var forecast = planner.forecast(shown, revision).join();
+      var tried = planner.plan(shown, forecast, traffic.join(), System::nanoTime).join();
       var planned = new Planner.Planned(tried.plan(), asked, tried.receipt());
       var response = PlanResponse.newBuilder().setPlan(planned.plan());
       return (request.getSave() ? response.setSaved(planned.saved()) : response).build();

@@ -148,8 +148,8 @@ public final class GrpcServer implements AutoCloseable {
             refusals);
     var threads = new CallThreads(executor);
     var commits = new CommitRequests(store, language, limits, refusals);
-    var planner = new Planner(reachability, analysis, observed);
-    var changes = new ChangeRequests(store, planner, commits, executor, limits, refusals);
+    var planner = new Planner(reachability, analysis);
+    var changes = new ChangeRequests(store, planner, observed, commits, executor, limits, refusals);
     var service =
         new NorthboundService(
             store,

@@ -1,8 +1,10 @@
 package io.heddle.northbound.guard;
 
+import io.heddle.model.analysis.Forecast;
 import io.heddle.model.analysis.Reachability;
 import io.heddle.model.change.TrafficForecast;
 import io.heddle.model.observation.ConnectionReader;
+import io.heddle.model.observation.Traffic;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.NewerParts;
 import io.heddle.model.schema.Violation;
@@ -36,8 +38,10 @@ public final class TrafficKeepingStore implements Store {
   private final ConnectionReader observed;
   private final Scheduler scheduler;
 
-  /** One check at a time, because each keeps a second version of the flows. */
   private final Pool checks;
+
+  /** One check at a time, because each keeps a second version of the flows. */
+  private CompletableFuture<Boolean> last = CompletableFuture.completedFuture(true);
 
   public TrafficKeepingStore(
       Store store, Reachability compiler, ConnectionReader observed, Scheduler scheduler) {
@@ -60,37 +64,55 @@ public final class TrafficKeepingStore implements Store {
         : store.commit(transaction, answering);
   }
 
-  private CompletableFuture<Outcome> checked(Transaction transaction) {
-    var result = new CompletableFuture<Outcome>();
-    return result.completeAsync(() -> check(transaction, result), checks);
-  }
-
-  private Outcome check(Transaction transaction, CompletableFuture<?> result) {
+  private synchronized CompletableFuture<Outcome> checked(Transaction transaction) {
     if (FormatVersion.of(store.snapshot()) < FormatVersion.KEEP_OBSERVED) {
       var early = new Violation(-1, "", "keep_observed", NewerParts.CAUSE);
-      return new Outcome.Refused(Reason.INVALID, List.of(early));
+      return CompletableFuture.completedFuture(new Outcome.Refused(Reason.INVALID, List.of(early)));
     }
-    var forecast = compiler.forecast(transaction, store.fresh().join().revision()).join();
+    var result = new CompletableFuture<Outcome>();
+    last =
+        last.thenCompose(turn -> store.fresh())
+            .thenCompose(fresh -> compiler.forecast(transaction, fresh.revision()))
+            .thenCompose(
+                forecast ->
+                    observed
+                        .traffic()
+                        .thenComposeAsync(
+                            traffic -> decide(transaction, forecast, traffic, result), checks))
+            .handle(
+                (outcome, failure) ->
+                    failure == null
+                        ? result.complete(outcome)
+                        : result.completeExceptionally(failure));
+    return result;
+  }
+
+  /**
+   * @param result only to notice its cancellation
+   */
+  private CompletableFuture<Outcome> decide(
+      Transaction transaction, Forecast forecast, Traffic traffic, CompletableFuture<?> result) {
     if (forecast.result().outcome() instanceof Outcome.Refused refused) {
-      return refused;
+      return CompletableFuture.completedFuture(refused);
     }
-    var plan = TrafficForecast.of(transaction, forecast, observed, scheduler);
+    var plan = TrafficForecast.of(transaction, forecast, traffic, scheduler::nanos);
     if (plan.filter(PlannedTraffic::getRefuses).isPresent()) {
-      return new Outcome.Refused(
-          Reason.TRAFFIC,
+      var reasons =
           TrafficView.objections(plan.get(), NAMED).stream()
-              .map(line -> new Violation(-1, "", "", line))
-              .toList());
+              .map(line -> new Violation(-1, "", "", line));
+      return CompletableFuture.completedFuture(
+          new Outcome.Refused(Reason.TRAFFIC, reasons.toList()));
     } else if (result.isCancelled()) {
       throw UnavailableException.untouched("the client has cancelled the commit");
     }
     var commit = store.commit(transaction.toBuilder().clearKeepObserved().build(), Runnable::run);
     BackgroundTasks.whenCancelled(result, () -> commit.cancel(false));
-    var outcome = commit.join();
-    return outcome instanceof Outcome.Committed done && plan.isPresent()
-        ? new Outcome.Committed(
-            done.receipt().toBuilder().addWarnings(TrafficView.caution(plan.get())).build())
-        : outcome;
+    return commit.thenApply(
+        outcome ->
+            outcome instanceof Outcome.Committed done && plan.isPresent()
+                ? new Outcome.Committed(
+                    done.receipt().toBuilder().addWarnings(TrafficView.caution(plan.get())).build())
+                : outcome);
   }
 
   @Override
