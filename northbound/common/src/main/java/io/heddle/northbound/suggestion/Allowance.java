@@ -116,16 +116,9 @@ record Allowance(
     return ANY;
   }
 
-  /** Whether rules have a word for the protocol. */
-  boolean hasProtocol() {
-    return !Character.isDigit(protocol.charAt(0));
-  }
-
   RuleResource rule() {
     var rule = RuleResource.newBuilder().setTarget(String.join(",", targets)).setVerdict("allow");
-    if (hasProtocol()) {
-      rule.setProtocol(protocol);
-    }
+    rule.setProtocol(protocol);
     if (!ports.isEmpty()) {
       rule.setPorts(ranges());
     }

@@ -103,6 +103,23 @@ record Permit(boolean outgoing, String target, String peer, String protocol, int
     return permits;
   }
 
+  /**
+   * Whether a rule can allow just this. For another IP protocol it would have to allow all
+   * protocols, and for port 0 all ports.
+   */
+  boolean fitsRule() {
+    return port != 0 || protocol.equals("icmp");
+  }
+
+  /** Such as "IP protocol 47 from web1 to 192.0.2.1", if it fits no rule. */
+  String unfit() {
+    return "%s from %s to %s"
+        .formatted(
+            Character.isDigit(protocol.charAt(0)) ? "IP protocol " + protocol : protocol + "/0",
+            outgoing ? target : peer,
+            outgoing ? peer : target);
+  }
+
   /** The same for the whole network of each port that opens the connections. */
   Permit forNetwork(Neighbourhood around) {
     var client = outgoing ? target : peer;

@@ -124,6 +124,12 @@ public final class Suggestion {
           "Left out, because they look like a scan: %d connections from %s."
               .formatted(scans.size(), Traffic.some(scans.elementSet())));
     }
+    var unfit =
+        permits.stream().filter(one -> !one.fitsRule()).map(Permit::unfit).distinct().toList();
+    if (!unfit.isEmpty()) {
+      comment("Left out, because a rule would allow more: " + Traffic.some(unfit) + ".");
+    }
+    permits.removeIf(one -> !one.fitsRule());
     return permits;
   }
 
@@ -173,10 +179,7 @@ public final class Suggestion {
     return (one.count() == 0
             ? "further back ends of a service"
             : one.count() == 1 ? "seen once" : "seen " + one.count() + " times")
-        + (one.addresses() > 0 ? ", with " + one.addresses() + " addresses" : "")
-        + (one.hasProtocol()
-            ? ""
-            : "; only IP protocol " + one.protocol() + ", which rules cannot name");
+        + (one.addresses() > 0 ? ", with " + one.addresses() + " addresses" : "");
   }
 
   private void add(RuleResource rule, String remark) {
