@@ -56,11 +56,8 @@ public record Traffic(List<ObservedConnection> sums, TrafficBasis basis) {
       gaps.add("the connections on " + some(quiet) + ", from which no sample has arrived");
     }
     addLosses(sampling, members.stream().mapToLong(MemberTraffic::getEvicted).sum(), gaps);
-    if (sums.stream().anyMatch(ObservedConnection::getUntracked)) {
-      gaps.add(
-          "short exchanges of UDP in switches without connection tracking, which sample one datagram in "
-              + ObservationLimits.DATAGRAMS_ONE_IN);
-    }
+    gaps.add(
+        "in switches without connection tracking, short exchanges of UDP and all protocols but TCP, UDP and ICMP");
     gaps.add("connections that were opened earlier and are still open, and rarer ones");
     return new Traffic(
         sums,
