@@ -56,8 +56,7 @@ public record Traffic(List<ObservedConnection> sums, TrafficBasis basis) {
       gaps.add("the connections on " + some(quiet) + ", from which no sample has arrived");
     }
     addLosses(sampling, members.stream().mapToLong(MemberTraffic::getEvicted).sum(), gaps);
-    gaps.add(
-        "in switches without connection tracking, short exchanges of UDP and all protocols but TCP, UDP and ICMP");
+    gaps.add("short UDP exchanges, SCTP, GRE and the like in switches without connection tracking");
     gaps.add("connections that were opened earlier and are still open, and rarer ones");
     return new Traffic(
         sums,
