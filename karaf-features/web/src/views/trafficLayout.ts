@@ -6,6 +6,7 @@ import type { TrafficEdge, TrafficMap } from "heddle/web/page";
 export const NODE = { width: 150, height: 50 };
 export const LABEL = { width: 92, height: 20 };
 const GAP = 26;
+const ARROW = 7;
 const MARGIN = 16;
 const TIERS = 5;
 const LOWEST = 300;
@@ -61,13 +62,25 @@ function curve(way: Slot[]): string {
       const sign = Math.sign(to.x - from.x);
       const [x1, y1] = [from.x + sign * half(from), level(from, to)];
       const [x2, y2] = [to.x - sign * half(to), level(to, from) + (to === way[0] ? 8 : 0)];
-      const middle = (x1 + x2) / 2;
-      return `${i ? "L" : "M"}${x1} ${y1}C${middle} ${y1} ${middle} ${y2} ${x2} ${y2}`;
+      const end = i === way.length - 2 ? x2 - sign * ARROW : x2;
+      const middle = (x1 + end) / 2;
+      return `${i ? "L" : "M"}${x1} ${y1}C${middle} ${y1} ${middle} ${y2} ${end} ${y2}H${x2}`;
     })
     .join("");
 }
 
-export function layout(map: TrafficMap): Layout {
+/** IDs are random, and the same network should give the same picture. */
+function byNames(map: TrafficMap): TrafficMap {
+  const nodes = [...map.nodes].sort((a, b) => a.name.localeCompare(b.name, "en"));
+  const rank = (id: string) => nodes.findIndex((node) => node.id === id);
+  const edges = [...map.edges].sort(
+    (a, b) => rank(a.from) - rank(b.from) || Number(b.refused) - Number(a.refused) || rank(a.to) - rank(b.to),
+  );
+  return { ...map, nodes, edges };
+}
+
+export function layout(given: TrafficMap): Layout {
+  const map = byNames(given);
   const columns: Slot[][] = [];
   const slot = (column: number, height: number): Slot => {
     const x = MARGIN + NODE.width / 2 + column * ((NODE.width + LABEL.width) / 2 + GAP);
@@ -92,8 +105,12 @@ export function layout(map: TrafficMap): Layout {
   });
   const space = (column: Slot[]) => column.reduce((sum, one) => sum + one.height + 14, 0);
   const height = Math.max(LOWEST, ...columns.map(space)) + 2 * MARGIN;
-  const mean = (one: Slot) => one.near.reduce((sum, other) => sum + other.y, 0) / one.near.length;
   for (let round = 0; round < 6; round++) {
+    // Only the column that was just placed counts. With both neighbours, crossed edges would hold each other.
+    const mean = (one: Slot) => {
+      const placed = one.near.filter((other) => other.column === one.column + (round % 2 ? 1 : -1));
+      return placed.length ? placed.reduce((sum, other) => sum + other.y, 0) / placed.length : one.y;
+    };
     for (const column of round % 2 ? [...columns].reverse() : columns) {
       const spare = (height - space(column)) / (column.length + 1);
       let y = 0;
