@@ -78,6 +78,7 @@ final class Graph implements Reads {
   private Cell[] reading = new Cell[64];
 
   private int readSoFar;
+  private int running;
 
   private long queriesRun;
   private Consumer<Query<?>> observer = query -> {};
@@ -173,11 +174,13 @@ final class Graph implements Reads {
     observer.accept(memo.query());
     int first = readSoFar;
     boolean answered = false;
+    running++;
     try {
       Object answer = memo.ask(this);
       memo.answered(answer, reading, first, distinct(first), orphans);
       answered = true;
     } finally {
+      running--;
       Arrays.fill(reading, first, readSoFar, null);
       readSoFar = first;
       if (!answered) {
@@ -211,6 +214,13 @@ final class Graph implements Reads {
       if (cell instanceof Memo memo) {
         memo.forget(orphans);
       }
+    }
+  }
+
+  /** Records the read of an input, if a query is running. */
+  void readInput(Object key) {
+    if (running > 0) {
+      read(key);
     }
   }
 

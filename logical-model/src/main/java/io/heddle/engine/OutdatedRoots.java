@@ -39,6 +39,10 @@ final class OutdatedRoots {
     memos.add(memo);
   }
 
+  boolean isEmpty() {
+    return memos.isEmpty();
+  }
+
   /** Removes all memos and passes on those that still are roots. */
   void drain(Consumer<Memo> each) {
     var taken = memos;
