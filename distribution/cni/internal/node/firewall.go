@@ -24,9 +24,18 @@ type firewall struct {
 	script  string                // as last applied
 	entries map[entryVersion]bool // the entries that conntrack agrees with; nil after a start
 	egress  []egress              // as last applied
+	links   linkOwners            // the owners that conntrack agrees with
 }
 
 func (f *firewall) apply(n notes, tunnelPorts []uint16) error {
+	unflushed := flushLinks(f.links, n.linkOwners, n.links)
+	if unflushed == nil {
+		f.links = n.linkOwners
+	}
+	return first(f.applyRules(n, tunnelPorts), unflushed)
+}
+
+func (f *firewall) applyRules(n notes, tunnelPorts []uint16) error {
 	ipvs, err := linux.Link(ipvsInterface)
 	if err != nil {
 		return err

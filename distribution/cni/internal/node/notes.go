@@ -31,6 +31,8 @@ type notes struct {
 	nodes    []netip.Prefix // their addresses, while there are closures
 	routed   []netip.Prefix // from --no-masquerade
 	links    []netip.Prefix // the part of pods that has the sources of tenant networks
+
+	linkOwners linkOwners // of the tenant networks whose gateway this node is
 }
 
 // network is the node's own network of pods for one IP version.
@@ -71,7 +73,7 @@ var errUnknownNode = errors.New("waiting for the controller to configure this no
 
 // parseNotes fails only if the node's own note is missing or invalid. Any other invalid note affects only itself.
 func parseNotes(ids map[string]string, tunnelPorts []uint16) (notes, error) {
-	n := notes{checks: map[uint16]healthCheck{}}
+	n := notes{checks: map[uint16]healthCheck{}, linkOwners: linkOwners{}}
 	text, known := ids[notePrefix+"node"]
 	if !known {
 		return n, errUnknownNode
@@ -94,6 +96,8 @@ func parseNotes(ids map[string]string, tunnelPorts []uint16) (notes, error) {
 			if n.pods, err = appendNetworks(n.pods, ids[key]); name == "k8s.tenants:out" {
 				n.links, _ = appendNetworks(nil, ids[key])
 			}
+		case "link":
+			err = n.linkOwners.read(name, ids[key])
 		case "services":
 			n.services, err = appendNetworks(n.services, ids[key])
 		case "entry":
