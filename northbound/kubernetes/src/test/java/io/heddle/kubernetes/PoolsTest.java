@@ -6,6 +6,7 @@ import static io.heddle.kubernetes.Manifests.slice;
 import static io.heddle.kubernetes.PoolCluster.balancer;
 import static io.heddle.kubernetes.PoolCluster.pool;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.model.analysis.ExternalMarks;
 import java.util.List;
@@ -27,6 +28,21 @@ class PoolsTest {
   private static String having(String service, String address) {
     return service.replace(
         "}\n", ", status: {loadBalancer: {ingress: [{ip: " + address + "}]}}}\n");
+  }
+
+  @Test
+  void anAddressStaysOnItsWorkingNode() {
+    var own = new PoolCluster();
+    own.apply(
+        PoolCluster.pool("lan", "addresses: [192.0.2.64/29]"),
+        PoolCluster.balancer("shop/web", 9, ""));
+    var first = own.floating("n1").get(0).replaceFirst(".*'nodes':\\[('[^']*').*", "$1");
+    for (int number = 4; number < 20; number++) {
+      own.apply(PoolCluster.readyNode(number, ""));
+    }
+    own.cluster.restart();
+    assertTrue(
+        own.floating("n1").toString().contains("'nodes':[" + first), own.floating("n1")::toString);
   }
 
   @Test

@@ -6,14 +6,18 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.heddle.kubernetes.cluster.SharedEntries.Entry;
 import io.heddle.kubernetes.object.Cidr;
+import io.heddle.kubernetes.object.Fields;
 import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.object.Protocol;
 import io.heddle.model.host.HostNotes;
 import io.heddle.model.net.Address;
+import io.heddle.model.net.AddressText;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.PortGroup;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -155,6 +159,12 @@ public final class Notes {
     return new Entry(Scope.CLUSTER, HostNotes.PREFIX + "peer:" + node, "\"" + address + "\"");
   }
 
+  /** Names the owner of a tenant network's link addresses on one of its gateways. */
+  public static Entry link(String node, String networkUid, List<Address> addresses) {
+    return new Entry(
+        Scope.node(node), HostNotes.PREFIX + "link:" + networkUid, texts(addresses).toString());
+  }
+
   public static Entry wireguard(
       String node, String key, Optional<String> endpoint, List<Address> addresses) {
     var note = new JsonObject();
@@ -178,6 +188,22 @@ public final class Notes {
     egressMac.ifPresent(mac -> one.addProperty("egressMac", mac));
     var key = "floating:" + Names.uuid(object + " " + address);
     return new Entry(Scope.node(node), HostNotes.PREFIX + key, "[" + one + "]");
+  }
+
+  /** Returns the addresses that a node's port is a candidate for, each with all candidates. */
+  public static Map<Address, List<Address>> floating(LogicalSwitchPort port) {
+    var all = new HashMap<Address, List<Address>>();
+    for (var note : port.getExternalIdsMap().entrySet()) {
+      if (note.getKey().startsWith(HostNotes.PREFIX + "floating:")) {
+        for (var one : Fields.parse(note.getValue()).list()) {
+          var nodes =
+              one.at("nodes").texts().stream().flatMap(ip -> AddressText.address(ip).stream());
+          AddressText.address(one.at("address").text())
+              .ifPresent(ip -> all.put(ip, nodes.toList()));
+        }
+      }
+    }
+    return all;
   }
 
   private static JsonArray texts(Collection<?> values) {

@@ -30,7 +30,7 @@ public final class Fields {
   }
 
   /** Parses JSON that an object has as a text. Invalid JSON reads as empty. */
-  static Fields parse(String json) {
+  public static Fields parse(String json) {
     try {
       return new Fields(Optional.ofNullable(JSON.fromJson(json, Object.class)));
     } catch (JsonParseException invalid) {
@@ -46,6 +46,10 @@ public final class Fields {
       part = part instanceof Fields fields ? fields.value.orElse(null) : part;
     }
     return part == null ? MISSING : new Fields(Optional.of(part));
+  }
+
+  String json() {
+    return JSON.toJson(value.orElse(null));
   }
 
   public String text() {
@@ -86,14 +90,14 @@ public final class Fields {
     return value.orElse(null) instanceof Boolean flag ? flag : otherwise;
   }
 
-  List<Fields> list() {
+  public List<Fields> list() {
     return value.orElse(null) instanceof List<?> list
         ? list.stream().map(element -> new Fields(Optional.ofNullable(element))).toList()
         : List.of();
   }
 
   /** Returns the texts of a list, or those below a key in each of its elements. */
-  List<String> texts(String... path) {
+  public List<String> texts(String... path) {
     return list().stream().map(element -> element.at(path).text()).toList();
   }
 

@@ -2,6 +2,7 @@ package io.heddle.kubernetes.rows;
 
 import com.google.common.base.Splitter;
 import com.google.common.collect.Comparators;
+import io.heddle.kubernetes.cluster.Names;
 import io.heddle.kubernetes.cluster.NodeAddresses;
 import io.heddle.kubernetes.cluster.NodeRows;
 import io.heddle.kubernetes.cluster.Notes;
@@ -17,6 +18,7 @@ import io.heddle.model.schema.Row;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.Chassis;
+import io.heddle.v1.LogicalSwitchPort;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -46,6 +48,9 @@ final class Holders {
   /** Each silent node with one that misses it. */
   private Map<String, String> silent = Map.of();
 
+  /** The candidates of each address, as the stored notes or the last choice have them. */
+  private final Map<Address, List<Address>> chosen = new HashMap<>();
+
   Holders(DesiredRows rows, NodeRows nodes, SharedEntries notes) {
     this.rows = rows;
     this.nodes = nodes;
@@ -71,6 +76,12 @@ final class Holders {
     if (needed) {
       selected(Selector.ALL).forEach(node -> names.put(address(node), node));
     }
+    chosen.clear();
+    for (var node : names.values()) {
+      snapshot
+          .byName(LogicalSwitchPort.class, Names.nodePort(node))
+          .ifPresent(port -> chosen.putAll(Notes.floating(port)));
+    }
     notes.replace(
         ALL, names.values().stream().map(node -> Notes.peer(node, address(node))).toList());
     silent.keySet().forEach(node -> rows.remove(owner(node)));
@@ -85,16 +96,23 @@ final class Holders {
   }
 
   /**
-   * Chooses the candidates for an address, the preferred one first. The control plane comes late,
-   * so that one failure does not take both an address and the controller.
+   * Chooses the candidates for an address, the preferred one first. The holder has the NAT entries
+   * of open connections, so working candidates keep their order. For a new address the control
+   * plane comes late, so that one failure does not take both the address and the controller.
    */
   List<String> candidates(Stream<String> eligible, Address address) {
-    return eligible.collect(
-        Comparators.least(
-            CANDIDATES,
-            Comparator.comparing((String name) -> !node(name).ready() || node(name).leaving())
-                .thenComparing(name -> node(name).isControlPlane())
-                .thenComparingLong(name -> AnnouncedRows.rank(address(name), address))));
+    var former = chosen.getOrDefault(address, List.of());
+    var candidates =
+        eligible.collect(
+            Comparators.least(
+                CANDIDATES,
+                Comparator.comparing((String name) -> !node(name).ready() || node(name).leaving())
+                    .thenComparing(name -> !former.contains(address(name)))
+                    .thenComparingInt(name -> former.indexOf(address(name)))
+                    .thenComparing(name -> node(name).isControlPlane())
+                    .thenComparingLong(name -> AnnouncedRows.rank(address(name), address))));
+    chosen.put(address, candidates.stream().map(this::address).toList());
+    return candidates;
   }
 
   Optional<String> holder(List<String> candidates) {
