@@ -467,7 +467,7 @@ rules:
     verbs: [patch]
   - apiGroups: [k8s.ovn.org]
     resources: [userdefinednetworks, clusteruserdefinednetworks]
-    verbs: [list, watch]
+    verbs: [list, watch, patch]
   - apiGroups: [k8s.ovn.org]
     resources: [egressfirewalls, egressips, egressservices, egressqoses, networkqoses, adminpolicybasedexternalroutes,
       routeadvertisements, clusternetworkconnects, vteps, uplinks]
@@ -904,3 +904,61 @@ spec:
           hostPath: {path: /run/openvswitch, type: DirectoryOrCreate}
         - name: certificates
           hostPath: {path: /var/lib/heddle-kubernetes/node, type: DirectoryOrCreate}
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: heddle-namespaces
+spec:
+  matchConstraints:
+    resourceRules:
+      - {apiGroups: [""], apiVersions: [v1], operations: [UPDATE], resources: [namespaces, namespaces/status]}
+  validations:
+    - expression: >-
+        !oldObject.metadata.?labels['k8s.ovn.org/primary-user-defined-network'].hasValue()
+        || object.metadata.?labels['k8s.ovn.org/primary-user-defined-network'].hasValue()
+        || object.metadata.?annotations['k8s.heddle.io/allow-pod-network'].orValue('') == 'true'
+      message: >-
+        without the label k8s.ovn.org/primary-user-defined-network, new pods would start in the pod network;
+        keep it, or first set the annotation k8s.heddle.io/allow-pod-network=true
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: heddle-pods
+spec:
+  matchConstraints:
+    resourceRules:
+      - {apiGroups: [""], apiVersions: [v1], operations: [UPDATE], resources: [pods]}
+  matchConditions:
+    - name: running
+      expression: oldObject.?status.?podIP.orValue('') != '' && !oldObject.spec.?hostNetwork.orValue(false)
+  validations:
+    - expression: >-
+        object.metadata.?annotations['k8s.heddle.io/switch'].orValue('')
+        == oldObject.metadata.?annotations['k8s.heddle.io/switch'].orValue('')
+      message: a running pod cannot follow a change of k8s.heddle.io/switch; create the pod again
+    - expression: >-
+        object.metadata.?annotations['k8s.heddle.io/addresses'].orValue('')
+        == oldObject.metadata.?annotations['k8s.heddle.io/addresses'].orValue('')
+      message: a running pod cannot follow a change of k8s.heddle.io/addresses; create the pod again
+    - expression: >-
+        object.metadata.?annotations['v1.multus-cni.io/default-network'].orValue('')
+        == oldObject.metadata.?annotations['v1.multus-cni.io/default-network'].orValue('')
+      message: a running pod cannot follow a change of v1.multus-cni.io/default-network; create the pod again
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: heddle-namespaces
+spec:
+  policyName: heddle-namespaces
+  validationActions: [Deny]
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: heddle-pods
+spec:
+  policyName: heddle-pods
+  validationActions: [Deny]

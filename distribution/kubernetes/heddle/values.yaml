@@ -43,6 +43,9 @@ tenants:
   # Unused networks in which each primary tenant network gets an address. Empty: 100.65.0.0/16 and fd99::/64.
   links: []
 
+# Refuses the edits of namespaces and pods that running pods cannot follow. Needs Kubernetes 1.30, and is left out before.
+admissionPolicies: true
+
 # geneve or vxlan
 encapsulation: geneve
 

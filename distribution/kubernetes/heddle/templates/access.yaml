@@ -42,7 +42,7 @@ rules:
     verbs: [patch]
   - apiGroups: [k8s.ovn.org]
     resources: [userdefinednetworks, clusteruserdefinednetworks]
-    verbs: [list, watch]
+    verbs: [list, watch, patch]
   - apiGroups: [k8s.ovn.org]
     resources: [egressfirewalls, egressips, egressservices, egressqoses, networkqoses, adminpolicybasedexternalroutes,
       routeadvertisements, clusternetworkconnects, vteps, uplinks]

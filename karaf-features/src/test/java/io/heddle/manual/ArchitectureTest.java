@@ -461,7 +461,12 @@ class ArchitectureTest {
     var modules =
         resideInAPackage("io.heddle..")
             .and(
-                not(resideInAnyPackage("io.heddle.model..", "io.heddle.runtime", "io.heddle.v1..")))
+                not(
+                    resideInAnyPackage(
+                        "io.heddle.model..",
+                        "io.heddle.engine",
+                        "io.heddle.runtime",
+                        "io.heddle.v1..")))
             .and(not(watcher));
     noClasses().that(watcher).should().dependOnClassesThat(modules).check(CLASSES);
     noClasses().that(not(watcher)).should().dependOnClassesThat(watcher).check(CLASSES);

@@ -26,6 +26,7 @@ import io.heddle.model.apply.StateMachine;
 import io.heddle.model.store.Edit;
 import io.heddle.v1.Guard;
 import io.heddle.v1.GuardResult;
+import io.heddle.v1.LogicalRouterPort;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -83,8 +84,11 @@ class TenantsTest {
       assertEquals("kube-system/dns", traced.receiver(name + "/a kube-system/kube-dns tcp 53"));
       assertEquals(name + "/b", traced.receiver("k8s.node/n1 " + name + "/web tcp 80"));
     }
+    var snapshot = traced.store.snapshot();
+    var gateway = snapshot.byName(LogicalRouterPort.class, "k8s.tenant/blue/net:out");
+    var link = gateway.orElseThrow().getNetworks(0).replaceFirst("/.*", "");
     for (var closed :
-        List.of("blue/web", "blue/b/eth0", "shop/a", "shop/web", "kube-system/dns", "100.65.0.3")) {
+        List.of("blue/web", "blue/b/eth0", "shop/a", "shop/web", "kube-system/dns", link)) {
       traced.assertFails("red/a " + closed + " tcp 80", "dropped");
     }
     traced.assertFails(
@@ -212,8 +216,10 @@ class TenantsTest {
     assertEquals("blue/a", traced.receiver("red/a 10.0.0.17 tcp 80"));
     cluster.assertFault("namespace shop stays in the pod network");
     cluster.assertPatch("NetworkAttachmentDefinition blue/team", "CREATE", "cluster_udn_team");
-    cluster.apply(namespace("blue", Namespace.ISOLATED + ": ''"));
-    assertEquals(Optional.empty(), cluster.port("blue/a"));
+    cluster.apply(namespace("blue", Namespace.ISOLATED + ": ''") + pod("blue/b", "n2", ""));
+    assertEquals(List.of("10.0.0.17"), cluster.addresses("blue/a"));
+    assertEquals(Optional.empty(), cluster.port("blue/b"));
+    cluster.assertFault("it no longer selects blue");
   }
 
   @Test
@@ -225,10 +231,11 @@ class TenantsTest {
                 pod("red/a", "n1", ""),
                 Pod.INTERFACES,
                 "{'ovn-udn1': {'network': 'red/net', 'pod': 'uid-red/a'}}"));
+    var port = cluster.port("red/a").orElseThrow();
     cluster.apply(network("all", "Layer2", "role: Primary, subnets: [10.0.0.0/16]"));
     for (var labels : List.of("", "all: '', " + Namespace.ISOLATED + ": ''")) {
       cluster.apply(namespace("red", labels));
-      assertEquals(Optional.empty(), cluster.port("red/a"));
+      assertEquals(Optional.of(port), cluster.port("red/a"));
     }
     cluster.apply(
         tenant("red", "Layer2")

@@ -89,6 +89,9 @@ final class ForwardingStore implements ItemStore<GenericKubernetesResource> {
     metadata.put("name", written.getName());
     metadata.put("uid", written.getUid());
     metadata.put("creationTimestamp", written.getCreationTimestamp());
+    metadata.put("deletionTimestamp", written.getDeletionTimestamp());
+    metadata.put("finalizers", written.getFinalizers());
+    metadata.put("resourceVersion", written.getResourceVersion());
     metadata.put("labels", written.getLabels());
     metadata.put("annotations", written.getAnnotations());
     var all = new HashMap<>(object.getAdditionalProperties());

@@ -70,8 +70,10 @@ final class Patches implements AutoCloseable {
       request(patch);
       return Optional.empty();
     } catch (KubernetesClientException failure) {
-      if (failure.getCode() == HttpURLConnection.HTTP_NOT_FOUND) {
-        // The object or its kind is gone, and the watches will show that.
+      if (failure.getCode() == HttpURLConnection.HTTP_NOT_FOUND
+          || (failure.getCode() == HttpURLConnection.HTTP_CONFLICT
+              && patch.verb() == Patch.Verb.PATCH)) {
+        // The object has changed, or it or its kind is gone. The watches will show that.
         return Optional.empty();
       }
       var why = failure.getStatus() == null ? "no reply" : failure.getStatus().getMessage();

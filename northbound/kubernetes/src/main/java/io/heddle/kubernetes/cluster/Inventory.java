@@ -9,6 +9,7 @@ import io.heddle.kubernetes.object.Pod;
 import io.heddle.kubernetes.object.Selector;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,6 +23,7 @@ public final class Inventory {
   private final Map<ObjectId, Pod> pods = new HashMap<>();
   private final SetMultimap<String, ObjectId> byNamespace = HashMultimap.create();
   private final SetMultimap<String, ObjectId> byNode = HashMultimap.create();
+  private final Set<ObjectId> isolated = new HashSet<>();
 
   /** Replaces a namespace, and returns whether it has changed. */
   public boolean setNamespace(String name, Optional<Namespace> namespace) {
@@ -77,9 +79,18 @@ public final class Inventory {
         .filter(name -> selector.matches(namespaces.get(name).labels()));
   }
 
-  /** Whether the pods of a namespace belong into a primary tenant network. */
-  public boolean isIsolated(String namespace) {
-    return namespace(namespace).filter(Namespace::isIsolated).isPresent();
+  /** Whether a pod belongs into a primary tenant network. The pods of a VM follow the VM. */
+  public boolean isIsolated(ObjectId id, Pod pod) {
+    return isolated.contains(pod.launcher().map(one -> one.machine(id.namespace())).orElse(id));
+  }
+
+  public boolean hasIsolatedPods() {
+    return !isolated.isEmpty();
+  }
+
+  /** Returns whether that has changed. */
+  public boolean setIsolated(ObjectId pod, boolean value) {
+    return value ? isolated.add(pod) : isolated.remove(pod);
   }
 
   /**
@@ -90,7 +101,7 @@ public final class Inventory {
     boolean ofMachine =
         pod.launcher()
             .or(() -> pod.machine().map(Machine::launcher))
-            .filter(one -> one.bridged() && !isIsolated(id.namespace()))
+            .filter(one -> one.bridged() && !isIsolated(id, pod))
             .isPresent();
     return ofMachine == pod.machine().isPresent();
   }

@@ -61,6 +61,15 @@ public final class Names {
     return uuid(id + " " + pod.sandboxUid());
   }
 
+  public static UUID tenantPortUuid(ObjectId id, Pod pod, String interfaceName, String network) {
+    return uuid(podPortUuid(id, pod) + " " + interfaceName + " " + network);
+  }
+
+  /** The UUID of a further interface's port outside tenant networks. */
+  public static UUID furtherPortUuid(ObjectId id, Pod pod, String interfaceName) {
+    return uuid(podPortUuid(id, pod) + " " + interfaceName);
+  }
+
   /** No pod has such a name, because the names of namespaces have no dots. */
   public static String nodePort(String node) {
     return fit("k8s.node/" + node);

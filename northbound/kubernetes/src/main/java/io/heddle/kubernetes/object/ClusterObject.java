@@ -7,6 +7,7 @@ package io.heddle.kubernetes.object;
 public sealed interface ClusterObject
     permits Namespace,
         Node,
+        NodeRemoval,
         Pod,
         Service,
         EndpointSlice,

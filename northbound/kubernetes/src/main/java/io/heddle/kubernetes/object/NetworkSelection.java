@@ -39,6 +39,11 @@ public record NetworkSelection(ObjectId definition, String interfaceName, Addres
     return all;
   }
 
+  /** Whether Linux accepts the name of an interface, and matches can quote it. */
+  public static boolean isValidName(String name) {
+    return name.length() <= 15 && name.matches("[!-~&&[^\"\\\\]]+");
+  }
+
   private static Fields element(String text) {
     var parts = SHORT.matcher(text);
     IntFunction<String> part = group -> Objects.toString(parts.group(group), "").strip();

@@ -118,7 +118,7 @@ public enum ObjectKind {
     return switch (this) {
       case NAMESPACE -> Optional.of(Namespace.read(object));
       case NODE -> Optional.of(Node.read(object));
-      case POD -> Pod.read(object);
+      case POD -> NodeRemoval.read(object).or(() -> Pod.read(object));
       case ATTACHMENT_DEFINITION -> AttachmentDefinition.read(object);
       case NETWORK, CLUSTER_NETWORK ->
           Optional.of(TenantNetworkReader.read(object, this == CLUSTER_NETWORK));

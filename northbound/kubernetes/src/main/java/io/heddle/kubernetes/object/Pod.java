@@ -43,6 +43,9 @@ public record Pod(
   /** The annotation in which Heddle records the addresses in tenant networks, by interface. */
   public static final String INTERFACES = "k8s.heddle.io/interfaces";
 
+  /** Marks a running pod whose annotations Heddle has reset. No user can write this key. */
+  public static final String EDITED = "#edited";
+
   public static final String INGRESS_BANDWIDTH = "kubernetes.io/ingress-bandwidth";
   public static final String EGRESS_BANDWIDTH = "kubernetes.io/egress-bandwidth";
 
@@ -159,27 +162,16 @@ public record Pod(
         .orElse(List.of());
   }
 
-  /**
-   * Returns the network of an interface in {@link #INTERFACES}, unless that was copied from another
-   * pod.
-   */
-  public Optional<String> recordedNetwork(String interfaceName) {
-    return annotation(INTERFACES)
-        .map(text -> Fields.parse(text).at(interfaceName))
-        .filter(one -> one.at("pod").text().equals(uid))
-        .map(one -> one.at("network").text());
+  /** Whether an interface that the pod once had still exists. Only a VM can unplug one. */
+  public boolean keepsInterface(String name) {
+    return machine.isEmpty()
+        || name.equals(TENANT_INTERFACE)
+        || furtherInterfaces("").stream().anyMatch(one -> one.interfaceName().equals(name));
   }
 
-  /**
-   * Returns the interfaces that have a {@link #recordedNetwork}, and that the pod still asks for.
-   */
-  public List<String> recordedInterfaces() {
-    return Stream.concat(
-            Stream.of(TENANT_INTERFACE),
-            furtherInterfaces("").stream().map(NetworkSelection::interfaceName))
-        .limit(1L + NetworkSelection.PER_POD)
-        .filter(name -> recordedNetwork(name).isPresent())
-        .toList();
+  public Pod withAnnotations(Map<String, String> all) {
+    return new Pod(
+        uid, sandboxUid, node, labels, addresses, ports, probedPorts, all, launcher, machine);
   }
 
   public Pod withoutLauncher() {

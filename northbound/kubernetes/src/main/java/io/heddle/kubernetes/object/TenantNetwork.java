@@ -1,16 +1,26 @@
 package io.heddle.kubernetes.object;
 
 import io.heddle.model.net.Address;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * A UserDefinedNetwork or ClusterUserDefinedNetwork of ovn-kubernetes.
  *
- * @param message that of its condition {@link #CREATED}
+ * @param conditions the messages of its conditions, by type
  */
-public record TenantNetwork(Spec spec, Selector namespaces, String message)
+public record TenantNetwork(
+    Spec spec, Selector namespaces, Map<String, String> conditions, Lifecycle lifecycle)
     implements ClusterObject {
   public static final String CREATED = "NetworkCreated";
+
+  /**
+   * @param deleted whether only finalizers keep the object
+   * @param version its resourceVersion
+   */
+  public record Lifecycle(boolean deleted, List<String> finalizers, String version) {}
 
   public enum Topology {
     LAYER2,
@@ -30,6 +40,7 @@ public record TenantNetwork(Spec spec, Selector namespaces, String message)
    * @param excluded addresses for no pod
    * @param mtu 0 for the node's
    * @param vlan 0 for none
+   * @param source the JSON from which {@link #parse} restores it
    * @param faults the reasons why the network cannot exist
    */
   public record Spec(
@@ -45,27 +56,33 @@ public record TenantNetwork(Spec spec, Selector namespaces, String message)
       int mtu,
       String physicalNetwork,
       int vlan,
+      String source,
       List<String> faults) {
-    public boolean hasRouter() {
-      return primary || topology == Topology.LAYER3;
+    public static Spec parse(String source) {
+      return TenantNetworkReader.spec(source);
     }
 
-    /** Returns a valid network with only these subnets. */
-    public Spec with(List<Block> subnets) {
-      return new Spec(
-          uid,
-          created,
-          topology,
-          primary,
-          subnets,
-          reserved,
-          excluded,
-          gateways,
-          persistent,
-          mtu,
-          physicalNetwork,
-          vlan,
-          List.of());
+    /** Whether the pods of a former specification work unchanged with this one. */
+    public boolean keepsPodsOf(Spec former) {
+      return topology == former.topology
+          && primary == former.primary
+          && Stream.of(false, true).allMatch(ipv6 -> keepsBlocksOf(former, ipv6))
+          && excluded.equals(former.excluded)
+          && gateways.equals(former.gateways)
+          && mtu == former.mtu
+          && physicalNetwork.equals(former.physicalNetwork)
+          && vlan == former.vlan;
+    }
+
+    /** Further blocks may follow, but no further IP version. */
+    private boolean keepsBlocksOf(Spec former, boolean ipv6) {
+      var now = blocks.stream().filter(one -> one.network.isIpv6() == ipv6).toList();
+      var old = former.blocks.stream().filter(one -> one.network.isIpv6() == ipv6).toList();
+      return old.isEmpty() ? now.isEmpty() : Collections.indexOfSubList(now, old) == 0;
+    }
+
+    public boolean hasRouter() {
+      return primary || topology == Topology.LAYER3;
     }
 
     public List<Cidr> networks() {

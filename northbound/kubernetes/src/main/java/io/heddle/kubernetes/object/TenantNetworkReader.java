@@ -12,6 +12,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /** Reads a tenant network. An unknown field may be meant to restrict it, and so is a fault. */
 final class TenantNetworkReader {
@@ -35,10 +36,31 @@ final class TenantNetworkReader {
     var metadata = object.at("metadata");
     var namespaces =
         ofCluster ? reader.namespaces(spec) : Selector.namespace(metadata.at("namespace").text());
+    var network = ofCluster ? spec.at("network") : spec;
     return new TenantNetwork(
-        reader.spec(metadata, ofCluster ? spec.at("network") : spec, ofCluster),
+        reader.spec(metadata, network, ofCluster, source(metadata, network)),
         namespaces,
-        object.condition(TenantNetwork.CREATED).at("message").text());
+        object.at("status", "conditions").list().stream()
+            .collect(
+                Collectors.toUnmodifiableMap(
+                    one -> one.at("type").text(),
+                    one -> one.at("message").text(),
+                    (first, later) -> first)),
+        new TenantNetwork.Lifecycle(
+            metadata.at("deletionTimestamp").isPresent(),
+            metadata.at("finalizers").texts(),
+            metadata.at("resourceVersion").text()));
+  }
+
+  static TenantNetwork.Spec spec(String source) {
+    var fields = Fields.parse(source);
+    return new TenantNetworkReader().spec(fields, fields.at("network"), true, source);
+  }
+
+  private static String source(Fields metadata, Fields network) {
+    return "{\"uid\":%s,\"creationTimestamp\":%s,\"network\":%s}"
+        .formatted(
+            metadata.at("uid").json(), metadata.at("creationTimestamp").json(), network.json());
   }
 
   private Selector namespaces(Fields spec) {
@@ -47,7 +69,8 @@ final class TenantNetworkReader {
     return Selector.read(spec.at("namespaceSelector"), faults::add);
   }
 
-  private TenantNetwork.Spec spec(Fields metadata, Fields network, boolean ofCluster) {
+  private TenantNetwork.Spec spec(
+      Fields metadata, Fields network, boolean ofCluster, String source) {
     var name =
         word(
             network,
@@ -82,6 +105,7 @@ final class TenantNetworkReader {
         config.at("mtu").isPresent() ? number(config, "mtu", least, 65_535) : 0,
         config.at("physicalNetworkName").text(),
         config.at("vlan").isPresent() ? vlan(config.at("vlan")) : 0,
+        source,
         faults.stream().distinct().toList());
   }
 

@@ -101,7 +101,7 @@ final class EgressChain {
                 one ->
                     one.annotation(Pod.EGRESS_BANDWIDTH).isPresent()
                         && inventory.isInPodNetwork(id, one)
-                        && !inventory.isIsolated(id.namespace()));
+                        && !inventory.isIsolated(id, one));
     if (!limited.remove(id) && pod.isEmpty()) {
       return;
     }

@@ -7,6 +7,7 @@ import io.heddle.kubernetes.cluster.ClusterRows;
 import io.heddle.kubernetes.cluster.Inventory;
 import io.heddle.kubernetes.cluster.Names;
 import io.heddle.kubernetes.cluster.NodeRows;
+import io.heddle.kubernetes.object.AddressAnnotation;
 import io.heddle.kubernetes.object.Namespace;
 import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.object.Pod;
@@ -99,7 +100,8 @@ final class FixedAddresses {
         return List.of();
       }
     }
-    return requested(id);
+    var node = inventory.pod(id).orElseThrow().node();
+    return nodes.networks(node).isEmpty() ? List.of() : requested(id);
   }
 
   /** Adds the rows that lead packets to a pod's node. */
@@ -135,6 +137,9 @@ final class FixedAddresses {
   private Request request(ObjectId id, Pod pod) {
     if (pod.annotation(Pod.SWITCH).isPresent()) {
       return refused(Pod.ADDRESSES + " does not work with " + Pod.SWITCH + "; remove one");
+    } else if (nodes.networks(pod.node()).isEmpty() && RunningPods.asksFor(pod, pod.addresses())) {
+      // The pod still runs if its node is registered again.
+      return new Request(pod.addresses(), Optional.empty());
     }
     try {
       var addresses =

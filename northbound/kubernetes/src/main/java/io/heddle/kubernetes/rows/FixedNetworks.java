@@ -1,6 +1,8 @@
 package io.heddle.kubernetes.rows;
 
 import com.google.common.base.Splitter;
+import com.google.common.collect.HashBasedTable;
+import com.google.common.collect.Table;
 import io.heddle.kubernetes.cluster.ClusterRows;
 import io.heddle.kubernetes.cluster.NodeRows;
 import io.heddle.kubernetes.cluster.Notes;
@@ -8,16 +10,21 @@ import io.heddle.kubernetes.cluster.SharedEntries;
 import io.heddle.kubernetes.object.Cidr;
 import io.heddle.kubernetes.object.Namespace;
 import io.heddle.kubernetes.object.ObjectId;
+import io.heddle.kubernetes.object.ObjectKind;
+import io.heddle.kubernetes.object.Pod;
 import io.heddle.kubernetes.store.DesiredRows;
 import io.heddle.kubernetes.store.Part;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.Quoted;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -37,6 +44,12 @@ final class FixedNetworks {
   private Map<String, List<Cidr>> usable = Map.of();
   private boolean outdated;
 
+  /** The fixed addresses of running pods, by namespace. They outlast their network's removal. */
+  private final Table<String, ObjectId, List<Address>> running = HashBasedTable.create();
+
+  /** The namespaces with such addresses outside their networks. */
+  private final Set<String> strays = new HashSet<>();
+
   FixedNetworks(DesiredRows rows, NodeRows nodes, SharedEntries notes) {
     this.rows = rows;
     this.nodes = nodes;
@@ -52,6 +65,24 @@ final class FixedNetworks {
       notes.replace(id, List.of());
       outdated = true;
     }
+  }
+
+  void setPod(ObjectId id, Optional<Pod> pod) {
+    outdated |= running.remove(id.namespace(), id) != null && strays.contains(id.namespace());
+    pod.filter(one -> !one.addresses().isEmpty() && RunningPods.asksFor(one, one.addresses()))
+        .ifPresent(
+            one -> {
+              running.put(id.namespace(), id, one.addresses());
+              outdated |= !one.addresses().stream().allMatch(ip -> admits(id.namespace(), ip));
+            });
+  }
+
+  /** Whether an annotation {@link Namespace#FIXED_NETWORKS} has a network with the address. */
+  static boolean names(String annotation, Address ip) {
+    return Splitter.on(',')
+        .splitToStream(annotation)
+        .flatMap(text -> Cidr.parse(text).stream())
+        .anyMatch(network -> network.contains(ip));
   }
 
   /** Notes that the networks of nodes or services may be others. */
@@ -73,8 +104,32 @@ final class FixedNetworks {
     var before = usable;
     usable = new HashMap<>();
     annotated.forEach((id, namespace) -> usable.put(id.name(), build(id, namespace, services)));
+    strays.forEach(name -> notes.replace(strayOwner(name), List.of()));
+    strays.clear();
+    running.rowMap().forEach((name, pods) -> addStrays(name, pods.values(), services));
     nodes.setFixedNetworks(usable.values().stream().flatMap(List::stream).distinct().toList());
     return !usable.equals(before);
+  }
+
+  private void addStrays(String namespace, Collection<List<Address>> pods, List<Cidr> services) {
+    var own =
+        pods.stream()
+            .flatMap(List::stream)
+            .filter(ip -> !admits(namespace, ip))
+            .map(Cidr::of)
+            .filter(one -> overlap(one, services).isEmpty())
+            .distinct()
+            .sorted(Comparator.comparing(Cidr::toString))
+            .toList();
+    if (!own.isEmpty()) {
+      strays.add(namespace);
+      usable.merge(namespace, own, (a, b) -> Stream.concat(a.stream(), b.stream()).toList());
+      notes.replace(strayOwner(namespace), List.of(Notes.podNetworks("running/" + namespace, own)));
+    }
+  }
+
+  private static ObjectId strayOwner(String namespace) {
+    return new ObjectId(ObjectKind.NAMESPACE, "", namespace).variant("running");
   }
 
   private List<Cidr> build(ObjectId id, Namespace namespace, List<Cidr> services) {

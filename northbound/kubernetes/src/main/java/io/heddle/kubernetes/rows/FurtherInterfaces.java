@@ -90,15 +90,32 @@ final class FurtherInterfaces {
     }
     pod.flatMap(one -> one.firstNetwork(id.namespace()))
         .ifPresent(one -> checkFirst(id, one, part));
+    // The interfaces that a pod has do not depend on its present request.
+    var started = new HashSet<String>();
+    for (var seat : topics.tenantLeases().seats(id)) {
+      if (pod.isPresent()
+          && seat.hasStarted()
+          && !seat.interfaceName().equals(Pod.TENANT_INTERFACE)) {
+        addTenantPort(id, seat, part);
+        started.add(seat.interfaceName());
+      }
+    }
+    pod.ifPresent(one -> started.addAll(topics.tenantLeases().lost(id, one).keySet()));
     var names = new HashSet<String>();
     for (var selection : pod.map(one -> one.furtherInterfaces(id.namespace())).orElse(List.of())) {
       named.put(id, selection.definition());
       naming.put(selection.definition(), id);
+      var name = selection.interfaceName();
+      var stored = runningPort(id, pod.get(), name, snapshot);
       var definition = Optional.ofNullable(definitions.get(selection.definition()));
       boolean ofTenant =
           definition.map(AttachmentDefinition::ofTenant).orElse(true)
               && topics.tenants().secondary(selection.definition(), id.namespace()).isPresent();
-      if (ofTenant || definition.isPresent()) {
+      if (!name.equals(Pod.TENANT_INTERFACE) && started.contains(name) && names.add(name)) {
+        continue;
+      } else if (stored.isPresent() && names.add(name)) {
+        keepForeignPort(id, pod.get(), selection, stored.get(), snapshot, part);
+      } else if (ofTenant || definition.isPresent() || movesWithVm(id, pod.get(), name)) {
         var fault =
             fault(selection.interfaceName(), names)
                 .or(() -> add(id, pod.get(), selection, ofTenant, snapshot, part));
@@ -175,7 +192,7 @@ final class FurtherInterfaces {
       Snapshot snapshot,
       Part part) {
     var name = selection.interfaceName();
-    var uuid = Names.uuid(Names.podPortUuid(id, pod) + " " + name);
+    var uuid = Names.furtherPortUuid(id, pod, name);
     var definition = definitions.get(selection.definition());
     if (pod.launcher().isPresent()) {
       part.add(
@@ -202,6 +219,73 @@ final class FurtherInterfaces {
           .flatMap(row -> addForeignPort(id, uuid, selection, row, snapshot, part));
     }
     return Optional.empty();
+  }
+
+  /** The target of a migration needs the VM's interfaces, even if new pods cannot have them. */
+  private boolean movesWithVm(ObjectId id, Pod pod, String name) {
+    return pod.launcher()
+        .flatMap(launcher -> topics.tenantLeases().seat(launcher.machine(id.namespace()), name))
+        .isPresent();
+  }
+
+  /** Returns the stored port of a running pod's interface in a foreign switch. */
+  private static Optional<LogicalSwitchPort> runningPort(
+      ObjectId id, Pod pod, String name, Snapshot snapshot) {
+    return pod.addresses().isEmpty()
+        ? Optional.empty()
+        : snapshot
+            .get(LogicalSwitchPort.class, Names.furtherPortUuid(id, pod, name))
+            .filter(port -> port.containsExternalIds(KubernetesMarks.ATTACHMENT))
+            .filter(port -> port.getPortSecurityCount() > 0);
+  }
+
+  /** A running pod follows no edit of its request or its definition, but needs its admission. */
+  private void keepForeignPort(
+      ObjectId id,
+      Pod pod,
+      NetworkSelection selection,
+      LogicalSwitchPort stored,
+      Snapshot snapshot,
+      Part part) {
+    var name = selection.interfaceName();
+    var uuid = Names.furtherPortUuid(id, pod, name);
+    ports.put(id, uuid);
+    pods.put(uuid, id);
+    var known = PortAddresses.known(stored.getPortSecurity(0));
+    var written = PortAddresses.known(stored.getAddresses(0));
+    var mac = known.map(one -> Address.mac(one.mac()));
+    var ips = written.map(PortAddresses.Known::ips).orElse(List.of());
+    for (var row :
+        ForeignSwitch.find(id, stored.getLogicalSwitch(), snapshot, part).stream().toList()) {
+      var port = foreignPort(id, pod, selection, row);
+      var dynamic = ips.isEmpty() && stored.getAddresses(0).equals("dynamic");
+      var wish = selection.wish();
+      ForeignSwitch.attach(port, uuid, mac.filter(any -> !dynamic), ips, row, snapshot)
+          .ifPresent(given -> topics.claims().fill(wish, given.addresses(), part));
+      wish.claim().ifPresent(one -> claimOfPort.put(uuid, one));
+      part.add(uuid, port);
+      boolean asked =
+          Optional.ofNullable(definitions.get(selection.definition()))
+                  .filter(
+                      one ->
+                          List.of(row.name(), row.uuid().toString()).contains(one.logicalSwitch()))
+                  .isPresent()
+              && PortAddresses.listed(stored).containsAll(wish.ips())
+              && (wish.mac().isEmpty() || wish.mac().equals(mac));
+      if (!asked) {
+        part.faults()
+            .add(
+                "interface %s keeps its switch and addresses; create the pod again to change them"
+                    .formatted(Quoted.of(name)));
+      }
+    }
+  }
+
+  private static LogicalSwitchPort.Builder foreignPort(
+      ObjectId id, Pod pod, NetworkSelection selection, Row logicalSwitch) {
+    return Ports.of(Names.podPort(id, selection.interfaceName()), id, pod, logicalSwitch.uuid())
+        .addPortGroups(Ports.ALL_PODS)
+        .putExternalIds(KubernetesMarks.ATTACHMENT, selection.definition().path());
   }
 
   private void addTenantPort(ObjectId id, Seat seat, Part part) {
@@ -248,13 +332,7 @@ final class FurtherInterfaces {
         wish.fault().or(() -> chosen.take(id, addresses, logicalSwitch.uuid(), own, snapshot));
     if (fault.isEmpty()) {
       var port =
-          Ports.of(
-                  Names.podPort(id, selection.interfaceName()),
-                  id,
-                  topics.inventory().pod(id).orElseThrow(),
-                  logicalSwitch.uuid())
-              .addPortGroups(Ports.ALL_PODS)
-              .putExternalIds(KubernetesMarks.ATTACHMENT, selection.definition().path());
+          foreignPort(id, topics.inventory().pod(id).orElseThrow(), selection, logicalSwitch);
       ForeignSwitch.attach(port, uuid, mac, ips, logicalSwitch, snapshot)
           .ifPresent(given -> topics.claims().fill(wish, given.addresses(), part));
       wish.claim().ifPresent(one -> claimOfPort.put(uuid, one));
@@ -266,7 +344,7 @@ final class FurtherInterfaces {
   private static Optional<String> fault(String name, Set<String> earlier) {
     if (!earlier.add(name) || name.equals(Pod.TENANT_INTERFACE) || name.equals(PodRows.PROBES)) {
       return Optional.of("is requested twice; rename one");
-    } else if (name.length() > 15 || !name.matches("[!-~&&[^\"\\\\]]+")) {
+    } else if (!NetworkSelection.isValidName(name)) {
       return Optional.of("is no valid name; rename it");
     }
     return Optional.of("exceeds the limit of " + NetworkSelection.PER_POD + "; remove some")

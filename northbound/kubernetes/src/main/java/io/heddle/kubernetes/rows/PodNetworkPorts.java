@@ -19,6 +19,7 @@ import io.heddle.kubernetes.vm.GuestRows;
 import io.heddle.kubernetes.vm.Machines;
 import io.heddle.model.analysis.KubernetesMarks;
 import io.heddle.model.net.Address;
+import io.heddle.model.net.PortAddresses;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.LogicalSwitchPort;
@@ -174,22 +175,20 @@ final class PodNetworkPorts {
     var first = ips.get(0);
     var usual =
         networks.get(0).contains(first) ? Names.mac(first) : Names.fixedMac(first).toString();
-    var wish =
-        topics.inventory().isIsolated(id.namespace()) ? AddressWish.NONE : pod.wish(id.namespace());
+    var wish = topics.inventory().isIsolated(id, pod) ? AddressWish.NONE : pod.wish(id.namespace());
     if (!wish.ips().isEmpty() || wish.claim().isPresent()) {
       part.faults()
           .add("the pod network ignores ips and claims; use the annotation " + Pod.ADDRESSES);
     }
     // A running pod does not follow a later wish.
-    var mac =
-        wish.mac()
-            .filter(
-                any ->
-                    snapshot
-                        .get(LogicalSwitchPort.class, Names.podPortUuid(id, pod))
-                        .filter(
-                            port -> port.getAddressesList().contains(Names.addresses(usual, ips)))
-                        .isEmpty());
+    var stored =
+        snapshot.get(LogicalSwitchPort.class, Names.podPortUuid(id, pod)).stream()
+            .flatMap(PortAddresses::known)
+            .filter(known -> known.ips().equals(ips))
+            .map(known -> Address.mac(known.mac()))
+            .filter(one -> one.toString().equals(usual) || !pod.addresses().isEmpty())
+            .findFirst();
+    var mac = stored.or(wish::mac).filter(one -> stored.isEmpty() || !one.toString().equals(usual));
     var fault =
         mac.flatMap(
             own ->

@@ -7,6 +7,7 @@ import io.heddle.kubernetes.cluster.Ports;
 import io.heddle.kubernetes.object.AttachmentDefinition;
 import io.heddle.kubernetes.object.Machine;
 import io.heddle.kubernetes.object.Namespace;
+import io.heddle.kubernetes.object.NetworkSelection;
 import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.object.Pod;
 import io.heddle.kubernetes.rows.PodNetworkPorts.Draft;
@@ -15,6 +16,7 @@ import io.heddle.kubernetes.tenant.ProbePort;
 import io.heddle.kubernetes.tenant.TenantRows;
 import io.heddle.kubernetes.vm.GuestRows;
 import io.heddle.model.net.Address;
+import io.heddle.model.net.Quoted;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.LogicalSwitchPort;
@@ -106,7 +108,18 @@ final class PodRows {
     topics.notes().replace(id, hostPorts.orElse(List.of()));
     further.build(id, pod, snapshot, part);
     pod.ifPresent(one -> topics.tenantLeases().record(id, one, part));
+    pod.ifPresent(one -> reportLostInterfaces(id, one, part));
     topics.rows().replace(part);
+  }
+
+  private void reportLostInterfaces(ObjectId id, Pod pod, Part part) {
+    topics.tenantLeases().lost(id, pod).entrySet().stream()
+        .limit(1L + NetworkSelection.PER_POD)
+        .map(
+            lost ->
+                "interface %s was in the network %s, which is gone, has a fault, or no longer serves the namespace; restore the network, or create the pod again"
+                    .formatted(Quoted.of(lost.getKey()), Quoted.of(lost.getValue())))
+        .forEach(part.faults()::add);
   }
 
   private boolean hasSwitch(String node) {
@@ -117,21 +130,34 @@ final class PodRows {
 
   /** Adds the ports that every pod needs, and returns its addresses in the pod network. */
   private List<Address> connect(ObjectId id, Pod pod, Snapshot snapshot, Part part) {
-    boolean isolated = topics.inventory().isIsolated(id.namespace());
-    if (isolated && topics.tenants().primary(id.namespace()).isEmpty()) {
+    boolean isolated = topics.inventory().isIsolated(id, pod);
+    var owner = pod.launcher().map(one -> one.machine(id.namespace())).orElse(id);
+    boolean running = !pod.addresses().isEmpty();
+    if (isolated && topics.tenantLeases().seat(owner, Pod.TENANT_INTERFACE).isEmpty()) {
+      if (!topics.tenantLeases().lost(id, pod).containsKey(Pod.TENANT_INTERFACE)) {
+        part.faults()
+            .add(
+                "its namespace has the label %s or pods in a tenant network, but no working primary network for new pods; check kubectl describe userdefinednetworks,clusteruserdefinednetworks"
+                    .formatted(Namespace.ISOLATED));
+      }
+      // The port for probes shows that a running pod does not belong into the pod network.
+      if (!running) {
+        return List.of();
+      }
+    } else if (!isolated
+        && pod.launcher().isEmpty()
+        && topics.tenants().isIsolated(id.namespace())) {
       part.faults()
           .add(
-              "its namespace has the label %s, but no working primary network; check kubectl describe userdefinednetworks,clusteruserdefinednetworks"
-                  .formatted(Namespace.ISOLATED));
-      return List.of();
+              "it has started in the pod network, and stays there; create the pod again to isolate it");
     }
-    if (!isolated && pod.recordedNetwork(Pod.TENANT_INTERFACE).isPresent()) {
+    if (pod.annotation(Pod.EDITED).isPresent()) {
       part.faults()
           .add(
-              "it was in a tenant network; give its namespace the label "
-                  + Namespace.ISOLATED
-                  + " again");
-      return List.of();
+              "it keeps its switch and addresses while it runs; create the pod again to change them");
+    }
+    if (running && topics.nodes().networks(pod.node()).isEmpty()) {
+      part.faults().add("its node " + pod.node() + " does not exist, or has no usable podCIDR");
     }
     boolean own = topics.inventory().isInPodNetwork(id, pod);
     var usual = own ? podNetwork.draft(id, pod, snapshot, part) : Optional.<Draft>empty();

@@ -8,7 +8,6 @@ import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.object.ObjectKind;
 import io.heddle.kubernetes.object.Service;
 import io.heddle.kubernetes.store.DesiredRows;
-import io.heddle.kubernetes.tenant.Tenants;
 import io.heddle.kubernetes.tenant.WayOut;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -29,7 +28,6 @@ final class ServiceRows {
   private final SharedEntries attachments;
   private final SharedEntries notes;
   private final AnnouncedRows announced;
-  private final Tenants tenants;
   private final TenantServices ofTenants;
   private final PoolRows pools;
   private final ExternalIpClaims claims;
@@ -55,7 +53,6 @@ final class ServiceRows {
     this.rows = topics.rows();
     this.nodes = topics.nodes();
     this.notes = topics.notes();
-    this.tenants = topics.tenants();
     this.controllerPorts = topics.settings().controllerPorts();
     this.ofTenants = new TenantServices(topics, wayOut);
     this.attachments = attachments;
@@ -129,7 +126,7 @@ final class ServiceRows {
       return;
     }
     var own = slices.getOrDefault(id, Collections.emptySortedMap()).values();
-    var tenant = tenants.primary(id.namespace());
+    var tenant = ofTenants.network(id, own);
     var balancers =
         tenant.isPresent()
             ? ofTenants.translate(id, service, own, tenant.get())

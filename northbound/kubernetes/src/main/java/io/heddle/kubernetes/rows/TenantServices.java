@@ -11,6 +11,7 @@ import io.heddle.kubernetes.object.ObjectKind;
 import io.heddle.kubernetes.object.OpenPorts;
 import io.heddle.kubernetes.object.Pod;
 import io.heddle.kubernetes.object.Service;
+import io.heddle.kubernetes.tenant.Seat;
 import io.heddle.kubernetes.tenant.Tenant;
 import io.heddle.kubernetes.tenant.WayOut;
 import io.heddle.model.net.Address;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * The load balancers in primary tenant networks: for their own services, and for DNS and the API
@@ -50,12 +52,43 @@ final class TenantServices {
   }
 
   /**
+   * Returns the network of a service; empty for the pod network. It is that of the namespace's new
+   * pods, unless all back ends have started in another one.
+   */
+  Optional<Tenant> network(ObjectId id, Collection<EndpointSlice> slices) {
+    var primaries = topics.tenants().primaries(id.namespace());
+    if (primaries.isEmpty()) {
+      return Optional.empty();
+    }
+    var owners =
+        slices.stream()
+            .flatMap(slice -> slice.endpoints().stream())
+            .map(endpoint -> owner(id, endpoint))
+            .toList();
+    var ofPods =
+        owners.stream()
+            .flatMap(pod -> topics.tenantLeases().seat(pod, Pod.TENANT_INTERFACE).stream())
+            .map(Seat::tenant)
+            .collect(Collectors.toSet());
+    var inventory = topics.inventory();
+    boolean inPodNetwork =
+        owners.stream()
+            .anyMatch(
+                pod ->
+                    inventory.pod(pod).filter(one -> !inventory.isIsolated(pod, one)).isPresent());
+    return primaries.stream()
+        .filter(ofPods::contains)
+        .findFirst()
+        .or(() -> Optional.of(primaries.get(0)).filter(any -> !inPodNetwork));
+  }
+
+  /**
    * Translates a service of a tenant. Nodes lead outside clients to its router, which has the load
    * balancers too.
    */
   ServiceBalancers translate(
       ObjectId id, Service service, Collection<EndpointSlice> slices, Tenant tenant) {
-    var own = map(slices, endpoint -> address(id, endpoint));
+    var own = map(slices, endpoint -> address(id, endpoint, tenant));
     var opened = opened(id, slices);
     var openPorts =
         service.ports().stream()
@@ -74,7 +107,7 @@ final class TenantServices {
     part.faults()
         .addAll(
             new TenantServiceFaults(service, tenant.subnets(), topics, balancers.isExposed())
-                .of(slices, one -> address(id, one)));
+                .of(slices, one -> address(id, one, tenant)));
     if (balancers.isExposed()) {
       part.rows()
           .forEach(
@@ -168,8 +201,8 @@ final class TenantServices {
         .isPresent();
   }
 
-  /** Kubernetes knows only the address that a pod has for probes. */
-  private Optional<Address> address(ObjectId service, EndpointSlice.Endpoint endpoint) {
+  /** Returns the pod or VM with the ports of a back end, and notes the dependency on it. */
+  private ObjectId owner(ObjectId service, EndpointSlice.Endpoint endpoint) {
     var pod = new ObjectId(ObjectKind.POD, service.namespace(), endpoint.pod());
     var owner =
         topics
@@ -182,11 +215,18 @@ final class TenantServices {
       podsOfService.put(service, id);
       servicesOfPod.put(id, service);
     }
-    var seat = topics.tenantLeases().seat(owner, Pod.TENANT_INTERFACE);
+    return owner;
+  }
+
+  /** Kubernetes knows only the address that a pod has for probes. */
+  private Optional<Address> address(
+      ObjectId service, EndpointSlice.Endpoint endpoint, Tenant tenant) {
+    var seat = topics.tenantLeases().seat(owner(service, endpoint), Pod.TENANT_INTERFACE);
     return seat.isEmpty()
         ? Optional.of(endpoint.address()).filter(any -> !isPod(endpoint))
         : seat.get().ips().stream()
-            .filter(ip -> ip.bits() == endpoint.address().bits())
+            .filter(
+                ip -> seat.get().tenant().equals(tenant) && ip.bits() == endpoint.address().bits())
             .findFirst();
   }
 

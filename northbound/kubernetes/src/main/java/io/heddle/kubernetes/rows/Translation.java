@@ -1,15 +1,18 @@
 package io.heddle.kubernetes.rows;
 
 import com.google.common.collect.ListMultimap;
+import com.google.common.collect.Maps;
 import com.google.common.collect.Multimaps;
 import com.google.common.collect.Sets;
 import io.heddle.kubernetes.cluster.Claims;
 import io.heddle.kubernetes.cluster.ClusterRows;
 import io.heddle.kubernetes.cluster.ClusterSettings;
 import io.heddle.kubernetes.cluster.Inventory;
+import io.heddle.kubernetes.cluster.Names;
 import io.heddle.kubernetes.cluster.NodeRows;
 import io.heddle.kubernetes.cluster.Notes;
 import io.heddle.kubernetes.cluster.Scope;
+import io.heddle.kubernetes.cluster.SecondaryOnly;
 import io.heddle.kubernetes.cluster.UnsupportedObjects;
 import io.heddle.kubernetes.object.AddressClaim;
 import io.heddle.kubernetes.object.AttachmentDefinition;
@@ -18,6 +21,7 @@ import io.heddle.kubernetes.object.ClusterObject;
 import io.heddle.kubernetes.object.EndpointSlice;
 import io.heddle.kubernetes.object.Namespace;
 import io.heddle.kubernetes.object.Node;
+import io.heddle.kubernetes.object.NodeRemoval;
 import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.object.ObjectKind;
 import io.heddle.kubernetes.object.Pod;
@@ -28,16 +32,21 @@ import io.heddle.kubernetes.object.TenantNetwork;
 import io.heddle.kubernetes.store.DesiredRows;
 import io.heddle.kubernetes.store.Fault;
 import io.heddle.kubernetes.store.Grant;
+import io.heddle.kubernetes.tenant.Memberships;
+import io.heddle.kubernetes.tenant.WayOut;
+import io.heddle.kubernetes.tenant.TenantInputs;
 import io.heddle.kubernetes.tenant.TenantLeases;
 import io.heddle.kubernetes.tenant.TenantPolicies;
 import io.heddle.kubernetes.tenant.TenantRows;
 import io.heddle.kubernetes.tenant.Tenants;
-import io.heddle.kubernetes.tenant.WayOut;
 import io.heddle.kubernetes.vm.GuestDhcp;
 import io.heddle.kubernetes.vm.Machines;
+import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
+import io.heddle.v1.LogicalSwitchPort;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -59,6 +68,11 @@ public final class Translation {
   /** The pods and policies with outdated rows. */
   private final Set<ObjectId> outdated = new LinkedHashSet<>();
 
+  /** The pods that remove Heddle from their nodes. */
+  private final Set<ObjectId> removals = new HashSet<>();
+
+  private boolean started;
+  private boolean hadPrimaries;
   private boolean outdatedAddresses = true;
   private boolean outdatedRouter = true;
 
@@ -69,6 +83,8 @@ public final class Translation {
   private final AnnouncedRows announced = new AnnouncedRows(nodes);
   private final ScopeRows scopes = new ScopeRows();
   private final Machines machines = new Machines();
+  private final TenantInputs inputs = new TenantInputs();
+  private final Memberships memberships = new Memberships(inputs);
   private final Topics topics;
   private final WayOut wayOut;
   private final TenantRows tenantRows;
@@ -109,12 +125,13 @@ public final class Translation {
     this.duties =
         new NodeDuties(rows, nodes, settings.secondary() ? List.of() : settings.podNetworks());
     this.self = new SelfConnections(rows, inventory, outdated::add);
-    this.wayOut = new WayOut(rows, nodes, notes, settings);
-    this.tenantRows = new TenantRows(rows, settings, wayOut, scopes::balancersChanged);
-    this.tenants = new Tenants(rows, tenantRows);
+    this.wayOut = new WayOut(inputs, rows, notes, settings);
+    this.tenantRows = new TenantRows(inputs, rows, settings, wayOut, scopes::balancersChanged);
+    this.tenants = new Tenants(inputs, settings, rows, tenantRows);
     this.tenantPolicies = new TenantPolicies(rows, tenants, inventory, policies::set);
     var addressClaims = new Claims(rows);
-    var tenantLeases = new TenantLeases(rows, inventory, tenants, tenantRows, addressClaims);
+    var tenantLeases =
+        new TenantLeases(rows, inventory, tenants, memberships, tenantRows, addressClaims);
     this.topics =
         new Topics(
             rows,
@@ -160,17 +177,30 @@ public final class Translation {
             setServiceCidr(id, object.map(ServiceCidr.class::cast));
           }
         });
-    var relevant = settings.secondary() ? SecondaryOnly.filter(changes) : firewalls.filter(changes);
+    var withoutRemovals = takeRemovals(changes);
+    var relevant =
+        settings.secondary()
+            ? SecondaryOnly.filter(withoutRemovals)
+            : firewalls.filter(withoutRemovals);
     var objects = claims.filter(machines.filter(relevant, snapshot), serviceNetworks());
     objects.forEach(external::set);
     var byKind = Multimaps.index(objects.entrySet(), change -> change.getKey().kind());
     each(byKind, Node.class, ObjectKind.NODE, (id, node) -> setNode(id, node, snapshot));
     each(byKind, Namespace.class, ObjectKind.NAMESPACE, tenants::setNamespace);
-    each(byKind, TenantNetwork.class, ObjectKind.NETWORK, tenants::setNetwork);
-    each(byKind, TenantNetwork.class, ObjectKind.CLUSTER_NETWORK, tenants::setNetwork);
+    for (var kind : List.of(ObjectKind.NETWORK, ObjectKind.CLUSTER_NETWORK)) {
+      each(byKind, TenantNetwork.class, kind, memberships::setNetwork);
+      each(byKind, TenantNetwork.class, kind, tenants::setNetwork);
+    }
     each(byKind, AttachmentDefinition.class, ObjectKind.ATTACHMENT_DEFINITION, this::setDefinition);
     each(byKind, AddressClaim.class, ObjectKind.ADDRESS_CLAIM, topics.claims()::set);
-    var regrouped = setNamespaces(tenants.assign(serviceNetworks(), snapshot));
+    each(byKind, Pod.class, ObjectKind.POD, memberships::setPod);
+    if (!started) {
+      started = true;
+      tenants.recover(snapshot);
+      each(byKind, Pod.class, ObjectKind.POD, memberships.recovery(snapshot));
+    }
+    describeCluster(snapshot);
+    var regrouped = setNamespaces(tenants.assign());
     policies.followDns(objects, snapshot);
     // Before the pods: a new selector is compared with each pod of its namespaces, but a new pod
     // finds its selectors in an index.
@@ -180,7 +210,12 @@ public final class Translation {
       each(byKind, ClusterObject.class, kind, tenantPolicies::set);
     }
     each(byKind, ClusterObject.class, ObjectKind.MULTI_POLICY, tenantPolicies::set);
-    each(byKind, Pod.class, ObjectKind.POD, (id, pod) -> setPod(id, pod, regrouped));
+    each(byKind, Pod.class, ObjectKind.POD, (id, pod) -> setPod(id, pod, regrouped, snapshot));
+    // Only its node shows which addresses a running pod without a port has.
+    for (var node : byKind.get(ObjectKind.NODE)) {
+      List.copyOf(Sets.intersection(inventory.podsOn(node.getKey().name()), outdated))
+          .forEach(id -> setPod(id, inventory.pod(id), regrouped, snapshot));
+    }
     if (topics.dhcp().update(policies.dnsServers(), snapshot)) {
       outdated.addAll(pods.machines());
     }
@@ -204,7 +239,7 @@ public final class Translation {
 
   /** Returns a measure of all work so far. */
   public long work() {
-    return rows.replaced() + selections.tests();
+    return rows.replaced() + selections.tests() + inputs.work();
   }
 
   private static <T> void each(
@@ -215,6 +250,24 @@ public final class Translation {
     byKind
         .get(kind)
         .forEach(change -> action.accept(change.getKey(), change.getValue().map(type::cast)));
+  }
+
+  /** Returns the changes without the pods that remove Heddle, which need no rows. */
+  private Map<ObjectId, Optional<ClusterObject>> takeRemovals(
+      Map<ObjectId, Optional<ClusterObject>> changes) {
+    changes.forEach(
+        (id, object) -> {
+          removals.remove(id);
+          object.filter(NodeRemoval.class::isInstance).ifPresent(any -> removals.add(id));
+        });
+    return Maps.transformValues(
+        changes, object -> object.filter(one -> !(one instanceof NodeRemoval)));
+  }
+
+  private void describeCluster(Snapshot snapshot) {
+    var inner = Stream.concat(serviceNetworks().stream(), nodes.fixedNetworks().stream()).toList();
+    inputs.setCluster(
+        new TenantInputs.Cluster(inner, FormatVersion.of(snapshot), !removals.isEmpty()));
   }
 
   /** Returns the pods of these namespaces. */
@@ -240,11 +293,14 @@ public final class Translation {
     outdated.addAll(pods.setDefinition(id, definition));
   }
 
-  private void setPod(ObjectId id, Optional<Pod> pod, Set<ObjectId> regrouped) {
+  private void setPod(
+      ObjectId id, Optional<Pod> written, Set<ObjectId> regrouped, Snapshot snapshot) {
+    var pod = written.map(one -> RunningPods.asStarted(id, one, topics, snapshot));
     var old = inventory.setPod(id, pod);
     if (!old.equals(pod)) {
       regrouped.add(id);
       topics.claims().podChanged(id, pod);
+      fixedNetworks.setPod(id, pod);
       for (var side : List.of(old, pod)) {
         side.filter(one -> one.machine().isPresent())
             .ifPresent(vm -> scopes.notesChanged(Scope.node(vm.node())));
@@ -276,8 +332,7 @@ public final class Translation {
     if (announced.dependOn(old, node)) {
       services.exposedChanged();
     }
-    wayOut.clusterChanged();
-    tenants.clusterChanged();
+    inputs.setNode(name, node);
     keys.nodeChanged(name);
     duties.nodeChanged(name);
     outdatedAddresses = true;
@@ -290,8 +345,6 @@ public final class Translation {
 
   private void setServiceCidr(ObjectId id, Optional<ServiceCidr> cidr) {
     fixedNetworks.clusterChanged();
-    wayOut.clusterChanged();
-    tenants.clusterChanged();
     serviceCidrs.remove(id.name());
     cidr.ifPresent(one -> serviceCidrs.put(id.name(), one));
     scopes.notesChanged(Scope.CLUSTER);
@@ -310,8 +363,7 @@ public final class Translation {
     if (fixedNetworks.settle(serviceNetworks())) {
       changedPods.addAll(fixed.pods());
       external.fixedNetworksChanged();
-      wayOut.clusterChanged();
-      tenants.clusterChanged();
+      describeCluster(snapshot);
       services.nodesChanged();
     }
     settlePods(changedPods, snapshot);
@@ -340,18 +392,33 @@ public final class Translation {
     return Stream.concat(settings.serviceNetworks().stream(), ofObjects).toList();
   }
 
+  private boolean losesPort(ObjectId id, Snapshot snapshot) {
+    return inventory
+        .pod(id)
+        .filter(pod -> pod.addresses().isEmpty() && nodes.get(pod.node()).isEmpty())
+        .flatMap(pod -> snapshot.get(LogicalSwitchPort.class, Names.podPortUuid(id, pod)))
+        .isPresent();
+  }
+
   private void settlePods(Set<ObjectId> changed, Snapshot snapshot) {
     var changedClaims = topics.claims().takeOutdated();
     var networks = topics.tenantLeases().update(changed, changedClaims, snapshot);
     fixed.update(changed, snapshot);
     leases.update(changed, snapshot);
     pods.update(changed, changedClaims, snapshot);
+    // A waiting pod that loses its port with its node has not started in the pod network.
+    changed.stream().filter(id -> losesPort(id, snapshot)).forEach(outdated::add);
     changed.forEach(services::podChanged);
-    boolean all = tenantRows.settle(serviceNetworks());
-    if (all || !networks.isEmpty()) {
+    var linked = tenantRows.settle(inventory.hasIsolatedPods());
+    if (hadPrimaries != wayOut.exists()) {
+      hadPrimaries = wayOut.exists();
       TenantServices.SHARED.forEach(services::changed);
+    }
+    if (!linked.isEmpty() || !networks.isEmpty()) {
       services.namespacesChanged(
-          name -> tenants.primary(name).filter(one -> all || networks.contains(one)).isPresent());
+          name ->
+              tenants.primaries(name).stream()
+                  .anyMatch(one -> linked.contains(one.id()) || networks.contains(one)));
     }
   }
 }

@@ -1,79 +1,126 @@
 package io.heddle.kubernetes.tenant;
 
 import com.google.common.base.Joiner;
-import com.google.common.collect.HashMultimap;
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Maps;
-import com.google.common.collect.SetMultimap;
 import com.google.common.collect.Sets;
 import com.google.gson.Gson;
 import io.heddle.kubernetes.cluster.ClusterRows;
-import io.heddle.kubernetes.object.AttachmentDefinition;
 import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.object.ObjectKind;
 import io.heddle.kubernetes.object.TenantNetwork;
-import io.heddle.kubernetes.store.DesiredRows;
 import io.heddle.kubernetes.store.Part;
 import io.heddle.kubernetes.store.Patch;
-import java.util.HashMap;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Writes the conditions of tenant networks, and the definitions by which Multus and KubeVirt find
- * them.
+ * Writes the conditions and the finalizer of a tenant network, and the definitions by which Multus
+ * and KubeVirt find it.
  */
 final class NetworkStatus {
+  /** Keeps the object of a network with pods. */
+  static final String FINALIZER = "k8s.heddle.io/network-in-use";
+
   /** The most faults of one network that are reported. */
   private static final int FAULTS = 5;
 
   /** The most namespaces in a condition, whose message may have 32,768 characters. */
   private static final int NAMESPACES = 400;
 
+  private static final Set<String> OWN_CONDITIONS =
+      Set.of(
+          TenantNetwork.CREATED,
+          "NetworkAllocationSucceeded",
+          NetworkConditions.IN_USE,
+          NetworkConditions.GATEWAYS);
+
   private static final Gson JSON = new Gson();
 
-  private final DesiredRows rows;
-  private final Map<ObjectId, AttachmentDefinition> configurations = new HashMap<>();
-  private final SetMultimap<String, ObjectId> definitions = HashMultimap.create();
+  private NetworkStatus() {}
 
-  NetworkStatus(DesiredRows rows) {
-    this.rows = rows;
-  }
-
-  void setDefinition(ObjectId id, Optional<AttachmentDefinition> definition) {
-    Optional.ofNullable(configurations.remove(id))
-        .ifPresent(old -> definitions.remove(old.name(), id));
-    if (definition.filter(AttachmentDefinition::ofTenant).isPresent()) {
-      configurations.put(id, definition.get());
-      definitions.put(definition.get().name(), id);
-    }
-  }
-
-  /**
-   * @param namespaces the selected ones, each with the reason why it is not served, if any
-   */
-  void report(
+  static Part of(
+      TenantInputs in,
       ObjectId id,
-      Optional<TenantNetwork> network,
-      Optional<Tenant> tenant,
-      List<String> faults,
-      Map<String, Optional<String>> namespaces) {
-    var part = Part.of(id, network.map(one -> one.spec().uid()).orElse(""));
-    if (network.isPresent()) {
-      ClusterRows.record(part);
-      Stream.concat(
-              faults.stream(), namespaces.values().stream().flatMap(Optional::stream).sorted())
-          .limit(FAULTS)
-          .forEach(part.faults()::add);
-      setConditions(network.get(), created(id, namespaces.keySet()), part);
+      EffectiveNetwork.Answer effective,
+      Function<String, NamespaceNetworks> namespaces) {
+    var object = in.networks.get(id);
+    var uid = object.map(TenantNetwork::spec).or(effective::spec).map(TenantNetwork.Spec::uid);
+    var part = Part.of(id, uid.orElse(""));
+    var selected = in.selected.withFirst(id);
+    var obstacles =
+        selected.stream()
+            .flatMap(name -> Stream.ofNullable(namespaces.apply(name).obstacles().get(id)));
+    Stream.concat(effective.faults().stream(), obstacles.sorted())
+        .limit(FAULTS)
+        .forEach(part.faults()::add);
+    if (object.isEmpty()) {
+      return part;
     }
-    tenant.ifPresent(
-        one -> define(one, Maps.filterValues(namespaces, Optional::isEmpty).keySet(), part));
-    rows.replace(part);
+    ClusterRows.record(part);
+    // The pods of a deleted network are not those of a new object with its name.
+    boolean own =
+        effective.spec().map(TenantNetwork.Spec::uid).equals(uid)
+            || !NetworkConditions.users(object.get()).isEmpty();
+    var users =
+        in.used.withFirst(id).stream()
+            .filter(any -> own)
+            .sorted(
+                Comparator.comparing((String name) -> selected.contains(name))
+                    .thenComparing(name -> name))
+            .toList();
+    if (!users.isEmpty() || !object.get().lifecycle().deleted()) {
+      setConditions(
+          object.get(),
+          created(id, selected),
+          users,
+          in.placements.get(id).filter(any -> own),
+          part);
+    }
+    protect(object.get(), !users.isEmpty() && !in.cluster().uninstalling(), part);
+    addNotices(object.get(), users, selected, part);
+    in.tenants
+        .get(id)
+        .filter(any -> own)
+        .ifPresent(tenant -> define(in, tenant, served(in, tenant, namespaces), part));
+    return part;
+  }
+
+  /** A namespace has one definition of each name, and the network for new pods comes first. */
+  private static List<String> served(
+      TenantInputs in, Tenant tenant, Function<String, NamespaceNetworks> namespaces) {
+    return Sets.union(in.selected.withFirst(tenant.id), in.used.withFirst(tenant.id)).stream()
+        .filter(
+            name ->
+                namespaces.apply(name).all().stream()
+                    .filter(one -> one.id.name().equals(tenant.id.name()))
+                    .limit(1)
+                    .anyMatch(tenant::equals))
+        .toList();
+  }
+
+  private static void addNotices(
+      TenantNetwork network, List<String> users, Set<String> selected, Part part) {
+    var strays = users.stream().filter(name -> !selected.contains(name)).toList();
+    if (network.lifecycle().deleted() && !users.isEmpty()) {
+      part.faults()
+          .add(
+              "its deletion waits for the pods in %s; delete them"
+                  .formatted(NetworkConditions.some(users)));
+    } else if (!strays.isEmpty()) {
+      part.faults()
+          .add(
+              "it no longer selects %s, whose running pods keep it; delete them"
+                  .formatted(NetworkConditions.some(strays)));
+    }
   }
 
   private static String created(ObjectId id, Set<String> namespaces) {
@@ -89,31 +136,76 @@ final class NetworkStatus {
             : "");
   }
 
-  private static void setConditions(TenantNetwork network, String created, Part part) {
+  private static void setConditions(
+      TenantNetwork network,
+      String created,
+      List<String> users,
+      Optional<GatewayNodes.Placement> placement,
+      Part part) {
     boolean works = part.faults().isEmpty();
     var message = works ? created : String.join(". ", part.faults());
-    if (!message.equals(network.message())) {
-      var conditions =
-          Stream.of(TenantNetwork.CREATED, "NetworkAllocationSucceeded")
-              .map(
-                  type ->
-                      Patch.condition(type, works, works ? "Realised" : "NotRealised", message));
-      part.setStatus(Map.of("conditions", conditions.toList()));
+    var conditions = new ArrayList<Map<String, String>>();
+    for (var type : List.of(TenantNetwork.CREATED, "NetworkAllocationSucceeded")) {
+      conditions.add(Patch.condition(type, works, works ? "Realised" : "NotRealised", message));
+    }
+    conditions.add(
+        Patch.condition(
+            NetworkConditions.IN_USE,
+            !users.isEmpty(),
+            users.isEmpty() ? "NoPods" : "HasPods",
+            NetworkConditions.users(users)));
+    // A network that is refused for a while gets its link address again.
+    placement
+        .map(one -> NetworkConditions.placement(one.links().get(0), one.gateways()))
+        .or(
+            () ->
+                Optional.ofNullable(network.conditions().get(NetworkConditions.GATEWAYS))
+                    .filter(any -> !users.isEmpty()))
+        .ifPresent(
+            text ->
+                conditions.add(
+                    Patch.condition(NetworkConditions.GATEWAYS, true, "Assigned", text)));
+    var messages =
+        conditions.stream()
+            .collect(Collectors.toMap(one -> one.get("type"), one -> one.get("message")));
+    if (!messages.equals(Maps.filterKeys(network.conditions(), OWN_CONDITIONS::contains))) {
+      part.setStatus(Map.of("conditions", conditions));
     }
   }
 
-  private void define(Tenant tenant, Set<String> namespaces, Part part) {
+  /** The patch replaces all finalizers, so it names the version of the object that has them. */
+  private static void protect(TenantNetwork network, boolean wanted, Part part) {
+    var lifecycle = network.lifecycle();
+    var finalizers = new LinkedHashSet<>(lifecycle.finalizers());
+    // Kubernetes adds no finalizer to a deleted object.
+    if (wanted ? !lifecycle.deleted() && finalizers.add(FINALIZER) : finalizers.remove(FINALIZER)) {
+      var subject = part.subject().orElseThrow();
+      var metadata =
+          Map.of("resourceVersion", lifecycle.version(), "finalizers", List.copyOf(finalizers));
+      part.patches()
+          .add(
+              new Patch(
+                  subject,
+                  "its finalizer",
+                  Patch.Verb.PATCH,
+                  subject.id(),
+                  Map.of("metadata", metadata)));
+    }
+  }
+
+  private static void define(TenantInputs in, Tenant tenant, List<String> namespaces, Part part) {
     var wanted =
         namespaces.stream()
             .map(name -> new ObjectId(ObjectKind.ATTACHMENT_DEFINITION, name, tenant.id.name()))
             .collect(Collectors.toSet());
     var present =
         Sets.filter(
-            definitions.get(tenant.configuration()), id -> id.name().equals(tenant.id.name()));
+            in.definitions.withFirst(tenant.configuration()),
+            id -> id.name().equals(tenant.id.name()));
     for (var id : Sets.union(wanted, present)) {
       var verb = wanted.contains(id) ? Patch.Verb.CREATE : Patch.Verb.DELETE;
       if (wanted.contains(id) && present.contains(id)) {
-        if (configurations.get(id).subnets().equals(subnets(tenant))) {
+        if (in.configurations.get(id).orElseThrow().subnets().equals(subnets(tenant))) {
           continue;
         }
         verb = Patch.Verb.PATCH;

@@ -7,6 +7,7 @@ import io.heddle.kubernetes.cluster.Ports;
 import io.heddle.kubernetes.object.AddressRange;
 import io.heddle.kubernetes.object.AddressWish;
 import io.heddle.kubernetes.object.Cidr;
+import io.heddle.kubernetes.object.InterfaceRecord;
 import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.object.Pod;
 import io.heddle.kubernetes.object.TenantNetwork;
@@ -40,6 +41,12 @@ public final class Seat {
   /** The addresses of its stored port. */
   final Optional<PortAddresses.Known> stored;
 
+  /** Its entry in the pod's annotation, which outlasts the loss of the store. */
+  private final Optional<InterfaceRecord> recorded;
+
+  /** Whether the pod asks for another network by now. */
+  boolean redirected;
+
   Optional<TenantAddresses.Lease> lease = Optional.empty();
 
   /** Whether the lease is that of its claim. */
@@ -60,7 +67,8 @@ public final class Seat {
     this.tenant = tenant;
     this.interfaceName = interfaceName;
     this.wish = wish;
-    this.uuid = Names.uuid(Names.podPortUuid(id, pod) + " " + interfaceName + " " + tenant.name());
+    this.uuid = Names.tenantPortUuid(id, pod, interfaceName, tenant.name());
+    this.recorded = Optional.ofNullable(InterfaceRecord.of(pod).get(interfaceName));
     this.stored =
         snapshot
             .get(LogicalSwitchPort.class, uuid)
@@ -69,6 +77,19 @@ public final class Seat {
 
   public UUID uuid() {
     return uuid;
+  }
+
+  public Tenant tenant() {
+    return tenant;
+  }
+
+  public String interfaceName() {
+    return interfaceName;
+  }
+
+  /** Whether the pod has this interface already, and so follows no other request. */
+  public boolean hasStarted() {
+    return stored.isPresent() || recorded.isPresent();
   }
 
   public String network() {
@@ -84,6 +105,15 @@ public final class Seat {
     if (fault.isPresent()) {
       part.faults().add("interface " + Quoted.of(interfaceName) + " " + fault.get());
       return Optional.empty();
+    }
+    if (redirected
+        || wish.fault().isPresent()
+        || !ips().containsAll(wish.ips())
+        || (wish.mac().isPresent() && !wish.mac().equals(mac))) {
+      part.faults()
+          .add(
+              "interface %s keeps its network and addresses; create the pod again to change them"
+                  .formatted(Quoted.of(interfaceName)));
     }
     var name = tenant.spec.primary() ? Names.podPort(id) : Names.podPort(id, interfaceName);
     var port =
@@ -146,14 +176,43 @@ public final class Seat {
     return stored.map(PortAddresses.Known::ips).orElseGet(() -> pod.recorded(interfaceName));
   }
 
+  /** Whether the store or Kubernetes confirms that the pod has the interface. */
+  boolean isRunning() {
+    return stored.isPresent() || (recorded.isPresent() && !pod.addresses().isEmpty());
+  }
+
+  /** Returns the network in the pod's annotation, unless the store knows better. */
+  Optional<String> recordedNetwork() {
+    return recorded.filter(any -> stored.isEmpty()).map(InterfaceRecord::network);
+  }
+
+  /** Whether a lease has the addresses, prefixes and gateways that the running pod has. */
+  boolean fits(TenantAddresses.Lease given) {
+    var segment = given.segment();
+    if (segment.subnets.isEmpty()) {
+      return former().containsAll(given.ips());
+    }
+    var addresses = new Attachment("", given.ips(), segment.subnets, List.of(), List.of(), 0);
+    return former().containsAll(given.ips())
+        && recorded
+            .filter(any -> stored.isEmpty())
+            .filter(
+                one ->
+                    !one.addresses().containsAll(addresses.addresses())
+                        || !one.gateways().orElse(segment.gateways).equals(segment.gateways))
+            .isEmpty();
+  }
+
   /** Seats with lower ranks choose first. */
   int rank() {
     if (stored.isPresent()) {
       return 0;
-    } else if (!former().isEmpty()) {
+    } else if (isRunning()) {
       return 1;
+    } else if (!former().isEmpty()) {
+      return 2;
     }
-    return wish.ips().isEmpty() && wish.mac().isEmpty() ? 3 : 2;
+    return wish.ips().isEmpty() && wish.mac().isEmpty() ? 4 : 3;
   }
 
   /**
@@ -163,9 +222,13 @@ public final class Seat {
   List<Address> macs() {
     var own =
         Stream.of(
-            stored.filter(old -> old.ips().equals(ips())).map(old -> Address.mac(old.mac())),
             ips().stream().findFirst().map(Names::fixedMac),
             Optional.of(Names.hashedMac(uuid + tenant.spec.uid())));
-    return wish.mac().map(List::of).orElseGet(() -> own.flatMap(Optional::stream).toList());
+    return stored
+        .map(old -> Address.mac(old.mac()))
+        .or(() -> recorded.flatMap(InterfaceRecord::mac))
+        .or(wish::mac)
+        .map(List::of)
+        .orElseGet(() -> own.flatMap(Optional::stream).toList());
   }
 }

@@ -7,7 +7,6 @@ import io.heddle.kubernetes.object.Cidr;
 import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.object.ObjectKind;
 import io.heddle.kubernetes.object.TenantNetwork;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -22,13 +21,14 @@ public final class Tenant {
   /** The ports of its VMs. */
   final Set<UUID> machines = new HashSet<>();
 
-  /** The reasons why it has only a part of its subnets. */
-  final List<String> faults = new ArrayList<>();
-
   Tenant(ObjectId id, TenantNetwork.Spec spec) {
     this.id = id;
     this.spec = spec;
     this.addresses = new TenantAddresses(spec);
+  }
+
+  public ObjectId id() {
+    return id;
   }
 
   /** Returns "NAMESPACE/NAME", or the name alone for a network of the cluster. */

@@ -8,6 +8,8 @@ import com.google.gson.Gson;
 import io.heddle.kubernetes.cluster.Claims;
 import io.heddle.kubernetes.cluster.Inventory;
 import io.heddle.kubernetes.object.AddressClaim;
+import io.heddle.kubernetes.object.AddressWish;
+import io.heddle.kubernetes.object.InterfaceRecord;
 import io.heddle.kubernetes.object.NetworkSelection;
 import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.object.ObjectKind;
@@ -37,11 +39,18 @@ import java.util.stream.Stream;
 public final class TenantLeases {
   private record Kept(Tenant tenant, TenantAddresses.Lease lease) {}
 
+  /** The network and addresses that a new pod would get for an interface. */
+  private record Request(Optional<Tenant> network, AddressWish wish) {
+    static final Request NONE = new Request(Optional.empty(), AddressWish.NONE);
+  }
+
   private static final Gson JSON = new Gson();
 
   private final DesiredRows rows;
   private final Inventory inventory;
   private final Tenants tenants;
+  private final Memberships memberships;
+  private final PodIsolation isolation;
   private final TenantRows networks;
   private final Claims claims;
   private final Map<ObjectId, Map<String, Seat>> seats = new HashMap<>();
@@ -58,7 +67,14 @@ public final class TenantLeases {
   private final Map<Tenant, Boolean> touched = new HashMap<>();
 
   public TenantLeases(
-      DesiredRows rows, Inventory inventory, Tenants tenants, TenantRows networks, Claims claims) {
+      DesiredRows rows,
+      Inventory inventory,
+      Tenants tenants,
+      Memberships memberships,
+      TenantRows networks,
+      Claims claims) {
+    this.memberships = memberships;
+    this.isolation = new PodIsolation(inventory, tenants, memberships);
     this.rows = rows;
     this.inventory = inventory;
     this.tenants = tenants;
@@ -68,6 +84,21 @@ public final class TenantLeases {
 
   public Optional<Seat> seat(ObjectId pod, String interfaceName) {
     return Optional.ofNullable(seats.getOrDefault(pod, Map.of()).get(interfaceName));
+  }
+
+  public Collection<Seat> seats(ObjectId pod) {
+    return seats.getOrDefault(pod, Map.of()).values();
+  }
+
+  /** Returns the interfaces that a pod has, but whose networks are gone, with their names. */
+  public Map<String, String> lost(ObjectId id, Pod pod) {
+    var lost = new TreeMap<String, String>();
+    if (pod.launcher().isEmpty()) {
+      InterfaceRecord.of(pod).forEach((name, one) -> lost.put(name, one.network()));
+      memberships.of(id).forEach((name, network) -> lost.put(name, network.path()));
+    }
+    lost.keySet().removeIf(name -> seat(id, name).isPresent() || !pod.keepsInterface(name));
+    return lost;
   }
 
   /**
@@ -86,17 +117,17 @@ public final class TenantLeases {
       }
     }
     pods.addAll(Sets.filter(all, id -> id.kind() == ObjectKind.POD));
+    List.copyOf(pods).forEach(id -> isolation.decide(id, pods, snapshot));
     var asking =
         pods.stream()
             .flatMap(id -> request(id, snapshot))
             .sorted(Comparator.comparingInt(Seat::rank))
             .collect(
-                Collectors.partitioningBy(
-                    seat -> seat.stored.isPresent() && claimed(seat).isEmpty()));
+                Collectors.partitioningBy(seat -> seat.isRunning() && claimed(seat).isEmpty()));
     asking.get(true).forEach(this::serve);
     var inUse =
         asking.get(false).stream()
-            .filter(seat -> seat.stored.isPresent())
+            .filter(Seat::isRunning)
             .flatMap(seat -> seat.wish.claim().stream())
             .collect(Collectors.toSet());
     Sets.difference(all, pods).stream()
@@ -128,14 +159,19 @@ public final class TenantLeases {
                 attachment.mac(),
                 "ips",
                 attachment.addresses(),
+                "gateways",
+                attachment.gateways().stream().map(Address::toString).toList(),
                 "pod",
                 pod.uid()));
-        claims.fill(seat.wish, attachment.addresses(), part);
+        if (seat.wish.claim().map(users::get).filter(seat::equals).isPresent()) {
+          claims.fill(seat.wish, attachment.addresses(), part);
+        }
       }
     }
     // An incomplete record would lose the addresses of a network that is missing for a while.
     if (!all.isEmpty()
-        && all.keySet().containsAll(pod.recordedInterfaces())
+        && InterfaceRecord.of(pod).keySet().stream()
+            .allMatch(name -> all.containsKey(name) || !pod.keepsInterface(name))
         && !pod.annotation(Pod.INTERFACES).equals(Optional.of(JSON.toJson(all)))) {
       var subject = part.subject().orElseThrow();
       var metadata =
@@ -159,7 +195,8 @@ public final class TenantLeases {
       addresses(ofClaim.tenant).release(ofClaim.lease);
       affected.addAll(waiting.removeAll(ofClaim.tenant));
     }
-    for (var seat : Objects.requireNonNullElse(seats.remove(id), Map.<String, Seat>of()).values()) {
+    for (var seat :
+        Objects.requireNonNullElse(seats.remove(id), Map.<String, Seat>of()).values()) {
       var addresses = addresses(seat.tenant);
       seat.lease.filter(any -> !seat.borrowed).ifPresent(addresses::release);
       seat.mac.ifPresent(addresses::releaseMac);
@@ -179,25 +216,32 @@ public final class TenantLeases {
       return Stream.empty();
     }
     var pod = found.get();
-    var own = new LinkedHashMap<String, Seat>();
-    tenants
-        .primary(namespace)
-        .ifPresent(
-            tenant ->
-                own.put(
-                    Pod.TENANT_INTERFACE,
-                    new Seat(
-                        id, pod, tenant, Pod.TENANT_INTERFACE, pod.wish(namespace), snapshot)));
+    var requests = new LinkedHashMap<String, Request>();
+    var primary = tenants.networks(namespace).open().stream().filter(one -> one.spec.primary());
+    requests.put(Pod.TENANT_INTERFACE, new Request(primary.findFirst(), pod.wish(namespace)));
     for (var further : pod.furtherInterfaces(namespace)) {
-      var name = further.interfaceName();
-      tenants
-          .secondary(further.definition(), namespace)
-          .filter(
-              any -> own.size() <= NetworkSelection.PER_POD && !name.equals(Pod.TENANT_INTERFACE))
-          .ifPresent(
-              tenant ->
-                  own.putIfAbsent(name, new Seat(id, pod, tenant, name, further.wish(), snapshot)));
+      requests.putIfAbsent(
+          further.interfaceName(),
+          new Request(tenants.secondary(further.definition(), namespace), further.wish()));
     }
+    var joined = memberships.of(id);
+    joined.keySet().forEach(name -> requests.putIfAbsent(name, Request.NONE));
+    var own = new LinkedHashMap<String, Seat>();
+    requests.forEach(
+        (name, request) ->
+            (joined.containsKey(name)
+                    ? networks.get(joined.get(name))
+                    : request.network.filter(any -> own.size() <= NetworkSelection.PER_POD))
+                .filter(tenant -> isolation.admits(tenant, id, pod, name, snapshot))
+                .ifPresent(
+                    tenant -> {
+                      var seat = new Seat(id, pod, tenant, name, request.wish, snapshot);
+                      seat.redirected = !request.network.equals(Optional.of(tenant));
+                      own.put(name, seat);
+                    }));
+    joined.keySet().stream()
+        .filter(name -> !own.containsKey(name) && networks.get(joined.get(name)).isPresent())
+        .forEach(name -> memberships.leave(id, name));
     seats.put(id, own);
     return own.values().stream();
   }
@@ -224,15 +268,14 @@ public final class TenantLeases {
   private void serve(Seat seat) {
     var addresses = addresses(seat.tenant);
     seat.fault =
-        seat.pod
-            .recordedNetwork(seat.interfaceName)
+        seat.recordedNetwork()
             .filter(name -> !name.equals(seat.network()))
             .map(
                 name ->
                     "was in the network "
                         + Quoted.of(name)
                         + ", and does not move; create the pod again")
-            .or(seat::wishFault)
+            .or(() -> seat.wishFault().filter(any -> !seat.hasStarted()))
             .or(() -> seat.wish.claim().flatMap(claim -> useClaim(seat, claim)))
             .or(() -> lease(seat));
     if (seat.fault.isEmpty()) {
@@ -247,15 +290,24 @@ public final class TenantLeases {
     }
     if (seat.fault.isPresent()) {
       waiting.put(seat.tenant, seat.id);
-    } else if (seat.pod.machine().isPresent()) {
+      memberships.leave(seat.id, seat.interfaceName);
+      return;
+    }
+    memberships.join(seat.id, seat.pod, seat.interfaceName, seat.tenant.id);
+    if (seat.pod.machine().isPresent()) {
       seat.tenant.machines.add(seat.uuid);
     }
   }
 
-  /** Returns the fault, if any. A running pod outlasts its claim. */
+  /** Returns the fault, if any. A running pod outlasts its claim, and ignores its edits. */
   private Optional<String> useClaim(Seat seat, ObjectId id) {
     var claim = claims.get(id);
-    if (claim.isEmpty()) {
+    if (seat.hasStarted() && claimed(seat).isEmpty()) {
+      if (claim.filter(one -> seat.tenant.serves(one) && one.addresses().isEmpty()).isPresent()) {
+        users.putIfAbsent(id, seat);
+      }
+      return Optional.empty();
+    } else if (claim.isEmpty()) {
       return Optional.of("waits for " + id).filter(any -> seat.former().isEmpty());
     } else if (!seat.tenant.serves(claim.get())) {
       return Optional.of("needs spec.network " + seat.tenant.configuration() + " in " + id);
@@ -269,7 +321,7 @@ public final class TenantLeases {
     var wished = seat.wish.ips();
     seat.borrowed = !claimed(seat).isEmpty();
     if (seat.borrowed) {
-      if (!claimed(seat).containsAll(wished)) {
+      if (!seat.hasStarted() && !claimed(seat).containsAll(wished)) {
         return Optional.of(
             "asks for other ips than its claim has; remove them, or delete the claim");
       }
@@ -280,6 +332,8 @@ public final class TenantLeases {
               .map(kept::get)
               .filter(one -> one.tenant.equals(seat.tenant))
               .map(Kept::lease);
+    } else if (seat.hasStarted()) {
+      seat.lease = seat.tenant.addresses.take(seat.former(), seat.pod.node());
     } else {
       var addresses = seat.tenant.addresses;
       seat.lease =
@@ -288,13 +342,27 @@ public final class TenantLeases {
               .flatMap(former -> addresses.take(former, seat.pod.node()))
               .or(() -> addresses.take(seat.wish.ips(), seat.pod.node()));
     }
+    if (seat.hasStarted() && !seat.former().isEmpty() && seat.lease.filter(seat::fits).isEmpty()) {
+      return Optional.of(
+          "has %s, which %s no longer offers; create the pod again"
+              .formatted(seat.former(), seat.tenant.id));
+    }
     return seat.lease.isPresent()
         ? Optional.empty()
         : Optional.of(unavailable(wished, seat.tenant));
   }
 
   private List<Address> claimed(Seat seat) {
-    return seat.wish.claim().flatMap(claims::get).map(AddressClaim::addresses).orElse(List.of());
+    return seat.wish
+        .claim()
+        .flatMap(claims::get)
+        .filter(
+            claim ->
+                !seat.hasStarted()
+                    || (seat.tenant.serves(claim)
+                        && Set.copyOf(claim.addresses()).equals(Set.copyOf(seat.former()))))
+        .map(AddressClaim::addresses)
+        .orElse(List.of());
   }
 
   private TenantAddresses addresses(Tenant tenant) {

@@ -14,10 +14,8 @@ import io.heddle.kubernetes.object.ObjectKind;
 import io.heddle.kubernetes.object.Policy;
 import io.heddle.kubernetes.store.DesiredRows;
 import io.heddle.kubernetes.store.Part;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
@@ -36,7 +34,7 @@ public final class TenantPolicies {
 
   private final SetMultimap<ObjectId, Tenant> copies = HashMultimap.create();
   private final Set<ObjectId> ofSwitches = new HashSet<>();
-  private final Map<String, Tenant> primaries = new HashMap<>();
+  private final SetMultimap<String, Tenant> primaries = HashMultimap.create();
 
   /**
    * @param sink gets the copies, and empty for obsolete ones
@@ -75,8 +73,7 @@ public final class TenantPolicies {
   public void namespacesChanged(Set<String> names) {
     boolean ofTenants = false;
     for (var name : names) {
-      ofTenants |= primaries.remove(name) != null;
-      tenants.primary(name).ifPresent(tenant -> primaries.put(name, tenant));
+      ofTenants |= !primaries.replaceValues(name, tenants.primaries(name)).isEmpty();
       ofTenants |= primaries.containsKey(name);
       policies.row(name).keySet().forEach(id -> distribute(id, false));
     }
@@ -124,21 +121,20 @@ public final class TenantPolicies {
       return multi.definitions().stream()
           .flatMap(
               one ->
-                  tenants
-                      .secondary(
-                          new ObjectId(one.kind(), id.namespace(), one.name()), id.namespace())
+                  tenants.of(id.namespace()).stream()
+                      .filter(
+                          tenant -> !tenant.spec.primary() && tenant.id.name().equals(one.name()))
                       .filter(
                           tenant ->
                               tenant.id.namespace().isEmpty()
-                                  || one.namespace().equals(id.namespace()))
-                      .stream());
+                                  || one.namespace().equals(id.namespace())));
     }
     var subject = policy(object).subject().namespaces();
     return id.namespace().isEmpty()
         ? primaries.keySet().stream()
             .filter(name -> subject.matches(inventory.namespace(name).orElseThrow().labels()))
-            .map(primaries::get)
-        : Stream.ofNullable(primaries.get(id.namespace()));
+            .flatMap(name -> primaries.get(name).stream())
+        : primaries.get(id.namespace()).stream();
   }
 
   private static Policy policy(ClusterObject object) {

@@ -1,18 +1,18 @@
 package io.heddle.kubernetes.tenant;
 
+import com.google.common.collect.Sets;
 import io.heddle.kubernetes.cluster.Acls;
 import io.heddle.kubernetes.cluster.ClusterRows;
 import io.heddle.kubernetes.cluster.ClusterSettings;
 import io.heddle.kubernetes.cluster.Names;
 import io.heddle.kubernetes.cluster.Ports;
 import io.heddle.kubernetes.cluster.Scope;
-import io.heddle.kubernetes.object.Cidr;
 import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.object.Policy;
 import io.heddle.kubernetes.object.TenantNetwork;
 import io.heddle.kubernetes.store.DesiredRows;
+import io.heddle.kubernetes.store.OwnedRows;
 import io.heddle.kubernetes.store.Part;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
@@ -37,18 +37,28 @@ public final class TenantRows {
   /** The group of the further interfaces with a policy. */
   public static final String TRACKED = "k8s_tracked";
 
+  /** The key in the external_ids of a router or switch for the network's specification. */
+  private static final String SPEC = "k8s.heddle.io/spec";
+
+  private final TenantInputs in;
   private final DesiredRows rows;
   private final ClusterSettings settings;
   private final WayOut wayOut;
   private final Consumer<Scope> groups;
-  private final Map<ObjectId, Tenant> tenants = new HashMap<>();
   private final Set<ObjectId> outdated = new HashSet<>();
+  private boolean hadPrimaries;
+  private boolean probed;
 
   /**
    * @param groups is called for the load balancer groups that come or go
    */
   public TenantRows(
-      DesiredRows rows, ClusterSettings settings, WayOut wayOut, Consumer<Scope> groups) {
+      TenantInputs in,
+      DesiredRows rows,
+      ClusterSettings settings,
+      WayOut wayOut,
+      Consumer<Scope> groups) {
+    this.in = in;
     this.rows = rows;
     this.settings = settings;
     this.wayOut = wayOut;
@@ -62,68 +72,61 @@ public final class TenantRows {
         : get(Tenant.id(scope.name())).filter(one -> one.spec.primary()).isPresent();
   }
 
-  /** Returns whether the way out has changed for all networks. */
-  public boolean settle(List<Cidr> serviceNetworks) {
-    boolean all = wayOut.settle(serviceNetworks);
-    if (all) {
-      outdated.addAll(tenants.keySet());
+  /**
+   * Writes the rows, and returns the networks that have got their link addresses.
+   *
+   * @param isolatedPods whether any pod belongs into a primary network, which may not exist
+   */
+  public Set<ObjectId> settle(boolean isolatedPods) {
+    var linked = wayOut.placements().settle();
+    in.engine.settle();
+    outdated.addAll(wayOut.takeMoved());
+    if (hadPrimaries != wayOut.exists()) {
+      hadPrimaries = wayOut.exists();
       groups.accept(Scope.TENANTS);
     }
     for (var id : outdated) {
       var part = Part.about(id, get(id).map(one -> one.spec.uid()).orElse(""), "rows of " + id);
       get(id).ifPresent(tenant -> build(tenant, part));
       rows.replace(part);
+      wayOut.announce(id, get(id));
       Stream.of(Scope.Level.TENANT, Scope.Level.ENTRANCE)
           .forEach(level -> groups.accept(new Scope(level, id.path())));
     }
-    if (!outdated.isEmpty()) {
+    if (!outdated.isEmpty() || probed != isolatedPods) {
+      probed = isolatedPods;
       rows.replace(portGroups());
     }
     outdated.clear();
-    return all;
+    return linked;
+  }
+
+  /** Returns the stored specifications, and notes the stored placements. */
+  Map<ObjectId, TenantNetwork.Spec> recover(Snapshot snapshot) {
+    var stored = new HashMap<ObjectId, TenantNetwork.Spec>();
+    Stream.concat(
+            snapshot.rows(LogicalRouter.class).values().stream()
+                .map(row -> row.as(LogicalRouter.class).getExternalIdsMap()),
+            snapshot.rows(LogicalSwitch.class).values().stream()
+                .map(row -> row.as(LogicalSwitch.class).getExternalIdsMap()))
+        .filter(marks -> marks.containsKey(SPEC) && marks.containsKey(OwnedRows.OWNER))
+        .forEach(
+            marks ->
+                stored.put(
+                    Tenant.id(marks.get(OwnedRows.OWNER).replaceFirst(".* ", "")),
+                    TenantNetwork.Spec.parse(marks.get(SPEC))));
+    stored.values().removeIf(spec -> !spec.faults().isEmpty());
+    // The rows of release 0.4.0 have no specification.
+    Sets.union(stored.keySet(), in.networks.all().keySet())
+        .forEach(id -> wayOut.placements().recover(id, snapshot));
+    return stored;
   }
 
   /**
-   * Adds a network, or returns the reasons against it. A running network outlasts a further subnet
-   * that cannot work.
+   * @param successor whether the network shares only its name with the former one
    */
-  List<String> add(
-      ObjectId id, TenantNetwork.Spec spec, List<Cidr> serviceNetworks, Snapshot snapshot) {
-    var faults = tryToAdd(id, spec, serviceNetworks, snapshot);
-    var running =
-        spec.blocks().stream()
-            .takeWhile(block -> WayOut.translates(id, block.network(), snapshot))
-            .toList();
-    if (faults.isEmpty()
-        || spec.topology() != TenantNetwork.Topology.LAYER3
-        || running.isEmpty()
-        || !tryToAdd(id, spec.with(running), serviceNetworks, snapshot).isEmpty()) {
-      return faults;
-    }
-    faults.forEach(why -> tenants.get(id).faults.add("its further subnets are not used: " + why));
-    return List.of();
-  }
-
-  private List<String> tryToAdd(
-      ObjectId id, TenantNetwork.Spec spec, List<Cidr> serviceNetworks, Snapshot snapshot) {
-    if (!spec.faults().isEmpty()) {
-      return spec.faults();
-    } else if (FormatVersion.of(snapshot) < FormatVersion.KUBERNETES_TENANTS) {
-      return List.of("some members of Heddle do not know tenant networks; upgrade all");
-    }
-    var tenant = new Tenant(id, spec);
-    var fault =
-        spec.primary() ? wayOut.add(tenant, serviceNetworks, snapshot) : Optional.<String>empty();
-    if (fault.isEmpty()) {
-      tenants.put(id, tenant);
-      outdated.add(id);
-    }
-    return fault.stream().toList();
-  }
-
-  void remove(ObjectId id) {
-    tenants.remove(id);
-    wayOut.remove(id);
+  void set(ObjectId id, Optional<Tenant> tenant, boolean successor) {
+    wayOut.placements().set(id, tenant.filter(one -> one.spec.primary()), successor);
     outdated.add(id);
   }
 
@@ -132,18 +135,17 @@ public final class TenantRows {
   }
 
   Optional<Tenant> get(ObjectId id) {
-    return Optional.ofNullable(tenants.get(id));
+    return in.tenants.get(id);
   }
 
   private void build(Tenant tenant, Part part) {
-    part.faults().addAll(tenant.faults);
     tenant.addresses.segments().forEach(segment -> addSwitch(tenant, segment, part));
     var router = LogicalRouter.newBuilder().setName(tenant.rowName(""));
     if (tenant.spec.primary()) {
       wayOut.connect(tenant, router, part);
     }
     if (tenant.spec.hasRouter()) {
-      part.add(tenant.router(), router);
+      part.add(tenant.router(), router.putExternalIds(SPEC, tenant.spec.source()));
     }
   }
 
@@ -156,7 +158,7 @@ public final class TenantRows {
       Stream.of(Scope.TENANTS, tenant.scope(Scope.Level.TENANT))
           .forEach(scope -> row.addLoadBalancerGroup(ClusterRows.group(scope).toString()));
     }
-    part.add(uuid, row);
+    part.add(uuid, spec.hasRouter() ? row : row.putExternalIds(SPEC, spec.source()));
     if (spec.hasRouter()) {
       var port =
           LogicalRouterPort.newBuilder()
@@ -191,7 +193,7 @@ public final class TenantRows {
 
   private Part portGroups() {
     var part = Part.of("ports of tenants");
-    if (!tenants.isEmpty()) {
+    if (probed || !in.tenants.all().isEmpty()) {
       Stream.of(PROBED, TRACKED)
           .forEach(name -> part.add(Names.uuid(name), PortGroup.newBuilder().setName(name)));
       for (var lock :

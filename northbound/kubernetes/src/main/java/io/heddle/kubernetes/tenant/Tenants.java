@@ -1,22 +1,18 @@
 package io.heddle.kubernetes.tenant;
 
-import com.google.common.collect.HashBasedTable;
-import com.google.common.collect.HashMultimap;
-import com.google.common.collect.SetMultimap;
 import com.google.common.collect.Sets;
-import com.google.common.collect.Table;
+import io.heddle.engine.InputEngine.Rule;
+import io.heddle.engine.Reads;
+import io.heddle.kubernetes.cluster.ClusterSettings;
 import io.heddle.kubernetes.cluster.Inventory;
 import io.heddle.kubernetes.object.AttachmentDefinition;
-import io.heddle.kubernetes.object.Cidr;
 import io.heddle.kubernetes.object.Namespace;
 import io.heddle.kubernetes.object.ObjectId;
-import io.heddle.kubernetes.object.ObjectKind;
+import io.heddle.kubernetes.object.Selector;
 import io.heddle.kubernetes.object.TenantNetwork;
 import io.heddle.kubernetes.store.DesiredRows;
-import io.heddle.model.schema.FormatVersion;
+import io.heddle.kubernetes.store.Part;
 import io.heddle.model.state.Snapshot;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -26,182 +22,195 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Decides which tenant networks exist, and which namespaces they serve. */
+/**
+ * Decides which tenant networks exist, and which namespaces they serve. The objects are inputs of
+ * the query engine, which finds what a change affects.
+ */
 public final class Tenants {
-  private static final Comparator<Tenant> OLDEST_FIRST =
-      Comparator.comparing((Tenant one) -> one.spec.created()).thenComparing(Tenant::name);
-
+  private final TenantInputs in;
+  private final ClusterSettings settings;
+  private final DesiredRows desired;
   private final TenantRows rows;
-  private final NetworkStatus status;
 
-  /** The namespaces, without the labels for networks. */
+  /** Indexes for selectors. As a query, each namespace would read all networks of the cluster. */
   private final Inventory namespaces = new Inventory();
 
-  private final Table<ObjectKind, ObjectId, TenantNetwork> objects = HashBasedTable.create();
-  private final Map<ObjectId, List<String>> refused = new HashMap<>();
-  private final Set<ObjectId> untried = new HashSet<>();
-  private int version;
-  private final SetMultimap<String, ObjectId> offered = HashMultimap.create();
-  private final Map<String, List<Tenant>> serving = new HashMap<>();
+  private final Map<ObjectId, Selector> selectors = new HashMap<>();
 
-  /** For each network and selected namespace, the reason why it is not served, if any. */
-  private final Table<ObjectId, String, Optional<String>> selected = HashBasedTable.create();
+  private final Map<String, NamespaceNetworks> serving = new HashMap<>();
+  private final Set<String> changed = new HashSet<>();
 
-  private final Set<String> outdated = new HashSet<>();
-  private final Set<ObjectId> unreported = new HashSet<>();
-
-  public Tenants(DesiredRows desired, TenantRows rows) {
+  public Tenants(TenantInputs in, ClusterSettings settings, DesiredRows desired, TenantRows rows) {
+    this.in = in;
+    this.settings = settings;
+    this.desired = desired;
     this.rows = rows;
-    this.status = new NetworkStatus(desired);
+  }
+
+  /** Reads what an earlier leader has stored. Precedes the first {@link #assign}. */
+  public void recover(Snapshot snapshot) {
+    rows.recover(snapshot)
+        .forEach(
+            (id, spec) -> {
+              in.realised.set(id, Optional.of(spec));
+              follow(id);
+            });
   }
 
   public void setNamespace(ObjectId id, Optional<Namespace> namespace) {
     if (namespaces.setNamespace(id.name(), namespace)) {
-      outdated.add(id.name());
-      objects
-          .row(ObjectKind.CLUSTER_NETWORK)
-          .forEach(
-              (network, object) ->
-                  select(
-                      network,
-                      id.name(),
-                      namespace
-                          .filter(one -> object.namespaces().matches(one.labels()))
-                          .isPresent()));
+      in.namespaces.set(id.name(), namespace);
+      selectors.forEach(
+          (network, selector) ->
+              in.selected.set(
+                  network,
+                  id.name(),
+                  namespace.filter(one -> selector.matches(one.labels())).isPresent()));
+      in.engine.follow(new Serve(this, id.name()));
     }
   }
 
   public void setNetwork(ObjectId id, Optional<TenantNetwork> network) {
-    var old = Optional.ofNullable(objects.remove(id.kind(), id));
-    network.ifPresent(one -> objects.put(id.kind(), id, one));
-    unreported.add(id);
-    if (!old.map(TenantNetwork::spec).equals(network.map(TenantNetwork::spec))) {
-      rows.remove(id);
-      untried.add(id);
-      refused.compute(id, (key, faults) -> network.isPresent() ? List.of() : null);
-      outdated.addAll(selected.row(id).keySet());
+    in.networks.set(id, network);
+    boolean ofCluster = id.namespace().isEmpty();
+    if (ofCluster) {
+      selectors.compute(id, (key, old) -> network.map(TenantNetwork::namespaces).orElse(null));
     }
     var now =
         network.stream()
             .flatMap(
                 one ->
-                    id.namespace().isEmpty()
-                        ? namespaces.namespaces(one.namespaces())
-                        : Stream.of(id.namespace()))
+                    ofCluster ? namespaces.namespaces(one.namespaces()) : Stream.of(id.namespace()))
             .collect(Collectors.toSet());
-    List.copyOf(Sets.union(now, selected.row(id).keySet()))
-        .forEach(name -> select(id, name, now.contains(name)));
+    List.copyOf(Sets.union(now, in.selected.withFirst(id)))
+        .forEach(name -> in.selected.set(id, name, now.contains(name)));
+    follow(id);
   }
 
   public void setDefinition(ObjectId id, Optional<AttachmentDefinition> definition) {
-    status.setDefinition(id, definition);
-    unreported.add(Tenant.id(id.path()));
-    unreported.add(Tenant.id(id.name()));
+    var own = definition.filter(AttachmentDefinition::ofTenant);
+    in.configurations.get(id).ifPresent(old -> in.definitions.set(old.name(), id, false));
+    in.configurations.set(id, own);
+    own.ifPresent(one -> in.definitions.set(one.name(), id, true));
   }
 
-  /** Notes that the addresses of nodes, pods or services may be others. */
-  public void clusterChanged() {
-    untried.addAll(refused.keySet());
-  }
-
-  /** Returns the namespaces that have changed, or may have other networks. */
-  public Set<String> assign(List<Cidr> serviceNetworks, Snapshot snapshot) {
-    if (version != FormatVersion.of(snapshot)) {
-      version = FormatVersion.of(snapshot);
-      clusterChanged();
-    }
-    for (var id : List.copyOf(Sets.intersection(untried, refused.keySet()))) {
-      var faults = rows.add(id, objects.get(id.kind(), id).spec(), serviceNetworks, snapshot);
-      if (!faults.equals(refused.put(id, faults))) {
-        unreported.add(id);
-      }
-      if (faults.isEmpty()) {
-        refused.remove(id);
-        outdated.addAll(selected.row(id).keySet());
-      }
-    }
-    var changed = Set.copyOf(outdated);
-    changed.forEach(this::serve);
-    for (var id : unreported) {
-      status.report(
-          id,
-          Optional.ofNullable(objects.get(id.kind(), id)),
-          rows.get(id),
-          refused.getOrDefault(id, List.of()),
-          selected.row(id));
-    }
-    untried.clear();
-    outdated.clear();
-    unreported.clear();
-    return changed;
+  /** Returns the namespaces that have changed, or have other networks. */
+  public Set<String> assign() {
+    in.engine.settle();
+    var taken = Set.copyOf(changed);
+    changed.clear();
+    return taken;
   }
 
   /** Returns a namespace with the labels for its networks. */
   public Optional<Namespace> labelled(String name) {
-    return namespaces
-        .namespace(name)
+    return networks(name)
+        .namespace()
         .map(one -> one.within(of(name).stream().map(Tenant::name).toList()));
   }
 
-  public Optional<Tenant> primary(String namespace) {
-    return of(namespace).stream().filter(one -> one.spec.primary()).findFirst();
+  /** Whether the new pods of a namespace need a primary network. */
+  public boolean isIsolated(String namespace) {
+    return networks(namespace).isolated();
   }
 
-  /** Returns the secondary network of a definition, if it also serves the namespace. */
+  /** Returns the primary networks of a namespace, that for new pods first. */
+  public List<Tenant> primaries(String namespace) {
+    return of(namespace).stream().filter(one -> one.spec.primary()).toList();
+  }
+
+  /** Returns the secondary network of a definition, if new pods of the namespace can join it. */
   public Optional<Tenant> secondary(ObjectId definition, String namespace) {
-    return of(namespace).stream()
+    return networks(namespace).open().stream()
         .filter(one -> !one.spec.primary() && one.id.name().equals(definition.name()))
-        .filter(of(definition.namespace())::contains)
+        .filter(networks(definition.namespace()).open()::contains)
         .findFirst();
   }
 
+  /** Returns the networks for new pods of a namespace, and those of its running pods. */
   List<Tenant> of(String namespace) {
-    return serving.getOrDefault(namespace, List.of());
+    return networks(namespace).all();
   }
 
-  private void select(ObjectId network, String namespace, boolean selects) {
-    if (selects && offered.put(namespace, network)) {
-      selected.put(network, namespace, Optional.empty());
-      outdated.add(namespace);
-    } else if (!selects && offered.remove(namespace, network)) {
-      selected.remove(network, namespace);
-      outdated.add(namespace);
-      unreported.add(network);
+  NamespaceNetworks networks(String namespace) {
+    return serving.getOrDefault(namespace, NamespaceNetworks.NONE);
+  }
+
+  private void follow(ObjectId id) {
+    in.engine.follow(new Realise(this, id));
+    in.engine.follow(new Report(this, id));
+  }
+
+  private EffectiveNetwork.Answer effective(ObjectId id, Reads reads) {
+    return reads.ask(new EffectiveNetwork(in, settings, id));
+  }
+
+  /** Gives a network its rows. */
+  private record Realise(Tenants all, ObjectId id) implements Rule<EffectiveNetwork.Answer> {
+    @Override
+    public EffectiveNetwork.Answer answer(Reads reads) {
+      return all.effective(id, reads);
     }
-  }
 
-  private void serve(String namespace) {
-    var chosen = new ArrayList<Tenant>();
-    for (var tenant :
-        offered.get(namespace).stream()
-            .flatMap(id -> rows.get(id).stream())
-            .sorted(OLDEST_FIRST)
-            .toList()) {
-      var obstacle = obstacle(tenant, namespace, chosen);
-      if (obstacle.isEmpty()) {
-        chosen.add(tenant);
+    @Override
+    public boolean isEmpty(EffectiveNetwork.Answer answer) {
+      return answer.equals(EffectiveNetwork.Answer.NONE) && all.in.networks.get(id).isEmpty();
+    }
+
+    @Override
+    public void apply(EffectiveNetwork.Answer answer) {
+      var in = all.in;
+      var spec = answer.spec();
+      if (spec.isEmpty() || !spec.equals(in.tenants.get(id).map(one -> one.spec))) {
+        var tenant = spec.map(one -> new Tenant(id, one));
+        boolean successor =
+            in.used.withFirst(id).isEmpty()
+                && in.realised
+                    .get(id)
+                    .filter(old -> spec.filter(one -> one.uid().equals(old.uid())).isEmpty())
+                    .isPresent();
+        all.rows.set(id, tenant, successor);
+        in.tenants.set(id, tenant);
+        in.realised.set(id, spec);
       }
-      selected.put(tenant.id, namespace, obstacle);
-      unreported.add(tenant.id);
     }
-    serving.compute(namespace, (key, old) -> chosen.isEmpty() ? null : chosen);
   }
 
-  private Optional<String> obstacle(Tenant tenant, String namespace, List<Tenant> older) {
-    if (tenant.spec.primary() && !namespaces.isIsolated(namespace)) {
-      return Optional.of(
-          "namespace %s stays in the pod network; create it with the label %s"
-              .formatted(namespace, Namespace.ISOLATED));
+  /** Chooses the networks of a namespace. */
+  private record Serve(Tenants all, String name) implements Rule<NamespaceNetworks> {
+    @Override
+    public NamespaceNetworks answer(Reads reads) {
+      return NamespaceNetworks.of(all.in, name, id -> all.effective(id, reads).open());
     }
-    return older.stream()
-        .filter(
-            one ->
-                (one.spec.primary() && tenant.spec.primary())
-                    || one.id.name().equals(tenant.id.name()))
-        .findFirst()
-        .map(
-            one ->
-                "namespace %s already has %s; it can have one primary network, and one of each name"
-                    .formatted(namespace, one.id));
+
+    @Override
+    public boolean isEmpty(NamespaceNetworks answer) {
+      return answer.namespace().isEmpty();
+    }
+
+    @Override
+    public void apply(NamespaceNetworks answer) {
+      all.serving.compute(name, (key, old) -> isEmpty(answer) ? null : answer);
+      all.changed.add(name);
+    }
+  }
+
+  /** Writes the status of a network. */
+  private record Report(Tenants all, ObjectId id) implements Rule<Part> {
+    @Override
+    public Part answer(Reads reads) {
+      return NetworkStatus.of(
+          all.in, id, all.effective(id, reads), name -> reads.ask(new Serve(all, name)));
+    }
+
+    @Override
+    public boolean isEmpty(Part part) {
+      return part.rows().isEmpty() && part.faults().isEmpty();
+    }
+
+    @Override
+    public void apply(Part part) {
+      all.desired.replace(part);
+    }
   }
 }

@@ -1,7 +1,6 @@
-package io.heddle.kubernetes.rows;
+package io.heddle.kubernetes.object;
 
 import com.google.common.base.Splitter;
-import io.heddle.kubernetes.object.Pod;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
 import io.heddle.model.net.Quoted;
@@ -10,7 +9,7 @@ import io.heddle.model.net.Quoted;
  * Reads the annotation {@link Pod#ADDRESSES}: addresses and ranges "FIRST-LAST", separated by
  * commas.
  */
-final class AddressAnnotation {
+public final class AddressAnnotation {
   /** The label with the ordinal of a StatefulSet's pod. */
   private static final String INDEX = "apps.kubernetes.io/pod-index";
 
@@ -21,8 +20,9 @@ final class AddressAnnotation {
    *
    * @throws IllegalArgumentException if there is none; the message is for users
    */
-  static Address of(Pod pod, boolean ipv6) {
-    var label = pod.labels().getOrDefault(INDEX, "0");
+  public static Address of(Pod pod, boolean ipv6) {
+    var label =
+        pod.annotation(Pod.EDITED).isPresent() ? "0" : pod.labels().getOrDefault(INDEX, "0");
     if (!label.matches("[0-9]{1,9}")) {
       throw new IllegalArgumentException("the label " + INDEX + " is no ordinal; remove it");
     }

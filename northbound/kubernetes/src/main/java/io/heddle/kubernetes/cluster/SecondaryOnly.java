@@ -1,4 +1,4 @@
-package io.heddle.kubernetes.rows;
+package io.heddle.kubernetes.cluster;
 
 import io.heddle.kubernetes.object.ClusterObject;
 import io.heddle.kubernetes.object.Node;
@@ -8,10 +8,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Hides what belongs to another program while Heddle serves only further interfaces. */
-final class SecondaryOnly {
+public final class SecondaryOnly {
   private SecondaryOnly() {}
 
-  static Map<ObjectId, Optional<ClusterObject>> filter(
+  public static Map<ObjectId, Optional<ClusterObject>> filter(
       Map<ObjectId, Optional<ClusterObject>> changes) {
     var kept = new LinkedHashMap<ObjectId, Optional<ClusterObject>>();
     changes.forEach(
