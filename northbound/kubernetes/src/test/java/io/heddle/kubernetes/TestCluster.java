@@ -3,6 +3,7 @@ package io.heddle.kubernetes;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import com.google.common.collect.Maps;
 import com.google.gson.Gson;
 import io.heddle.kubernetes.cluster.ClusterSettings;
 import io.heddle.kubernetes.object.ClusterObject;
@@ -70,9 +71,15 @@ public final class TestCluster implements AutoCloseable {
 
   /** Starts anew with all objects but these, as a new leader does. */
   void restartWithout(String yaml) {
+    restartWith(Maps.transformValues(read(Manifests.parse(yaml)), object -> Optional.empty()));
+  }
+
+  /** Starts anew after changes that no leader has seen. */
+  void restartWith(Map<ObjectId, Optional<ClusterObject>> changes) {
     reconciler.close();
     reconciler = new Reconciler(store, settings, AUTHOR, operations, () -> {});
-    objects.keySet().removeAll(read(Manifests.parse(yaml)).keySet());
+    objects.putAll(changes);
+    objects.values().removeIf(Optional::isEmpty);
     update(new LinkedHashMap<>(objects));
   }
 
