@@ -10,7 +10,7 @@ import io.heddle.kubernetes.object.NetworkSelection;
 import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.object.Pod;
 import io.heddle.kubernetes.store.Part;
-import io.heddle.kubernetes.tenant.Seat;
+import io.heddle.kubernetes.tenant.PodInterface;
 import io.heddle.kubernetes.tenant.TenantRows;
 import io.heddle.model.analysis.KubernetesMarks;
 import io.heddle.model.net.Address;
@@ -288,7 +288,7 @@ final class FurtherInterfaces {
         .putExternalIds(KubernetesMarks.ATTACHMENT, selection.definition().path());
   }
 
-  private void addTenantPort(ObjectId id, Seat seat, Part part) {
+  private void addTenantPort(ObjectId id, PodInterface seat, Part part) {
     var groups = topics.selections().groupsOf(id, seat.network());
     seat.port(topics.dhcp(), part)
         .ifPresent(

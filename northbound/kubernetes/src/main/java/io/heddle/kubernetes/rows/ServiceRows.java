@@ -8,7 +8,7 @@ import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.object.ObjectKind;
 import io.heddle.kubernetes.object.Service;
 import io.heddle.kubernetes.store.DesiredRows;
-import io.heddle.kubernetes.tenant.WayOut;
+import io.heddle.kubernetes.tenant.TenantEgress;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -49,7 +49,7 @@ final class ServiceRows {
       AnnouncedRows announced,
       PoolRows pools,
       ExternalIpClaims claims,
-      WayOut wayOut) {
+      TenantEgress wayOut) {
     this.rows = topics.rows();
     this.nodes = topics.nodes();
     this.notes = topics.notes();

@@ -11,9 +11,9 @@ import io.heddle.kubernetes.object.ObjectKind;
 import io.heddle.kubernetes.object.OpenPorts;
 import io.heddle.kubernetes.object.Pod;
 import io.heddle.kubernetes.object.Service;
-import io.heddle.kubernetes.tenant.Seat;
+import io.heddle.kubernetes.tenant.PodInterface;
 import io.heddle.kubernetes.tenant.Tenant;
-import io.heddle.kubernetes.tenant.WayOut;
+import io.heddle.kubernetes.tenant.TenantEgress;
 import io.heddle.model.net.Address;
 import io.heddle.v1.LoadBalancer;
 import java.util.ArrayList;
@@ -34,11 +34,11 @@ final class TenantServices {
       List.of(DomainRows.SERVICE, new ObjectId(ObjectKind.SERVICE, "default", "kubernetes"));
 
   private final Topics topics;
-  private final WayOut wayOut;
+  private final TenantEgress wayOut;
   private final SetMultimap<ObjectId, ObjectId> podsOfService = HashMultimap.create();
   private final SetMultimap<ObjectId, ObjectId> servicesOfPod = HashMultimap.create();
 
-  TenantServices(Topics topics, WayOut wayOut) {
+  TenantServices(Topics topics, TenantEgress wayOut) {
     this.topics = topics;
     this.wayOut = wayOut;
   }
@@ -68,7 +68,7 @@ final class TenantServices {
     var ofPods =
         owners.stream()
             .flatMap(pod -> topics.tenantLeases().seat(pod, Pod.TENANT_INTERFACE).stream())
-            .map(Seat::tenant)
+            .map(PodInterface::tenant)
             .collect(Collectors.toSet());
     var inventory = topics.inventory();
     boolean inPodNetwork =
@@ -157,7 +157,7 @@ final class TenantServices {
               .map(port -> port.protocol().word() + ".dst == " + port.number())
               .toList();
       if (!pods.isEmpty() && !ports.isEmpty()) {
-        WayOut.open(Acls.any("dst", pods) + " && " + Acls.or(ports), usual.part());
+        TenantEgress.open(Acls.any("dst", pods) + " && " + Acls.or(ports), usual.part());
       }
     }
   }

@@ -33,7 +33,7 @@ import io.heddle.kubernetes.store.DesiredRows;
 import io.heddle.kubernetes.store.Fault;
 import io.heddle.kubernetes.store.Grant;
 import io.heddle.kubernetes.tenant.Memberships;
-import io.heddle.kubernetes.tenant.WayOut;
+import io.heddle.kubernetes.tenant.TenantEgress;
 import io.heddle.kubernetes.tenant.TenantInputs;
 import io.heddle.kubernetes.tenant.TenantLeases;
 import io.heddle.kubernetes.tenant.TenantPolicies;
@@ -86,7 +86,7 @@ public final class Translation {
   private final TenantInputs inputs = new TenantInputs();
   private final Memberships memberships = new Memberships(inputs);
   private final Topics topics;
-  private final WayOut wayOut;
+  private final TenantEgress wayOut;
   private final TenantRows tenantRows;
   private final Tenants tenants;
   private final TenantPolicies tenantPolicies;
@@ -125,7 +125,7 @@ public final class Translation {
     this.duties =
         new NodeDuties(rows, nodes, settings.secondary() ? List.of() : settings.podNetworks());
     this.self = new SelfConnections(rows, inventory, outdated::add);
-    this.wayOut = new WayOut(inputs, rows, notes, settings);
+    this.wayOut = new TenantEgress(inputs, rows, notes, settings);
     this.tenantRows = new TenantRows(inputs, rows, settings, wayOut, scopes::balancersChanged);
     this.tenants = new Tenants(inputs, settings, rows, tenantRows);
     this.tenantPolicies = new TenantPolicies(rows, tenants, inventory, policies::set);

@@ -56,7 +56,7 @@ final class Placements {
   }
 
   void recover(ObjectId id, Snapshot snapshot) {
-    var uuid = Names.uuid(WayOut.port(id));
+    var uuid = Names.uuid(TenantEgress.port(id));
     snapshot
         .get(LogicalRouterPort.class, uuid)
         .map(port -> (int) PortAddresses.macBits(port.getMac()))
@@ -152,7 +152,7 @@ final class Placements {
       return all.in
           .placements
           .get(id)
-          .map(former -> former.among(reads.ask(new GatewayNodes(all.in)), WayOut.port(id)));
+          .map(former -> former.among(reads.ask(new GatewayNodes(all.in)), TenantEgress.port(id)));
     }
 
     @Override

@@ -53,12 +53,12 @@ public final class TenantLeases {
   private final PodIsolation isolation;
   private final TenantRows networks;
   private final Claims claims;
-  private final Map<ObjectId, Map<String, Seat>> seats = new HashMap<>();
+  private final Map<ObjectId, Map<String, PodInterface>> seats = new HashMap<>();
 
   /** The addresses of claims, and the interfaces that use them. */
   private final Map<ObjectId, Kept> kept = new HashMap<>();
 
-  private final Map<ObjectId, Seat> users = new HashMap<>();
+  private final Map<ObjectId, PodInterface> users = new HashMap<>();
 
   /** The pods and claims that need another one to give way. */
   private final SetMultimap<Tenant, ObjectId> waiting = HashMultimap.create();
@@ -82,11 +82,11 @@ public final class TenantLeases {
     this.claims = claims;
   }
 
-  public Optional<Seat> seat(ObjectId pod, String interfaceName) {
+  public Optional<PodInterface> seat(ObjectId pod, String interfaceName) {
     return Optional.ofNullable(seats.getOrDefault(pod, Map.of()).get(interfaceName));
   }
 
-  public Collection<Seat> seats(ObjectId pod) {
+  public Collection<PodInterface> seats(ObjectId pod) {
     return seats.getOrDefault(pod, Map.of()).values();
   }
 
@@ -121,13 +121,13 @@ public final class TenantLeases {
     var asking =
         pods.stream()
             .flatMap(id -> request(id, snapshot))
-            .sorted(Comparator.comparingInt(Seat::rank))
+            .sorted(Comparator.comparingInt(PodInterface::rank))
             .collect(
                 Collectors.partitioningBy(seat -> seat.isRunning() && claimed(seat).isEmpty()));
     asking.get(true).forEach(this::serve);
     var inUse =
         asking.get(false).stream()
-            .filter(Seat::isRunning)
+            .filter(PodInterface::isRunning)
             .flatMap(seat -> seat.wish.claim().stream())
             .collect(Collectors.toSet());
     Sets.difference(all, pods).stream()
@@ -196,7 +196,7 @@ public final class TenantLeases {
       affected.addAll(waiting.removeAll(ofClaim.tenant));
     }
     for (var seat :
-        Objects.requireNonNullElse(seats.remove(id), Map.<String, Seat>of()).values()) {
+        Objects.requireNonNullElse(seats.remove(id), Map.<String, PodInterface>of()).values()) {
       var addresses = addresses(seat.tenant);
       seat.lease.filter(any -> !seat.borrowed).ifPresent(addresses::release);
       seat.mac.ifPresent(addresses::releaseMac);
@@ -206,7 +206,7 @@ public final class TenantLeases {
     }
   }
 
-  private Stream<Seat> request(ObjectId id, Snapshot snapshot) {
+  private Stream<PodInterface> request(ObjectId id, Snapshot snapshot) {
     var namespace = id.namespace();
     var found =
         inventory
@@ -226,7 +226,7 @@ public final class TenantLeases {
     }
     var joined = memberships.of(id);
     joined.keySet().forEach(name -> requests.putIfAbsent(name, Request.NONE));
-    var own = new LinkedHashMap<String, Seat>();
+    var own = new LinkedHashMap<String, PodInterface>();
     requests.forEach(
         (name, request) ->
             (joined.containsKey(name)
@@ -235,7 +235,7 @@ public final class TenantLeases {
                 .filter(tenant -> isolation.admits(tenant, id, pod, name, snapshot))
                 .ifPresent(
                     tenant -> {
-                      var seat = new Seat(id, pod, tenant, name, request.wish, snapshot);
+                      var seat = new PodInterface(id, pod, tenant, name, request.wish, snapshot);
                       seat.redirected = !request.network.equals(Optional.of(tenant));
                       own.put(name, seat);
                     }));
@@ -265,7 +265,7 @@ public final class TenantLeases {
     rows.replace(part);
   }
 
-  private void serve(Seat seat) {
+  private void serve(PodInterface seat) {
     var addresses = addresses(seat.tenant);
     seat.fault =
         seat.recordedNetwork()
@@ -300,7 +300,7 @@ public final class TenantLeases {
   }
 
   /** Returns the fault, if any. A running pod outlasts its claim, and ignores its edits. */
-  private Optional<String> useClaim(Seat seat, ObjectId id) {
+  private Optional<String> useClaim(PodInterface seat, ObjectId id) {
     var claim = claims.get(id);
     if (seat.hasStarted() && claimed(seat).isEmpty()) {
       if (claim.filter(one -> seat.tenant.serves(one) && one.addresses().isEmpty()).isPresent()) {
@@ -317,7 +317,7 @@ public final class TenantLeases {
   }
 
   /** Returns the fault, if any. */
-  private Optional<String> lease(Seat seat) {
+  private Optional<String> lease(PodInterface seat) {
     var wished = seat.wish.ips();
     seat.borrowed = !claimed(seat).isEmpty();
     if (seat.borrowed) {
@@ -352,7 +352,7 @@ public final class TenantLeases {
         : Optional.of(unavailable(wished, seat.tenant));
   }
 
-  private List<Address> claimed(Seat seat) {
+  private List<Address> claimed(PodInterface seat) {
     return seat.wish
         .claim()
         .flatMap(claims::get)

@@ -43,7 +43,7 @@ public final class TenantRows {
   private final TenantInputs in;
   private final DesiredRows rows;
   private final ClusterSettings settings;
-  private final WayOut wayOut;
+  private final TenantEgress wayOut;
   private final Consumer<Scope> groups;
   private final Set<ObjectId> outdated = new HashSet<>();
   private boolean hadPrimaries;
@@ -56,7 +56,7 @@ public final class TenantRows {
       TenantInputs in,
       DesiredRows rows,
       ClusterSettings settings,
-      WayOut wayOut,
+      TenantEgress wayOut,
       Consumer<Scope> groups) {
     this.in = in;
     this.rows = rows;

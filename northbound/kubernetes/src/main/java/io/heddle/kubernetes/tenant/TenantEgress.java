@@ -36,7 +36,7 @@ import java.util.UUID;
  * the packets as those of a pod. So overlapping subnets never meet, a network needs no rows for
  * each node, and the translations stay where they are when a VM moves.
  */
-public final class WayOut {
+public final class TenantEgress {
   private static final String NAME = "k8s.tenants:out";
   private static final String PORT = NAME + ":router";
   private static final UUID SWITCH = Names.uuid(NAME);
@@ -64,7 +64,7 @@ public final class WayOut {
   /** The networks with another placement. */
   private final Set<ObjectId> moved = new HashSet<>();
 
-  public WayOut(
+  public TenantEgress(
       TenantInputs in, DesiredRows rows, SharedEntries notes, ClusterSettings settings) {
     this.in = in;
     this.rows = rows;
@@ -160,7 +160,7 @@ public final class WayOut {
   }
 
   /** Keeps the rows that all primary networks share. */
-  private record Share(WayOut out) implements Rule<Surroundings> {
+  private record Share(TenantEgress out) implements Rule<Surroundings> {
     @Override
     public Surroundings answer(Reads reads) {
       return new Surroundings(

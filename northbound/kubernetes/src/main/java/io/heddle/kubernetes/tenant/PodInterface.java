@@ -27,7 +27,7 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /** One interface of a pod in a tenant network: its request, and what it has got. */
-public final class Seat {
+public final class PodInterface {
 
   private static final int ETHERNET_MTU = 1500;
 
@@ -55,7 +55,7 @@ public final class Seat {
   Optional<Address> mac = Optional.empty();
   Optional<String> fault = Optional.empty();
 
-  Seat(
+  PodInterface(
       ObjectId id,
       Pod pod,
       Tenant tenant,
