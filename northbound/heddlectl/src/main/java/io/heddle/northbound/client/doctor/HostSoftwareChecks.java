@@ -27,6 +27,7 @@ record HostSoftwareChecks(Evidence evidence) {
   /** Older programs report nothing about flows, and are listed as outdated. */
   Result flows() {
     var findings = new ArrayList<Finding>();
+    var unkept = new ArrayList<String>();
     int copies = 0;
     for (var host : hosts()) {
       var state = host.getOtherConfigOrDefault(HostSoftware.KEPT_FLOWS, "");
@@ -39,6 +40,8 @@ record HostSoftwareChecks(Evidence evidence) {
                   host.getName(),
                   "has no copy of its flows, because heddle-flows.service does not run",
                   "start it, or else run heddle-join keep-flows there as a service"));
+        } else {
+          unkept.add(host.getName());
         }
       } else if (!state.equals("starting")) {
         findings.add(
@@ -48,7 +51,17 @@ record HostSoftwareChecks(Evidence evidence) {
                 "see journalctl -u heddle-flows there, and restart Open vSwitch only while a member answers"));
       }
     }
-    return new Result(copies + " of " + hosts().size() + " hosts report a copy", findings);
+    return new Result(
+        copies + " of " + hosts().size() + " hosts report a copy" + remark(unkept), findings);
+  }
+
+  /** Open vSwitch's own restart saves no meters, and one metered flow fails its whole restore. */
+  private static String remark(List<String> unkept) {
+    return unkept.isEmpty()
+        ? ""
+        : "; without a member, ovs-ctl restart loses the flows of "
+            + SwitchRisks.some(unkept)
+            + " if they have rate limits, observation or over 300 shared router ports";
   }
 
   private List<Chassis> hosts() {

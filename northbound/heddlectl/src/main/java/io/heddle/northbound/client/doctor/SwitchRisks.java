@@ -73,7 +73,7 @@ record SwitchRisks(Evidence evidence) {
         .collect(Collectors.joining());
   }
 
-  private static String some(List<String> names) {
+  static String some(List<String> names) {
     return String.join(", ", names.subList(0, Math.min(NAMED, names.size())))
         + (names.size() > NAMED ? " and " + (names.size() - NAMED) + " more" : "");
   }

@@ -101,6 +101,9 @@ class DiagnosisTest {
     reports("stopped", "0.9.0", null);
     reports("full", "0.9.0", "no space in /run");
     assertFindings("versions old", "versions silent", "flows full", "flows stopped");
+    assertEquals(
+        "2 of 7 hosts report a copy; without a member, ovs-ctl restart loses the flows of by-hand, silent if they have rate limits, observation or over 300 shared router ports",
+        diagnosis().results().get(Check.FLOWS).summary());
   }
 
   private void reports(String name, String version, String copy) {
