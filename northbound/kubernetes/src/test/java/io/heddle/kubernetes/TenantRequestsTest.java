@@ -48,6 +48,16 @@ class TenantRequestsTest {
   }
 
   @Test
+  void aWaitingPodThatLosesItsPortHasNotStartedInThePodNetwork() {
+    cluster.apply(twoNodes() + namespace("red", "") + pod("red/a", "n1", ""));
+    cluster.apply(tenant("red", "Layer2"));
+    cluster.assertFault("has started in the pod network");
+    cluster.apply(annotated(pod("red/a", "n1", ""), Pod.ADDRESSES, "10.250.0.1"));
+    assertEquals(List.of("10.0.0.2", "fd10::2"), cluster.addresses("red/a"));
+    traced.assertRestartChangesNothing();
+  }
+
+  @Test
   void podsChooseTheirAddressesWithoutIpam() {
     cluster.apply(
         twoNodes()

@@ -395,8 +395,10 @@ public final class Translation {
   private boolean losesPort(ObjectId id, Snapshot snapshot) {
     return inventory
         .pod(id)
-        .filter(pod -> pod.addresses().isEmpty() && nodes.get(pod.node()).isEmpty())
-        .flatMap(pod -> snapshot.get(LogicalSwitchPort.class, Names.podPortUuid(id, pod)))
+        .filter(pod -> pod.addresses().isEmpty())
+        .map(pod -> Names.podPortUuid(id, pod))
+        .filter(uuid -> !rows.contains(uuid))
+        .flatMap(uuid -> snapshot.get(LogicalSwitchPort.class, uuid))
         .isPresent();
   }
 
@@ -406,7 +408,7 @@ public final class Translation {
     fixed.update(changed, snapshot);
     leases.update(changed, snapshot);
     pods.update(changed, changedClaims, snapshot);
-    // A waiting pod that loses its port with its node has not started in the pod network.
+    // A waiting pod that loses its port has not started, so its side is decided again.
     changed.stream().filter(id -> losesPort(id, snapshot)).forEach(outdated::add);
     changed.forEach(services::podChanged);
     var linked = tenantRows.settle(inventory.hasIsolatedPods());

@@ -76,6 +76,10 @@ public final class DesiredRows {
     return replaced;
   }
 
+  public boolean contains(UUID uuid) {
+    return rows.containsKey(uuid);
+  }
+
   Optional<DesiredRow> find(UUID uuid) {
     return Optional.ofNullable(rows.get(uuid));
   }

@@ -213,6 +213,10 @@ public final class TenantLeases {
             .pod(id)
             .filter(one -> one.launcher().isEmpty() && !tenants.of(namespace).isEmpty());
     if (found.isEmpty()) {
+      // Without its namespace it has no port, so nothing shows that a waiting pod has started.
+      if (inventory.pod(id).filter(one -> one.addresses().isEmpty()).isPresent()) {
+        memberships.of(id).keySet().forEach(name -> memberships.leave(id, name));
+      }
       return Stream.empty();
     }
     var pod = found.get();
@@ -289,6 +293,9 @@ public final class TenantLeases {
               : Optional.empty();
     }
     if (seat.fault.isPresent()) {
+      // A lease without a port would keep a switch, but only while the pod is offered the network.
+      seat.lease.filter(any -> !seat.borrowed).ifPresent(addresses::release);
+      seat.lease = Optional.empty();
       waiting.put(seat.tenant, seat.id);
       memberships.leave(seat.id, seat.interfaceName);
       return;
