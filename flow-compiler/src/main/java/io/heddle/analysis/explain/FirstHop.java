@@ -60,7 +60,7 @@ final class FirstHop {
         && way.origin() == Origin.UNKNOWN
         && segment.mac(destination).isEmpty()) {
       var assumption = "%s sends its replies back by the way of the packet".formatted(vm.name());
-      return new Hop(received.get(), Optional.empty(), List.of(assumption));
+      return new Hop(gatewayOfNode().orElse(received.get()), Optional.empty(), List.of(assumption));
     }
     var assumptions = new ArrayList<>(way.assumption().stream().toList());
     if (destination.family() == Family.IPV4
@@ -92,6 +92,15 @@ final class FirstHop {
         known.orElse(NeighbourSearch.UNKNOWN),
         Optional.of(new Failure(sentence, lost.trace(), List.of(unheard))),
         assumptions);
+  }
+
+  /** A node of Kubernetes has routes to pods, so it never answers the port of an egress address. */
+  private Optional<Long> gatewayOfNode() {
+    return segment.routers().stream()
+        .filter(any -> vm.port().getName().startsWith("k8s.node/"))
+        .filter(router -> router.networks().findAny().isPresent())
+        .map(Segment.Router::mac)
+        .findFirst();
   }
 
   private boolean isRefused(Trace trace) {
