@@ -275,7 +275,7 @@ class TenantsTest {
   }
 
   @ParameterizedTest
-  @Seeds(3)
+  @Seeds(value = 3, kept = 697601807)
   void changesGiveTheRowsOfAFreshStartAndLeaveNone(long seed) {
     var random = new Random(seed * 7919);
     var choices =

@@ -409,7 +409,13 @@ public final class Translation {
     leases.update(changed, snapshot);
     pods.update(changed, changedClaims, snapshot);
     // A waiting pod that loses its port has not started, so its side is decided again.
-    changed.stream().filter(id -> losesPort(id, snapshot)).forEach(outdated::add);
+    for (var id : Sets.filter(changed, one -> losesPort(one, snapshot))) {
+      outdated.add(id);
+      inventory
+          .pod(id)
+          .flatMap(Pod::launcher)
+          .ifPresent(one -> outdated.add(one.machine(id.namespace())));
+    }
     changed.forEach(services::podChanged);
     var linked = tenantRows.settle(inventory.hasIsolatedPods());
     if (hadPrimaries != wayOut.exists()) {

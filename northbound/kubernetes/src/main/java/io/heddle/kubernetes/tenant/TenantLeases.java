@@ -117,6 +117,7 @@ public final class TenantLeases {
       }
     }
     pods.addAll(Sets.filter(all, id -> id.kind() == ObjectKind.POD));
+    pods.forEach(this::forgetIfWaiting);
     List.copyOf(pods).forEach(id -> isolation.decide(id, pods, snapshot));
     var asking =
         pods.stream()
@@ -188,6 +189,14 @@ public final class TenantLeases {
     }
   }
 
+  /** Without its namespace a pod has no port, so nothing shows that a waiting one has started. */
+  private void forgetIfWaiting(ObjectId id) {
+    if (inventory.namespace(id.namespace()).isEmpty()
+        && inventory.pod(id).filter(one -> one.addresses().isEmpty()).isPresent()) {
+      memberships.of(id).keySet().forEach(name -> memberships.leave(id, name));
+    }
+  }
+
   private void release(ObjectId id, Collection<ObjectId> affected) {
     affected.addAll(claims.pods(id));
     var ofClaim = kept.remove(id);
@@ -213,10 +222,6 @@ public final class TenantLeases {
             .pod(id)
             .filter(one -> one.launcher().isEmpty() && !tenants.of(namespace).isEmpty());
     if (found.isEmpty()) {
-      // Without its namespace it has no port, so nothing shows that a waiting pod has started.
-      if (inventory.pod(id).filter(one -> one.addresses().isEmpty()).isPresent()) {
-        memberships.of(id).keySet().forEach(name -> memberships.leave(id, name));
-      }
       return Stream.empty();
     }
     var pod = found.get();
