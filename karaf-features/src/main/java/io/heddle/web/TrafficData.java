@@ -7,7 +7,6 @@ import io.heddle.model.observation.Traffic;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
 import io.heddle.northbound.page.Page;
-import io.heddle.northbound.page.Page.TrafficNode.Type;
 import io.heddle.v1.ConnectionEnd;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
@@ -103,12 +102,12 @@ final class TrafficData {
   private Page.TrafficNode node(ConnectionEnd end, String side) {
     var row = end.getRow();
     if (!end.hasRow()) {
-      return node(Type.OUTSIDE, side, "Outside");
+      return node(Page.TrafficNode.Type.OUTSIDE, side, "Outside");
     } else if (end.getPod()) {
       var namespace = row.getName().substring(0, row.getName().indexOf('/'));
-      return node(Type.NAMESPACE, namespace, namespace);
+      return node(Page.TrafficNode.Type.NAMESPACE, namespace, namespace);
     } else if (row.getKind().equals("LoadBalancer")) {
-      return node(Type.SERVICE, row.getUuid(), row.getName());
+      return node(Page.TrafficNode.Type.SERVICE, row.getUuid(), row.getName());
     }
     var uuid = UUID.fromString(row.getUuid());
     var router =
@@ -116,10 +115,10 @@ final class TrafficData {
             .get(LogicalRouterPort.class, uuid)
             .flatMap(
                 port -> snapshot.row(LogicalRouter.class, UUID.fromString(port.getLogicalRouter())))
-            .map(own -> node(Type.ROUTER, "" + own.uuid(), own.name()));
+            .map(own -> node(Page.TrafficNode.Type.ROUTER, "" + own.uuid(), own.name()));
     return router
         .or(() -> snapshot.get(LogicalSwitchPort.class, uuid).flatMap(this::node))
-        .orElseGet(() -> node(Type.UNKNOWN, "", "Deleted ports"));
+        .orElseGet(() -> node(Page.TrafficNode.Type.UNKNOWN, "", "Deleted ports"));
   }
 
   /** The smallest group of a port says most about it. */
@@ -137,17 +136,17 @@ final class TrafficData {
         .map(
             row ->
                 node(
-                    Type.GROUP,
+                    Page.TrafficNode.Type.GROUP,
                     "" + row.uuid(),
                     row.as(PortGroup.class).getExternalIdsOrDefault("heddle-group", row.name())))
         .or(
             () ->
                 snapshot
                     .row(LogicalSwitch.class, UUID.fromString(port.getLogicalSwitch()))
-                    .map(row -> node(Type.SWITCH, "" + row.uuid(), row.name())));
+                    .map(row -> node(Page.TrafficNode.Type.SWITCH, "" + row.uuid(), row.name())));
   }
 
-  private static Page.TrafficNode node(Type type, String key, String name) {
+  private static Page.TrafficNode node(Page.TrafficNode.Type type, String key, String name) {
     var id = type.name().toLowerCase(Locale.ROOT) + ":" + key;
     return Page.TrafficNode.newBuilder().setType(type).setId(id).setName(name).build();
   }

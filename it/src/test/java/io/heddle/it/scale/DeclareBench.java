@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.base.Ascii;
+import com.google.errorprone.annotations.FormatMethod;
 import io.heddle.it.Northbound;
 import io.heddle.it.bench.Distribution;
 import io.heddle.model.store.Edit;
@@ -110,6 +111,7 @@ class DeclareBench {
   }
 
   /** Runs heddlectl beside the writer, and returns its output. */
+  @FormatMethod
   private String measure(String what, int exitCode, String line, Object... values)
       throws Exception {
     var words = new ArrayList<>(controller.heddlectl());

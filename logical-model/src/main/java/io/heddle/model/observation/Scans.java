@@ -1,6 +1,5 @@
 package io.heddle.model.observation;
 
-import io.heddle.model.observation.Conversations.Key;
 import io.heddle.v1.ObservedConnection;
 import java.util.Collection;
 import java.util.HashMap;
@@ -25,18 +24,19 @@ final class Scans {
 
   private Scans() {}
 
-  static Set<Key> among(
+  static Set<Conversations.Key> among(
       Collection<ObservedConnection> accepted, Collection<ObservedConnection> refused) {
-    var lines = new HashMap<Key, ObservedConnection>();
+    var lines = new HashMap<Conversations.Key, ObservedConnection>();
     Stream.concat(refused.stream(), accepted.stream())
-        .forEach(line -> lines.put(Key.of(line), line));
-    var scans = new HashSet<Key>();
-    Function<Key, Key> anyPort = key -> key.to(Target.whole(key.target().address()));
-    Function<Key, Key> anyAddress =
+        .forEach(line -> lines.put(Conversations.Key.of(line), line));
+    var scans = new HashSet<Conversations.Key>();
+    Function<Conversations.Key, Conversations.Key> anyPort =
+        key -> key.to(Target.whole(key.target().address()));
+    Function<Conversations.Key, Conversations.Key> anyAddress =
         key -> key.to(new Target("", key.target().protocol(), key.target().port()));
     var failed =
         refused.stream()
-            .map(Key::of)
+            .map(Conversations.Key::of)
             .distinct()
             .collect(Collectors.groupingBy(anyAddress, Collectors.counting()));
     Stream.concat(
@@ -53,7 +53,7 @@ final class Scans {
   }
 
   /** Leaves out the lines that stand out by their count, or began at another time. */
-  private static void add(List<ObservedConnection> lines, Set<Key> scans) {
+  private static void add(List<ObservedConnection> lines, Set<Conversations.Key> scans) {
     long usual =
         lines.stream()
             .mapToLong(ObservedConnection::getPackets)
@@ -66,7 +66,7 @@ final class Scans {
       int near =
           starts.subMap(first - BURST, first + BURST).values().stream().reduce(0, Integer::sum);
       if (line.getPackets() <= FREQUENT * usual && near >= ObservationLimits.SCAN / 2) {
-        scans.add(Key.of(line));
+        scans.add(Conversations.Key.of(line));
       }
     }
   }

@@ -113,7 +113,8 @@ final class FurtherInterfaces {
               && topics.tenants().secondary(selection.definition(), id.namespace()).isPresent();
       if (!name.equals(Pod.TENANT_INTERFACE) && started.contains(name) && names.add(name)) {
         continue;
-      } else if (stored.isPresent() && names.add(name)) {
+      }
+      if (stored.isPresent() && names.add(name)) {
         keepForeignPort(id, pod.get(), selection, stored.get(), snapshot, part);
       } else if (ofTenant || definition.isPresent() || movesWithVm(id, pod.get(), name)) {
         var fault =
