@@ -8,6 +8,7 @@ import io.heddle.model.state.Configuration;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.Difference;
 import io.heddle.v1.LogicalSwitchPort;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -60,5 +61,12 @@ public final class ForeignRows {
   private static boolean belongsTo(Row row, String owner) {
     return ExternalIds.existIn(row.kind())
         && owner.equals(ExternalIds.of(row.value()).get(ExternalIds.OWNER));
+  }
+
+  /** The rows of clients in a snapshot that these later changes edit or delete. */
+  public static Stream<Row> changedBy(Collection<Change> changes, Snapshot before) {
+    return changes.stream()
+        .filter(change -> !change.kind().observed())
+        .flatMap(change -> before.row(change.kind(), change.uuid()).stream());
   }
 }

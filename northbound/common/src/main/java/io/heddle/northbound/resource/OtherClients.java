@@ -46,9 +46,7 @@ final class OtherClients {
    */
   static List<String> notes(Collection<Change> changes, Rows before, Snapshot after) {
     var affected =
-        changes.stream()
-            .filter(change -> !change.kind().observed())
-            .flatMap(change -> before.snapshot().row(change.kind(), change.uuid()).stream())
+        ForeignRows.changedBy(changes, before.snapshot())
             .filter(row -> !isMarked(row) && !isShared(row, before))
             .collect(Collectors.partitioningBy(row -> after.row(row.kind(), row.uuid()).isEmpty()));
     return Stream.concat(note("deletes", affected.get(true)), note("edits", affected.get(false)))
