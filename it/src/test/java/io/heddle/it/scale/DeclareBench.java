@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.base.Ascii;
 import com.google.errorprone.annotations.FormatMethod;
+import com.google.errorprone.annotations.FormatString;
 import io.heddle.it.Northbound;
 import io.heddle.it.bench.Distribution;
 import io.heddle.model.store.Edit;
@@ -112,7 +113,7 @@ class DeclareBench {
 
   /** Runs heddlectl beside the writer, and returns its output. */
   @FormatMethod
-  private String measure(String what, int exitCode, String line, Object... values)
+  private String measure(String what, int exitCode, @FormatString String line, Object... values)
       throws Exception {
     var words = new ArrayList<>(controller.heddlectl());
     words.addAll(List.of(line.formatted(values).split(" ", -1)));
