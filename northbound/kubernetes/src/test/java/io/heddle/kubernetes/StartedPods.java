@@ -153,12 +153,20 @@ final class StartedPods {
     // A node that is deleted and added again, or a lost store, ends no pod.
     boolean excused = one.forgotten || !hasNode(one.node);
     one.forgotten |= !hasNode(one.node) && (one.name.contains(":") || isEdited(one));
+    // Without its record and the label, it looks like any pod of the pod network.
+    boolean ordinary =
+        one.erased
+            && !labels(one.pod.namespace()).has(Namespace.ISOLATED)
+            && now.containsKey(FIRST)
+            && now.get(FIRST).network.isEmpty();
     one.interfaces.forEach(
         (suffix, got) -> {
           var port = one.name + suffix;
           if (!now.containsKey(suffix)) {
             assertTrue(excused, "running " + port + " has lost its port");
-            assertTrue(hasEvent(one), "running " + port + " has neither a port nor an event");
+            assertTrue(
+                hasEvent(one) || (ordinary && suffix.equals(PROBES)),
+                "running " + port + " has neither a port nor an event");
           } else if (!one.forgotten) {
             assertEquals(got, now.get(suffix), "the interface of running " + port);
           } else if (!one.specs.isEmpty() && !one.erased) {
