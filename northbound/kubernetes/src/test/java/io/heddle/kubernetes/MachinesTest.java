@@ -9,12 +9,16 @@ import static io.heddle.kubernetes.Manifests.pod;
 import static io.heddle.kubernetes.Manifests.policy;
 import static io.heddle.kubernetes.Manifests.tenant;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.kubernetes.object.Namespace;
+import io.heddle.kubernetes.object.ObjectKind;
 import io.heddle.kubernetes.object.Pod;
+import io.heddle.model.analysis.KubernetesMarks;
 import io.heddle.v1.LogicalSwitchPort;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -138,6 +142,42 @@ class MachinesTest {
     cluster.delete(launcher("shop", 1, "n1"));
     assertEquals(List.of("02:00:00:00:00:01 10.250.0.5 fd00:250::5"), port().getAddressesList());
     traced.assertPasses("shop/a shop/db tcp 22", "reaches");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aRestartedVmGetsThePresentNetworkOfItsNamespace(boolean controllerRestarts) {
+    var api = new SimulatedApi();
+    Runnable settle = controllerRestarts ? api::restart : api::settle;
+    api.apply(node(1, "") + namespace("shop", "") + launcher("shop", 1, "n1"));
+    api.settle();
+    api.apply(tenant("shop", "Layer2"));
+    api.settle();
+    api.delete(SimulatedApi.id(ObjectKind.POD, "shop/db-1"));
+    api.apply(launcher("shop", 2, "n1"));
+    settle.run();
+    assertEquals(
+        Optional.of("shop/net"),
+        api.traced
+            .cluster
+            .port("shop/vm:db")
+            .map(one -> one.getExternalIdsMap().get(KubernetesMarks.NETWORK)));
+
+    api.deleteByForce(StartedPods.networkId("shop/net"));
+    api.apply(network("shop/net", "Layer2", "role: Primary, subnets: [10.7.0.0/16]"));
+    api.settle();
+    api.delete(SimulatedApi.id(ObjectKind.POD, "shop/db-2"));
+    api.apply(launcher("shop", 3, "n1"));
+    settle.run();
+    var ports = api.traced.cluster.port("shop/vm:db").toString();
+    assertTrue(ports.contains(" 10.7.0."), ports + api.traced.cluster.faults());
+
+    api.deleteByForce(StartedPods.networkId("shop/net"));
+    api.settle();
+    api.delete(SimulatedApi.id(ObjectKind.POD, "shop/db-3"));
+    api.apply(launcher("shop", 4, "n1"));
+    settle.run();
+    assertEquals(Optional.empty(), api.traced.cluster.port("shop/vm:db"));
   }
 
   @Test

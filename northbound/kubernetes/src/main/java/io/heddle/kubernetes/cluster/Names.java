@@ -58,7 +58,15 @@ public final class Names {
 
   /** A pod's successor gets another port, and so none of its connections. */
   public static UUID podPortUuid(ObjectId id, Pod pod) {
-    return uuid(id + " " + pod.sandboxUid());
+    return podPortUuid(id, pod.sandboxUid());
+  }
+
+  public static UUID podPortUuid(ObjectId id, String sandboxUid) {
+    return uuid(id + " " + sandboxUid);
+  }
+
+  public static UUID signpostUuid(ObjectId id, String sandboxUid) {
+    return uuid("signpost " + podPortUuid(id, sandboxUid));
   }
 
   public static UUID tenantPortUuid(ObjectId id, Pod pod, String interfaceName, String network) {

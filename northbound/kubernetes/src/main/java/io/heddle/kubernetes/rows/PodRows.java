@@ -180,7 +180,7 @@ final class PodRows {
               pod,
               Names.podPort(pod.launcher().get().machine(id.namespace())));
       nameProbes.accept(port);
-      part.add(Names.uuid("signpost " + Names.podPortUuid(id, pod)), port);
+      part.add(Names.signpostUuid(id, pod.sandboxUid()), port);
     }
     inTenantNetwork(id, part)
         .ifPresent(

@@ -193,7 +193,7 @@ public final class Translation {
     }
     each(byKind, AttachmentDefinition.class, ObjectKind.ATTACHMENT_DEFINITION, this::setDefinition);
     each(byKind, AddressClaim.class, ObjectKind.ADDRESS_CLAIM, topics.claims()::set);
-    each(byKind, Pod.class, ObjectKind.POD, memberships::setPod);
+    each(byKind, Pod.class, ObjectKind.POD, (id, pod) -> memberships.setPod(id, pod, snapshot));
     if (!started) {
       started = true;
       tenants.recover(snapshot);

@@ -11,6 +11,7 @@ import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.object.Pod;
 import io.heddle.kubernetes.object.TenantNetwork;
 import io.heddle.kubernetes.store.OwnedRows;
+import io.heddle.kubernetes.vm.Machines;
 import io.heddle.model.analysis.KubernetesMarks;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
@@ -58,20 +59,24 @@ public final class Memberships {
         .all()
         .forEach((id, network) -> users.put(id, Set.copyOf(NetworkConditions.users(network))));
     return (id, found) ->
-        found.ifPresent(
-            pod -> {
-              var networks =
-                  recorded(pod, one -> users.getOrDefault(one, Set.of()).contains(id.namespace()));
-              ports.get(id.toString()).forEach(row -> addStored(id, pod, row, networks));
-              set(id, pod, networks);
-            });
+        found
+            .filter(pod -> !Machines.isNew(pod, snapshot))
+            .ifPresent(
+                pod -> {
+                  var networks =
+                      recorded(
+                          pod, one -> users.getOrDefault(one, Set.of()).contains(id.namespace()));
+                  ports.get(id.toString()).forEach(row -> addStored(id, pod, row, networks));
+                  set(id, pod, networks);
+                });
   }
 
-  /** Ends the memberships of a pod that is gone, and those of a VM's unplugged interfaces. */
-  public void setPod(ObjectId id, Optional<Pod> pod) {
+  /** Ends the memberships of a pod that is gone, of a restarted VM, and of unplugged interfaces. */
+  public void setPod(ObjectId id, Optional<Pod> pod, Snapshot snapshot) {
     var member = members.get(id);
     if (member != null) {
-      pod.filter(one -> one.sandboxUid().equals(member.sandboxUid))
+      pod.filter(
+              one -> one.sandboxUid().equals(member.sandboxUid) && !Machines.isNew(one, snapshot))
           .ifPresentOrElse(one -> set(id, one, member.networks), () -> replace(id, "", Map.of()));
     }
   }

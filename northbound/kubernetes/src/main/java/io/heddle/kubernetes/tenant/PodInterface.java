@@ -14,6 +14,7 @@ import io.heddle.kubernetes.object.TenantNetwork;
 import io.heddle.kubernetes.store.Part;
 import io.heddle.kubernetes.vm.GuestDhcp;
 import io.heddle.kubernetes.vm.GuestRows;
+import io.heddle.kubernetes.vm.Machines;
 import io.heddle.model.analysis.KubernetesMarks;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.PortAddresses;
@@ -72,6 +73,7 @@ public final class PodInterface {
     this.stored =
         snapshot
             .get(LogicalSwitchPort.class, uuid)
+            .filter(any -> !Machines.isNew(pod, snapshot))
             .flatMap(port -> PortAddresses.known(port).findFirst());
   }
 

@@ -7,6 +7,7 @@ import io.heddle.kubernetes.object.InterfaceRecord;
 import io.heddle.kubernetes.object.NetworkSelection;
 import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.object.Pod;
+import io.heddle.kubernetes.vm.Machines;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.LogicalSwitchPort;
 import java.util.Set;
@@ -37,7 +38,10 @@ record PodIsolation(Inventory inventory, Tenants tenants, Memberships membership
   }
 
   private boolean isIsolated(ObjectId id, Pod pod, Snapshot snapshot) {
-    var port = snapshot.get(LogicalSwitchPort.class, Names.podPortUuid(id, pod));
+    var port =
+        snapshot
+            .get(LogicalSwitchPort.class, Names.podPortUuid(id, pod))
+            .filter(any -> !Machines.isNew(pod, snapshot));
     if (port.isEmpty() && pod.machine().isPresent()) {
       var running = pod.machine().get().pod();
       port =

@@ -9,6 +9,7 @@ import io.heddle.kubernetes.cluster.Names;
 import io.heddle.kubernetes.cluster.NodeRows;
 import io.heddle.kubernetes.object.Cidr;
 import io.heddle.kubernetes.object.ClusterObject;
+import io.heddle.kubernetes.object.InterfaceRecord;
 import io.heddle.kubernetes.object.Launcher;
 import io.heddle.kubernetes.object.Machine;
 import io.heddle.kubernetes.object.Node;
@@ -99,6 +100,21 @@ public final class Machines {
         .forEach(networks -> all.put(former(networks), Optional.of(Node.former(networks))));
     outdated.clear();
     return all;
+  }
+
+  /**
+   * Whether this is a VM whose pod has got nothing yet. Ports with the VM's name are then left from
+   * before its restart, and give it no right to their networks.
+   */
+  public static boolean isNew(Pod pod, Snapshot snapshot) {
+    return pod.machine().stream()
+        .filter(one -> !one.launcher().runs())
+        .filter(any -> pod.addresses().isEmpty() && InterfaceRecord.of(pod).isEmpty())
+        .map(Machine::pod)
+        .anyMatch(
+            id ->
+                Stream.of(Names.podPortUuid(id, pod.uid()), Names.signpostUuid(id, pod.uid()))
+                    .allMatch(uuid -> snapshot.get(LogicalSwitchPort.class, uuid).isEmpty()));
   }
 
   /** A pod that an older version has connected keeps its own ports. */
