@@ -14,6 +14,9 @@ public final class Ports {
   /** The UUID of the group {@link Names#PODS}. */
   public static final String ALL_PODS = Names.uuid(Names.PODS).toString();
 
+  /** The key in the external_ids of a VM's port for {@link Machine#origin}. */
+  public static final String ORIGIN = "k8s.heddle.io/origin";
+
   private Ports() {}
 
   /** Returns a port of a pod or VM, without addresses and groups. */
@@ -32,6 +35,7 @@ public final class Ports {
       // Until KubeVirt has built its bridge, the target's own IP stack would reset the connections.
       port.putOptions("activation-strategy", "rarp");
     }
+    pod.machine().ifPresent(machine -> port.putExternalIds(ORIGIN, machine.origin()));
     pod.launcher()
         .or(() -> pod.machine().map(Machine::launcher))
         .ifPresent(

@@ -10,6 +10,12 @@ import java.util.List;
  * @param nodes its node, and then the target of its migration
  * @param moving whether it has several pods
  * @param exit the node by which it leaves the pod network
+ * @param origin the UID of the pod in which it has started, which a migration does not change
  */
 public record Machine(
-    ObjectId pod, Launcher launcher, List<String> nodes, boolean moving, String exit) {}
+    ObjectId pod,
+    Launcher launcher,
+    List<String> nodes,
+    boolean moving,
+    String exit,
+    String origin) {}

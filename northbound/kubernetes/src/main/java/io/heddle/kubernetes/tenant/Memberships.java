@@ -30,7 +30,7 @@ import java.util.stream.Stream;
  * whatever is edited.
  */
 public final class Memberships {
-  private record Member(String sandboxUid, Map<String, ObjectId> networks) {}
+  private record Member(String uid, String sandboxUid, Map<String, ObjectId> networks) {}
 
   private record Use(ObjectId network, String namespace) {}
 
@@ -59,25 +59,27 @@ public final class Memberships {
         .all()
         .forEach((id, network) -> users.put(id, Set.copyOf(NetworkConditions.users(network))));
     return (id, found) ->
-        found
-            .filter(pod -> !Machines.isNew(pod, snapshot))
-            .ifPresent(
-                pod -> {
-                  var networks =
-                      recorded(
-                          pod, one -> users.getOrDefault(one, Set.of()).contains(id.namespace()));
-                  ports.get(id.toString()).forEach(row -> addStored(id, pod, row, networks));
-                  set(id, pod, networks);
-                });
+        found.ifPresent(
+            pod -> {
+              var networks =
+                  recorded(pod, one -> users.getOrDefault(one, Set.of()).contains(id.namespace()));
+              ports.get(id.toString()).stream()
+                  .filter(
+                      row -> !Machines.isLeftOver(row.as(LogicalSwitchPort.class), pod, snapshot))
+                  .forEach(row -> addStored(id, pod, row, networks));
+              set(id, pod, networks);
+            });
   }
 
   /** Ends the memberships of a pod that is gone, of a restarted VM, and of unplugged interfaces. */
   public void setPod(ObjectId id, Optional<Pod> pod, Snapshot snapshot) {
     var member = members.get(id);
     if (member != null) {
-      pod.filter(
-              one -> one.sandboxUid().equals(member.sandboxUid) && !Machines.isNew(one, snapshot))
-          .ifPresentOrElse(one -> set(id, one, member.networks), () -> replace(id, "", Map.of()));
+      pod.filter(one -> one.sandboxUid().equals(member.sandboxUid))
+          .filter(one -> one.uid().equals(member.uid) || !Machines.isNew(one, snapshot))
+          .ifPresentOrElse(
+              one -> set(id, one, member.networks),
+              () -> replace(id, new Member("", "", Map.of())));
     }
   }
 
@@ -101,7 +103,8 @@ public final class Memberships {
   private void leave(ObjectId pod, Predicate<Map.Entry<String, ObjectId>> ended) {
     var networks = new HashMap<>(of(pod));
     if (networks.entrySet().removeIf(ended)) {
-      replace(pod, members.get(pod).sandboxUid, Map.copyOf(networks));
+      var member = members.get(pod);
+      replace(pod, new Member(member.uid, member.sandboxUid, Map.copyOf(networks)));
     }
   }
 
@@ -146,13 +149,13 @@ public final class Memberships {
   private void set(ObjectId id, Pod pod, Map<String, ObjectId> networks) {
     var plugged = new HashMap<>(networks);
     plugged.keySet().removeIf(name -> !pod.keepsInterface(name));
-    replace(id, pod.sandboxUid(), Map.copyOf(plugged));
+    replace(id, new Member(pod.uid(), pod.sandboxUid(), Map.copyOf(plugged)));
   }
 
-  private void replace(ObjectId id, String sandboxUid, Map<String, ObjectId> networks) {
+  private void replace(ObjectId id, Member member) {
     var before = of(id);
-    members.compute(id, (key, old) -> networks.isEmpty() ? null : new Member(sandboxUid, networks));
-    for (var network : networks.values()) {
+    members.compute(id, (key, old) -> member.networks.isEmpty() ? null : member);
+    for (var network : member.networks.values()) {
       uses.add(new Use(network, id.namespace()));
       in.used.set(network, id.namespace(), true);
     }

@@ -73,7 +73,7 @@ public final class PodInterface {
     this.stored =
         snapshot
             .get(LogicalSwitchPort.class, uuid)
-            .filter(any -> !Machines.isNew(pod, snapshot))
+            .filter(one -> !Machines.isLeftOver(one, pod, snapshot))
             .flatMap(port -> PortAddresses.known(port).findFirst());
   }
 

@@ -41,7 +41,7 @@ record PodIsolation(Inventory inventory, Tenants tenants, Memberships membership
     var port =
         snapshot
             .get(LogicalSwitchPort.class, Names.podPortUuid(id, pod))
-            .filter(any -> !Machines.isNew(pod, snapshot));
+            .filter(one -> !Machines.isLeftOver(one, pod, snapshot));
     if (port.isEmpty() && pod.machine().isPresent()) {
       var running = pod.machine().get().pod();
       port =

@@ -7,6 +7,7 @@ import com.google.common.collect.Streams;
 import com.google.common.collect.Table;
 import io.heddle.kubernetes.cluster.Names;
 import io.heddle.kubernetes.cluster.NodeRows;
+import io.heddle.kubernetes.cluster.Ports;
 import io.heddle.kubernetes.object.Cidr;
 import io.heddle.kubernetes.object.ClusterObject;
 import io.heddle.kubernetes.object.InterfaceRecord;
@@ -60,12 +61,12 @@ public final class Machines {
 
   private final Set<ObjectId> outdated = new HashSet<>();
 
-  /** Notes a change of the store, which has the home and the exit. */
+  /** Notes a change of the store, which has the home, the exit and the origin. */
   public void changed(Change change) {
     if (change.kind().type() == LogicalSwitchPort.class && !pods.isEmpty()) {
       change
           .sides()
-          .filter(row -> row.as(LogicalSwitchPort.class).containsExternalIds(HOME))
+          .filter(row -> row.as(LogicalSwitchPort.class).containsExternalIds(Ports.ORIGIN))
           .map(row -> row.name().split("/", 2))
           .filter(path -> path.length == 2)
           .map(path -> new ObjectId(ObjectKind.POD, path[0], path[1]))
@@ -103,8 +104,15 @@ public final class Machines {
   }
 
   /**
-   * Whether this is a VM whose pod has got nothing yet. Ports with the VM's name are then left from
-   * before its restart, and give it no right to their networks.
+   * Whether a VM's port is left from before its restart, and so gives it no right to the network.
+   */
+  public static boolean isLeftOver(LogicalSwitchPort port, Pod pod, Snapshot snapshot) {
+    return !port.getExternalIdsOrDefault(Ports.ORIGIN, pod.uid()).equals(pod.uid())
+        && isNew(pod, snapshot);
+  }
+
+  /**
+   * Whether this is a VM whose pod has got nothing yet. That lasts while its node has no switch.
    */
   public static boolean isNew(Pod pod, Snapshot snapshot) {
     return pod.machine().stream()
@@ -181,7 +189,8 @@ public final class Machines {
             launcher(pod),
             Stream.of(pod.node(), newest.node()).distinct().toList(),
             order.size() > 1,
-            exit);
+            exit,
+            launcher(pod).runs() ? marks.getOrDefault(Ports.ORIGIN, pod.uid()) : pod.uid());
     return pod.asMachine(
         place,
         launcher(pod).bridged() ? home(id, pod, marks.getOrDefault(HOME, "")) : pod.node(),
