@@ -21,6 +21,7 @@ import io.heddle.framework.plan.Coverage;
 import io.heddle.framework.plan.Emission;
 import io.heddle.framework.plan.Feature;
 import io.heddle.framework.plan.Layer;
+import io.heddle.framework.topology.Addressing;
 import io.heddle.framework.topology.ConnectedDatapaths.RouterDomain;
 import io.heddle.framework.topology.Routing;
 import io.heddle.framework.topology.Routing.RouterPortOf;
@@ -89,6 +90,13 @@ public final class RemoteNextHops implements Feature {
                     hop.nexthop(), hop.packets(), here.and(Field.INPORT, attached.get().key())),
                 NextHopMacs.search(key))
             .then(Table.LOCATE_NETWORK));
+    // The other flows tell routers apart by their MAC addresses, so only the owner has them.
+    var claimed = new Addressing.Mac(attached.get().logicalSwitch(), port.mac());
+    if (Addressing.owner(network, Addressing.PORTS_WITH_MAC, claimed)
+        .filter(owner -> owner.router() && !owner.equals(attached.get()))
+        .isPresent()) {
+      return;
+    }
     if (!network.ask(new PlaceOf(hop.routerPort())).list().isEmpty(network)) {
       var leaving =
           MixedHops.to(hop.nexthop(), hop.packets(), here.and(Field.ETH_SRC, port.mac()))
