@@ -2,11 +2,13 @@ package io.heddle.it.simulation;
 
 import com.google.common.collect.Sets;
 import io.heddle.model.gateway.Drain;
+import io.heddle.model.host.RemoteChassis;
 import io.heddle.model.state.Snapshot;
 import io.heddle.northbound.division.ChassisDivider;
 import io.heddle.openflow.OpenflowSettings;
 import io.heddle.runtime.Threshold;
 import io.heddle.runtime.VirtualTime;
+import io.heddle.v1.Chassis;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -245,9 +247,21 @@ final class Simulation {
       }
       member.life().orElseThrow().boards.problems().list().stream()
           .filter(problem -> OF_USERS.stream().noneMatch(problem.message()::contains))
+          .filter(problem -> !(problem.message().startsWith("only remote") && hasOneOwnHost()))
           .forEach(problem -> lacking.add(member.name() + " reports " + problem));
     }
     return lacking;
+  }
+
+  /**
+   * OVN's hosts return no probes, so the only moved host rightly reports that its MTU is a guess.
+   */
+  private boolean hasOneOwnHost() {
+    var rows = cluster.log().newest();
+    return rows.rows(Chassis.class).keySet().stream()
+            .filter(chassis -> !RemoteChassis.is(chassis, rows))
+            .count()
+        == 1;
   }
 
   /** Also a transaction that changes nothing is too much. */
