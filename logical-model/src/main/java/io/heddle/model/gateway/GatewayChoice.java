@@ -262,9 +262,11 @@ public record GatewayChoice(Origin origin, List<String> candidates) {
    * @param after the snapshot after the change
    */
   public static Set<UUID> affected(Snapshot after, Change change) {
+    var ports = reassigned(after, change);
+    // A port that has lost its last gateway is not among all.
     return GatewayReports.dependOn(change.kind().type(), after)
-        ? all(after)
-        : reassigned(after, change);
+        ? Stream.concat(ports.stream(), all(after).stream()).collect(Collectors.toSet())
+        : ports;
   }
 
   /** The same without regard to failures: the ports whose candidates may have changed. */
