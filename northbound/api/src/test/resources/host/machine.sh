@@ -13,8 +13,8 @@ boot() {
     cp "$here/ovs-vsctl" "$here/systemctl" $state/bin && cp "$here/step" "$here"/*.gz $state && chmod +x $state/bin/* $state/step &&
     mount -t tmpfs -o size=4m none $disk || return
   for directory in etc usr var/lib; do
-    mkdir -p $disk/upper/$directory $disk/work/$directory &&
-      mount -t overlay -o lowerdir=/$directory,upperdir=$disk/upper/$directory,workdir=$disk/work/$directory none /$directory || return
+    mkdir -p $disk/upper/$directory $disk/scratch/$directory &&
+      mount -t overlay -o lowerdir=/$directory,upperdir=$disk/upper/$directory,workdir=$disk/scratch/$directory none /$directory || return
   done
   mkdir -m 1777 $disk/tmp && mkdir -p /etc/openvswitch /etc/systemd/system || return
   unset OVS_SYSCONFDIR XDG_CONFIG_HOME
