@@ -1,6 +1,8 @@
 package main
 
 import (
+	"encoding/json"
+	"fmt"
 	"os"
 	"strings"
 	"testing"
@@ -43,8 +45,7 @@ func TestJoinWaitsForItsFilesAndWritesTheConfigurationLast(t *testing.T) {
 	h.configure()
 	h.awaitState("ready")
 	h.run(h.program, "ready", "--ready-file", h.folder+"/ready")
-	has(t, h.file("net.d/05-heddle.conflist"), `"type": "heddle-cni"`, `"cniVersion": "1.0.0"`, h.socket)
-	lacks(t, h.file("net.d/05-heddle.conflist"), "cniVersions")
+	has(t, h.file("net.d/05-heddle.conflist"), `"type": "heddle-cni"`, `"cniVersion": "1.0.0"`, "cniVersions", `"1.1.0"`, h.socket)
 	has(t, h.sh("CNI_COMMAND=VERSION %s/bin/heddle-cni </dev/null", h.folder), "1.1.0")
 
 	// The controller adds a member, the list changes, and a start script of Open vSwitch resets the name.
@@ -161,6 +162,31 @@ func TestChainedPluginsOutlastAStart(t *testing.T) {
 	h.startDaemon("--controllers", "tcp:192.0.2.11:6640")
 	h.configure()
 	h.awaitState("ready")
-	has(t, h.file("net.d/05-heddle.conflist"), h.socket, `"type": "mesh"`, "0.4.0")
-	lacks(t, h.file("net.d/05-heddle.conflist"), "cniVersions")
+	has(t, h.file("net.d/05-heddle.conflist"), h.socket, `"type": "mesh"`, "0.4.0", "cniVersions")
+	h.mark("heddle0", "heddle-host:old-runtime", "true")
+	await(t, "<0.4.0 []>", h.offeredVersions)
+	has(t, h.file("net.d/05-heddle.conflist"), `"type": "mesh"`)
+}
+
+func TestTheOfferedVersionsFollowTheRuntime(t *testing.T) {
+	t.Parallel()
+	h := newHost(t)
+	h.configure()
+	h.mark("heddle0", "heddle-host:old-runtime", "true")
+	h.startDaemon("--controllers", "tcp:192.0.2.11:6640")
+	h.awaitState("ready")
+	equal(t, "the versions", h.offeredVersions(), "<1.0.0 []>")
+	h.vsctl("remove", "Interface", "heddle0", "external_ids", `"heddle-host:old-runtime"`)
+	await(t, "<1.0.0 [0.3.1 0.4.0 1.0.0 1.1.0]>", h.offeredVersions)
+}
+
+func (h *host) offeredVersions() string {
+	var list struct {
+		CNIVersion  string
+		CNIVersions []string
+	}
+	if err := json.Unmarshal([]byte(h.file("net.d/05-heddle.conflist")), &list); err != nil {
+		return err.Error()
+	}
+	return fmt.Sprintf("<%s %v>", list.CNIVersion, list.CNIVersions)
 }

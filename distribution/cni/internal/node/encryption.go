@@ -77,13 +77,13 @@ func (e *encryption) apply(db *ovsdb.Client, o options) (err error) {
 
 // isolate keeps the interfaces of pods and of the node down while the node cannot encrypt, and returns whether it does. The
 // userspace datapath would send their packets past all rules.
-func (e *encryption) isolate(o options) (isolated bool, err error) {
+func (e *encryption) isolate(o options, oldRuntime bool) (isolated bool, err error) {
 	isolated = o.encrypt && e.device.PublicKey() == ""
 	if e.open && !isolated {
 		return false, nil
 	}
 	if isolated && isInstalled(o) {
-		err = writeConfiguration(o) // It refuses new pods.
+		err = writeConfiguration(o, oldRuntime) // It refuses new pods.
 	}
 	links, listErr := netlink.LinkList()
 	for _, link := range links {

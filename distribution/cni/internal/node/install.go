@@ -6,6 +6,8 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+
+	"heddle.io/cni/internal/plugin"
 )
 
 const pluginName = "heddle-cni"
@@ -17,7 +19,7 @@ func (o options) binary() string { return filepath.Join(o.binFolder, pluginName)
 func (o options) configuration() string { return filepath.Join(o.confFolder, "05-heddle.conflist") }
 
 // install copies this program to the runtime's plugins, and then writes the network configuration.
-func install(o options) error {
+func install(o options, oldRuntime bool) error {
 	program, err := os.ReadFile("/proc/self/exe")
 	if err == nil {
 		err = replaceFile(o.binary(), program, 0o755)
@@ -28,10 +30,10 @@ func install(o options) error {
 	if o.secondary {
 		return os.RemoveAll(o.configuration())
 	}
-	return writeConfiguration(o)
+	return writeConfiguration(o, oldRuntime)
 }
 
-func writeConfiguration(o options) error {
+func writeConfiguration(o options, oldRuntime bool) error {
 	own := map[string]any{"type": pluginName, "ovsdb": o.socket}
 	if o.encrypt {
 		own["encrypted"] = true
@@ -47,11 +49,13 @@ func writeConfiguration(o options) error {
 	})
 	if place >= 0 && len(plugins) > 1 {
 		plugins[place] = own
-	} else {
-		list = map[string]any{"cniVersion": "1.0.0", "name": "heddle", "plugins": []any{own}}
+	} else { // Runtimes call GC and STATUS only if they find version 1.1.0 in cniVersions.
+		list = map[string]any{"cniVersion": "1.0.0", "cniVersions": plugin.Versions, "name": "heddle", "plugins": []any{own}}
 	}
-	// Multus' thin plugin would ask for the highest of these versions, and pass that result to a runtime that cannot read it.
-	delete(list, "cniVersions")
+	// An old runtime ignores the field. But Multus' thin plugin asks for the highest version, and passes that result on.
+	if oldRuntime {
+		delete(list, "cniVersions")
+	}
 	text, _ := json.MarshalIndent(list, "", "  ")
 	return replaceFile(o.configuration(), append(text, '\n'), 0o644)
 }

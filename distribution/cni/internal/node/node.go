@@ -49,6 +49,7 @@ type daemon struct {
 	floating   floating.Keeper
 	wake       chan struct{}
 	installed  bool
+	oldRuntime bool // at the last installation
 
 	inspected time.Time
 	findings  []string        // of the last inspection
@@ -108,17 +109,18 @@ func (d *daemon) session() error {
 	defer db.Close()
 	d.inspected = time.Time{}
 	for err = db.Monitor(watches); err == nil; {
+		oldRuntime := nodeNotes(db.Rows("Interface"))[notePrefix+"old-runtime"] == "true"
 		encryptionErr := d.encryption.apply(db, d.options)
-		isolated, applyErr := d.encryption.isolate(d.options)
+		isolated, applyErr := d.encryption.isolate(d.options, oldRuntime)
 		joinErr := join(db, d.options, d.floating.Status(), &d.encryption)
 		var warnings []string
 		if !isolated && applyErr == nil {
 			warnings, applyErr = d.apply(db)
 		}
 		problem := first(encryptionErr, joinErr, applyErr)
-		if problem == nil && !(d.installed && isInstalled(d.options)) {
-			problem = install(d.options)
-			d.installed = problem == nil
+		if problem == nil && !(d.installed && d.oldRuntime == oldRuntime && isInstalled(d.options)) {
+			problem = install(d.options, oldRuntime)
+			d.installed, d.oldRuntime = problem == nil, oldRuntime
 		}
 		d.report(problem, warnings)
 		pause := time.Until(d.inspected.Add(inspectionInterval))

@@ -54,6 +54,27 @@ class PodsTest {
         cluster.port("shop/c").orElseThrow().getExternalIdsOrThrow("heddle-host:pod"));
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "containerd://1.6.20~ds1, true",
+    "containerd://1.7.27-k3s1, true",
+    "containerd://Unknown, true",
+    "cri-o://1.30.4, true",
+    "docker://27.3.1, true",
+    "containerd://2.0.1, false",
+    "cri-o://1.31.0, false"
+  })
+  void aNodeLearnsWhetherItsRuntimeIsOld(String runtime, boolean old) {
+    cluster.apply(
+        Manifests.node(1, "")
+            .replace(
+                "status: {", "status: {nodeInfo: {containerRuntimeVersion: '" + runtime + "'}, "));
+
+    assertEquals(
+        old,
+        cluster.port("k8s.node/n1").orElseThrow().containsExternalIds("heddle-host:old-runtime"));
+  }
+
   @Test
   void podsDoNotReachThePortsOfHeddle() {
     cluster.apply(pod("shop/a", "n1", ""));

@@ -198,7 +198,7 @@ public final class NodeRows {
             .addAddresses(Names.addresses(addresses))
             .addPortGroups(Names.uuid(Names.NODES).toString())
             .putAllExternalIds(notes);
-    Notes.putNode(port, networks, node.leaving());
+    Notes.putNode(port, node);
     part.add(Names.uuid("node port " + name), port);
   }
 

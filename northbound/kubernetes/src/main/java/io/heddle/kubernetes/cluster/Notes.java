@@ -7,6 +7,7 @@ import com.google.gson.JsonParser;
 import io.heddle.kubernetes.cluster.SharedEntries.Entry;
 import io.heddle.kubernetes.object.Cidr;
 import io.heddle.kubernetes.object.Fields;
+import io.heddle.kubernetes.object.Node;
 import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.object.Protocol;
 import io.heddle.model.host.HostNotes;
@@ -73,9 +74,9 @@ public final class Notes {
     port.putExternalIds(key, note.toString());
   }
 
-  public static void putNode(LogicalSwitchPort.Builder port, List<Cidr> networks, boolean leaving) {
+  public static void putNode(LogicalSwitchPort.Builder port, Node node) {
     var all = new JsonArray();
-    for (var network : networks) {
+    for (var network : node.networks()) {
       var one = new JsonObject();
       one.addProperty("address", network.address(NodeAddresses.NODE) + "/" + network.length());
       one.addProperty("gateway", network.address(NodeAddresses.ROUTER).toString());
@@ -86,8 +87,11 @@ public final class Notes {
     var note = new JsonObject();
     note.add("networks", all);
     port.putExternalIds(HostNotes.PREFIX + "node", note.toString());
-    if (leaving) {
+    if (node.leaving()) {
       port.putExternalIds(HostNotes.PREFIX + "leaving", "true");
+    }
+    if (node.oldRuntime()) {
+      port.putExternalIds(HostNotes.PREFIX + "old-runtime", "true");
     }
   }
 

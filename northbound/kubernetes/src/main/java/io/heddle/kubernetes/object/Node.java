@@ -3,6 +3,7 @@ package io.heddle.kubernetes.object;
 import io.heddle.model.net.Address;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 
 /**
  * A node.
@@ -12,6 +13,7 @@ import java.util.Map;
  * @param ready whether its condition Ready is true
  * @param leaving whether the cluster autoscaler is about to delete it
  * @param unavailable whether its condition {@link #UNAVAILABLE} is true
+ * @param oldRuntime whether its container runtime may be unable to read results of CNI 1.1.0
  * @param created its creationTimestamp
  */
 public record Node(
@@ -23,11 +25,16 @@ public record Node(
     boolean leaving,
     boolean unavailable,
     boolean cordoned,
+    boolean oldRuntime,
     String created)
     implements ClusterObject {
   public static final String UNAVAILABLE = "NetworkUnavailable";
 
   private static final String FORMER = "former";
+
+  /** kubelet reports "Unknown" until the runtime answers. */
+  private static final Pattern OLD_RUNTIME =
+      Pattern.compile("containerd://v?1\\.|cri-o://v?1\\.([12]\\d|30)\\.|docker://|.*Unknown");
 
   static Node read(Fields object) {
     var spec = object.at("spec");
@@ -49,12 +56,15 @@ public record Node(
         spec.at("taints").texts("key").contains("ToBeDeletedByClusterAutoscaler"),
         holds(object, UNAVAILABLE),
         spec.at("unschedulable").isTrue(false),
+        OLD_RUNTIME
+            .matcher(object.at("status", "nodeInfo", "containerRuntimeVersion").text())
+            .lookingAt(),
         object.at("metadata", "creationTimestamp").text());
   }
 
   /** Stands for a deleted node while VMs have addresses of its networks. */
   public static Node former(List<Cidr> networks) {
-    return new Node(FORMER, Map.of(), networks, List.of(), false, false, false, false, "");
+    return new Node(FORMER, Map.of(), networks, List.of(), false, false, false, false, false, "");
   }
 
   public boolean isControlPlane() {
@@ -67,7 +77,8 @@ public record Node(
 
   /** Leaves out what concerns only the pod network. */
   public Node withoutPods() {
-    return new Node(uid, labels, List.of(), addresses, ready, leaving, false, cordoned, created);
+    return new Node(
+        uid, labels, List.of(), addresses, ready, leaving, false, cordoned, oldRuntime, created);
   }
 
   private static boolean holds(Fields object, String condition) {
