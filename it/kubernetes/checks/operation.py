@@ -3,7 +3,7 @@
 import json
 import unittest
 
-from cluster import Failed, create, get, heddlectl, on, until
+from cluster import HERE, Failed, create, get, heddlectl, kubectl, on, run, until
 from policies import namespaced
 from traffic import DROPPED, Case, expect
 from workloads import own_pod, pods, service
@@ -52,6 +52,18 @@ class Operation(unittest.TestCase):
         denied = heddlectl("trace", "blue/c1", "red/a2", "tcp", "8080", check=False)
         self.assertIn("red/only-b1", denied)
         self.assertIn("drop", denied.lower())
+
+    def test_the_controller_may_have_a_limit_below_its_default_request(self):
+        def requested(limit):
+            generate = HERE.parent.parent / "distribution/kubernetes/generate"
+            manifest = run(
+                generate, "-s", "templates/controller.yaml", f"--set=controller.resources.limits.memory={limit}"
+            )
+            path = "jsonpath={.spec.template.spec.containers[?(@.name=='heddle')].resources.requests.memory}"
+            return kubectl("apply", "--dry-run=server", "-f", "-", "-o", path, stdin=manifest)
+
+        self.assertEqual(["800Mi", "512Mi", "900M"], [requested(limit) for limit in ("800Mi", "0.5Gi", "900000000")])
+        self.assertNotEqual("64G", requested("64G"))
 
     def test_without_faults_there_are_no_problems(self):
         """On a busy machine Open vSwitch gives up some TLS handshakes, which are problems of the kind "connection"."""

@@ -71,6 +71,22 @@ affinity:
   valueFrom: {fieldRef: {fieldPath: status.hostIP}}
 {{- end }}
 
+{{/* Takes a quantity of memory, such as 1.5Gi, 800M or 8e8. */}}
+{{- define "heddle.bytes" -}}
+{{- $units := dict "k" 1e3 "M" 1e6 "G" 1e9 "T" 1e12 "Ki" 1024 "Mi" 1048576 "Gi" 1073741824 "Ti" 1099511627776 -}}
+{{- $unit := regexFind "[kKMGT]i?$" (toString .) -}}
+{{- mulf (toString . | trimSuffix $unit) (get $units $unit | default 1) -}}
+{{- end }}
+
+{{/* Takes a container's resources. Kubernetes would refuse the default request of memory beside a lower limit. */}}
+{{- define "heddle.resources" -}}
+{{- $all := deepCopy (. | default dict) -}}
+{{- $limit := include "heddle.bytes" (($all.limits).memory | default 0) | float64 -}}
+{{- $request := include "heddle.bytes" (($all.requests).memory | default 0) | float64 -}}
+{{- if and $limit (lt $limit $request) }}{{ $_ := set $all.requests "memory" $all.limits.memory }}{{ end -}}
+{{- toYaml $all -}}
+{{- end }}
+
 {{/* Takes the list of capabilities. With any, the user is root. */}}
 {{- define "heddle.restricted" -}}
 securityContext:

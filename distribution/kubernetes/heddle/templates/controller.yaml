@@ -75,7 +75,7 @@ spec:
             timeoutSeconds: 5
           {{- include "heddle.restricted" list | nindent 10 }}
           resources:
-            {{- toYaml .Values.controller.resources | nindent 12 }}
+            {{- include "heddle.resources" .Values.controller.resources | nindent 12 }}
           volumeMounts:
             - {name: state, mountPath: /var/lib/heddle}
       volumes:
