@@ -65,16 +65,20 @@ final class Leases {
    * @param pods gets the waiting pods added that may find an address now
    */
   void update(Set<ObjectId> pods, Snapshot snapshot) {
-    List.copyOf(pods).forEach(id -> end(id, pods));
+    List.copyOf(pods).forEach(id -> end(id, pods, snapshot));
     pods.forEach(this::followStatus);
     var asking = new ArrayList<ObjectId>();
+    var uncertain = new ArrayList<ObjectId>();
     for (var id : pods) {
-      if (!leases.containsKey(id) && inventory.pod(id).filter(pod -> asks(id, pod)).isPresent()) {
-        asking.add(id);
+      if (!leases.containsKey(id)
+          && inventory.pod(id).filter(pod -> asks(id, pod, snapshot)).isPresent()) {
+        var named = inventory.pod(id).flatMap(pod -> pod.annotation(Pod.SWITCH));
+        (named.isPresent() ? uncertain : asking).add(id);
       }
     }
     asking.removeIf(id -> begin(id, (node, pod) -> node.claim(stored(id, pod, snapshot))));
     asking.removeIf(id -> begin(id, (node, pod) -> node.claim(pod.addresses())));
+    uncertain.forEach(id -> begin(id, (node, pod) -> node.claim(pod.addresses())));
     asking.removeIf(id -> begin(id, (node, pod) -> node.allocate()));
     asking.forEach(id -> waiting.put(inventory.pod(id).orElseThrow().node(), id));
     for (var node : changed) {
@@ -84,21 +88,26 @@ final class Leases {
     changed.clear();
   }
 
-  private boolean asks(ObjectId id, Pod pod) {
+  /**
+   * A running pod without a port may have named its switch only after its start. No new pod must
+   * get its addresses then.
+   */
+  private boolean asks(ObjectId id, Pod pod, Snapshot snapshot) {
     return inventory.isInPodNetwork(id, pod)
         && nodes.containsKey(pod.node())
-        && pod.annotation(Pod.SWITCH).isEmpty()
-        && pod.annotation(Pod.ADDRESSES).isEmpty();
+        && (pod.annotation(Pod.SWITCH).isEmpty()
+            ? pod.annotation(Pod.ADDRESSES).isEmpty()
+            : !pod.addresses().isEmpty() && stored(id, pod, snapshot).isEmpty());
   }
 
-  private void end(ObjectId id, Set<ObjectId> pods) {
+  private void end(ObjectId id, Set<ObjectId> pods, Snapshot snapshot) {
     var lease = leases.get(id);
     if (lease != null
         && inventory
             .pod(id)
             .filter(
                 pod ->
-                    asks(id, pod)
+                    asks(id, pod, snapshot)
                         && pod.sandboxUid().equals(lease.uid)
                         && pod.node().equals(lease.node))
             .isEmpty()) {

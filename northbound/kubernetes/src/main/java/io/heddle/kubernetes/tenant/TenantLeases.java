@@ -24,6 +24,7 @@ import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -169,10 +170,15 @@ public final class TenantLeases {
         }
       }
     }
+    var recorded = new HashSet<>(InterfaceRecord.of(pod).keySet());
+    // After the loss of the store, a forged entry would take a pod out of the pod network.
+    boolean forged =
+        pod.launcher().isEmpty()
+            && !inventory.isIsolated(id, pod)
+            && recorded.remove(Pod.TENANT_INTERFACE);
     // An incomplete record would lose the addresses of a network that is missing for a while.
-    if (!all.isEmpty()
-        && InterfaceRecord.of(pod).keySet().stream()
-            .allMatch(name -> all.containsKey(name) || !pod.keepsInterface(name))
+    if ((forged || !all.isEmpty())
+        && recorded.stream().allMatch(name -> all.containsKey(name) || !pod.keepsInterface(name))
         && !pod.annotation(Pod.INTERFACES).equals(Optional.of(JSON.toJson(all)))) {
       var subject = part.subject().orElseThrow();
       var metadata =
