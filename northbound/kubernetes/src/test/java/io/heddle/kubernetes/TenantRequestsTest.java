@@ -17,6 +17,7 @@ import io.heddle.v1.DhcpOptions;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -117,6 +118,29 @@ class TenantRequestsTest {
     traced.assertRestartChangesNothing();
     assertEquals(first, cluster.port("red/a"));
     assertEquals(Optional.empty(), cluster.port("red/b"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"10.244.0.0/16", "100.65.0.0/16", "10.0.0.0/16"})
+  void aFurtherSubnetThatCannotWorkStaysUnusedAfterALostStore(String subnet) {
+    var api = new SimulatedApi();
+    var usable = ", {cidr: 10.1.0.0/24}";
+    api.apply(
+        twoNodes()
+            + Manifests.node(3, "")
+            + namespace("red", Namespace.ISOLATED + ": ''")
+            + divided(usable)
+            + pod("red/a", "n1", "")
+            + pod("red/b", "n2", ""));
+    api.settle();
+    var before = Stream.of("red/a", "red/b").map(api.traced.cluster::addresses).toList();
+    api.apply(divided(usable + ", {cidr: " + subnet + "}") + pod("red/c", "n3", ""));
+    api.settle();
+    api.loseStore();
+    assertEquals(before, Stream.of("red/a", "red/b").map(api.traced.cluster::addresses).toList());
+    assertEquals(Optional.empty(), api.traced.cluster.port("red/c"));
+    api.traced.cluster.assertFault("further subnets are not used");
+    api.traced.assertRestartChangesNothing();
   }
 
   @Test

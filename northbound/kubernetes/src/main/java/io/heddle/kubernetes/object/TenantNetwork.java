@@ -1,5 +1,6 @@
 package io.heddle.kubernetes.object;
 
+import com.google.gson.JsonParser;
 import io.heddle.model.net.Address;
 import java.util.Collections;
 import java.util.List;
@@ -60,6 +61,14 @@ public record TenantNetwork(
       List<String> faults) {
     public static Spec parse(String source) {
       return TenantNetworkReader.spec(source);
+    }
+
+    /** Returns a specification of the topology Layer3 with only its first subnets. */
+    public Spec withSubnets(int count) {
+      var json = JsonParser.parseString(source).getAsJsonObject();
+      var all = json.getAsJsonObject("network").getAsJsonObject("layer3").getAsJsonArray("subnets");
+      all.asList().subList(count, all.size()).clear();
+      return parse(json.toString());
     }
 
     /** Whether the pods of a former specification work unchanged with this one. */

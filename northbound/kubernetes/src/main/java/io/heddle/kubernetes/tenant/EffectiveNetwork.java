@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 
 /**
  * Decides which specification a network's rows have. Running pods cannot follow a change, so a
@@ -19,6 +20,8 @@ import java.util.Optional;
  */
 record EffectiveNetwork(TenantInputs in, ClusterSettings settings, ObjectId id)
     implements Query<EffectiveNetwork.Answer> {
+  private static final String UNUSED_SUBNETS = "its further subnets are not used: ";
+
   /**
    * @param spec empty if the network has no rows
    * @param open whether new pods can join
@@ -41,21 +44,19 @@ record EffectiveNetwork(TenantInputs in, ClusterSettings settings, ObjectId id)
     } else if (spec.faults().isEmpty() && kept.filter(old -> !spec.keepsPodsOf(old)).isPresent()) {
       return closed(kept, "the network had another specification");
     }
-    var faults = spec.faults().isEmpty() ? obstacle(spec, used).stream().toList() : spec.faults();
+    var former = in.realised.get(id).or(() -> beforeLoss(object.get()));
+    var faults =
+        spec.faults().isEmpty() ? obstacle(spec, former, used).stream().toList() : spec.faults();
     if (faults.isEmpty()) {
       return new Answer(Optional.of(spec), true, faults);
     }
     var extended =
-        in.realised
-            .get(id)
+        former
             .filter(old -> old.uid().equals(spec.uid()) && spec.keepsPodsOf(old))
             .filter(old -> old.blocks().size() < spec.blocks().size());
     return extended.isEmpty()
         ? new Answer(kept, false, faults)
-        : new Answer(
-            extended,
-            true,
-            faults.stream().map(why -> "its further subnets are not used: " + why).toList());
+        : new Answer(extended, true, faults.stream().map(why -> UNUSED_SUBNETS + why).toList());
   }
 
   private Answer closed(Optional<Spec> kept, String cause) {
@@ -63,6 +64,27 @@ record EffectiveNetwork(TenantInputs in, ClusterSettings settings, ObjectId id)
         "%s, and its pods in %s keep it; new pods wait until these are deleted"
             .formatted(cause, NetworkConditions.some(in.used.withFirst(id)));
     return new Answer(kept, false, List.of(fault));
+  }
+
+  /** After the loss of the store, only the status shows that a network ran with fewer subnets. */
+  private Optional<Spec> beforeLoss(TenantNetwork object) {
+    var spec = object.spec();
+    if (spec.topology() != TenantNetwork.Topology.LAYER3
+        || !object
+            .conditions()
+            .getOrDefault(TenantNetwork.CREATED, "")
+            .startsWith(UNUSED_SUBNETS)) {
+      return Optional.empty();
+    }
+    var shorter =
+        IntStream.range(1, spec.blocks().size())
+            .mapToObj(spec::withSubnets)
+            .takeWhile(one -> one.faults().isEmpty())
+            .filter(spec::keepsPodsOf)
+            .toList();
+    return shorter.stream()
+        .takeWhile(one -> obstacle(one, Optional.of(shorter.get(0)), true).isEmpty())
+        .reduce((first, longer) -> longer);
   }
 
   /** A store from a backup can have the predecessor of a network with pods. */
@@ -80,7 +102,7 @@ record EffectiveNetwork(TenantInputs in, ClusterSettings settings, ObjectId id)
         || in.selected.withFirst(id).containsAll(in.used.withFirst(id));
   }
 
-  private Optional<String> obstacle(Spec spec, boolean used) {
+  private Optional<String> obstacle(Spec spec, Optional<Spec> former, boolean used) {
     if (in.cluster().formatVersion() < FormatVersion.KUBERNETES_TENANTS) {
       return Optional.of("some members of Heddle do not know tenant networks; upgrade all");
     } else if (!spec.primary()) {
@@ -90,11 +112,7 @@ record EffectiveNetwork(TenantInputs in, ClusterSettings settings, ObjectId id)
     }
     // New addresses of the cluster end no running network.
     var running =
-        in.realised
-            .get(id)
-            .filter(Spec::primary)
-            .map(Spec::networks)
-            .orElse(used ? spec.networks() : List.of());
+        former.filter(Spec::primary).map(Spec::networks).orElse(used ? spec.networks() : List.of());
     var added = spec.networks().stream().filter(one -> !running.contains(one)).toList();
     var links = settings.tenantLinks();
     var cluster = added.isEmpty() ? List.<Cidr>of() : clusterNetworks();
