@@ -204,6 +204,17 @@ class EgressFirewallTest {
   }
 
   @Test
+  void labelsWithoutEffectAreReported() {
+    start("Layer2");
+    cluster.apply(Manifests.node(1, "k8s.ovn.org/egress-assignable: '', k8s.ovn.org/zone-name: a"));
+    cluster.assertFault("Node n1: the labels [k8s.ovn.org/egress-assignable] have no effect");
+    assertEquals(1, cluster.faults().size(), cluster.faults()::toString);
+    assertAllowed("red/b tcp 80");
+    cluster.apply(Manifests.node(1, ""));
+    assertEquals(List.of(), cluster.faults());
+  }
+
+  @Test
   void objectsAndAnnotationsWithoutEffectAreReported() {
     var objects =
         object("EgressIP", "e", "", "spec: {}")

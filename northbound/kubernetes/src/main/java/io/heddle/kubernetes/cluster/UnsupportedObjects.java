@@ -15,7 +15,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Reports the objects and annotations without effect, and hides them from all other topics. */
+/**
+ * Reports the objects, annotations and labels without effect, and hides them from all other topics.
+ */
 public final class UnsupportedObjects {
   private final DesiredRows rows;
   private final ClusterSettings settings;

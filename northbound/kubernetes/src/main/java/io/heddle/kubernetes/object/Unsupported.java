@@ -17,10 +17,13 @@ public record Unsupported(
     implements ClusterObject {
   private static final String PREFIX = "k8s.ovn.org/";
 
-  /** The most annotations of one object that are named. */
+  /** The most annotations or labels of one object that are named. */
   private static final int NAMED = 10;
 
-  /** The annotations that Heddle reads, and those in which ovn-kubernetes records its own state. */
+  /**
+   * The annotations that Heddle reads, and the annotations and labels in which ovn-kubernetes
+   * records its own state.
+   */
   private static final Set<String> HARMLESS =
       Set.copyOf(
           Splitter.on(' ')
@@ -36,7 +39,8 @@ public record Unsupported(
                   node-masquerade-subnet node-mgmt-port node-mgmt-port-mac-address \
                   node-mgmt-port-mac-addresses node-primary-ifaddr node-subnets \
                   node-transit-switch-port-ifaddr primary-dpu-host-addr remote-zone-migrated \
-                  udn-layer2-node-gateway-router-lrp-tunnel-ids vteps zone-name"""));
+                  udn-layer2-node-gateway-router-lrp-tunnel-ids vteps zone-name \
+                  user-defined-network service-name ovnkube-db"""));
 
   /** Returns the rest alone if the whole object has its effect. */
   static Optional<ClusterObject> read(
@@ -49,15 +53,20 @@ public record Unsupported(
       faults.add(
           "Heddle does not serve ovn-kubernetes' plugin; replace it with a UserDefinedNetwork");
     }
-    var annotations =
-        object.at("metadata", "annotations").map().keySet().stream()
-            .filter(
-                key -> key.startsWith(PREFIX) && !HARMLESS.contains(key.substring(PREFIX.length())))
-            .sorted()
-            .limit(NAMED)
-            .toList();
-    if (!annotations.isEmpty()) {
-      faults.add("the annotations " + annotations + " have no effect in Heddle; remove them");
+    for (var field : List.of("annotations", "labels")) {
+      boolean isolates = kind == ObjectKind.NAMESPACE && field.equals("labels");
+      var keys =
+          object.at("metadata", field).map().keySet().stream()
+              .filter(
+                  key ->
+                      key.startsWith(PREFIX) && !HARMLESS.contains(key.substring(PREFIX.length())))
+              .filter(key -> !(isolates && key.equals(Namespace.ISOLATED)))
+              .sorted()
+              .limit(NAMED)
+              .toList();
+      if (!keys.isEmpty()) {
+        faults.add("the %s %s have no effect in Heddle; remove them".formatted(field, keys));
+      }
     }
     boolean headless =
         kind == ObjectKind.SERVICE
