@@ -165,6 +165,30 @@ class GuardRefusalsTest {
     assertEquals("", closed());
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aRefusedFirewallIsNotCalledApplied(boolean namesRows) {
+    store.namesRows = namesRows;
+    add(
+        Guard.newBuilder()
+            .setRule("always-reaches")
+            .setFrom("port:shop/a")
+            .setTo("outside")
+            .setMatch("ip4.dst == 203.0.113.9 && tcp.dst == 443"));
+    cluster.apply(
+        Manifests.object(
+            "EgressFirewall",
+            "shop/default",
+            "",
+            "spec: {egress: [{type: Deny, to: {cidrSelector: 0.0.0.0/0}}]}"));
+    cluster.assertPatch("EgressFirewall shop/default", "not correctly applied", "guard g");
+
+    store.commit(Edit.transaction(Edit.delete(Guard.class, "g"))).join();
+    cluster.reconciler().retry();
+    cluster.settle();
+    cluster.assertPatch("EgressFirewall shop/default", "Rules applied");
+  }
+
   private String closed() {
     return HostNotes.of(cluster.port("k8s.node/n1").orElseThrow(), store.snapshot())
         .getOrDefault("heddle-host:closed:e", "")

@@ -1,18 +1,27 @@
 package io.heddle.kubernetes.rows;
 
+import com.google.common.collect.Multimaps;
+import com.google.common.collect.Sets;
 import io.heddle.kubernetes.cluster.ClusterSettings;
+import io.heddle.kubernetes.cluster.Names;
 import io.heddle.kubernetes.cluster.StrictMode;
 import io.heddle.kubernetes.object.ClusterObject;
 import io.heddle.kubernetes.object.EgressFirewall;
 import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.object.ObjectKind;
 import io.heddle.kubernetes.store.DesiredRows;
+import io.heddle.kubernetes.store.Fault;
 import io.heddle.kubernetes.store.Part;
+import io.heddle.model.state.Snapshot;
+import io.heddle.v1.LogicalSwitchPort;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** Turns EgressFirewalls into policies, and writes their status in ovn-kubernetes' words. */
 final class Firewalls {
@@ -25,6 +34,9 @@ final class Firewalls {
 
   /** The faults of the policies, as their ACLs were built last. */
   private final Map<ObjectId, List<String>> faults = new HashMap<>();
+
+  /** The reasons for which the store has refused rows of each firewall. */
+  private Map<ObjectId, List<String>> refusals = Map.of();
 
   Firewalls(DesiredRows rows, ClusterSettings settings) {
     this.rows = rows;
@@ -50,6 +62,33 @@ final class Firewalls {
     }
   }
 
+  /** Notes all rows that the store refuses at present. */
+  void refused(List<Fault> all, Snapshot snapshot) {
+    var before = refusals;
+    refusals = new HashMap<>();
+    var byNamespace =
+        Multimaps.index(
+            all.stream().filter(one -> one.subject().isPresent()).toList(),
+            one -> one.subject().orElseThrow().id().namespace());
+    for (var id : all.isEmpty() ? Set.<ObjectId>of() : firewalls.keySet()) {
+      byNamespace.get(id.namespace()).stream()
+          .filter(one -> concerns(id, one.subject().orElseThrow().id(), snapshot))
+          .map(one -> one.owner() + ": " + one.message())
+          .min(Comparator.naturalOrder())
+          .ifPresent(why -> refusals.put(id, List.of(why)));
+    }
+    Sets.union(before.keySet(), refusals.keySet()).stream()
+        .filter(firewalls::containsKey)
+        .forEach(this::report);
+  }
+
+  /** A port that keeps its former version may be outside the firewall's group. */
+  private static boolean concerns(ObjectId firewall, ObjectId refused, Snapshot snapshot) {
+    return refused.equals(firewall)
+        || (refused.kind() == ObjectKind.POD
+            && snapshot.byName(LogicalSwitchPort.class, Names.podPort(refused)).isPresent());
+  }
+
   private Optional<ClusterObject> set(ObjectId id, Optional<EgressFirewall> firewall) {
     if (firewall.isEmpty()) {
       firewalls.remove(id);
@@ -69,7 +108,8 @@ final class Firewalls {
       part.faults()
           .add("it has no effect, because the cluster is not in strict mode; " + StrictMode.REMEDY);
     }
-    var messages = faults.getOrDefault(id, part.faults());
+    var messages = new ArrayList<>(faults.getOrDefault(id, part.faults()));
+    messages.addAll(refusals.getOrDefault(id, List.of()));
     var status = messages.isEmpty() ? APPLIED : FAILED;
     if (!status.equals(firewall.status()) || !messages.equals(firewall.messages())) {
       part.setStatus(Map.of("status", status, "messages", messages));

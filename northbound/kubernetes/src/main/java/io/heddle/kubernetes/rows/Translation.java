@@ -1,7 +1,6 @@
 package io.heddle.kubernetes.rows;
 
 import com.google.common.collect.ListMultimap;
-import com.google.common.collect.Maps;
 import com.google.common.collect.Multimaps;
 import com.google.common.collect.Sets;
 import io.heddle.kubernetes.cluster.Claims;
@@ -16,18 +15,15 @@ import io.heddle.kubernetes.cluster.SecondaryOnly;
 import io.heddle.kubernetes.cluster.UnsupportedObjects;
 import io.heddle.kubernetes.object.AddressClaim;
 import io.heddle.kubernetes.object.AttachmentDefinition;
-import io.heddle.kubernetes.object.Cidr;
 import io.heddle.kubernetes.object.ClusterObject;
 import io.heddle.kubernetes.object.EndpointSlice;
 import io.heddle.kubernetes.object.Namespace;
 import io.heddle.kubernetes.object.Node;
-import io.heddle.kubernetes.object.NodeRemoval;
 import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.object.ObjectKind;
 import io.heddle.kubernetes.object.Pod;
 import io.heddle.kubernetes.object.Policy;
 import io.heddle.kubernetes.object.Service;
-import io.heddle.kubernetes.object.ServiceCidr;
 import io.heddle.kubernetes.object.TenantNetwork;
 import io.heddle.kubernetes.store.DesiredRows;
 import io.heddle.kubernetes.store.Fault;
@@ -41,12 +37,9 @@ import io.heddle.kubernetes.tenant.TenantRows;
 import io.heddle.kubernetes.tenant.Tenants;
 import io.heddle.kubernetes.vm.GuestDhcp;
 import io.heddle.kubernetes.vm.Machines;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.LogicalSwitchPort;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -68,15 +61,10 @@ public final class Translation {
   /** The pods and policies with outdated rows. */
   private final Set<ObjectId> outdated = new LinkedHashSet<>();
 
-  /** The pods that remove Heddle from their nodes. */
-  private final Set<ObjectId> removals = new HashSet<>();
-
   private boolean started;
   private boolean hadPrimaries;
   private boolean outdatedAddresses = true;
   private boolean outdatedRouter = true;
-
-  private final Map<String, ServiceCidr> serviceCidrs = new HashMap<>();
 
   private final Inventory inventory = new Inventory();
   private final NodeRows nodes = new NodeRows();
@@ -101,6 +89,7 @@ public final class Translation {
   private final FixedAddresses fixed;
 
   private final UnsupportedObjects unsupported;
+  private final ClusterFacts cluster;
   private final Firewalls firewalls;
   private final PolicyRows policies;
   private final PodRows pods;
@@ -119,6 +108,7 @@ public final class Translation {
     this.fixedNetworks = new FixedNetworks(rows, nodes, notes);
     this.fixed = new FixedAddresses(inventory, nodes, fixedNetworks);
     this.unsupported = new UnsupportedObjects(rows, settings);
+    this.cluster = new ClusterFacts(settings, this::serviceNetworksChanged);
     this.firewalls = new Firewalls(rows, settings);
     this.policies =
         new PolicyRows(rows, selections, nodeSets, settings.dnsServers(), firewalls::built);
@@ -170,19 +160,9 @@ public final class Translation {
    * @param written the changed objects; empty for deleted ones
    */
   public void update(Map<ObjectId, Optional<ClusterObject>> written, Snapshot snapshot) {
-    var changes = unsupported.filter(written);
-    changes.forEach(
-        (id, object) -> {
-          if (id.kind() == ObjectKind.SERVICE_CIDR) {
-            setServiceCidr(id, object.map(ServiceCidr.class::cast));
-          }
-        });
-    var withoutRemovals = takeRemovals(changes);
-    var relevant =
-        settings.secondary()
-            ? SecondaryOnly.filter(withoutRemovals)
-            : firewalls.filter(withoutRemovals);
-    var objects = claims.filter(machines.filter(relevant, snapshot), serviceNetworks());
+    var changes = cluster.filter(unsupported.filter(written));
+    var relevant = settings.secondary() ? SecondaryOnly.filter(changes) : firewalls.filter(changes);
+    var objects = claims.filter(machines.filter(relevant, snapshot), cluster.serviceNetworks());
     objects.forEach(external::set);
     var byKind = Multimaps.index(objects.entrySet(), change -> change.getKey().kind());
     each(byKind, Node.class, ObjectKind.NODE, (id, node) -> setNode(id, node, snapshot));
@@ -199,7 +179,7 @@ public final class Translation {
       tenants.recover(snapshot);
       each(byKind, Pod.class, ObjectKind.POD, memberships.recovery(snapshot));
     }
-    describeCluster(snapshot);
+    inputs.setCluster(cluster.forTenants(nodes, snapshot));
     var regrouped = setNamespaces(tenants.assign());
     policies.followDns(objects, snapshot);
     // Before the pods: a new selector is compared with each pod of its namespaces, but a new pod
@@ -234,7 +214,8 @@ public final class Translation {
   /** Updates what depends on the rows that the store has refused. */
   public void refused(List<Fault> refusals, Snapshot snapshot) {
     refusedEgress.follow(refusals, snapshot);
-    scopes.settle(topics, announced, tenantRows, serviceNetworks());
+    firewalls.refused(refusals, snapshot);
+    scopes.settle(topics, announced, tenantRows, cluster.serviceNetworks());
   }
 
   /** Returns a measure of all work so far. */
@@ -250,24 +231,6 @@ public final class Translation {
     byKind
         .get(kind)
         .forEach(change -> action.accept(change.getKey(), change.getValue().map(type::cast)));
-  }
-
-  /** Returns the changes without the pods that remove Heddle, which need no rows. */
-  private Map<ObjectId, Optional<ClusterObject>> takeRemovals(
-      Map<ObjectId, Optional<ClusterObject>> changes) {
-    changes.forEach(
-        (id, object) -> {
-          removals.remove(id);
-          object.filter(NodeRemoval.class::isInstance).ifPresent(any -> removals.add(id));
-        });
-    return Maps.transformValues(
-        changes, object -> object.filter(one -> !(one instanceof NodeRemoval)));
-  }
-
-  private void describeCluster(Snapshot snapshot) {
-    var inner = Stream.concat(serviceNetworks().stream(), nodes.fixedNetworks().stream()).toList();
-    inputs.setCluster(
-        new TenantInputs.Cluster(inner, FormatVersion.of(snapshot), !removals.isEmpty()));
   }
 
   /** Returns the pods of these namespaces. */
@@ -343,10 +306,8 @@ public final class Translation {
     }
   }
 
-  private void setServiceCidr(ObjectId id, Optional<ServiceCidr> cidr) {
+  private void serviceNetworksChanged() {
     fixedNetworks.clusterChanged();
-    serviceCidrs.remove(id.name());
-    cidr.ifPresent(one -> serviceCidrs.put(id.name(), one));
     scopes.notesChanged(Scope.CLUSTER);
   }
 
@@ -360,10 +321,10 @@ public final class Translation {
       }
     }
     outdated.clear();
-    if (fixedNetworks.settle(serviceNetworks())) {
+    if (fixedNetworks.settle(cluster.serviceNetworks())) {
       changedPods.addAll(fixed.pods());
       external.fixedNetworksChanged();
-      describeCluster(snapshot);
+      inputs.setCluster(cluster.forTenants(nodes, snapshot));
       services.nodesChanged();
     }
     settlePods(changedPods, snapshot);
@@ -371,12 +332,12 @@ public final class Translation {
       services.exposedChanged();
       nodes.names().forEach(name -> scopes.notesChanged(Scope.node(name)));
     }
-    external.settle(changedPods, serviceNetworks(), services, snapshot);
+    external.settle(changedPods, cluster.serviceNetworks(), services, snapshot);
     services.settle();
     nodeSets.settle();
     keys.settle(snapshot);
     duties.settle(snapshot);
-    scopes.settle(topics, announced, tenantRows, serviceNetworks());
+    scopes.settle(topics, announced, tenantRows, cluster.serviceNetworks());
     if (outdatedAddresses) {
       rows.replace(ClusterRows.nodeAddresses(nodes.all()));
     }
@@ -385,11 +346,6 @@ public final class Translation {
     }
     outdatedAddresses = false;
     outdatedRouter = false;
-  }
-
-  private List<Cidr> serviceNetworks() {
-    var ofObjects = serviceCidrs.values().stream().flatMap(one -> one.networks().stream());
-    return Stream.concat(settings.serviceNetworks().stream(), ofObjects).toList();
   }
 
   private boolean losesPort(ObjectId id, Snapshot snapshot) {
