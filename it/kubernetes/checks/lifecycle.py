@@ -24,6 +24,7 @@ from cluster import (
 from pods import all_paths
 from pools import LAN, await_holder, balancer, from_outside, resource
 from restarts import across_nodes
+from tenants import networks, tenant
 from traffic import DROPPED, KINDS, OUT, Case, direct, expect, lossless
 from workloads import own_pod, pods, service
 
@@ -133,13 +134,19 @@ class Lifecycle(unittest.TestCase):
         expect(cases)
 
     def test_6_removal(self):
-        for namespace in ("default", "red", "blue", "oak", "elm", "ash"):
+        def finalizers():
+            return get(f"{networks('oak')}/net")["metadata"].get("finalizers")
+
+        tenant("oak")  # Its pods stay.
+        until("finalizer", finalizers)
+        for namespace in ("default", "red", "blue", "elm", "ash"):
             kubectl("-n", namespace, "delete", "pods", "--all", "--grace-period=1")
         kubectl("-n", "heddle-system", "set", "env", "ds/heddle-node", "-c", "node", "REMOVE=true")
         await_rollout()
         for node in ("n1", "n2"):
             left = on(node, "ls /etc/cni/net.d /opt/cni/bin; nft list tables; ip link; ovs-vsctl show")
             self.assertNotRegex(left, "heddle|br-int|ssl:")
+        until("end of the finalizer", lambda: not finalizers())
         pool = resource(self, "AddressPool", "kept", addresses=LAN)
         helm = STATE.parent / "kubernetes-tools/conda/bin/helm"
         options = ("--kubeconfig", STATE / "admin.conf", "--namespace=heddle-system", "--ignore-not-found", "--wait")
