@@ -45,6 +45,31 @@ class FixedAddressesTest {
     assertTrue(cluster.faults().toString().contains(fault), cluster.faults()::toString);
   }
 
+  /** Returns a pod on n1 that runs with the fixed addresses, whatever its annotations say. */
+  private static String running(String yaml) {
+    return yaml.replace(
+        "spec: {", "status: {podIPs: [{ip: 10.250.0.5}, {ip: 'fd00:250::5'}]}, spec: {");
+  }
+
+  @Test
+  void aRunningPodThatNamesASwitchKeepsItsAddressesWithoutAStoredPort() {
+    cluster.apply(
+        running(annotated(fixed("shop/db", "n1"), Pod.SWITCH, "elsewhere"))
+            + fixed("shop/b", "n2"));
+    assertEquals(FIXED, cluster.addresses("shop/db"));
+    assertRefused("shop/b", "pod shop/db has the address");
+  }
+
+  @Test
+  void aRunningPodOutlastsTheLossOfItsAnnotationNetworkAndNode() {
+    cluster.apply(running(fixed("shop/db", "n1")));
+    cluster.apply(running(pod("shop/db", "n1", "")) + namespace("shop", ""));
+    cluster.delete(node(1, ""));
+    traced.assertRestartChangesNothing();
+    cluster.apply(node(1, ""));
+    assertEquals(FIXED, cluster.addresses("shop/db"));
+  }
+
   @Test
   void theAddressesWorkOnEachNode() {
     for (var node : List.of("n1", "n2")) {

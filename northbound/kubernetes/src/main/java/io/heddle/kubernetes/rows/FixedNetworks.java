@@ -4,10 +4,12 @@ import com.google.common.base.Splitter;
 import com.google.common.collect.HashBasedTable;
 import com.google.common.collect.Table;
 import io.heddle.kubernetes.cluster.ClusterRows;
+import io.heddle.kubernetes.cluster.Names;
 import io.heddle.kubernetes.cluster.NodeRows;
 import io.heddle.kubernetes.cluster.Notes;
 import io.heddle.kubernetes.cluster.SharedEntries;
 import io.heddle.kubernetes.object.Cidr;
+import io.heddle.kubernetes.object.Fields;
 import io.heddle.kubernetes.object.Namespace;
 import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.object.ObjectKind;
@@ -16,6 +18,8 @@ import io.heddle.kubernetes.store.DesiredRows;
 import io.heddle.kubernetes.store.Part;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.Quoted;
+import io.heddle.model.state.Snapshot;
+import io.heddle.v1.PortGroup;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -85,6 +89,18 @@ final class FixedNetworks {
         .anyMatch(network -> network.contains(ip));
   }
 
+  /**
+   * Whether the store has the address as that of a running pod outside the namespace's networks.
+   */
+  static boolean isStray(String namespace, Address ip, Snapshot snapshot) {
+    var key = strayNote(namespace, List.of()).key();
+    return snapshot
+        .get(PortGroup.class, Names.uuid(Names.NODES))
+        .map(group -> group.getExternalIdsMap().get(key))
+        .filter(note -> Fields.parse(note).texts().contains(Cidr.of(ip).toString()))
+        .isPresent();
+  }
+
   /** Notes that the networks of nodes or services may be others. */
   void clusterChanged() {
     outdated = true;
@@ -124,8 +140,12 @@ final class FixedNetworks {
     if (!own.isEmpty()) {
       strays.add(namespace);
       usable.merge(namespace, own, (a, b) -> Stream.concat(a.stream(), b.stream()).toList());
-      notes.replace(strayOwner(namespace), List.of(Notes.podNetworks("running/" + namespace, own)));
+      notes.replace(strayOwner(namespace), List.of(strayNote(namespace, own)));
     }
+  }
+
+  private static SharedEntries.Entry strayNote(String namespace, List<Cidr> addresses) {
+    return Notes.podNetworks("running/" + namespace, addresses);
   }
 
   private static ObjectId strayOwner(String namespace) {

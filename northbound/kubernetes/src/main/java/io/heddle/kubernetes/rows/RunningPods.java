@@ -48,15 +48,19 @@ final class RunningPods {
       return port.containsExternalIds(KubernetesMarks.FIXED)
           ? fixed(pod, PortAddresses.listed(port))
           : usual(pod);
+    }
+    var namespace = topics.inventory().namespace(id.namespace()).map(Namespace::fixedNetworks);
+    boolean admitted = FixedNetworks.names(namespace.orElse(""), ips.get(0));
+    if (FixedNetworks.isStray(id.namespace(), ips.get(0), snapshot)) {
+      return fixed(pod, ips);
     } else if (pod.annotation(Pod.SWITCH).isPresent()) {
       // The subnet of another switch may overlap the pod network.
-      return pod;
+      return admitted && namesAll(pod, ips) ? fixed(pod, ips) : pod;
     } else if (topics.nodes().networks(pod.node()).stream()
         .anyMatch(network -> network.contains(ips.get(0)))) {
       return usual(pod);
     }
-    var namespace = topics.inventory().namespace(id.namespace()).map(Namespace::fixedNetworks);
-    return FixedNetworks.names(namespace.orElse(""), ips.get(0)) ? fixed(pod, ips) : pod;
+    return admitted ? fixed(pod, ips) : pod;
   }
 
   private static Pod usual(Pod pod) {
@@ -79,8 +83,11 @@ final class RunningPods {
 
   /** Whether a pod's annotations give it these fixed addresses. */
   static boolean asksFor(Pod pod, List<Address> ips) {
-    return pod.annotation(Pod.SWITCH).isEmpty()
-        && ips.stream().allMatch(ip -> requested(pod, ip).filter(ip::equals).isPresent());
+    return pod.annotation(Pod.SWITCH).isEmpty() && namesAll(pod, ips);
+  }
+
+  private static boolean namesAll(Pod pod, List<Address> ips) {
+    return ips.stream().allMatch(ip -> requested(pod, ip).filter(ip::equals).isPresent());
   }
 
   private static Optional<Address> requested(Pod pod, Address like) {
