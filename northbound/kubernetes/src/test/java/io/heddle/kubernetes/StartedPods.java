@@ -164,9 +164,11 @@ final class StartedPods {
           var port = one.name + suffix;
           if (!now.containsKey(suffix)) {
             assertTrue(excused, "running " + port + " has lost its port");
+            // Without its record, a further interface may as well be that of another plugin.
+            boolean traceless =
+                suffix.equals(PROBES) ? ordinary : one.erased && !suffix.equals(FIRST);
             assertTrue(
-                hasEvent(one) || (ordinary && suffix.equals(PROBES)),
-                "running " + port + " has neither a port nor an event");
+                hasEvent(one) || traceless, "running " + port + " has neither a port nor an event");
           } else if (!one.forgotten) {
             assertEquals(got, now.get(suffix), "the interface of running " + port);
           } else if (!one.specs.isEmpty() && !one.erased) {
