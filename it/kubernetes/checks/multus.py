@@ -16,6 +16,11 @@ NODES = ("n1", "n2")
 SYSTEM = "/api/v1/namespaces/kube-system"
 ROLES = "/apis/rbac.authorization.k8s.io/v1"
 NETWORKS = "k8s.v1.cni.cncf.io/networks"
+CONFIGURATION = "/etc/cni/net.d/05-heddle.conflist"
+
+
+def configure(node, content):
+    on(node, f"echo '{json.dumps(content)}' >{CONFIGURATION}")
 
 
 def status(pod):
@@ -49,6 +54,11 @@ class Multus(unittest.TestCase):
         self.pods_have_several_networks("thin")
 
     def test_thick(self):
+        # It converts results, and so also works with the versions that Heddle offers to newer runtimes.
+        for node in NODES:
+            before = on(node, f"cat {CONFIGURATION}")
+            self.addCleanup(configure, node, json.loads(before))
+            configure(node, json.loads(before) | {"cniVersions": ["1.0.0", "1.1.0"]})
         config = {"chrootDir": "/hostroot", "cniVersion": "0.3.1", "multusConfigFile": "auto", "logToStderr": True}
         config.update(cniConfigDir="/host/etc/cni/net.d", multusAutoconfigDir="/host/etc/cni/net.d")
         (STATE / "multus/daemon.json").write_text(json.dumps(config | {"socketDir": "/host/run/multus/"}))

@@ -176,9 +176,16 @@ class Secondary(unittest.TestCase):
         body = network("wired", "Localnet", role="Secondary", subnets=SUBNETS, physicalNetworkName="lan", vlan=vlan)
         body.update(kind="ClusterUserDefinedNetwork", spec={"namespaceSelector": {}, "network": body["spec"]})
         path, _ = create(self, f"{API}/clusteruserdefinednetworks", body)
-        expect(attach(self, "wired"))
+        connections = attach(self, "wired")
+        expect(connections)
         self.assertEqual(2, on("n1", "ovs-appctl fdb/show br-phys").count(" 30  0a:58:"))
+        until("unused definition", lambda: get(definition("wired", "default")))
         api("PATCH", path, {"spec": {"namespaceSelector": {"matchLabels": {"no": "namespace"}}}})
+        until("end of the unused definition", lambda: not get(definition("wired", "default")))
+        # Running pods keep the network, and Multus needs its definition until they have ended.
+        expect(connections)
+        self.assertIsNotNone(get(definition("wired")))
+        kubectl("-n", "red", "delete", "pods", "wired-n1", "wired-n2", "--grace-period=1")
         until("end of the definition", lambda: not get(definition("wired")))
 
 
@@ -199,7 +206,7 @@ def attach(test, name):
             [ip["address"].split("/")[0] for ip in json.loads(plugin("ADD", pod.await_running(), config))["ips"]]
         )
         test.addCleanup(pod.remove)
-        test.addCleanup(plugin, "DEL", pod, config)
+        test.addCleanup(lambda pod=pod: get(pod.path) and plugin("DEL", pod, config))
     return [Case(client, "tcp", ends[1][family], 8080, {server.name}, ends[0][family]) for family in FAMILIES]
 
 
