@@ -35,7 +35,7 @@ class RandomEditsTest {
   @Seeds(
       value = 20,
       seconds = 10,
-      kept = {65, 128, 160, 5031, 700086, 700105, 710096, 710802, 154621847, 154621864})
+      kept = {65, 128, 160, 5031, 700086, 700105, 710096, 710802, 720466, 154621847, 154621864})
   void runningPodsKeepTheirNetworks(long seed) {
     edits = new RandomEdits(new Random(new SplittableRandom(seed).nextLong()), api, pods);
     try {

@@ -14,8 +14,10 @@ import io.heddle.kubernetes.object.Pod;
 import io.heddle.kubernetes.store.Part;
 import io.heddle.model.net.Address;
 import io.heddle.model.state.Snapshot;
+import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -62,19 +64,27 @@ final class FixedAddresses {
    * @param pods gets the other pods added that ask for the same addresses
    */
   void update(Set<ObjectId> pods, Snapshot snapshot) {
-    for (var id : List.copyOf(pods)) {
-      for (var ip : claimed(id)) {
-        claimants.remove(ip, id);
-        holders.remove(ip, id);
-        pods.addAll(claimants.get(ip));
-      }
+    var contested = new ArrayDeque<Address>();
+    for (var id : pods) {
+      contested.addAll(claimed(id));
+      claimed(id).forEach(ip -> claimants.remove(ip, id));
       requests.remove(id);
       inventory
           .pod(id)
           .filter(
               pod -> pod.annotation(Pod.ADDRESSES).isPresent() && inventory.isInPodNetwork(id, pod))
           .ifPresent(pod -> requests.put(id, request(id, pod)));
+      contested.addAll(claimed(id));
       claimed(id).forEach(ip -> claimants.put(ip, id));
+    }
+    // All claimants compete again, so that a new leader makes the same choice.
+    for (var freed = new HashSet<Address>(); !contested.isEmpty(); ) {
+      var ip = contested.remove();
+      if (freed.add(ip)) {
+        holders.remove(ip);
+        pods.addAll(claimants.get(ip));
+        claimants.get(ip).forEach(id -> contested.addAll(claimed(id)));
+      }
     }
     var order =
         Comparator.<ObjectId>comparingInt(id -> rank(id, snapshot)).thenComparing(ObjectId::path);
