@@ -94,7 +94,7 @@ public final class EncapsulationChange implements AutoCloseable {
             TURN,
             () -> write(store.snapshot()),
             fault -> LOG.warn("Cannot write the use of tunnels yet", fault));
-    this.commits = store.subscribe((after, changes) -> writer.wake());
+    this.commits = store.listen((after, changes) -> writer.wake());
     writer.onlyWhile(() -> !isIdle(store.snapshot()));
   }
 

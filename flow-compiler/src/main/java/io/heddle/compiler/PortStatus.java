@@ -125,8 +125,9 @@ public final class PortStatus implements AutoCloseable {
     this.writer = new BatchWriter<>("the status of ports", this.store, scheduler, thread, batches);
 
     this.subscription = this.store.subscribe(this::arrived);
-    this.startedAt = subscription.from().revision();
-    thread.execute(() -> check(subscription.from().rows(LogicalSwitchPort.class).keySet()));
+    var first = subscription.from();
+    this.startedAt = first.revision();
+    thread.execute(() -> check(first.rows(LogicalSwitchPort.class).keySet()));
     progress.onInstalled((chassis, revision) -> thread.execute(() -> confirmed(chassis)));
   }
 

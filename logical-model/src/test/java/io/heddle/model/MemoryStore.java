@@ -2,6 +2,7 @@ package io.heddle.model;
 
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
+import io.heddle.model.store.FirstState;
 import io.heddle.model.store.Store;
 import io.heddle.v1.Transaction;
 import java.util.List;
@@ -40,12 +41,12 @@ public final class MemoryStore implements Store {
 
   @Override
   public synchronized Subscription subscribe(Listener listener) {
-    var from = snapshot;
+    var from = new FirstState(snapshot);
     listeners.add(listener);
     return new Subscription() {
       @Override
       public Snapshot from() {
-        return from;
+        return from.take();
       }
 
       @Override

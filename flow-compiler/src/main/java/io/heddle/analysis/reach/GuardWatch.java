@@ -39,7 +39,7 @@ public final class GuardWatch implements AutoCloseable {
     this.analysis = analysis;
     this.problems = problems;
     this.seen = store.snapshot();
-    this.subscription = store.subscribe(this::committed);
+    this.subscription = store.listen(this::committed);
     if (hasGuards(store.snapshot())) {
       check();
     }

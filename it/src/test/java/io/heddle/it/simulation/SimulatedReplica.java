@@ -3,6 +3,7 @@ package io.heddle.it.simulation;
 import io.heddle.it.simulation.SimulatedLog.Proposal;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
+import io.heddle.model.store.FirstState;
 import io.heddle.model.store.Store;
 import io.heddle.model.store.Store.Listener;
 import io.heddle.model.store.Store.Subscription;
@@ -140,12 +141,12 @@ final class SimulatedReplica implements Store {
   @Override
   public Subscription subscribe(Listener original) {
     var listener = log.listening(original);
-    var from = snapshot();
+    var from = new FirstState(snapshot());
     listeners.add(listener);
     return new Subscription() {
       @Override
       public Snapshot from() {
-        return from;
+        return from.take();
       }
 
       @Override

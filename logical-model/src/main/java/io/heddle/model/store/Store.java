@@ -50,6 +50,13 @@ public interface Store extends AutoCloseable {
    */
   Subscription subscribe(Listener listener);
 
+  /** Like {@link #subscribe}, for a listener that does not need {@link Subscription#from}. */
+  default Subscription listen(Listener listener) {
+    var subscription = subscribe(listener);
+    var unused = subscription.from();
+    return subscription;
+  }
+
   /**
    * Returns the history that led to {@link #snapshot} or a newer state, as far as this member has
    * kept it.
@@ -82,7 +89,10 @@ public interface Store extends AutoCloseable {
 
   /** Ends the listener's calls when closed. */
   interface Subscription extends AutoCloseable {
-    /** Returns the state before the first commit that the listener receives. */
+    /**
+     * Returns the state before the first commit that the listener receives. Call it exactly once:
+     * until then the subscription keeps all rows of that state in memory.
+     */
     Snapshot from();
 
     @Override

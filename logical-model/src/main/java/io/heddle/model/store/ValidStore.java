@@ -53,7 +53,7 @@ public final class ValidStore implements Store {
   private static final class Listening implements Subscription {
     private final Listener listener;
     private final Subscription subscription;
-    private final Snapshot from;
+    private final FirstState from;
     private Snapshot newest;
 
     /**
@@ -63,8 +63,8 @@ public final class ValidStore implements Store {
       this.listener = listener;
       synchronized (this) {
         this.subscription = store.subscribe(this::committed);
-        this.from = subscription.from();
-        this.newest = from;
+        this.newest = subscription.from();
+        this.from = new FirstState(newest);
       }
     }
 
@@ -79,7 +79,7 @@ public final class ValidStore implements Store {
 
     @Override
     public Snapshot from() {
-      return from.valid();
+      return from.take().valid();
     }
 
     @Override

@@ -45,7 +45,7 @@ public final class Reconciler implements AutoCloseable {
       Runnable committed) {
     this.store = store;
     this.subscription =
-        store.subscribe(
+        store.listen(
             (after, changes) -> {
               commits.add(changes);
               committed.run();

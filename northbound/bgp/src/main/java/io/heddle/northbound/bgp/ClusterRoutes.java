@@ -121,7 +121,7 @@ final class ClusterRoutes implements AutoCloseable {
               }
             });
     ownChanges.addAll(speaker.own().destinations());
-    this.commits = store.subscribe((after, changes) -> committed(changes));
+    this.commits = store.listen((after, changes) -> committed(changes));
     this.views = membership.subscribe(view -> alarm.soon());
     thread.execute(this::tick);
   }

@@ -173,7 +173,7 @@ public final class RouteLearner implements AutoCloseable {
             problems,
             thread.delayed(Timings.GATHERING),
             (rows, changes) -> changes.forEach(change -> routerChanged(change.key())));
-    this.commits = this.store.subscribe(this::committed);
+    this.commits = this.store.listen(this::committed);
     this.views = membership.subscribe(view -> startOver());
     wake();
   }

@@ -99,7 +99,7 @@ public final class Speaker implements BgpState, AutoCloseable {
     this.problems = problems;
     announcements.listen(this::compiled);
     this.compiled = Math.max(0, announcements.revision());
-    this.commits = this.store.subscribe(this::committed);
+    this.commits = this.store.listen(this::committed);
     this.views = membership.subscribe(view -> run(() -> peers.values().forEach(Peer::reconsider)));
     catchUp();
   }

@@ -65,7 +65,7 @@ public final class ChassisNumbers implements AutoCloseable {
     var batches = new Batches<UUID>(OPERATIONS_PER_TRANSACTION, BatchWriter.NO_DELAY);
     this.writer = new BatchWriter<>("the nb_cfg of the chassis", store, scheduler, loop, batches);
     this.alarm = new Alarm(loop, scheduler::nanos, TURN, () -> check(store.snapshot()));
-    this.commits = store.subscribe((after, changes) -> alarm.soon());
+    this.commits = store.listen((after, changes) -> alarm.soon());
     loop.execute(() -> check(store.snapshot()));
   }
 

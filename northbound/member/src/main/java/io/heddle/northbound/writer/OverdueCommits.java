@@ -61,7 +61,7 @@ public final class OverdueCommits implements AutoCloseable {
             TICK,
             this::check,
             fault -> LOG.error("Cannot roll overdue commits back", fault));
-    this.commits = store.subscribe((after, changes) -> writer.wake());
+    this.commits = store.listen((after, changes) -> writer.wake());
     writer.onlyWhile(() -> !isIdle());
   }
 

@@ -3,6 +3,7 @@ package io.heddle.northbound.raft;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -17,6 +18,7 @@ import io.heddle.northbound.raft.settings.RaftLimits;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Transaction;
+import java.lang.ref.WeakReference;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -157,6 +159,21 @@ public class RaftStoreTest {
     }
     committed(store.commit(put("after")));
     assertEquals(601, heard.get(heard.size() - 1));
+  }
+
+  @Test
+  void subscriptionsDoNotKeepTheirFirstRows() throws Exception {
+    committed(store.commit(put("s")));
+    var first = new WeakReference<>(store.snapshot());
+    try (var unused = store.listen((after, changes) -> {});
+        var valid = store.valid().subscribe((after, changes) -> {})) {
+      assertEquals(1, valid.from().revision());
+      for (int i = 0; i < 3; i++) {
+        committed(store.commit(put("later" + i)));
+      }
+      System.gc();
+      assertNull(first.get());
+    }
   }
 
   @Test

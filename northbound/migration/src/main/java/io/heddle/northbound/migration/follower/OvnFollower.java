@@ -58,7 +58,7 @@ public final class OvnFollower implements AutoCloseable {
     this.membership = membership;
     this.problems = problems;
     this.commits =
-        store.subscribe(
+        store.listen(
             (after, changes) -> {
               if (Migrations.row(after).isPresent()) {
                 news.release();

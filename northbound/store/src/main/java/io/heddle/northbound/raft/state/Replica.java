@@ -8,6 +8,7 @@ import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.state.SnapshotFile;
 import io.heddle.model.store.AuditLog;
+import io.heddle.model.store.FirstState;
 import io.heddle.model.store.LastCommits;
 import io.heddle.model.store.Store.Listener;
 import io.heddle.model.store.Store.Subscription;
@@ -317,12 +318,12 @@ public final class Replica {
 
   private final class Listening implements Subscription {
     private final Listener listener;
-    private final Snapshot from;
+    private final FirstState from;
     private volatile boolean closed;
 
     Listening(Listener listener, Snapshot from) {
       this.listener = listener;
-      this.from = from;
+      this.from = new FirstState(from);
     }
 
     void committed(Snapshot after, List<Change> changes) {
@@ -338,7 +339,7 @@ public final class Replica {
 
     @Override
     public Snapshot from() {
-      return from;
+      return from.take();
     }
 
     @Override
