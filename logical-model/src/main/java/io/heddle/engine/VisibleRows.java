@@ -11,7 +11,6 @@ import io.heddle.model.state.Snapshot;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.NbGlobal;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -26,13 +25,13 @@ import java.util.stream.Stream;
  * need not run any query.
  */
 final class VisibleRows {
-  /** The columns that remain, for each kind with a status. */
-  private static final Map<Kind, List<Column>> VISIBLE =
+  /** The hidden columns, for each kind with a status. */
+  private static final Map<Kind, List<Column>> STATUS =
       new HashMap<>(
           Map.ofEntries(
-              without(LogicalSwitchPort.class, "up"),
-              without(LogicalRouterPort.class, "status"),
-              without(
+              status(LogicalSwitchPort.class, "up"),
+              status(LogicalRouterPort.class, "status"),
+              status(
                   NbGlobal.class,
                   "nb_cfg",
                   "nb_cfg_timestamp",
@@ -42,36 +41,37 @@ final class VisibleRows {
                   "hv_cfg_timestamp")));
 
   private final Snapshot snapshot;
-  private final Map<Kind, List<Column>> visible;
+  private final Map<Kind, List<Column>> hidden;
 
   /** Several queries read a row in the same update. */
   private final Map<Kind, Map<UUID, Optional<Row>>> copies = new HashMap<>();
 
   VisibleRows(Snapshot snapshot, boolean withStatus) {
-    this.visible = withStatus ? Map.of() : VISIBLE;
+    this.hidden = withStatus ? Map.of() : STATUS;
     this.snapshot = snapshot;
   }
 
   /** Whether queries can tell the two sides of a change apart. */
   boolean shows(Change change) {
-    var columns = visible.get(change.kind());
-    if (columns == null || change.before().isEmpty() || change.after().isEmpty()) {
+    var status = hidden.get(change.kind());
+    if (status == null || change.before().isEmpty() || change.after().isEmpty()) {
       return true;
     }
     var before = change.before().get();
     var after = change.after().get();
     return before.created() != after.created()
-        || !columns.stream().allMatch(column -> column.same(before.value(), after.value()));
+        || !change.kind().columns().stream()
+            .allMatch(
+                column -> status.contains(column) || column.same(before.value(), after.value()));
   }
 
   Optional<Row> row(Kind kind, UUID uuid) {
-    var columns = visible.get(kind);
-    return columns == null
+    var status = hidden.get(kind);
+    return status == null
         ? snapshot.row(kind, uuid)
         : copies
             .computeIfAbsent(kind, first -> new HashMap<>())
-            .computeIfAbsent(
-                uuid, first -> snapshot.row(kind, uuid).map(row -> copy(row, columns)));
+            .computeIfAbsent(uuid, first -> snapshot.row(kind, uuid).map(row -> copy(row, status)));
   }
 
   Set<UUID> index(IndexKey key) {
@@ -83,21 +83,15 @@ final class VisibleRows {
   }
 
   /** Also hides the row's version, which changes with its status. */
-  private static Row copy(Row row, List<Column> columns) {
-    var copy = row.value().newBuilderForType();
-    for (var column : columns) {
-      if (!column.isDefault(row.value())) {
-        column.write(copy, column.value(row.value()));
-      }
-    }
+  private static Row copy(Row row, List<Column> status) {
+    var copy = row.value().toBuilder();
+    status.forEach(column -> copy.clearField(column.field()));
     return new Row(row.uuid(), copy.build(), row.created(), row.created());
   }
 
-  private static Map.Entry<Kind, List<Column>> without(
+  private static Map.Entry<Kind, List<Column>> status(
       Class<? extends Message> type, String... status) {
     var kind = Schema.rows().kind(type);
-    var columns = new ArrayList<>(kind.columns());
-    Stream.of(status).map(kind::column).forEach(columns::remove);
-    return Map.entry(kind, columns);
+    return Map.entry(kind, Stream.of(status).map(kind::column).toList());
   }
 }

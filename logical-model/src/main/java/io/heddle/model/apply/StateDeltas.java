@@ -6,6 +6,7 @@ import io.heddle.model.allocation.NumberPool;
 import io.heddle.model.relation.UuidBytes;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Schema;
+import io.heddle.model.schema.SharedTexts;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Draft;
 import io.heddle.model.state.Outcome;
@@ -125,7 +126,8 @@ public final class StateDeltas {
                   () -> new InvalidProtocolBufferException("no kind of row " + row.getKind()));
       var uuid = UuidBytes.uuid(row.getUuid());
       if (row.hasValue()) {
-        draft.replay(kind, uuid, kind.prototype().getParserForType().parseFrom(row.getValue()));
+        var value = kind.prototype().getParserForType().parseFrom(row.getValue());
+        draft.replay(kind, uuid, SharedTexts.in(kind, value));
       } else {
         draft.delete(0, kind, uuid);
       }

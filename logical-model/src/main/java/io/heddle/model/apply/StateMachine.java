@@ -12,6 +12,7 @@ import io.heddle.model.schema.ModelLimits;
 import io.heddle.model.schema.NewerParts;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.Schema;
+import io.heddle.model.schema.SharedTexts;
 import io.heddle.model.schema.Uuids;
 import io.heddle.model.schema.Violation;
 import io.heddle.model.state.Configuration;
@@ -221,7 +222,8 @@ public final class StateMachine {
       return violation(index, kind.get().name(), "", forbidden.get());
     }
     try {
-      return put(index, put, kind.get(), kind.get().parse(put.getRow()));
+      return put(
+          index, put, kind.get(), SharedTexts.in(kind.get(), kind.get().parse(put.getRow())));
     } catch (InvalidProtocolBufferException e) {
       return violation(index, kind.get().name(), "row", "is not a valid row: " + e.getMessage());
     }

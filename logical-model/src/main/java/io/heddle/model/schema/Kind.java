@@ -2,7 +2,6 @@ package io.heddle.model.schema;
 
 import com.google.protobuf.Any;
 import com.google.protobuf.Descriptors.Descriptor;
-import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.heddle.v1.KindOptions;
@@ -40,7 +39,6 @@ public final class Kind {
   private final Optional<Column> nameColumn;
   private final KindOptions options;
   private final List<Column> owners;
-  private final boolean maps;
 
   Kind(Message prototype) {
     this.prototype = prototype;
@@ -59,7 +57,6 @@ public final class Kind {
     this.unwritten = columns.stream().filter(c -> c.observed() || c.allotted()).toList();
     this.startingFalse = columns.stream().filter(Column::startsFalse).toList();
     this.exclusive = columns.stream().filter(c -> c.exclusiveTo().isPresent()).toList();
-    this.maps = descriptor.getFields().stream().anyMatch(FieldDescriptor::isMapField);
     this.options = descriptor.getOptions().getExtension(SchemaProto.kind);
     this.owners = columns.stream().filter(Column::isOwner).toList();
     this.nameColumn = columns.stream().filter(Column::isName).findFirst();
@@ -233,21 +230,9 @@ public final class Kind {
     return indexes.get(index).keys(row);
   }
 
-  /**
-   * Returns a builder with the contents of a row. Unlike {@code toBuilder}, it creates no empty
-   * maps, each of which costs more than the rest of most rows.
-   */
+  /** Returns a builder with the contents of a row. */
   public Message.Builder edit(Message row) {
-    if (!maps) {
-      return row.toBuilder();
-    }
-    var copy = prototype.newBuilderForType();
-    for (var column : columns) {
-      if (!column.isDefault(row)) {
-        column.write(copy, column.value(row));
-      }
-    }
-    return copy.setUnknownFields(row.getUnknownFields());
+    return row.toBuilder();
   }
 
   public Message parse(Any any) throws InvalidProtocolBufferException {

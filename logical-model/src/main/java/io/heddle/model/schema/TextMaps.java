@@ -43,13 +43,18 @@ final class TextMaps {
     return Collections.unmodifiableList(entries);
   }
 
+  /** Takes entries of Protobuf or of Java. */
   static Map<Object, Object> map(List<?> entries) {
     var map = new LinkedHashMap<Object, Object>();
     for (var element : entries) {
-      var entry = (Message) element;
-      var parts = entry.getDescriptorForType();
-      map.put(
-          entry.getField(parts.findFieldByNumber(1)), entry.getField(parts.findFieldByNumber(2)));
+      if (element instanceof Map.Entry<?, ?> plain) {
+        map.put(plain.getKey(), plain.getValue());
+      } else {
+        var entry = (Message) element;
+        var parts = entry.getDescriptorForType();
+        map.put(
+            entry.getField(parts.findFieldByNumber(1)), entry.getField(parts.findFieldByNumber(2)));
+      }
     }
     return map;
   }

@@ -3,6 +3,7 @@ package io.heddle.model.state;
 import com.google.protobuf.Any;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.Schema;
+import io.heddle.model.schema.SharedTexts;
 import io.heddle.model.schema.Uuids;
 import io.heddle.v1.StoredRow;
 import java.io.IOException;
@@ -34,6 +35,7 @@ public final class StoredRows {
     var uuid =
         Uuids.parse(stored.getUuid())
             .orElseThrow(() -> new IOException("a row without a UUID: " + stored.getUuid()));
-    return new Row(uuid, kind.parse(stored.getValue()), stored.getCreated(), stored.getVersion());
+    var value = SharedTexts.in(kind, kind.parse(stored.getValue()));
+    return new Row(uuid, value, stored.getCreated(), stored.getVersion());
   }
 }

@@ -2,6 +2,7 @@ package io.heddle.kubernetes.object;
 
 import com.google.gson.Gson;
 import com.google.gson.JsonParseException;
+import io.heddle.model.schema.SharedTexts;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -57,7 +58,9 @@ public final class Fields {
   }
 
   String text(String otherwise) {
-    return value.orElse(null) instanceof String text && !text.isEmpty() ? text : otherwise;
+    return value.orElse(null) instanceof String text && !text.isEmpty()
+        ? SharedTexts.of(text)
+        : otherwise;
   }
 
   /** Returns a condition in the status of an object. */
@@ -107,7 +110,10 @@ public final class Fields {
       return Map.of();
     }
     var texts = new HashMap<String, String>();
-    map.forEach((key, text) -> texts.put(String.valueOf(key), Objects.toString(text, "")));
+    map.forEach(
+        (key, text) ->
+            texts.put(
+                SharedTexts.of(String.valueOf(key)), SharedTexts.of(Objects.toString(text, ""))));
     return Map.copyOf(texts);
   }
 }

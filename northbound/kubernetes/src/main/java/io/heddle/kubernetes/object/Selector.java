@@ -2,6 +2,7 @@ package io.heddle.kubernetes.object;
 
 import com.google.common.base.CharMatcher;
 import io.heddle.model.net.Quoted;
+import io.heddle.runtime.Recent;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -29,6 +30,8 @@ public record Selector(List<Requirement> requirements) {
           .or(CharMatcher.inRange('A', 'Z'))
           .or(CharMatcher.inRange('0', '9'))
           .or(CharMatcher.anyOf("._-/"));
+
+  private static final Recent<Selector> RECENT = new Recent<>();
 
   private static final Comparator<Requirement> ORDER =
       Comparator.comparing(Requirement::key).thenComparing(Requirement::toString);
@@ -58,7 +61,8 @@ public record Selector(List<Requirement> requirements) {
 
   /** Returns the selector of one namespace. */
   static Selector namespace(String name) {
-    return new Selector(List.of(new Requirement(Namespace.NAME, true, List.of(name))));
+    return RECENT.shared(
+        new Selector(List.of(new Requirement(Namespace.NAME, true, List.of(name)))));
   }
 
   /** Reads a selector. It reports invalid requirements and leaves them out, so it selects more. */
@@ -91,7 +95,7 @@ public record Selector(List<Requirement> requirements) {
         faults.accept(Quoted.of(one.toString()) + " names no valid label");
       }
     }
-    return new Selector(List.copyOf(valid));
+    return RECENT.shared(new Selector(List.copyOf(valid)));
   }
 
   /** Narrows a selector of namespaces to a tenant network; the empty name is the pod network. */

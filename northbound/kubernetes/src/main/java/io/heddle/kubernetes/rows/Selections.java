@@ -1,6 +1,8 @@
 package io.heddle.kubernetes.rows;
 
+import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.HashMultimap;
+import com.google.common.collect.ListMultimap;
 import com.google.common.collect.SetMultimap;
 import com.google.common.hash.Hashing;
 import io.heddle.kubernetes.cluster.Inventory;
@@ -104,7 +106,7 @@ final class Selections {
   private final Consumer<ObjectId> outdated;
   private final Map<Selection, Selected> all = new HashMap<>();
   private final SetMultimap<Labels, Selected> index = HashMultimap.create();
-  private final SetMultimap<ObjectId, Members> byPod = HashMultimap.create();
+  private final ListMultimap<ObjectId, Members> byPod = ArrayListMultimap.create();
   private long tests;
 
   /**
