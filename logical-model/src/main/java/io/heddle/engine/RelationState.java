@@ -53,19 +53,20 @@ final class RelationState {
 
   /** A key's values, and the cell of the queries that read them. */
   final class OfKey extends Cell {
-    private Values values = Values.NONE;
+    /** See {@link Values#packed}. */
+    private Object packed = Values.NONE;
 
     private OfKey(Object key) {
       super(key);
     }
 
-    Set<?> values() {
-      return values;
+    Values values() {
+      return Values.unpack(packed);
     }
 
     @Override
     void drop(Cells ofGraph) {
-      if (values.isEmpty()) {
+      if (values().isEmpty()) {
         keys.remove(key());
       }
     }
@@ -134,7 +135,7 @@ final class RelationState {
 
   Values of(Object key) {
     var found = keys.find(key);
-    return found.isEmpty() ? Values.NONE : ((OfKey) found.get()).values;
+    return found.isEmpty() ? Values.NONE : ((OfKey) found.get()).values();
   }
 
   /** The key's first value in order. */
@@ -165,7 +166,7 @@ final class RelationState {
 
   /** Passes on the keys that may have been added (true) or removed (false) in this update. */
   void forEachKeyChange(BiConsumer<Object, Boolean> each) {
-    movedKeys.forEach(cell -> each.accept(cell.key(), !cell.values.isEmpty()));
+    movedKeys.forEach(cell -> each.accept(cell.key(), !cell.values().isEmpty()));
   }
 
   /** Applies the change of one subject's answer, which may be absent before or after. */
@@ -213,7 +214,7 @@ final class RelationState {
       changed.accept(relation);
     }
     var cell = cell(pair.key());
-    int before = cell.values.count(pair.value());
+    int before = cell.values().count(pair.value());
     set(cell, pair.value(), before + step);
     if (before == 0 || before + step == 0) {
       cell.touch();
@@ -228,19 +229,21 @@ final class RelationState {
 
   private void set(OfKey cell, Object value, int count) {
     boolean ordered = asked.contains(Graph.Asked.FIRST);
-    var firstBefore = ordered ? cell.values.first() : Optional.empty();
-    boolean wasEmpty = cell.values.isEmpty();
-    cell.values = cell.values.with(value, count, order);
-    if (isDomain && wasEmpty != cell.values.isEmpty()) {
+    var values = cell.values();
+    var firstBefore = ordered ? values.first() : Optional.empty();
+    boolean wasEmpty = values.isEmpty();
+    values = values.with(value, count, order);
+    cell.packed = values.packed();
+    if (isDomain && wasEmpty != values.isEmpty()) {
       movedKeys.add(cell);
     }
-    if (cell.values.isEmpty()) {
+    if (values.isEmpty()) {
       graph.orphan(cell);
     }
     if (asked.contains(Graph.Asked.COUNTS)) {
       graph.touch(new Graph.RelationKey(relation, Graph.Asked.COUNTS, cell.key()));
     }
-    if (ordered && !firstBefore.equals(cell.values.first())) {
+    if (ordered && !firstBefore.equals(values.first())) {
       graph.touch(new Graph.RelationKey(relation, Graph.Asked.FIRST, cell.key()));
     }
   }

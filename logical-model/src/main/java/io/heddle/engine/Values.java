@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 
 /**
  * The values of one key of a relation, each with the number of subjects that contribute it. Queries
- * get this object as an unmodifiable set, so a read creates no view.
+ * get this object as an unmodifiable set.
  */
 abstract class Values extends AbstractSet<Object> {
   static final Values NONE = new Several(Collections.emptyMap());
@@ -29,12 +29,22 @@ abstract class Values extends AbstractSet<Object> {
     return isEmpty() ? Optional.empty() : Optional.of(iterator().next());
   }
 
+  /** The form in which a key keeps its values: most have one from one subject, and keep only it. */
+  Object packed() {
+    return this instanceof One one && one.times == 1 && !(one.only instanceof Values)
+        ? one.only
+        : this;
+  }
+
+  static Values unpack(Object packed) {
+    return packed instanceof Values values ? values : new One(packed, 1);
+  }
+
   @Override
   public boolean contains(Object value) {
     return count(value) != 0;
   }
 
-  /** Most keys have one value. */
   private static final class One extends Values {
     private final Object only;
     private int times;
