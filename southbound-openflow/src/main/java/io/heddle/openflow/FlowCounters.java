@@ -1,6 +1,7 @@
 package io.heddle.openflow;
 
 import io.heddle.framework.flow.Match;
+import io.heddle.framework.plan.Decisions;
 import io.heddle.framework.plan.Unit;
 import io.heddle.model.counter.CounterLimits;
 import io.heddle.model.counter.RowCount;
@@ -101,7 +102,7 @@ final class FlowCounters {
     var flows = new HashMap<Long, Planned>();
     var single = SingleFlow.cookies(chassis, rows);
     for (var unit : plan) {
-      if (!unit.decisions().isEmpty()) {
+      if (!unit.decisions().equals(Decisions.NONE)) {
         add(unit, rows, flows);
       }
       if (!single.isEmpty()) {

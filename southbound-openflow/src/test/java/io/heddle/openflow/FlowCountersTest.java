@@ -9,6 +9,7 @@ import io.heddle.framework.flow.Flow;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.Table;
 import io.heddle.framework.plan.Decision;
+import io.heddle.framework.plan.Decisions;
 import io.heddle.framework.plan.Layer;
 import io.heddle.framework.plan.Unit;
 import io.heddle.framework.plan.UnitKey;
@@ -18,7 +19,6 @@ import io.heddle.model.counter.RowCount;
 import io.heddle.model.counter.SingleFlow;
 import io.heddle.model.counter.SingleFlow.State;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -63,7 +63,7 @@ class FlowCountersTest {
   private static Unit deciding(long sender, Decision decision) {
     var flow = Flow.of(Table.PHYSICAL_IN, 9, Match.of(Field.ETH_SRC, sender));
     var key = new UnitKey("Test", sender, new Layer.Pipeline());
-    return new Unit(key, List.of(flow), Map.of(flow.cookie(), decision));
+    return new Unit(key, List.of(flow), new Decisions.Common(decision));
   }
 
   private static void send(OvsSwitch host, int sender, int times) {

@@ -1,5 +1,6 @@
 package io.heddle.framework.expression;
 
+import com.google.common.base.CharMatcher;
 import io.heddle.framework.expression.internal.MatchLanguageLexer;
 import io.heddle.framework.expression.internal.MatchLanguageParser;
 import java.util.List;
@@ -17,6 +18,8 @@ import org.antlr.v4.runtime.misc.ParseCancellationException;
 
 /** Parses text within fixed limits. */
 final class Syntax {
+  private static final CharMatcher OPENING = CharMatcher.is('(');
+
   private Syntax() {}
 
   static MatchLanguageParser.ExpressionContext tree(String text) throws BadExpression {
@@ -30,7 +33,7 @@ final class Syntax {
     var lexer = new MatchLanguageLexer(CharStreams.fromString(text));
     lexer.removeErrorListeners();
     var tokens = new CommonTokenStream(lexer);
-    if (text.indexOf('(') >= 0) {
+    if (OPENING.countIn(text) > Expression.NESTING) {
       checkNesting(tokens);
     }
     var parser = new MatchLanguageParser(tokens);

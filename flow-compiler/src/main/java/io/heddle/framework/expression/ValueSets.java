@@ -62,7 +62,7 @@ final class ValueSets {
   /** Values that have these bits under the mask. */
   int of(Bits bits, Bits mask) throws BadExpression {
     int set = ALL;
-    for (int i = 0; i < 128; i++) {
+    for (int i = 0, width = Numbers.width(mask); i < width; i++) {
       if (bit(mask, i)) {
         set = bit(bits, i) ? node(i, NONE, set) : node(i, set, NONE);
       }
@@ -310,6 +310,6 @@ final class ValueSets {
   }
 
   static boolean bit(Bits bits, int i) {
-    return (i < 64 ? bits.low() >>> i : bits.high() >>> (i - 64)) % 2 != 0;
+    return ((i < 64 ? bits.low() >>> i : bits.high() >>> (i - 64)) & 1) != 0;
   }
 }

@@ -240,11 +240,11 @@ public sealed interface Action extends GroupActions, PacketActions, StatefulActi
   }
 
   static Action load(Field field, Bits value) {
-    return SharedActions.shared(new Load(field, 0, field.width(), value));
+    return Flow.ACTIONS.shared(new Load(field, 0, field.width(), value));
   }
 
   static Action load(Field field, int offset, int width, long value) {
-    return SharedActions.shared(new Load(field, offset, width, Bits.of(value)));
+    return Flow.ACTIONS.shared(new Load(field, offset, width, Bits.of(value)));
   }
 
   /** Sets a register that is only a part of its field. */
@@ -253,12 +253,12 @@ public sealed interface Action extends GroupActions, PacketActions, StatefulActi
   }
 
   static Action set(Flag flag) {
-    return SharedActions.shared(new Load(flag.field(), flag.number(), 1, Bits.of(1)));
+    return Flow.ACTIONS.shared(new Load(flag.field(), flag.number(), 1, Bits.of(1)));
   }
 
   /** Copies a whole field to another of equal width. */
   static Action move(Field from, Field to) {
-    return SharedActions.shared(new Move(from, 0, to, 0, from.width()));
+    return Flow.ACTIONS.shared(new Move(from, 0, to, 0, from.width()));
   }
 
   /** Sets a field of up to 128 bits. */
@@ -281,7 +281,7 @@ public sealed interface Action extends GroupActions, PacketActions, StatefulActi
 
   /** Clears a flag. */
   static Action clear(Flag flag) {
-    return SharedActions.shared(new Load(flag.field(), flag.number(), 1, Bits.ZERO));
+    return Flow.ACTIONS.shared(new Load(flag.field(), flag.number(), 1, Bits.ZERO));
   }
 
   static Action output(int port) {
@@ -289,7 +289,7 @@ public sealed interface Action extends GroupActions, PacketActions, StatefulActi
   }
 
   static Action resubmit(Table table) {
-    return SharedActions.shared(new Resubmit(table));
+    return Flow.ACTIONS.shared(new Resubmit(table));
   }
 
   static Action resubmit(Stage stage) {
@@ -314,6 +314,6 @@ public sealed interface Action extends GroupActions, PacketActions, StatefulActi
   }
 
   static Action clone(Action... actions) {
-    return SharedActions.shared(new Clone(List.of(actions)));
+    return Flow.ACTIONS.shared(new Clone(List.of(actions)));
   }
 }

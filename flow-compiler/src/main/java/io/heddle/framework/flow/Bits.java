@@ -1,5 +1,6 @@
 package io.heddle.framework.flow;
 
+import io.heddle.runtime.Recent;
 import java.util.HexFormat;
 
 /** Up to 128 bits, right-aligned: the value of a field, or a mask. */
@@ -11,8 +12,7 @@ public record Bits(long high, long low) {
 
   private static final Bits[] ONES = new Bits[WIDEST + 1];
 
-  /** The values of recent matches, by their hash. Threads may replace each other's values. */
-  private static final Bits[] RECENT = new Bits[1 << 14];
+  private static final Recent<Bits> OF_MATCHES = new Recent<>();
 
   static {
     for (int low = 0; low < SMALL.length; low++) {
@@ -51,13 +51,7 @@ public record Bits(long high, long low) {
     if (high == 0 && 0 <= low && low < SMALL.length) {
       return SMALL[(int) low];
     }
-    int slot = (hashCode() * 0x9e37_79b9) >>> Integer.numberOfLeadingZeros(RECENT.length - 1);
-    var known = RECENT[slot];
-    if (equals(known)) {
-      return known;
-    }
-    RECENT[slot] = this;
-    return this;
+    return OF_MATCHES.shared(this);
   }
 
   /** Converts at most 16 bytes in network byte order. */

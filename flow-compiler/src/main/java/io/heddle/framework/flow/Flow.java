@@ -3,6 +3,7 @@ package io.heddle.framework.flow;
 import static com.google.common.base.Preconditions.checkArgument;
 
 import com.google.common.hash.Hashing;
+import io.heddle.runtime.Recent;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.List;
@@ -19,6 +20,11 @@ public final class Flow {
 
   private static final List<DropCause> CAUSES = List.of(DropCause.values());
   private static final byte UNDECLARED = -1;
+
+  /** Of several hundred thousand actions that set a register, only a few thousand differ. */
+  static final Recent<Action> ACTIONS = new Recent<>();
+
+  private static final Recent<List<Action>> SHORT_LISTS = new Recent<>();
 
   private final Table table;
 
@@ -60,9 +66,19 @@ public final class Flow {
 
   private static Flow checked(
       Table table, int priority, boolean placed, Match match, List<Action> actions) {
-    var flow = new Flow(table, priority, placed, match, actions, null, UNDECLARED);
+    var flow = new Flow(table, priority, placed, match, shared(actions), null, UNDECLARED);
     FlowCheck.check(flow);
     return flow;
+  }
+
+  /** Most flows only set a register or two. */
+  private static List<Action> shared(List<Action> actions) {
+    boolean loads =
+        !actions.isEmpty()
+            && actions.size() <= 2
+            && actions.get(0) instanceof Action.Load
+            && actions.get(actions.size() - 1) instanceof Action.Load;
+    return loads ? SHORT_LISTS.shared(actions) : actions;
   }
 
   /** Creates a flow that ends after its actions. Without actions it drops the packet. */
@@ -103,7 +119,8 @@ public final class Flow {
   /** Returns a flow with the same priority, next table and cause. */
   public Flow with(Match otherMatch, List<Action> otherActions) {
     var flow =
-        new Flow(table, priority, placed, otherMatch, List.copyOf(otherActions), null, cause);
+        new Flow(
+            table, priority, placed, otherMatch, shared(List.copyOf(otherActions)), null, cause);
     FlowCheck.check(flow);
     return next == null ? flow : flow.then(next);
   }

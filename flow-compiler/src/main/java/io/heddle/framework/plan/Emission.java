@@ -5,6 +5,7 @@ import io.heddle.framework.flow.Flow;
 import io.heddle.model.bgp.Announcement;
 import io.heddle.model.problem.Impact;
 import io.heddle.model.problem.Problem;
+import io.heddle.runtime.Recent;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -14,21 +15,21 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.function.UnaryOperator;
 
-/**
- * The output of a feature for one key: flows by layer, routes for BGP, and problems.
- *
- * @param decisions what flows decide, by cookie
- */
+/** The output of a feature for one key: flows by layer, routes for BGP, and problems. */
 public record Emission(
     Map<Layer, List<Flow>> flows,
-    Map<Long, Decision> decisions,
+    Decisions decisions,
     List<Announcement> announcements,
     List<Problem> problems) {
 
   /** Initial capacity; most outputs have one or two flows. */
   private static final int FEW = 2;
 
-  public static final Emission NOTHING = new Emission(Map.of(), Map.of(), List.of(), List.of());
+  private static final Recent<Layer> LAYERS = new Recent<>();
+  private static final Recent<Decision> DECISIONS = new Recent<>();
+
+  public static final Emission NOTHING =
+      new Emission(Map.of(), Decisions.NONE, List.of(), List.of());
 
   /** Collects the output of a feature. */
   public static final class Sink {
@@ -69,7 +70,7 @@ public record Emission(
         flows = new ArrayList<>(FEW);
         layers = new ArrayList<>(FEW);
       }
-      layers.add(layer);
+      layers.add(LAYERS.shared(layer));
       flows.add(flow);
     }
 
@@ -79,7 +80,7 @@ public record Emission(
       if (decisions.isEmpty()) {
         decisions = new HashMap<>(FEW);
       }
-      decisions.put(flow.cookie(), decision);
+      decisions.put(flow.cookie(), DECISIONS.shared(decision));
     }
 
     /** Adds a route that each member sends to its BGP peers. */
@@ -138,7 +139,19 @@ public record Emission(
       return flows.isEmpty() && announcements.isEmpty() && problems.isEmpty()
           ? NOTHING
           : new Emission(
-              byLayer(), Map.copyOf(decisions), List.copyOf(announcements), List.copyOf(problems));
+              byLayer(), allDecisions(), List.copyOf(announcements), List.copyOf(problems));
+    }
+
+    private Decisions allDecisions() {
+      if (decisions.isEmpty()) {
+        return Decisions.NONE;
+      }
+      var first = decisions.get(flows.get(0).cookie());
+      boolean common = first != null;
+      for (int i = 1; common && i < flows.size(); i++) {
+        common = first.equals(decisions.get(flows.get(i).cookie()));
+      }
+      return common ? new Decisions.Common(first) : new Decisions.ByCookie(Map.copyOf(decisions));
     }
 
     private Map<Layer, List<Flow>> byLayer() {

@@ -3,7 +3,6 @@ package io.heddle.framework.plan;
 import io.heddle.framework.flow.Flow;
 import java.lang.ref.WeakReference;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -14,20 +13,20 @@ import java.util.function.Function;
 public final class Unit {
   private final UnitKey key;
   private final List<Flow> flows;
-  private final Map<Long, Decision> decisions;
+  private final Decisions decisions;
 
   /** Null until the unit is sent. Weak, because the bytes would double the memory of its flows. */
   private volatile WeakReference<Object> encoded;
 
-  public Unit(UnitKey key, List<Flow> flows, Map<Long, Decision> decisions) {
+  public Unit(UnitKey key, List<Flow> flows, Decisions decisions) {
     this.key = key;
     this.flows = List.copyOf(flows);
-    this.decisions = Map.copyOf(decisions);
+    this.decisions = decisions;
   }
 
   /** Creates a unit whose flows decide nothing that people ask about. */
   public Unit(UnitKey key, List<Flow> flows) {
-    this(key, flows, Map.of());
+    this(key, flows, Decisions.NONE);
   }
 
   public UnitKey key() {
@@ -38,16 +37,14 @@ public final class Unit {
     return flows;
   }
 
-  /** What flows decide, by cookie; may contain flows of the same subject in other layers. */
-  public Map<Long, Decision> decisions() {
+  /** What flows decide; may also be about flows of the same subject in other layers. */
+  public Decisions decisions() {
     return decisions;
   }
 
   /** What one of the unit's flows decides. */
   public Optional<Decision> decision(Flow flow) {
-    return decisions.isEmpty()
-        ? Optional.empty()
-        : Optional.ofNullable(decisions.get(flow.cookie()));
+    return decisions.of(flow);
   }
 
   /** Returns the encoded flows, which switches share that get the unit at about the same time. */

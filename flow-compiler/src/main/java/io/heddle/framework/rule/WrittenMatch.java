@@ -8,6 +8,7 @@ import io.heddle.framework.expression.Superset;
 import io.heddle.framework.plan.Layer;
 import io.heddle.framework.topology.Presence;
 import io.heddle.framework.topology.Topology.ChassisName;
+import io.heddle.runtime.Recent;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -23,6 +24,20 @@ import java.util.UUID;
  */
 public record WrittenMatch(
     Optional<Expression> expression, Optional<Expression> superset, List<String> faults) {
+  /**
+   * Matches up to this length are parsed again when they are needed. That is quick, and their
+   * expressions would take a fifth of the compiler's memory for a rule.
+   */
+  private static final int SHORT = 256;
+
+  private record Parsed(String text, WrittenMatch match) {
+    private static final Recent<Parsed> RECENT = new Recent<>();
+
+    Parsed(String text) {
+      this(text, parse(text));
+    }
+  }
+
   private record On(String text, Optional<UUID> chassis) implements Query<WrittenMatch> {
     @Override
     public WrittenMatch answer(Reads network) {
@@ -42,17 +57,21 @@ public record WrittenMatch(
                 .toList();
         return invalid(match, faults);
       }
-      try {
-        var valid = Optional.of(Expression.parse(match));
-        return new WrittenMatch(valid, valid, List.of());
-      } catch (BadExpression e) {
-        return invalid(match, List.of("match: " + e.getMessage()));
-      }
+      return parse(match);
     }
+  }
 
-    private static WrittenMatch invalid(String match, List<String> faults) {
-      return new WrittenMatch(Optional.empty(), Optional.of(Superset.ofText(match)), faults);
+  private static WrittenMatch parse(String match) {
+    try {
+      var valid = Optional.of(Expression.parse(match));
+      return new WrittenMatch(valid, valid, List.of());
+    } catch (BadExpression e) {
+      return invalid(match, List.of("match: " + e.getMessage()));
     }
+  }
+
+  private static WrittenMatch invalid(String match, List<String> faults) {
+    return new WrittenMatch(Optional.empty(), Optional.of(Superset.ofText(match)), faults);
   }
 
   /**
@@ -79,7 +98,12 @@ public record WrittenMatch(
    * @param chassis where the rule applies. If it is empty, a match with variables has no expression
    */
   public static WrittenMatch of(String text, Optional<UUID> chassis, Reads network) {
-    return network.ask(new On(text, Templates.isMatch(text) ? chassis : Optional.empty()));
+    if (Templates.isMatch(text)) {
+      return network.ask(new On(text, chassis));
+    }
+    return text.length() > SHORT
+        ? network.ask(new On(text, Optional.empty()))
+        : Parsed.RECENT.get(text, Parsed::text, Parsed::new).match();
   }
 
   /**

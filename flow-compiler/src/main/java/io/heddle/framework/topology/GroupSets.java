@@ -1,13 +1,13 @@
 package io.heddle.framework.topology;
 
-import com.google.common.collect.ImmutableSet;
 import com.google.common.hash.Hashing;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
+import io.heddle.runtime.Recent;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.PortGroup;
-import java.util.Arrays;
 import java.util.List;
+import java.util.TreeSet;
 import java.util.UUID;
 
 /**
@@ -16,6 +16,11 @@ import java.util.UUID;
  * ports.
  */
 final class GroupSets {
+  /** Ports share lists of up to so many groups. */
+  private static final int FEW = 16;
+
+  private static final Recent<List<UUID>> RECENT = new Recent<>();
+
   private GroupSets() {}
 
   private record NameOf(UUID group) implements Query<String> {
@@ -29,17 +34,10 @@ final class GroupSets {
   static List<UUID> of(LogicalSwitchPort row) {
     if (row.getPortGroupsCount() == 0) {
       return List.of();
-    } else if (row.getPortGroupsCount() == 1) {
-      return List.of(UUID.fromString(row.getPortGroups(0)));
     }
-    var groups = new UUID[row.getPortGroupsCount()];
-    for (int i = 0; i < groups.length; i++) {
-      groups[i] = UUID.fromString(row.getPortGroups(i));
-    }
-    Arrays.sort(groups);
-    return groups.length == 2 && !groups[0].equals(groups[1])
-        ? List.of(groups)
-        : ImmutableSet.copyOf(groups).asList();
+    var groups = new TreeSet<UUID>();
+    row.getPortGroupsList().forEach(group -> groups.add(UUID.fromString(group)));
+    return groups.size() > FEW ? List.copyOf(groups) : RECENT.shared(List.copyOf(groups));
   }
 
   /**
