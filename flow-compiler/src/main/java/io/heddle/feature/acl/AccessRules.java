@@ -41,7 +41,12 @@ public final class AccessRules implements Feature {
   public List<Relation<?, ?>> relations() {
     return Relation.all(
         List.of(
-            RuleScopes.BEYOND_VMS, RuleClauses.SAME, Cases.CASES, Acls.STORED, Functions.GROUPS),
+            WideRules.GROUPS,
+            RuleScopes.BEYOND_VMS,
+            RuleClauses.SAME,
+            Cases.CASES,
+            Acls.STORED,
+            Functions.GROUPS),
         RuleClauses.CLAUSES.relations(),
         List.of(Acls.FAULTS, Rivals.BEFORE));
   }
@@ -62,23 +67,35 @@ public final class AccessRules implements Feature {
   @Override
   public List<Rule<?>> rules() {
     return List.of(
-        Rule.forEach(Domain.rows(Acl.class), AccessRules::report),
+        Rule.forEach(RuleScopes.DOUBTFUL_MATCHES, AccessRules::reportMatch),
         Rule.forEach(Domain.keys(RuleScopes.APPLIED), AccessRules::emit),
         Rule.forEach(Domain.keys(Acls.STORED), AccessRules::emitStored),
         Rule.forEach(Domain.keys(Functions.GROUPS), Functions::emitFragments),
         RuleClauses.CLAUSES.rule(),
         Rule.forEach(Domain.keys(Acls.FAULTS), AccessRules::reportScopes),
         Rule.forEach(Domain.keys(Rivals.BEFORE), AccessRules::reportRival),
-        Rule.forEach(Domain.keys(Samples.OF_RULES), AccessRules::reportSamples));
+        Rule.forEach(Domain.keys(Samples.OF_RULES), AccessRules::reportSamples),
+        Rule.forEach(
+            Domain.rows(Acl.class, AccessRules::hasDoubtfulSettings), AccessRules::reportSettings));
   }
 
-  private static void report(UUID uuid, Reads network, Emission.Sink out) {
+  private static void reportMatch(UUID uuid, Reads network, Emission.Sink out) {
     for (var fault : Acls.faults(uuid, network)) {
       out.problem("Acl", label(uuid, network), fault);
     }
     Acls.unlikely(uuid, network)
         .ifPresent(fault -> out.problem(Impact.NOTICE, "Acl", label(uuid, network), fault));
-    UnusedOptions.of(uuid, network)
+  }
+
+  private static boolean hasDoubtfulSettings(Acl row) {
+    return !UnusedOptions.of(row).isEmpty()
+        || row.hasNetworkFunctionGroup()
+        || row.getLog()
+        || row.getAclKey() == 0;
+  }
+
+  private static void reportSettings(UUID uuid, Reads network, Emission.Sink out) {
+    UnusedOptions.of(network.get(Acl.class, uuid).orElseThrow())
         .forEach(fault -> out.problem(Impact.NOTICE, "Acl", label(uuid, network), fault));
     Functions.fault(uuid, network)
         .ifPresent(fault -> out.problem(Impact.NOTICE, "Acl", label(uuid, network), fault));
@@ -121,13 +138,13 @@ public final class AccessRules implements Feature {
   }
 
   private static void emit(Applied applied, Reads network, Emission.Sink out) {
-    var meaning = network.ask(new MeaningOf(applied.acl()));
+    var packets = network.ask(new PacketsOf(applied));
+    var meaning = packets.meaning();
     var layer = Acls.layer(applied, network);
-    var matches = network.ask(new PacketsOf(applied)).matches();
     for (var table : meaning.tables()) {
-      for (var match : matches) {
-        if (Cases.decides(applied, table, match, network)) {
-          var flow = flow(applied, meaning, table, match, network);
+      for (var match : packets.matches()) {
+        if (Cases.decides(packets, table, match, network)) {
+          var flow = flow(packets, table, match, network);
           if (table == Tables.stateless(meaning.leaving())) {
             out.flow(layer, flow);
           } else {
@@ -146,22 +163,21 @@ public final class AccessRules implements Feature {
     return Samples.sampling(Tables.copying(flow, log), applied.acl(), applied.scope(), network);
   }
 
-  private static Flow flow(
-      Applied applied, Meaning meaning, Table table, Match match, Reads network) {
+  private static Flow flow(Acls.Packets packets, Table table, Match match, Reads network) {
+    var meaning = packets.meaning();
     int priority = meaning.flowPriority();
     var set = meaning.set();
     if (table == Tables.stateless(meaning.leaving())) {
       return Tables.untracked(
           Flow.of(table, meaning.flowPriority(table), match), meaning.leaving());
     }
-    return switch (network.ask(new PacketsOf(applied)).drops() ? Verdict.DROP : meaning.verdict()) {
+    return switch (packets.drops() ? Verdict.DROP : meaning.verdict()) {
       case ALLOW, ALLOW_STATELESS ->
           Tables.copying(
-              Tables.accept(
-                  table, priority, match, set, network.ask(new PacketsOf(applied)).rule()),
+              Tables.accept(table, priority, match, set, packets.rule()),
               Functions.named(meaning.function()));
       case DROP ->
-          network.get(Acl.class, applied.acl()).orElseThrow().getAction().equals("reject")
+          network.get(Acl.class, packets.applied().acl()).orElseThrow().getAction().equals("reject")
               ? Tables.reject(table, priority, match, set)
               : Tables.refuse(table, priority, match, set);
       case PASS -> pass(meaning, match, network);

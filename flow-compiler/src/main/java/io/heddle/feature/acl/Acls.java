@@ -30,6 +30,7 @@ import io.heddle.framework.topology.PortGroups;
 import io.heddle.framework.topology.PortGroups.Scope;
 import io.heddle.framework.topology.Routing;
 import io.heddle.framework.topology.Topology.DatapathKey;
+import io.heddle.runtime.Recent;
 import io.heddle.v1.Acl;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,6 +56,9 @@ public final class Acls {
 
   /** One of the others. */
   private static final Bits UNUSED = Bits.of(1L << Integer.SIZE);
+
+  /** The rules of a group often match the same, such as all its packets in both directions. */
+  private static final Recent<Match> MATCHES = new Recent<>();
 
   private Acls() {}
 
@@ -168,7 +172,9 @@ public final class Acls {
    * @param rule number that connection tracking stores with the rule's connections: a hash of the
    *     rule's meaning, so equal rules have the same number. If connections persist, it follows
    *     from the row's key instead
+   * @param products empty if none has clauses, because the matches then say all
    * @param matches those of the flows that decide about the products
+   * @param wide see {@link WideRules}
    * @param drops see {@link RulePackets}
    * @param stores whether connections may be stored with the rule
    */
@@ -178,6 +184,7 @@ public final class Acls {
       List<Product> products,
       List<Match> matches,
       long rule,
+      boolean wide,
       boolean drops,
       boolean stores,
       List<String> faults) {}
@@ -194,13 +201,22 @@ public final class Acls {
     @Override
     public Packets answer(Reads network) {
       var meaning = network.ask(new MeaningOf(applied.acl()));
-      var packets = expand(network);
+      var written = written(network);
+      boolean wide =
+          written
+              .expression()
+              .filter(match -> WideRules.include(applied, match, network))
+              .isPresent();
+      var packets = expand(written, meaning, wide, network);
       var here = here(applied.scope(), network);
       var matches = new ArrayList<Match>();
+      boolean conjunctive = false;
       for (var product : packets.products()) {
-        matches.add(Conjunctions.result(product, numbers(meaning), matches.size(), here));
+        var match = Conjunctions.result(product, numbers(meaning), matches.size(), here);
+        matches.add(MATCHES.shared(match));
+        conjunctive |= !product.clauses().isEmpty();
       }
-      var all = written(network).superset().orElseThrow();
+      var all = written.superset().orElseThrow();
       var own =
           applied.scope() instanceof Scope.Switch
               ? all
@@ -208,9 +224,10 @@ public final class Acls {
       return new Packets(
           applied,
           meaning,
-          packets.products(),
+          conjunctive ? packets.products() : List.of(),
           List.copyOf(matches),
           rule(meaning, own.toString()),
+          wide,
           packets.drops(),
           !packets.drops() && isTracked(applied, meaning.verdict(), network),
           packets.faults());
@@ -220,14 +237,16 @@ public final class Acls {
       return WrittenMatch.of(match(applied.acl(), network), applied.chassis(), network);
     }
 
-    private RulePackets expand(Reads network) {
-      var meaning = network.ask(new MeaningOf(applied.acl()));
+    private RulePackets expand(WrittenMatch written, Meaning meaning, boolean wide, Reads network) {
       var terms = new PortTerms(meaning.set(), applied.scope(), network);
       var names = new SwitchNames(applied.scope(), meaning.set(), applied.chassis(), network);
       return RulePackets.of(
-          written(network).dropping(meaning.verdict() == Verdict.DROP, network),
+          written.dropping(meaning.verdict() == Verdict.DROP, network),
           meaning.restricts(),
-          some -> names.products(ValidPackets.of(terms.checked(some), meaning.verdict(), network)),
+          some -> {
+            var own = ValidPackets.of(terms.checked(some), meaning.verdict(), network);
+            return wide ? WideRules.products(own, network) : names.products(own);
+          },
           network);
     }
 
@@ -368,7 +387,9 @@ public final class Acls {
   private record IsFaultless(Applied applied) implements Query<Boolean> {
     @Override
     public Boolean answer(Reads network) {
-      return new PacketsOf(applied).expand(network).faults().isEmpty();
+      var packets = new PacketsOf(applied);
+      var meaning = network.ask(new MeaningOf(applied.acl()));
+      return packets.expand(packets.written(network), meaning, false, network).faults().isEmpty();
     }
   }
 

@@ -4,7 +4,6 @@ import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
 import io.heddle.feature.acl.Acls.Applied;
-import io.heddle.feature.acl.Acls.MeaningOf;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.Table;
 import java.util.ArrayList;
@@ -45,17 +44,18 @@ final class Cases {
   }
 
   /** The rules with the same match and priority in the same tier. */
-  static Set<UUID> same(Applied applied, Match match, Reads network) {
-    var meaning = network.ask(new MeaningOf(applied.acl()));
-    return network.related(CASES, decided(applied, meaning.table(), meaning, match));
+  static Set<UUID> same(Acls.Packets packets, Match match, Reads network) {
+    var meaning = packets.meaning();
+    return network.related(CASES, decided(packets.applied(), meaning.table(), meaning, match));
   }
 
   /**
    * Whether this rule applies if several have the same match. Rules for all chassis take precedence
    * over rules for one chassis.
    */
-  static boolean decides(Applied applied, Table table, Match match, Reads network) {
-    var meaning = network.ask(new MeaningOf(applied.acl()));
+  static boolean decides(Acls.Packets packets, Table table, Match match, Reads network) {
+    var applied = packets.applied();
+    var meaning = packets.meaning();
     var here = decided(applied, table, meaning, match);
     var everywhere = new Case(Optional.empty(), table, meaning.flowPriority(), match);
     return (applied.chassis().isEmpty() || network.related(CASES, everywhere).isEmpty())

@@ -32,17 +32,16 @@ final class Rivals {
 
   /** Rules with the same match have all products in common, so the first one is enough. */
   private static Optional<UUID> decider(Applied applied, Reads network) {
-    var products = network.ask(new PacketsOf(applied)).products();
-    if (products.isEmpty()) {
+    var packets = network.ask(new PacketsOf(applied));
+    if (packets.matches().isEmpty()) {
       return Optional.empty();
     }
-    var first = products.get(0);
-    var here = Acls.here(applied.scope(), network);
+    var products = packets.products();
     var same =
-        first.clauses().isEmpty()
-            ? Cases.same(applied, here.and(first.common()), network)
-            : RuleClauses.same(applied, first, network);
-    return Optional.of(Acls.decider(same, network));
+        products.isEmpty() || products.get(0).clauses().isEmpty()
+            ? Cases.same(packets, packets.matches().get(0), network)
+            : RuleClauses.same(applied, products.get(0), network);
+    return Optional.of(Acls.decider(same, network)).filter(other -> !other.equals(applied.acl()));
   }
 
   private record Effect(Verdict verdict, int function) {}

@@ -1,6 +1,5 @@
 package io.heddle.feature.acl;
 
-import com.google.common.collect.Iterables;
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
@@ -27,9 +26,7 @@ final class RuleClauses {
   /** Rules that match several addresses and ports at once, in one place. */
   private record Same(Conjunctions.Place place, Product product) {}
 
-  private static final Domain<Applied> RULES =
-      Acls.rules(
-          packets -> Iterables.any(packets.products(), product -> !product.clauses().isEmpty()));
+  private static final Domain<Applied> RULES = Acls.rules(packets -> !packets.products().isEmpty());
 
   /** The rules for each product. */
   static final Relation<Same, UUID> SAME =
@@ -79,7 +76,8 @@ final class RuleClauses {
   private static List<Pair<Clause, Action.Conjunction>> clauses(Applied applied, Reads network) {
 
     var numbers = Acls.numbers(network.ask(new MeaningOf(applied.acl())));
-    var products = network.ask(new PacketsOf(applied)).products();
+    var packets = network.ask(new PacketsOf(applied));
+    var products = packets.products();
     Function<String, AddressSource> sets = name -> AddressSets.named(name, network).orElseThrow();
     var pairs = new ArrayList<Pair<Clause, Action.Conjunction>>();
     for (var place : places(applied, network)) {
@@ -89,7 +87,10 @@ final class RuleClauses {
             && !isDecidedEverywhere(applied, place, product, network)
             && Acls.decider(network.related(SAME, new Same(place, product)), network)
                 .equals(applied.acl())) {
-          pairs.addAll(Conjunctions.clauses(product, numbers, i, place, sets));
+          pairs.addAll(
+              packets.wide()
+                  ? Conjunctions.sharedClauses(product, numbers, i, place, sets)
+                  : Conjunctions.clauses(product, numbers, i, place, sets));
         }
       }
     }

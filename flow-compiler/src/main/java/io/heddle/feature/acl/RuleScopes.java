@@ -15,6 +15,7 @@ import io.heddle.framework.rule.WrittenMatch;
 import io.heddle.framework.topology.PortGroups;
 import io.heddle.framework.topology.PortGroups.Scope;
 import io.heddle.framework.topology.Presence;
+import io.heddle.runtime.Recent;
 import io.heddle.v1.Acl;
 import io.heddle.v1.PortGroup;
 import java.util.LinkedHashSet;
@@ -38,6 +39,7 @@ final class RuleScopes {
    * @param confined whether the rule can match only the own ports of its groups. Otherwise it
    *     applies to all ports of their switches
    * @param ordinary whether it has flows, and the same on all chassis
+   * @param valid whether its match is
    */
   record Owners(
       UUID acl,
@@ -45,17 +47,18 @@ final class RuleScopes {
       List<UUID> switches,
       List<UUID> groups,
       boolean confined,
-      boolean ordinary) {}
+      boolean ordinary,
+      boolean valid) {}
 
   private record OwnersOf(UUID acl) implements Query<Owners> {
     @Override
     public Owners answer(Reads network) {
       var row = network.get(Acl.class, acl).orElseThrow();
       var meaning = network.ask(new Acls.MeaningOf(acl));
-      var expression =
-          WrittenMatch.of(row.getMatch(), Optional.empty(), network).packets(meaning.restricts());
-      var switches = List.copyOf(Lists.transform(row.getSwitchesList(), UUID::fromString));
-      var groups = List.copyOf(Lists.transform(row.getPortGroupsList(), UUID::fromString));
+      var written = WrittenMatch.of(row.getMatch(), Optional.empty(), network);
+      var expression = written.packets(meaning.restricts());
+      var switches = uuids(row.getSwitchesList());
+      var groups = uuids(row.getPortGroupsList());
       boolean confined =
           switches.isEmpty()
               && expression.isPresent()
@@ -68,11 +71,30 @@ final class RuleScopes {
                           network.get(PortGroup.class, group).orElseThrow().getName()));
       boolean ordinary =
           meaning.key() != 0 && expression.filter(match -> match.residents().isEmpty()).isPresent();
-      return new Owners(acl, Filters.Demand.of(row), switches, groups, confined, ordinary);
+      var demand = DEMANDS.shared(Filters.Demand.of(row));
+      return new Owners(
+          acl, demand, switches, groups, confined, ordinary, written.expression().isPresent());
+    }
+
+    private static List<UUID> uuids(List<String> references) {
+      var uuids = List.copyOf(Lists.transform(references, UUID::fromString));
+      return uuids.size() == 1 ? SINGLE_OWNERS.shared(uuids) : uuids;
     }
   }
 
+  private static final Recent<Filters.Demand> DEMANDS = new Recent<>();
+  private static final Recent<List<UUID>> SINGLE_OWNERS = new Recent<>();
+
   static final Facts<UUID, Owners> OWNERS = new Facts<>(Domain.rows(Acl.class), OwnersOf::new);
+
+  /** The rules whose match is not valid, or may have variables or name single ports. */
+  static final Domain<UUID> DOUBTFUL_MATCHES =
+      Domain.of(
+          OWNERS,
+          (Owners rule) ->
+              rule.valid() && rule.confined() && rule.ordinary()
+                  ? Optional.empty()
+                  : Optional.of(rule.acl()));
 
   /** The rules that are not ordinary, in each of their scopes, still without a chassis. */
   private static final Relation<Applied, UUID> SPECIAL =

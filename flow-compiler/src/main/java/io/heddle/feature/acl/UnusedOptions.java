@@ -1,17 +1,14 @@
 package io.heddle.feature.acl;
 
-import io.heddle.engine.Reads;
 import io.heddle.v1.Acl;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.UUID;
 
 /** Finds options of a rule that have no effect because of its direction or action, as in OVN. */
 final class UnusedOptions {
   private UnusedOptions() {}
 
-  static List<String> of(UUID acl, Reads network) {
-    var row = network.get(Acl.class, acl).orElseThrow();
+  static List<String> of(Acl row) {
     var unused = new ArrayList<String>();
     if (isTrue(row, "apply-after-lb") && row.getDirection().equals("to-lport")) {
       unused.add(

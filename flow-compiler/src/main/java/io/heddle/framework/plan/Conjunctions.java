@@ -71,6 +71,8 @@ public final class Conjunctions {
   private static final Comparator<Action.Conjunction> ORDER =
       Comparator.comparingInt(Action.Conjunction::id).thenComparingInt(Action.Conjunction::clause);
 
+  private static final Product.Clause ALL_PACKETS = new Product.Listed(List.of(Match.ALL));
+
   private final Relation<Clause, Action.Conjunction> clauses;
   private final Relation<Share, Clause> shares;
   private final Relation<Part, Clause> parts;
@@ -155,18 +157,41 @@ public final class Conjunctions {
       int number,
       Place place,
       Function<String, AddressSource> sets) {
-    var all = product.clauses();
+    return numbered(placed(product, place, sets), numbers.of(product, number));
+  }
+
+  /**
+   * The same for a product that has this number in all places of its rule. Its clauses have their
+   * flows once, on all chassis. One more clause has a flow for each place.
+   */
+  public static List<Pair<Clause, Action.Conjunction>> sharedClauses(
+      Product product,
+      Numbers numbers,
+      int number,
+      Place place,
+      Function<String, AddressSource> sets) {
+    var everywhere = new Place(new Layer.Pipeline(), place.table(), place.priority(), Match.ALL);
+    var all = placed(product, everywhere, sets);
+    all.add(new Clause(place, ALL_PACKETS, Optional.empty()));
+    return numbered(all, numbers.of(product, number));
+  }
+
+  private static List<Clause> placed(
+      Product product, Place place, Function<String, AddressSource> sets) {
+    var all = new ArrayList<Clause>();
+    for (var clause : product.clauses()) {
+      var source =
+          clause instanceof Product.Members members
+              ? Optional.of(sets.apply(members.set()))
+              : Optional.<AddressSource>empty();
+      all.add(new Clause(place, clause, source));
+    }
+    return all;
+  }
+
+  private static List<Pair<Clause, Action.Conjunction>> numbered(List<Clause> all, int id) {
     return IntStream.range(0, all.size())
-        .mapToObj(
-            i -> {
-              var source =
-                  all.get(i) instanceof Product.Members members
-                      ? Optional.of(sets.apply(members.set()))
-                      : Optional.<AddressSource>empty();
-              int id = numbers.of(product, number);
-              return new Pair<>(
-                  new Clause(place, all.get(i), source), new Action.Conjunction(id, i, all.size()));
-            })
+        .mapToObj(i -> new Pair<>(all.get(i), new Action.Conjunction(id, i, all.size())))
         .toList();
   }
 }
