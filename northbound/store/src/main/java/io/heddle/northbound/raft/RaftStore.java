@@ -100,8 +100,8 @@ public final class RaftStore implements Store {
         new LinearizableReads(
             node::newest, this::snapshot, settings.commitTimeout(), answering, scheduler);
     follow(start.snapshot());
-    replica.subscribe((after, changes) -> follow(after));
-    replica.subscribe((after, changes) -> linearizableReads.completeReached());
+    listen((after, changes) -> follow(after));
+    listen((after, changes) -> linearizableReads.completeReached());
     peers.failureDetector().setReport(this::report);
     this.opened = new StoreStart(settings, admission, node, peers).run(start.index());
   }

@@ -164,6 +164,8 @@ public class RaftStoreTest {
   @Test
   void subscriptionsDoNotKeepTheirFirstRows() throws Exception {
     committed(store.commit(put("s")));
+    store.close();
+    store = RaftStore.open(PatientSettings.alone(data));
     var first = new WeakReference<>(store.snapshot());
     try (var unused = store.listen((after, changes) -> {});
         var valid = store.valid().subscribe((after, changes) -> {})) {
