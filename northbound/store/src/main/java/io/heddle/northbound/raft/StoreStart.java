@@ -119,7 +119,7 @@ final class StoreStart {
 
   private void watch() {
     long now = peers.scheduler().nanos();
-    if (node.progress() != progress) {
+    if (node.progress() != progress || node.isRestoring()) {
       progress = node.progress();
       progressAt = now;
     }

@@ -201,6 +201,11 @@ public final class RaftNode implements AutoCloseable {
         .orElse(0L);
   }
 
+  /** See {@link Replica#isRestoring}. */
+  public boolean isRestoring() {
+    return replica.isRestoring();
+  }
+
   /** Keeps this member out of the cluster until a restart. */
   public void refuse(String why) {
     refusal = Optional.of(why);

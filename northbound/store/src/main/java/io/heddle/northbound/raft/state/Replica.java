@@ -58,6 +58,7 @@ public final class Replica {
   private long index;
   private volatile long lastEntry;
   private volatile boolean awaitsSnapshot;
+  private volatile boolean restoring;
 
   /** A replica with the {@link ExecutionRules#USUAL} rules. */
   public Replica(
@@ -289,6 +290,7 @@ public final class Replica {
       awaitsSnapshot = false;
       return;
     }
+    restoring = true;
     try {
       var in = new DataInputStream(saved.bytes());
       var restored = SnapshotFile.read(in);
@@ -308,7 +310,14 @@ public final class Replica {
       commits = last;
     } catch (IOException | RuntimeException e) {
       damaged("the snapshot cannot be read: " + e.getMessage());
+    } finally {
+      restoring = false;
     }
+  }
+
+  /** Whether it is reading a snapshot, which takes long in a large network. */
+  public boolean isRestoring() {
+    return restoring;
   }
 
   public void damaged(String why) {

@@ -1,6 +1,7 @@
 package io.heddle.northbound.raft.state;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -13,8 +14,10 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,6 +43,29 @@ class ReplicaTest {
     var bytes = new ByteArrayOutputStream();
     state.writeState(new DataOutputStream(bytes));
     return new Replica.Saved(state.index(), new ByteArrayInputStream(bytes.toByteArray()));
+  }
+
+  /** A start must not take a long snapshot for a standstill. */
+  @Test
+  void restoresFromTheFirstByteUntilListenersHaveTheRows() throws IOException {
+    try (var checkpoints = TestCheckpoints.in(folder)) {
+      var ahead = replica(checkpoints);
+      ahead.apply(1, batch("one"));
+      var behind = replica(checkpoints);
+      var seen = new HashSet<String>();
+      behind.subscribe((after, changes) -> seen.add("published " + behind.isRestoring()));
+      var bytes =
+          new ByteArrayInputStream(saved(ahead).bytes().readAllBytes()) {
+            @Override
+            public synchronized int read(byte[] into, int offset, int length) {
+              seen.add("read " + behind.isRestoring());
+              return super.read(into, offset, length);
+            }
+          };
+      behind.restore(new Replica.Saved(1, bytes));
+      assertEquals(Set.of("read true", "published true"), seen);
+      assertFalse(behind.isRestoring());
+    }
   }
 
   /** Clients of this member may wait for a revision that another member has returned. */
