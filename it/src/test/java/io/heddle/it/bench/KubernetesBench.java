@@ -50,7 +50,7 @@ class KubernetesBench {
   private static final int PODS = Integer.getInteger("heddle.bench.pods", 100_000);
 
   /** The container's memory, as docs/sizing.md advises. The heap follows from it. */
-  private static final String MEMORY = System.getProperty("heddle.bench.memory", "12g");
+  private static final String MEMORY = System.getProperty("heddle.bench.memory", "8g");
 
   private static final int NAMESPACES = PODS / 4;
   private static final int PODS_PER_NODE = 100;
