@@ -8,6 +8,7 @@ import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.state.SnapshotFile;
 import io.heddle.model.store.AuditLog;
+import io.heddle.model.store.FirstState;
 import io.heddle.model.store.LastCommits;
 import io.heddle.model.store.Store.Listener;
 import io.heddle.model.store.Store.Subscription;
@@ -57,6 +58,7 @@ public final class Replica {
   private long index;
   private volatile long lastEntry;
   private volatile boolean awaitsSnapshot;
+  private volatile boolean restoring;
 
   /** A replica with the {@link ExecutionRules#USUAL} rules. */
   public Replica(
@@ -288,6 +290,7 @@ public final class Replica {
       awaitsSnapshot = false;
       return;
     }
+    restoring = true;
     try {
       var in = new DataInputStream(saved.bytes());
       var restored = SnapshotFile.read(in);
@@ -307,7 +310,14 @@ public final class Replica {
       commits = last;
     } catch (IOException | RuntimeException e) {
       damaged("the snapshot cannot be read: " + e.getMessage());
+    } finally {
+      restoring = false;
     }
+  }
+
+  /** Whether it is reading a snapshot, which takes long in a large network. */
+  public boolean isRestoring() {
+    return restoring;
   }
 
   public void damaged(String why) {
@@ -317,12 +327,12 @@ public final class Replica {
 
   private final class Listening implements Subscription {
     private final Listener listener;
-    private final Snapshot from;
+    private final FirstState from;
     private volatile boolean closed;
 
     Listening(Listener listener, Snapshot from) {
       this.listener = listener;
-      this.from = from;
+      this.from = new FirstState(from);
     }
 
     void committed(Snapshot after, List<Change> changes) {
@@ -338,7 +348,7 @@ public final class Replica {
 
     @Override
     public Snapshot from() {
-      return from;
+      return from.take();
     }
 
     @Override
