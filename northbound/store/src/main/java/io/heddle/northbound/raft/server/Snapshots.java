@@ -262,8 +262,13 @@ final class Snapshots extends SnapshotStore {
       writing.execute(
           () -> {
             synchronized (ownWrite) {
-              file.complete(closed || obsolete.getAsBoolean() ? Optional.empty() : write());
-              state = Optional.empty();
+              try {
+                file.complete(closed || obsolete.getAsBoolean() ? Optional.empty() : write());
+              } finally {
+                // Without memory, even the log of a failure may fail.
+                state = Optional.empty();
+                file.complete(Optional.empty());
+              }
             }
           });
       return file;
@@ -280,7 +285,7 @@ final class Snapshots extends SnapshotStore {
         }
         draft.finish();
         return Optional.of(keep(draft, descriptor.index(), timestamp()));
-      } catch (IOException | RuntimeException e) {
+      } catch (IOException | RuntimeException | Error e) {
         discard(draft.file());
         LOG.error(
             "The snapshot of entry {} cannot be written, so the log is kept",

@@ -80,12 +80,13 @@ public final class Checkpoints implements AutoCloseable {
       if (!abandoned) {
         Checkpoint.publish(folder);
       }
-    } catch (IOException | RuntimeException e) {
+    } catch (IOException | RuntimeException | Error e) {
       LOG.warn("Cannot write a checkpoint, so the next start applies more of the log", e);
-    }
-    synchronized (this) {
-      dueLogBytes = Math.max(size / 2, smallestLogBytes);
-      writing = false;
+    } finally {
+      synchronized (this) {
+        dueLogBytes = Math.max(size / 2, smallestLogBytes);
+        writing = false;
+      }
     }
   }
 

@@ -6,12 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.atomix.protocols.raft.storage.RaftStorage;
 import io.atomix.protocols.raft.storage.snapshot.Snapshot;
 import io.atomix.protocols.raft.storage.snapshot.SnapshotStore;
 import io.atomix.utils.time.WallClockTimestamp;
 import io.heddle.model.Depth;
 import io.heddle.northbound.raft.settings.StoreSettings;
 import io.heddle.northbound.raft.state.Checkpoint;
+import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -46,6 +48,10 @@ class SnapshotsTest {
   }
 
   private Snapshots snapshots(BooleanSupplier received, Executor writing) {
+    return snapshots(OpenLog.storage(StoreSettings.alone(folder), folder), received, writing);
+  }
+
+  private Snapshots snapshots(RaftStorage storage, BooleanSupplier received, Executor writing) {
     var server =
         new Snapshots.Server() {
           @Override
@@ -68,7 +74,7 @@ class SnapshotsTest {
             compacted.add(index);
           }
         };
-    return new Snapshots(OpenLog.storage(StoreSettings.alone(folder), folder), server, writing);
+    return new Snapshots(storage, server, writing);
   }
 
   private static Snapshot written(Snapshots snapshots, long index) {
@@ -105,6 +111,31 @@ class SnapshotsTest {
       assertEquals(6, reader.readLong());
     }
     assertEquals(6, snapshots(false).getCurrentSnapshot().index());
+  }
+
+  /** A joining member waits for this result. */
+  @Test
+  void snapshotWithoutMemoryIsGivenUp() {
+    var exhausted = new AtomicBoolean();
+    var directory =
+        new File(folder.toString()) {
+          @Override
+          public Path toPath() {
+            if (exhausted.get()) {
+              throw new OutOfMemoryError("simulated");
+            }
+            return folder;
+          }
+        };
+    var storage = RaftStorage.builder().withDirectory(directory).build();
+    var snapshots = snapshots(storage, () -> false, Runnable::run);
+    var lost = written(snapshots, 5);
+    exhausted.set(true);
+    assertEquals(Optional.empty(), Snapshots.write(lost).getNow(null));
+    assertEquals(List.of(), List.of(folder.toFile().list()));
+
+    exhausted.set(false);
+    assertEquals(6, Snapshots.write(written(snapshots, 6)).join().orElseThrow().index());
   }
 
   /** Both snapshots use the same file name. */
