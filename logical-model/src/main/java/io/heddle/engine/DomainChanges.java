@@ -46,6 +46,25 @@ final class DomainChanges {
     return domain instanceof Domain.Answers<?, ?> answers ? List.of(answers.facts()) : List.of();
   }
 
+  /** Whether a row is a key of a domain, by the present values of the relations. */
+  static boolean includes(
+      Domain<?> domain, Optional<Row> row, Map<Relation<?, ?>, RelationState> relations) {
+    if (row.isEmpty()) {
+      return false;
+    } else if (domain instanceof Domain.Rows of) {
+      return of.kind() == row.get().kind()
+          && isOpen(of.gate().map(relations::get))
+          && of.test().test(row.get().value());
+    }
+    return domain instanceof Domain.Indexed of
+        && of.index().kind() == row.get().kind()
+        && !relations.get(of.values()).of(of.index().key(row.get().value()).value()).isEmpty();
+  }
+
+  private static boolean isOpen(Optional<RelationState> gate) {
+    return gate.isEmpty() || !gate.get().of(new Domain.Once()).isEmpty();
+  }
+
   void add(Change change) {
     var row = now.row(change.kind(), change.uuid());
     rows.computeIfAbsent(change.kind(), k -> new ArrayList<>())
@@ -76,7 +95,7 @@ final class DomainChanges {
 
   private void inRows(Domain.Rows of, BiConsumer<Object, Boolean> each) {
     var gate = of.gate().map(relations::get);
-    boolean open = gate.isEmpty() || !gate.get().of(new Domain.Once()).isEmpty();
+    boolean open = isOpen(gate);
     var arrivals = rows.getOrDefault(of.kind(), List.of());
     if (gate.filter(RelationState::hasKeyChanges).isPresent()) {
       arrivals = new ArrayList<>(arrivals);

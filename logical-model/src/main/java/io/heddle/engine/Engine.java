@@ -37,6 +37,7 @@ public final class Engine {
   private final List<Partition<?>> partitions;
   private final Agenda<RelationUpdater> feeds = new Agenda<>();
   private final Agenda<Roots<?, ?>> families = new Agenda<>();
+  private final List<Domain<?>> domains = new ArrayList<>();
 
   /** Ends the update of the relations and facts that it has changed; all relations in the first. */
   private final List<Runnable> endings = new ArrayList<>();
@@ -72,6 +73,7 @@ public final class Engine {
     for (var family : families) {
       addSources(DomainChanges.sources(family.domain()), listed);
       this.families.add(family.domain(), family);
+      domains.add(family.domain());
     }
     this.relations.forEach(
         (relation, values) ->
@@ -129,7 +131,7 @@ public final class Engine {
     for (var change : changes) {
       change.forEachMove(graph.indexesRead(change.kind()), graph::touch);
       if (rows.shows(change)) {
-        touch(change);
+        graph.forEachRowCell(change, Cell::touch);
         if (hasDomain(change.kind())) {
           arrivals.add(change);
         }
@@ -148,6 +150,29 @@ public final class Engine {
     // Drops the copies of rows.
     graph.moveTo(new VisibleRows(next, ofPart));
     return result;
+  }
+
+  /**
+   * Whether an update with these changes might run a query or change a domain. If not, the next
+   * update need not include them. Only for use after the first update.
+   */
+  boolean isAffectedBy(List<Change> changes) {
+    for (var change : changes) {
+      if (graph.hasRead(change) || (hasDomain(change.kind()) && isInDomain(change))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private boolean isInDomain(Change change) {
+    for (var domain : domains) {
+      if (DomainChanges.includes(domain, change.before(), relations)
+          || DomainChanges.includes(domain, change.after(), relations)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /**
@@ -202,6 +227,7 @@ public final class Engine {
       addSources(DomainChanges.sources(facts.of()), listed);
       updaters.put(facts, new RelationUpdater(facts, graph, feeds, feeds.size(), this::answered));
       feeds.add(facts.of(), updaters.get(facts));
+      domains.add(facts.of());
     }
     return updaters.get(facts);
   }
@@ -233,13 +259,6 @@ public final class Engine {
   @SuppressWarnings("unchecked")
   private static <V> Changed<V> changed(Query<V> root, Optional<?> before, Optional<?> after) {
     return new Changed<>(root, (Optional<V>) before, (Optional<V>) after);
-  }
-
-  private void touch(Change change) {
-    graph.cells(change.kind()).touch(change);
-    if (change.before().isPresent() != change.after().isPresent()) {
-      graph.touch(change.kind());
-    }
   }
 
   private void follow(Roots<?, ?> family, Object key, boolean exists) {

@@ -6,6 +6,7 @@ import io.heddle.model.schema.IndexKey;
 import io.heddle.model.schema.Kind;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.Schema;
+import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
 import io.vavr.control.Try;
 import java.util.ArrayList;
@@ -118,7 +119,26 @@ final class Graph implements Reads {
     cells.find(key).ifPresent(Cell::touch);
   }
 
-  RowCells cells(Kind kind) {
+  /** Passes on the cells of a changed row, and that of its kind if the row is new or gone. */
+  void forEachRowCell(Change change, Consumer<Cell> each) {
+    var ofKind = rows.get(change.kind());
+    if (ofKind != null) {
+      ofKind.forEach(change, each);
+    }
+    if (change.before().isPresent() != change.after().isPresent()) {
+      cells.find(change.kind()).ifPresent(each);
+    }
+  }
+
+  /** Whether a query has read anything that the change touches. */
+  boolean hasRead(Change change) {
+    var touched = new ArrayList<Cell>(0);
+    forEachRowCell(change, touched::add);
+    change.forEachMove(indexesRead(change.kind()), key -> cells.find(key).ifPresent(touched::add));
+    return !touched.isEmpty();
+  }
+
+  private RowCells cells(Kind kind) {
     return rows.computeIfAbsent(kind, first -> new RowCells());
   }
 

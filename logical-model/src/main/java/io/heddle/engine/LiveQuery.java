@@ -21,6 +21,7 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,7 +40,10 @@ public final class LiveQuery<K, V> {
   /** An answer that is new, different or gone. */
   public record Changed<K, V>(K key, Optional<V> before, Optional<V> after) {}
 
-  /** Gets the first answers, and is then called after commits, also if no answer has changed. */
+  /**
+   * Gets the first answers, and is then called after the commits that change the query's domain or
+   * what it has read, also if no answer has changed. Other commits seldom cause a call.
+   */
   @FunctionalInterface
   public interface Listener<K, V> {
     void answered(Snapshot rows, List<Changed<K, V>> changes);
@@ -111,11 +115,28 @@ public final class LiveQuery<K, V> {
    */
   public Store.Subscription subscribe(
       Store store, Problems problems, Executor executor, Listener<K, V> listener) {
+    return subscribe(store, problems, executor, rows -> false, listener);
+  }
+
+  /**
+   * The same for a listener that also depends on rows that the query does not read.
+   *
+   * @param everyCommit whether the listener needs a call after any commit; a quick test of the new
+   *     rows and the present {@link #answers}
+   */
+  public Store.Subscription subscribe(
+      Store store,
+      Problems problems,
+      Executor executor,
+      Predicate<Snapshot> everyCommit,
+      Listener<K, V> listener) {
     reportTo(problems);
     var commits =
         new MergedCommits(
             store.valid(),
             executor,
+            (rows, changes) ->
+                everyCommit.test(rows) || engine.isEmpty() || engine.get().isAffectedBy(changes),
             (rows, changes) -> listener.answered(rows, update(rows, changes)));
     return new Store.Subscription() {
       @Override

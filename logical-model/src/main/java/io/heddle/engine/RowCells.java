@@ -7,6 +7,7 @@ import io.heddle.model.state.Change;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** The cells of the rows of one kind. A table for each kind saves an object for each read. */
@@ -38,16 +39,17 @@ final class RowCells {
     return cells.get(rows, create);
   }
 
-  void touch(Change change) {
-    cells.find(change.uuid()).ifPresent(Cell::touch);
+  /** Passes on the cells that a change touches. */
+  void forEach(Change change, Consumer<Cell> each) {
+    cells.find(change.uuid()).ifPresent(each);
     for (var index : indexes) {
-      change.before().ifPresent(row -> touch(change.kind().index(index), row));
-      change.after().ifPresent(row -> touch(change.kind().index(index), row));
+      change.before().ifPresent(row -> forEach(change.kind().index(index), row, each));
+      change.after().ifPresent(row -> forEach(change.kind().index(index), row, each));
     }
   }
 
-  private void touch(Index index, Row row) {
-    index.keys(row.value()).forEach(key -> cells.find(key).ifPresent(Cell::touch));
+  private void forEach(Index index, Row row, Consumer<Cell> each) {
+    index.keys(row.value()).forEach(key -> cells.find(key).ifPresent(each));
   }
 
   int size() {

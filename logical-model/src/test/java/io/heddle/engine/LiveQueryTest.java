@@ -19,9 +19,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Random;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -82,6 +86,134 @@ class LiveQueryTest {
     commit(
         network("s", "plain"), network("t", "marked"), Edit.delete(LogicalSwitchPort.class, "c"));
     assertEquals(">b >e a> c>", run());
+  }
+
+  @Test
+  void onlyCommitsThatConcernTheQueryWakeItsLoop() {
+    commit(network("s", "marked"), network("t", "plain"), port("a", "s"), port("b", "t"));
+    follow(
+        new LiveQuery<>(
+            "namesakes",
+            Domain.portsOf(MARKED),
+            (uuid, rows) ->
+                name(uuid, rows)
+                    .filter(name -> rows.byName(LogicalSwitch.class, name).isPresent())));
+    assertEquals("", run());
+    commit(port("c", "t"), network("u", "plain"));
+    commit(Edit.delete(LogicalSwitchPort.class, "b"), network("t", "other"));
+    assertEquals(0, loop.size());
+
+    commit(network("a", "plain"));
+    assertEquals(">a", run());
+    commit(port("u", "s"));
+    assertEquals(">u", run());
+    commit(network("c", "plain"));
+    assertEquals(0, loop.size());
+    commit(network("t", "marked"));
+    assertEquals(">c", run());
+    commit(Edit.delete(LogicalSwitchPort.class, "a"));
+    assertEquals("a>", run());
+  }
+
+  @Test
+  void aCommitDuringACallCausesNoSecondOneUnlessItConcernsTheQuery() {
+    commit(network("s", "marked"), network("t", "plain"));
+    var during = new ArrayDeque<>(List.of(port("a", "s"), port("b", "t")));
+    var query = new LiveQuery<>("names", Domain.portsOf(MARKED), LiveQueryTest::name);
+    query.subscribe(store, problems, loop::add, (rows, changes) -> commit(during.remove()));
+    loop.remove().run();
+    run();
+    assertEquals(List.of("a"), List.copyOf(query.answers().values()));
+  }
+
+  @Test
+  void aListenerMayAskForEveryCommit() {
+    var query = LiveQuery.rows(LogicalSwitchPort.class);
+    query.subscribe(
+        store, problems, loop::add, rows -> !query.answers().isEmpty(), (rows, changes) -> {});
+    run();
+    commit(network("s", "plain"));
+    assertEquals(0, loop.size());
+    commit(port("a", "s"));
+    run();
+    commit(network("t", "plain"));
+    assertEquals(1, loop.size());
+  }
+
+  /** Otherwise its engine and its listener would keep old snapshots in memory for ever. */
+  @Test
+  void manyOtherChangesWakeTheLoopOnce() {
+    commit(network("t", "plain"));
+    follow(new LiveQuery<>("names", Domain.portsOf(MARKED), LiveQueryTest::name));
+    run();
+    commit(
+        IntStream.range(1, MergedCommits.IGNORED_CHANGES)
+            .mapToObj(n -> network("n" + n, "plain"))
+            .toArray(Operation[]::new));
+    assertEquals(0, loop.size());
+    commit(network("last", "plain"));
+    assertEquals("", run());
+    commit(network("next", "plain"));
+    assertEquals(0, loop.size());
+  }
+
+  @Test
+  void skippedCommitsChangeNoAnswer() {
+    var any =
+        Relation.listing(
+            "ANY_MARKED",
+            Domain.rows(LogicalSwitch.class, row -> row.containsExternalIds("marked")));
+    List<Supplier<LiveQuery<?, ?>>> queries =
+        List.of(
+            () -> new LiveQuery<>("index", Domain.portsOf(MARKED), LiveQueryTest::name),
+            () ->
+                new LiveQuery<>(
+                    "gate", Domain.rowsWhile(any, LogicalSwitchPort.class), LiveQueryTest::name),
+            () ->
+                new LiveQuery<>(
+                    "kind",
+                    new Domain.Once(),
+                    (once, rows) -> Optional.of(rows.all(LogicalSwitch.class).size())),
+            () ->
+                new LiveQuery<>(
+                    "keys",
+                    Domain.keys(MARKED),
+                    (key, rows) ->
+                        Optional.of(
+                            Set.copyOf(
+                                rows.index(LogicalSwitchPort.class, "logical_switch", key)))),
+            () ->
+                new LiveQuery<>(
+                    "rows",
+                    Domain.keys(MARKED),
+                    (key, rows) ->
+                        Optional.of(
+                            Set.copyOf(
+                                rows.rows(LogicalSwitchPort.class, "logical_switch", key)))));
+    var followed = queries.stream().map(Supplier::get).toList();
+    followed.forEach(query -> query.subscribe(store, problems, loop::add, (rows, changes) -> {}));
+    var random = new Random(1);
+    for (int step = 0; step < 200; step++) {
+      var network = "n" + random.nextInt(3);
+      var port = "p" + random.nextInt(4);
+      var edit =
+          switch (random.nextInt(6)) {
+            case 0 -> Edit.delete(LogicalSwitch.class, network);
+            case 1 -> Edit.delete(LogicalSwitchPort.class, port);
+            case 2, 3 -> network(network, random.nextInt(3) == 0 ? "marked" : "plain");
+            default -> port(port, network);
+          };
+      // Some are refused.
+      store.commit(Edit.observation(edit)).join();
+      while (!loop.isEmpty()) {
+        loop.remove().run();
+      }
+      for (int i = 0; i < queries.size(); i++) {
+        var fresh = queries.get(i).get();
+        fresh.update(store.snapshot(), List.of());
+        assertEquals(fresh.answers(), followed.get(i).answers(), "step " + step + ", query " + i);
+      }
+    }
   }
 
   @Test

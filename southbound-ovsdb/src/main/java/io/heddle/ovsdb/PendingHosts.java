@@ -10,6 +10,7 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 
 /**
@@ -44,6 +45,10 @@ final class PendingHosts {
   private final Scheduler scheduler;
   private final Map<UUID, Pending> hosts = new HashMap<>();
   private long examined;
+  private boolean closed;
+
+  /** The calls of {@link Progress#configuring} that are queued or running. */
+  private final AtomicInteger unreported = new AtomicInteger();
 
   /**
    * @param reporting runs tasks in order. Progress completes futures, which must happen neither
@@ -65,7 +70,10 @@ final class PendingHosts {
       hosts.get(chassis).newest = revision;
     }
     examined = Math.max(examined, revision);
-    configuring(begun);
+    // Most commits concern no host, and wake no thread.
+    if (closed || !begun.isEmpty() || unreported.get() > 0 || !progress.examinedEarly(examined)) {
+      configuring(begun);
+    }
   }
 
   /** Records hosts of which nothing is known, because another member may have configured them. */
@@ -147,7 +155,15 @@ final class PendingHosts {
 
   private void configuring(Map<UUID, Long> since) {
     long revision = examined;
-    reporting.execute(() -> progress.configuring(since, revision));
+    unreported.incrementAndGet();
+    reporting.execute(
+        () -> {
+          try {
+            progress.configuring(since, revision);
+          } finally {
+            unreported.decrementAndGet();
+          }
+        });
   }
 
   private void configured(UUID chassis, long followUp, OptionalLong next) {
@@ -156,6 +172,9 @@ final class PendingHosts {
 
   /** To be called when the executor has ended. */
   void close() {
+    synchronized (this) {
+      closed = true;
+    }
     progress.stopsConfiguring();
   }
 }

@@ -111,8 +111,14 @@ public final class NextHopWatch implements PacketInHandler {
     this.switches = services.switches();
     var valid = services.store().valid();
     this.statuses = new BatchWriter<>("BFD statuses", valid, scheduler, loop, BATCHES);
+    // The query reads neither the owners of chassis nor the statuses.
     this.subscription =
-        desired.subscribe(valid, problems, loop.delayed(Timings.GATHERING), this::follow);
+        desired.subscribe(
+            valid,
+            problems,
+            loop.delayed(Timings.GATHERING),
+            rows -> !desired.answers().isEmpty(),
+            this::follow);
     this.listening =
         memberMessenger.listen(
             SOURCE, (member, message) -> ReceivedDatagram.read(message).ifPresent(this::receive));

@@ -19,7 +19,9 @@ import io.heddle.runtime.Loop;
 import io.heddle.runtime.RareBranch;
 import io.heddle.runtime.Scheduler;
 import io.heddle.runtime.Timings;
+import io.heddle.v1.NetworkFunctionGroup;
 import io.heddle.v1.ServiceMonitor;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -85,8 +87,21 @@ final class ServiceWatch implements PacketInHandler {
     var valid = services.store().valid();
     this.rows = new MonitorRows(valid, services.problems(), this::wanted, scheduler, loop);
     this.functions = new ActiveFunctions(valid, ownership, scheduler, loop);
+    var checks = DesiredChecks.query();
     this.subscription =
-        DesiredChecks.query().subscribe(valid, services.problems(), this::pace, this::follow);
+        checks.subscribe(
+            valid,
+            services.problems(),
+            this::pace,
+            after -> isUsed(checks.answers().values(), after),
+            this::follow);
+  }
+
+  /** If so, other rows matter too: the owners of chassis, and the states of network functions. */
+  private static boolean isUsed(Collection<DesiredChecks> checks, Snapshot rows) {
+    return !rows.rows(ServiceMonitor.class).isEmpty()
+        || !rows.rows(NetworkFunctionGroup.class).isEmpty()
+        || checks.stream().anyMatch(all -> !all.services().isEmpty());
   }
 
   private void pace(Runnable update) {

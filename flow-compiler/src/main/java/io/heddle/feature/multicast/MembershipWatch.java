@@ -92,8 +92,10 @@ final class MembershipWatch implements PacketInHandler {
     this.writer = new MembershipWriter(store, scheduler, loop);
     this.querier = new Querier(connected, scheduler.random());
     subscriptions.add(switches.subscribe(store, problems, Runnable::run, (rows, changes) -> {}));
+    // Reports are checked against the newest rows.
     subscriptions.add(
-        LiveQuery.rows(IgmpGroup.class).subscribe(store, problems, Runnable::run, this::follow));
+        LiveQuery.rows(IgmpGroup.class)
+            .subscribe(store, problems, Runnable::run, rows -> true, this::follow));
   }
 
   private synchronized void follow(Snapshot rows, List<LiveQuery.Changed<UUID, Row>> changes) {

@@ -180,6 +180,22 @@ public final class Progress {
   }
 
   /**
+   * Records a revision that needs no changes of hosts, if it is not compiled yet. That completes no
+   * future, so the store's thread may call this. All earlier calls of {@link #configuring} must
+   * have returned.
+   *
+   * @return false if the revision is compiled, and needs a call of {@link #configuring}
+   */
+  public synchronized boolean examinedEarly(long revision) {
+    boolean early = switches.compiled() < revision;
+    if (early) {
+      work.examined(revision);
+      reached.clear();
+    }
+    return early;
+  }
+
+  /**
    * Records that a host has finished the changes that it needed.
    *
    * @param followUp a revision with the facts that these changes have caused, or 0

@@ -18,6 +18,9 @@ public record Change(Kind kind, UUID uuid, Optional<Row> before, Optional<Row> a
    * @param indexes the names of the indexes to consider
    */
   public void forEachMove(Set<String> indexes, Consumer<IndexKey> place) {
+    if (indexes.isEmpty()) {
+      return;
+    }
     for (var index : kind.everyIndex()) {
       if (indexes.contains(index.name())) {
         index.moved(before, after, place, place);

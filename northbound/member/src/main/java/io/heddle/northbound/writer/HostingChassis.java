@@ -48,7 +48,11 @@ public final class HostingChassis implements AutoCloseable {
     Runnable writeAll = () -> stale.answers().keySet().forEach(write);
     parts.add(
         stale.subscribe(
-            store, problems, loop.delayed(Timings.GATHERING), (rows, changes) -> writeAll.run()));
+            store,
+            problems,
+            loop.delayed(Timings.GATHERING),
+            rows -> !stale.answers().isEmpty(),
+            (rows, changes) -> writeAll.run()));
     parts.add(membership.subscribe(view -> loop.execute(writeAll)));
   }
 
