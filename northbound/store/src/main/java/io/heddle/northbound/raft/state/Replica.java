@@ -17,6 +17,7 @@ import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -184,27 +185,34 @@ public final class Replica {
     checkpoints.close();
   }
 
-  /** Applies a batch; returns the bytes that count for the next checkpoint. */
+  /**
+   * Executes a whole batch and then publishes its commits, so that the threads of listeners wake
+   * once for all. Returns the bytes that count for the next checkpoint.
+   */
   private int apply(Batch batch) {
-    var outcomes = new ArrayList<Outcome>();
-    var own = speculated.apply(batch, current);
-    var steps = own.orElse(List.of());
-    var replay = new BatchReplay(batch, current, rules);
-    long before = current.revision();
     int asked = 0;
     for (int i = 0; i < batch.transactions().size(); i++) {
-      boolean hasEffect = batch.hasEffect(i, before);
+      boolean hasEffect = batch.hasEffect(i, current.revision());
       asked += batch.transactions().get(i).length / (hasEffect ? RaftLimits.QUICKER_WHEN_TOLD : 1);
-      if (i < steps.size()) {
-        outcomes.add(take(steps.get(i)));
-      } else if (own.isEmpty()) {
-        outcomes.add(take(replay.step(i, current)));
-      } else {
-        outcomes.add(take(rules.execute(current, batch.transactions().get(i))));
-      }
     }
+    var outcomes = new ArrayList<Outcome>();
+    execute(batch).forEach(step -> outcomes.add(take(step)));
     answers.accept(batch, outcomes);
     return asked;
+  }
+
+  private List<Step> execute(Batch batch) {
+    var own = speculated.apply(batch, current);
+    var steps = new ArrayList<>(own.orElse(List.of()));
+    var replay = new BatchReplay(batch, current, rules);
+    for (int i = steps.size(); i < batch.transactions().size(); i++) {
+      var before = i == 0 ? current : steps.get(i - 1).applied().snapshot();
+      steps.add(
+          own.isEmpty()
+              ? replay.step(i, before)
+              : rules.execute(before, batch.transactions().get(i)));
+    }
+    return steps;
   }
 
   /** Stores one part of a transaction, and applies the transaction with its last part. */
@@ -238,7 +246,7 @@ public final class Replica {
   }
 
   private void publish(Snapshot after, List<Change> changes) {
-    List<Listening> notified;
+    Iterator<Listening> notified;
     // A restored snapshot may have the same rows, but callers may wait for its revision.
     boolean isNew = after.revision() != current.revision();
     if (isNew) {
@@ -246,10 +254,10 @@ public final class Replica {
     }
     synchronized (publishing) {
       current = after;
-      notified = List.copyOf(listeners);
+      notified = listeners.iterator();
     }
     if (isNew) {
-      notified.forEach(listening -> listening.committed(after, changes));
+      notified.forEachRemaining(listening -> listening.committed(after, changes));
     }
   }
 

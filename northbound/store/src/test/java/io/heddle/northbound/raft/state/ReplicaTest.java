@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -40,6 +41,30 @@ class ReplicaTest {
     var bytes = new ByteArrayOutputStream();
     state.writeState(new DataOutputStream(bytes));
     return new Replica.Saved(state.index(), new ByteArrayInputStream(bytes.toByteArray()));
+  }
+
+  @Test
+  void aBatchIsPublishedOnlyAfterAllItsTransactionsAreExecuted() {
+    try (var checkpoints = TestCheckpoints.in(folder)) {
+      var replica = replica(checkpoints);
+      var revisions = new ArrayList<Long>();
+      replica.subscribe((after, changes) -> revisions.add(after.revision()));
+      replica.apply(1, switches("a", "b", "c").encode());
+      assertEquals(List.of(1L, 2L, 3L), revisions);
+
+      var truncatedDelta = new byte[] {10, 100};
+      var damaged = switches("d", "e").withEffects(3, List.of(Batch.NO_EFFECT, truncatedDelta));
+      assertThrows(IllegalStateException.class, () -> replica.apply(2, damaged.encode()));
+      assertEquals(List.of(1L, 2L, 3L), revisions);
+    }
+  }
+
+  private static Batch switches(String... names) {
+    var puts =
+        Stream.of(names)
+            .map(name -> Edit.put(LogicalSwitch.newBuilder().setName(name).build()))
+            .map(put -> Edit.transaction(put).toByteArray());
+    return new Batch(UUID.randomUUID(), 1, puts.toList());
   }
 
   /** Clients of this member may wait for a revision that another member has returned. */
