@@ -292,7 +292,9 @@ public record PortClaims(List<Row> accepted, List<Row> refused) {
   private static Set<String> named(String column, Set<String> ports, Snapshot after) {
     var found = new HashSet<String>();
     for (var port : ports) {
-      after.values(LogicalSwitchPort.class, column, port).forEach(row -> found.add(row.getName()));
+      for (var uuid : after.index(LogicalSwitchPort.class, column, port)) {
+        after.row(LogicalSwitchPort.class, uuid).ifPresent(row -> found.add(row.name()));
+      }
     }
     return found;
   }

@@ -265,10 +265,9 @@ public record FormatVersion(int version, String schema) {
 
   /** Returns the format version of the cluster, which all members support. */
   public static int of(AllRows snapshot) {
-    return snapshot.rows(ClusterVersion.class).values().stream()
-        .findFirst()
-        .map(row -> row.as(ClusterVersion.class).getVersion())
-        .orElse(1);
+    // Each commit asks many times, so this avoids a stream.
+    var rows = snapshot.rows(ClusterVersion.class).values().iterator();
+    return rows.hasNext() ? rows.next().as(ClusterVersion.class).getVersion() : 1;
   }
 
   /** Returns whether rows of a format version may contain a unicast MAC address (48 bits). */

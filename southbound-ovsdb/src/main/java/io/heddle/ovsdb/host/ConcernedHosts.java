@@ -132,6 +132,9 @@ public record ConcernedHosts(Map<UUID, Outdated> parts, boolean all) {
         toRouters(change, rows).map(LogicalSwitchPort::getName).forEach(ports::add);
       }
     }
+    if (ports.isEmpty() && switches.isEmpty()) {
+      return;
+    }
     var begun = WatchReasons.onlyIn(after, before, ports);
     var ended = WatchReasons.onlyIn(before, after, ports);
     for (var ofSwitch : Iterables.concat(begun.entrySet(), ended.entrySet())) {

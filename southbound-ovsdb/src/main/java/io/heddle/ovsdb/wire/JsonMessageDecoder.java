@@ -30,6 +30,9 @@ final class JsonMessageDecoder extends ByteToMessageDecoder {
 
   private final int maxMessageBytes;
 
+  /** The next bytes to scan. Reading single bytes from the buffer takes several times as long. */
+  private final byte[] window = new byte[512];
+
   /** Bytes of the current message that were read. */
   private int scanned;
 
@@ -56,14 +59,18 @@ final class JsonMessageDecoder extends ByteToMessageDecoder {
     try {
       skipSpace(in);
       while (scanned < in.readableBytes()) {
-        scan(in.getByte(in.readerIndex() + scanned));
-        scanned++;
-        if (depth == 0) {
-          out.add(parse(in));
-          return;
-        }
-        if (scanned >= maxMessageBytes) {
-          throw new MalformedMessageException("a message exceeds " + maxMessageBytes + " bytes");
+        int length = Math.min(window.length, in.readableBytes() - scanned);
+        in.getBytes(in.readerIndex() + scanned, window, 0, length);
+        for (int i = 0; i < length; i++) {
+          scan(window[i]);
+          scanned++;
+          if (depth == 0) {
+            out.add(parse(in));
+            return;
+          }
+          if (scanned >= maxMessageBytes) {
+            throw new MalformedMessageException("a message exceeds " + maxMessageBytes + " bytes");
+          }
         }
       }
     } catch (MalformedMessageException e) {

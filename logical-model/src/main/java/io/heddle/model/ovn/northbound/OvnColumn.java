@@ -32,7 +32,8 @@ public sealed interface OvnColumn {
     boolean everNeeded() {
       var options = column.options();
       return options.getOvnMin() > 0
-          || options.getWidenedList().stream().anyMatch(older -> older.getOvnMin() > 0);
+          || (options.getWidenedCount() > 0
+              && options.getWidenedList().stream().anyMatch(older -> older.getOvnMin() > 0));
     }
 
     /** Returns whether the column is equal in both rows. */

@@ -13,6 +13,7 @@ import io.heddle.tls.TlsFailure;
 import io.heddle.tls.TlsPeer;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufInputStream;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -22,6 +23,10 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.timeout.IdleStateEvent;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.io.Reader;
+import java.io.StringReader;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
 import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
@@ -38,6 +43,8 @@ final class ClientConnection extends SimpleChannelInboundHandler<ByteBuf> implem
 
   /** The ID of the server's echo requests, which probe idle connections. */
   private static final JsonPrimitive ECHO = new JsonPrimitive("echo");
+
+  private static final int SMALL_REQUEST_BYTES = 4 << 10;
 
   private final Channel channel;
   private final Endpoint endpoint;
@@ -79,17 +86,25 @@ final class ClientConnection extends SimpleChannelInboundHandler<ByteBuf> implem
     if (!channel.isActive()) {
       return;
     }
-    var utf8 =
-        StandardCharsets.UTF_8
-            .newDecoder()
-            .onMalformedInput(CodingErrorAction.REPORT)
-            .onUnmappableCharacter(CodingErrorAction.REPORT);
-    try (var text = new InputStreamReader(new ByteBufInputStream(request), utf8)) {
+    try (var text = text(request)) {
       session.take(JsonRpcMessage.of(Json.read(text, limits)));
     } catch (IOException | JsonRpcMessage.MalformedException e) {
       close(
           e instanceof MalformedJsonException ? "invalid JSON: " + e.getMessage() : e.getMessage());
     }
+  }
+
+  /** Decodes a small request at once, because the buffer of a stream would be larger than it. */
+  private static Reader text(ByteBuf request) throws CharacterCodingException {
+    var utf8 =
+        StandardCharsets.UTF_8
+            .newDecoder()
+            .onMalformedInput(CodingErrorAction.REPORT)
+            .onUnmappableCharacter(CodingErrorAction.REPORT);
+    if (request.readableBytes() > SMALL_REQUEST_BYTES) {
+      return new InputStreamReader(new ByteBufInputStream(request), utf8);
+    }
+    return new StringReader(utf8.decode(ByteBuffer.wrap(ByteBufUtil.getBytes(request))).toString());
   }
 
   @Override

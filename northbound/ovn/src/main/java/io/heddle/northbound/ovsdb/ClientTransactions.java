@@ -59,6 +59,9 @@ final class ClientTransactions {
 
   private boolean trying;
 
+  /** The number of transactions that wait for a condition. */
+  private int waiting;
+
   /** The tables on which waiting transactions depend, published for other threads. */
   private volatile Set<Place> awaited = Set.of();
 
@@ -153,12 +156,13 @@ final class ClientTransactions {
   private void publish() {
     var all = new HashSet<Place>();
     pending.values().forEach(transaction -> all.addAll(transaction.awaited));
+    waiting = (int) pending.values().stream().filter(Pending::waiting).count();
     awaited = all;
   }
 
   /** The number of transactions that run or are queued, without those that wait for a condition. */
   int committing() {
-    return (int) pending.values().stream().filter(t -> !t.waiting()).count();
+    return pending.size() - waiting;
   }
 
   /**
@@ -302,7 +306,7 @@ final class ClientTransactions {
             ((OperationResult.Unmet) answer.results().get(unmet))
                 .timedOut(timeout == 0 ? 0 : elapsed);
         answer(replaced(answer, unmet, over));
-      } else if (pending.size() - committing() >= limits.waits()) {
+      } else if (waiting >= limits.waits()) {
         answer(replaced(answer, unmet, new MemoryBudget("waits", limits.waits()).exhausted()));
       } else if (!keep(operations)) {
         answer(replaced(answer, unmet, queryExecutor.waiting().exhausted()));

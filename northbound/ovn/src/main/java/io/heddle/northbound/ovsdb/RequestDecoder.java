@@ -18,6 +18,10 @@ import java.util.concurrent.TimeoutException;
 final class RequestDecoder extends ByteToMessageDecoder {
   private final OvsdbLimits limits;
   private final IncomingBytes incoming;
+
+  /** The next bytes to scan. Reading single bytes from the buffer takes several times as long. */
+  private final byte[] window = new byte[512];
+
   private ChannelHandlerContext context;
   private int held;
   private long begun;
@@ -90,19 +94,23 @@ final class RequestDecoder extends ByteToMessageDecoder {
     if (seen == 0) {
       skipSpace(in);
     }
-    int start = in.readerIndex();
-    for (int i = start + seen; i < in.writerIndex(); i++) {
-      take(in.getByte(i));
-      if (i - start >= limits.requestBytes()) {
-        throw new TooLongFrameException(
-            "a request exceeds the limit requestBytes of " + limits.requestBytes());
-      } else if (depth == 0) {
-        seen = 0;
-        out.add(in.readRetainedSlice(i + 1 - start));
-        return;
+    while (seen < in.readableBytes()) {
+      int length = Math.min(window.length, in.readableBytes() - seen);
+      in.getBytes(in.readerIndex() + seen, window, 0, length);
+      for (int i = 0; i < length; i++) {
+        take(window[i]);
+        if (seen >= limits.requestBytes()) {
+          throw new TooLongFrameException(
+              "a request exceeds the limit requestBytes of " + limits.requestBytes());
+        }
+        seen++;
+        if (depth == 0) {
+          out.add(in.readRetainedSlice(seen));
+          seen = 0;
+          return;
+        }
       }
     }
-    seen = in.readableBytes();
   }
 
   private static void skipSpace(ByteBuf in) {
