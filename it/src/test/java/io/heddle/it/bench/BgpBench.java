@@ -157,6 +157,28 @@ class BgpBench {
   }
 
   @Test
+  void routesWithoutOtherCommits() throws Exception {
+    try (var peer = new BenchPeer()) {
+      commit(peer("sender", "127.0.0.1", peer.port(), BenchPeer.AS));
+      peer.accept(0);
+      long begun = System.nanoTime();
+      var used = processorTime();
+      peer.send(ROUTES, true, AddressText.address("198.51.100.254").orElseThrow());
+      while (controller.store().snapshot().rows(LearnedRoute.class).size() < ROUTES) {
+        Thread.sleep(10);
+      }
+      controller.progress().whenCompiled(controller.store().snapshot().revision()).join();
+      print(
+          "100,000 routes without other commits: %.1f s, processor time %.1f s",
+          (System.nanoTime() - begun) / 1e9, processorTime().minus(used).toMillis() / 1e3);
+    }
+  }
+
+  private static Duration processorTime() {
+    return ProcessHandle.current().info().totalCpuDuration().orElseThrow();
+  }
+
+  @Test
   void commitsWhileRoutesAreLearned() throws Exception {
     var nextHop = AddressText.address("198.51.100.254").orElseThrow();
     try (var peer = new BenchPeer()) {

@@ -19,7 +19,13 @@ public final class BgpLimits {
   /** Learned routes per transaction. */
   public static final int ROUTES_AT_ONCE = 100;
 
-  /** The least time between two transactions with learned routes. */
+  /** Learned routes per transaction after {@link #QUIET}. */
+  public static final int ROUTES_WHILE_QUIET = 1_000;
+
+  /** The time without other commits after which transactions with learned routes are large. */
+  public static final Duration QUIET = Duration.ofSeconds(5);
+
+  /** The least time between the beginnings of two transactions with learned routes. */
   public static final Duration WRITE_PAUSE = Duration.ofMillis(20);
 
   /** How long a peer may take to send its routes after a session has begun. */

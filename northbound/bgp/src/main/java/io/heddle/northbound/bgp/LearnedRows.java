@@ -1,5 +1,6 @@
 package io.heddle.northbound.bgp;
 
+import com.google.protobuf.Message;
 import io.heddle.model.bgp.BgpLimits;
 import io.heddle.model.gateway.WatchedExits;
 import io.heddle.model.net.AddressText;
@@ -11,8 +12,10 @@ import io.heddle.v1.LearnedRoute;
 import io.heddle.v1.Operation;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -21,9 +24,16 @@ import java.util.UUID;
 
 /** One transaction that changes learned routes. UUIDs follow from the contents of the rows. */
 final class LearnedRows {
+  private record Hops(UUID router, boolean ipv6, SortedMap<String, String> ports) {}
+
   private final Snapshot snapshot;
   private final List<Operation> operations = new ArrayList<>();
   private final Set<UUID> newSets = new HashSet<>();
+  private final Map<UUID, Optional<Message>> changedRoutes = new HashMap<>();
+
+  /** Many routes have the same next hops, whose UUID is a hash. */
+  private final Map<Hops, Optional<UUID>> sets = new HashMap<>();
+
   private int routes;
   private boolean refused;
 
@@ -34,6 +44,11 @@ final class LearnedRows {
 
   List<Operation> operations() {
     return operations;
+  }
+
+  /** The rows of routes after the transaction, by UUID; empty for deleted ones. */
+  Map<UUID, Optional<Message>> changedRoutes() {
+    return changedRoutes;
   }
 
   /** Whether a route was left out because of a limit. */
@@ -55,9 +70,10 @@ final class LearnedRows {
     var set =
         hops.isEmpty() || full
             ? Optional.<UUID>empty()
-            : set(router, subnet.network().isIpv6(), hops);
+            : sets.computeIfAbsent(new Hops(router, subnet.network().isIpv6(), hops), this::set);
     if (set.isEmpty()) {
       row.ifPresent(uuid -> operations.add(Edit.delete(LearnedRoute.class, uuid)));
+      row.ifPresent(uuid -> changedRoutes.put(uuid, Optional.empty()));
       return false;
     }
     var wanted =
@@ -67,7 +83,9 @@ final class LearnedRows {
             .setNexthops(set.get().toString())
             .build();
     if (!row.flatMap(uuid -> snapshot.get(LearnedRoute.class, uuid)).equals(Optional.of(wanted))) {
-      operations.add(Edit.put(row.orElseGet(() -> uuid(router + " " + prefix)), wanted));
+      var uuid = row.orElseGet(() -> uuid(router + " " + prefix));
+      operations.add(Edit.put(uuid, wanted));
+      changedRoutes.put(uuid, Optional.of(wanted));
       routes += row.isEmpty() ? 1 : 0;
     }
     return true;
@@ -115,12 +133,13 @@ final class LearnedRows {
   }
 
   /** Returns the row of these next hops; empty if the router has too many. */
-  private Optional<UUID> set(UUID router, boolean ipv6, SortedMap<String, String> hops) {
+  private Optional<UUID> set(Hops hops) {
+    var router = hops.router();
     var row =
         LearnedNextHops.newBuilder()
             .setLogicalRouter(router.toString())
-            .setIpv6(ipv6)
-            .putAllPorts(hops)
+            .setIpv6(hops.ipv6())
+            .putAllPorts(hops.ports())
             .build();
     var uuid = uuid(row);
     if (isMissing(uuid)) {

@@ -1,5 +1,6 @@
 package io.heddle.northbound.bgp;
 
+import com.google.protobuf.Message;
 import io.heddle.engine.LiveQuery;
 import io.heddle.model.activity.ActivityReader;
 import io.heddle.model.bgp.Announcements;
@@ -11,6 +12,7 @@ import io.heddle.model.cluster.MemberMessenger;
 import io.heddle.model.cluster.Membership;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
+import io.heddle.model.schema.Row;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
@@ -23,6 +25,8 @@ import io.heddle.runtime.Loop;
 import io.heddle.runtime.RareBranch;
 import io.heddle.runtime.Scheduler;
 import io.heddle.runtime.Timings;
+import io.heddle.v1.EvpnRoute;
+import io.heddle.v1.LearnedNextHops;
 import io.heddle.v1.LearnedRoute;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
@@ -47,8 +51,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * On the leader, writes the routes of all members into the routers that can use them. Transactions
- * are small, only one is pending, and a pause follows each, so that other commits never wait long.
- * A route that changes meanwhile is written once.
+ * follow a {@link WritePace}, and only one is pending, so that other commits never wait long. A
+ * route that changes meanwhile is written once.
  */
 public final class RouteLearner implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RouteLearner.class);
@@ -66,6 +70,10 @@ public final class RouteLearner implements AutoCloseable {
   /** Routes that are compared for one transaction. */
   private static final int LOOKS_AT_ONCE = 50 * BgpLimits.ROUTES_AT_ONCE;
 
+  /** The kinds of row that the learner writes. */
+  private static final Set<Class<?>> OWN_KINDS =
+      Set.of(LearnedRoute.class, LearnedNextHops.class, EvpnRoute.class);
+
   private final Store store;
   private final Membership membership;
   private final ReceivedRoutes received;
@@ -78,6 +86,7 @@ public final class RouteLearner implements AutoCloseable {
   private final AnnouncedMacs macs;
   private final Scheduler scheduler;
   private final Loop thread;
+  private final WritePace pace;
   private final Store.Subscription commits;
 
   private final LiveQuery<UUID, LearningRouter> learning = LearningRouter.query();
@@ -92,6 +101,9 @@ public final class RouteLearner implements AutoCloseable {
   private final AtomicBoolean everything = new AtomicBoolean(true);
   private final AtomicBoolean completed = new AtomicBoolean();
   private final AtomicBoolean scheduled = new AtomicBoolean();
+
+  /** The routes of the pending transaction, which need no second comparison. */
+  private volatile Map<UUID, Optional<Message>> writing = Map.of();
 
   // Only for the thread.
   private final Map<UUID, LearningRouter> routers = new HashMap<>();
@@ -146,6 +158,7 @@ public final class RouteLearner implements AutoCloseable {
     this.limit = limit;
     this.scheduler = speaker.scheduler();
     this.thread = scheduler.loop("heddle-bgp-routes");
+    this.pace = new WritePace(scheduler::nanos);
     this.unchecked = new RouteQueue(received);
     this.evpn = new EvpnRoutes(received, Math.min(limit, EvpnLimits.ROUTES));
     received.listen(
@@ -191,14 +204,16 @@ public final class RouteLearner implements AutoCloseable {
   }
 
   private void committed(Snapshot after, List<Change> changes) {
-
+    if (changes.stream().anyMatch(change -> !OWN_KINDS.contains(change.kind().type()))) {
+      pace.othersWrite();
+    }
     if (!membership.view().leads()) {
       return;
     }
     for (var change : changes) {
       evpn.committed(change);
-      var type = change.kind().type();
-      if (type == LearnedRoute.class) {
+      if (change.kind().type() == LearnedRoute.class
+          && !change.after().map(Row::value).equals(writing.get(change.uuid()))) {
         // A restored backup or a former leader may have written it.
         changedRows.add(Route.of(change.after().or(change::before).orElseThrow()));
       }
@@ -283,15 +298,15 @@ public final class RouteLearner implements AutoCloseable {
 
   /** Writes one transaction, and schedules the next step unless all is done. */
   private void step() {
-    var operations = new ArrayList<>(next().operations());
+    var rows = next(pace.begin());
+    var operations = new ArrayList<>(rows.operations());
     operations.addAll(evpn.edits(store.snapshot()));
     problems.replace(EVPN_SOURCE, evpn.problems(store.snapshot()));
     if (!operations.isEmpty()) {
-      long begun = scheduler.nanos();
+      writing = rows.changedRoutes();
+      pace.send();
       BackgroundTasks.whenComplete(
-          store.commit(Edit.observation(operations)),
-          (outcome, failure) -> written(outcome, failure, begun),
-          thread);
+          store.commit(Edit.observation(operations)), this::written, thread);
     } else if (isBusy() || evpn.isBusy() || collect) {
       thread.execute(this::run);
     } else {
@@ -300,7 +315,8 @@ public final class RouteLearner implements AutoCloseable {
     }
   }
 
-  private void written(Outcome outcome, Throwable failure, long begun) {
+  private void written(Outcome outcome, Throwable failure) {
+    writing = Map.of();
     if (failure != null) {
       failed(failure);
     } else if (outcome instanceof Outcome.Refused refused) {
@@ -312,8 +328,7 @@ public final class RouteLearner implements AutoCloseable {
     } else {
       clearRefusals();
       collect = true;
-      var took = Duration.ofNanos(scheduler.nanos() - begun);
-      thread.after(Collections.max(List.of(BgpLimits.WRITE_PAUSE, took)), this::run);
+      thread.after(pace.pause(), this::run);
     }
   }
 
@@ -332,7 +347,7 @@ public final class RouteLearner implements AutoCloseable {
     return !unchecked.isEmpty() || !changed.isEmpty();
   }
 
-  private LearnedRows next() {
+  private LearnedRows next(int most) {
     // Taken before the snapshot, which then contains their commits.
     var concerned = drain(changedRouters);
     var written = drain(changedRows);
@@ -357,9 +372,7 @@ public final class RouteLearner implements AutoCloseable {
     var seen = new HashSet<Route>();
     // A transaction writes a row once, so a route that comes again waits for the next one.
     var again = new ArrayList<Route>();
-    while (!unchecked.isEmpty()
-        && seen.size() < LOOKS_AT_ONCE
-        && rows.operations().size() < BgpLimits.ROUTES_AT_ONCE) {
+    while (!unchecked.isEmpty() && seen.size() < LOOKS_AT_ONCE && rows.operations().size() < most) {
       var route = unchecked.take(routers.values());
       if (route.isPresent() && seen.add(route.get())) {
         compare(route.get(), rows);

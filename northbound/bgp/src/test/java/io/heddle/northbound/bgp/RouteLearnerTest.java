@@ -21,6 +21,7 @@ import io.heddle.v1.AnnouncedMac;
 import io.heddle.v1.Bfd;
 import io.heddle.v1.GatewayChassis;
 import io.heddle.v1.LearnedNextHops;
+import io.heddle.v1.LearnedRoute;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.Operation;
@@ -263,6 +264,57 @@ class RouteLearnerTest extends VirtualSpeakerTestBase {
           sizes.size() <= 1 + (time.elapsed().toNanos() - begun) / BgpLimits.WRITE_PAUSE.toNanos(),
           sizes::toString);
     }
+  }
+
+  @Test
+  void transactionsAreLargeOnlyWhileNothingElseIsCommitted() throws IOException {
+    var sizes = new CopyOnWriteArrayList<Integer>();
+    start(peer.row("a"));
+    peer.accept(90, PLAIN);
+    peer.send(END_OF_RIB);
+    time.runFor(BgpLimits.QUIET.multipliedBy(2));
+    try (var commits = store.subscribe((after, changes) -> sizes.add(changes.size()))) {
+      for (int i = 0; i < 4; i++) {
+        peer.send(update("", USUAL, networks(100 + i)));
+      }
+      becomes(1000, () -> learned().size());
+      assertTrue(sizes.size() <= 4, sizes::toString);
+
+      sizes.clear();
+      commit(Edit.put(LogicalRouter.newBuilder().setName("other").build()));
+      for (int i = 0; i < 2; i++) {
+        peer.send(update(networks(100 + i), "", ""));
+      }
+      becomes(500, () -> learned().size());
+      assertEquals(BgpLimits.ROUTES_AT_ONCE, Collections.max(sizes));
+    }
+  }
+
+  /** The learner skips its own commits, but not those of a former leader with the same rows. */
+  @Test
+  void aRouteThatAnotherWriterChangesIsComparedAgain() throws IOException {
+    start(peer.row("a"));
+    peer.accept(90, PLAIN);
+    peer.send(update("", USUAL, FIRST + SECOND) + END_OF_RIB);
+    var both = List.of("10.1.0.0/16", "10.2.0.0/16");
+    becomes(both, this::learned);
+    var rows = store.snapshot().rows(LearnedRoute.class).values();
+    store
+        .commit(
+            Edit.observation(
+                rows.stream().map(row -> Edit.delete(LearnedRoute.class, row.uuid())).toList()))
+        .join();
+    assertEquals(List.of(), learned());
+    becomes(both, this::learned);
+
+    peer.send(update(FIRST, "", ""));
+    becomes(List.of("10.2.0.0/16"), this::learned);
+    store
+        .commit(
+            Edit.observation(rows.stream().map(row -> Edit.put(row.uuid(), row.value())).toList()))
+        .join();
+    assertEquals(both, learned());
+    becomes(List.of("10.2.0.0/16"), this::learned);
   }
 
   @Test
