@@ -3,8 +3,11 @@ package io.heddle.it.bench;
 import static io.heddle.it.bench.BenchFigures.print;
 
 import com.google.common.base.Joiner;
+import com.google.common.base.Splitter;
+import com.google.common.collect.ImmutableMap;
 import io.heddle.it.ovn.ReferenceDatabase;
 import io.heddle.model.FreePort;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,18 +18,24 @@ import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.function.DoubleSupplier;
 import java.util.function.ToDoubleFunction;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Adds the same ports to Heddle as distributed, over OVSDB and over gRPC, and to ovsdb-server, with
- * one member each and with three. A single ovsdb-server does not wait for its disk; a cluster of
- * them does, and Heddle always does. Heddle is warmed up by {@link #WARM} rounds through each API,
- * so that the JIT compiler has optimised it as after a long run; ovsdb-server needs no warm-up.
- * Then they take turns, and the figures are medians of {@link #ROUNDS} rounds. After each round the
- * ports are deleted, and the next one starts {@value #REST_SECONDS} s later, so that the clean-up
- * of one does not slow down another.
+ * one member each and with three. Heddle always waits for its disk. ovsdb-server does that only as
+ * a cluster, so one member is compared with a cluster of one and with a standalone server. Heddle
+ * is warmed up by {@link #WARM} rounds through each API, so that the JIT compiler has optimised it
+ * as after a long run; ovsdb-server needs no warm-up. Then they take turns, and the figures are
+ * medians of {@link #ROUNDS} rounds. After each round the ports are deleted, and the next one
+ * starts {@value #REST_SECONDS} s later, so that the clean-up of one does not slow down another.
+ *
+ * <p>Properties: {@code heddle.bench.repetitions}, {@code heddle.bench.windows} for the numbers of
+ * transactions in flight, such as "1,64", and {@code heddle.bench.only}, a regular expression that
+ * the names of the compared servers contain, such as "OVSDB|syncing".
  */
 class NorthboundBench {
   /** With two processors, Heddle uses only Java's quick compiler, which is done after a round. */
@@ -35,6 +44,10 @@ class NorthboundBench {
   private static final int ROUNDS = Integer.getInteger("heddle.bench.repetitions", 5);
   private static final int REST_SECONDS = 2;
   private static final int SWITCHES = 20;
+  private static final String SYNCING = "ovsdb-server, syncing";
+  private static final Pattern ONLY = Pattern.compile(System.getProperty("heddle.bench.only", ""));
+  private static final List<String> WINDOWS =
+      Splitter.on(',').splitToList(System.getProperty("heddle.bench.windows", "1,16,64,8"));
 
   /**
    * @param window the number of transactions in flight
@@ -42,11 +55,13 @@ class NorthboundBench {
   private record Load(int window, int transactions, int portsEach, int switches) {}
 
   private static final List<Load> LOADS =
-      List.of(
-          new Load(1, 1_000, 1, 1),
-          new Load(16, 2_500, 1, SWITCHES),
-          new Load(64, 5_000, 1, SWITCHES),
-          new Load(8, 100, 100, SWITCHES));
+      Stream.of(
+              new Load(1, 1_000, 1, 1),
+              new Load(16, 2_500, 1, SWITCHES),
+              new Load(64, 5_000, 1, SWITCHES),
+              new Load(8, 100, 100, SWITCHES))
+          .filter(load -> WINDOWS.contains("" + load.window()))
+          .toList();
 
   @TempDir Path folder;
 
@@ -94,8 +109,11 @@ class NorthboundBench {
   @Timeout(1_200)
   void oneMember() throws Exception {
     try (var controller = new Distribution(folder, Map.of());
-        var reference = new ReferenceDatabase(folder)) {
-      compare(List.of(controller), List.of(reference));
+        var syncing = ReferenceDatabase.cluster(folder, 1).get(0);
+        var standalone = new ReferenceDatabase(folder)) {
+      compare(
+          List.of(controller),
+          ImmutableMap.of(SYNCING, List.of(syncing), "ovsdb-server, no sync", List.of(standalone)));
     }
   }
 
@@ -120,7 +138,7 @@ class NorthboundBench {
                     "HEDDLE_CLUSTER_MEMBER", member)));
       }
       references = ReferenceDatabase.cluster(folder, 3);
-      compare(controllers, references);
+      compare(controllers, Map.of(SYNCING, references));
     } finally {
       references.forEach(ReferenceDatabase::close);
       for (var controller : controllers) {
@@ -129,29 +147,27 @@ class NorthboundBench {
     }
   }
 
-  private static void compare(List<Distribution> controllers, List<ReferenceDatabase> references)
+  private static void compare(
+      List<Distribution> controllers, Map<String, List<ReferenceDatabase>> references)
       throws Exception {
     controllers.forEach(Distribution::awaitReady);
     int heddle = PortLoad.leader(controllers.stream().map(c -> c.northbound).toList());
-    int ovsdb = PortLoad.leader(references.stream().map(ReferenceDatabase::port).toList());
     int api =
         controllers.stream().filter(c -> c.northbound == heddle).findFirst().orElseThrow().grpc;
-    for (int port : new int[] {heddle, ovsdb}) {
-      try (var client = new PortLoad(port, SWITCHES)) {
-        client.addSwitches();
+    addSwitches(heddle);
+    DoubleSupplier ours = () -> controllers.stream().mapToDouble(Distribution::cpuSeconds).sum();
+    var doors = new ArrayList<Door>();
+    doors.add(new Door("Heddle, OVSDB", () -> new PortLoad(heddle, SWITCHES), ours));
+    doors.add(new Door("Heddle, gRPC", () -> new GrpcLoad(api), ours));
+    doors.removeIf(door -> !ONLY.matcher(door.name).find());
+    for (int i = 0; i < WARM; i++) {
+      for (var door : doors) {
+        door.round(false);
       }
     }
-    DoubleSupplier ours = () -> controllers.stream().mapToDouble(Distribution::cpuSeconds).sum();
-    DoubleSupplier theirs =
-        () -> references.stream().mapToDouble(ReferenceDatabase::cpuSeconds).sum();
-    var doors =
-        List.of(
-            new Door("Heddle, OVSDB", () -> new PortLoad(heddle, SWITCHES), ours),
-            new Door("Heddle, gRPC", () -> new GrpcLoad(api), ours),
-            new Door("ovsdb-server", () -> new PortLoad(ovsdb, SWITCHES), theirs));
-    for (int i = 0; i < WARM; i++) {
-      for (var door : doors.subList(0, doors.size() - 1)) {
-        door.round(false);
+    for (var reference : references.entrySet()) {
+      if (ONLY.matcher(reference.getKey()).find()) {
+        doors.add(door(reference.getKey(), reference.getValue()));
       }
     }
     for (int i = 0; i < ROUNDS; i++) {
@@ -162,15 +178,31 @@ class NorthboundBench {
     report(controllers.size() == 1 ? "one member" : controllers.size() + " members", doors);
   }
 
-  /** Prints the rates, and their ratios to the transaction rate of the last API. */
+  private static Door door(String name, List<ReferenceDatabase> servers) throws IOException {
+    int leader = PortLoad.leader(servers.stream().map(ReferenceDatabase::port).toList());
+    addSwitches(leader);
+    return new Door(
+        name,
+        () -> new PortLoad(leader, SWITCHES),
+        () -> servers.stream().mapToDouble(ReferenceDatabase::cpuSeconds).sum());
+  }
+
+  private static void addSwitches(int port) throws IOException {
+    try (var client = new PortLoad(port, SWITCHES)) {
+      client.addSwitches();
+    }
+  }
+
+  /** Prints the rates, and their ratios to that of the syncing ovsdb-server, or else the first. */
   private static void report(String members, List<Door> doors) {
-    var last = doors.get(doors.size() - 1);
+    var base =
+        doors.stream().filter(door -> door.name.equals(SYNCING)).findFirst().orElse(doors.get(0));
     for (int i = 0; i < LOADS.size(); i++) {
       var load = LOADS.get(i);
       for (var door : doors) {
         double rate = door.median(i, LoadClient.Result::transactions);
         print(
-            "%-10s | %2d in flight | %3d ports each | %-13s | %,8.0f transactions/s |"
+            "%-10s | %2d in flight | %3d ports each | %-21s | %,8.0f transactions/s |"
                 + " %,8.0f ports/s | median %7.2f ms | p99 %7.2f ms | %5.2f times",
             members,
             load.window(),
@@ -180,13 +212,13 @@ class NorthboundBench {
             door.median(i, LoadClient.Result::ports),
             door.median(i, LoadClient.Result::median),
             door.median(i, LoadClient.Result::p99),
-            rate / last.median(i, LoadClient.Result::transactions));
+            rate / base.median(i, LoadClient.Result::transactions));
       }
     }
     int ports = LOADS.stream().mapToInt(l -> l.transactions() * l.portsEach()).sum() * ROUNDS;
     for (var door : doors) {
       print(
-          "%-10s | %-13s | %.3f ms of processor time for each of %,d ports, all loads together",
+          "%-10s | %-21s | %.3f ms of processor time for each of %,d ports, all loads together",
           members, door.name, 1_000 * door.spent / ports, ports);
     }
   }

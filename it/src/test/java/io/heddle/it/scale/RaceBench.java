@@ -122,7 +122,11 @@ class RaceBench {
         note.accept(
             "time from the start to the last change, s", (System.nanoTime() - started) / 1e9);
         note.accept("memory after the changes, MB", plane.megabytes());
+        double changed = plane.processorSeconds();
         Thread.sleep(IDLE.toMillis());
+        note.accept(
+            "processor time of the %d s after the changes, s".formatted(IDLE.toSeconds()),
+            plane.processorSeconds() - changed);
         note.accept("quiet network, % of a processor", plane.idlePercent(IDLE));
         note.accept("memory of the quiet network, MB", plane.megabytes());
       }
