@@ -37,6 +37,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.BiConsumer;
+import java.util.function.IntConsumer;
 import java.util.stream.Stream;
 
 /**
@@ -46,6 +47,9 @@ import java.util.stream.Stream;
  */
 final class AccessDifference {
   private static final Mode MODE = Mode.USUAL_WAY;
+
+  /** The profile and the halves of both snapshots, and then the pairs that differ. */
+  private static final int STAGES = 5;
 
   /** The first ephemeral port of Linux; those of other systems are higher. */
   private static final int FIRST_CLIENT_PORT = 32_768;
@@ -68,22 +72,44 @@ final class AccessDifference {
   private final AccessModel model;
   private final Snapshot before;
   private final Snapshot after;
+  private final PlanStages stages;
   private final List<Rewrites> translations = new ArrayList<>();
   private boolean truncated;
 
-  private AccessDifference(AccessModel model, Snapshot before, Snapshot after) {
+  private AccessDifference(
+      AccessModel model, Snapshot before, Snapshot after, IntConsumer percent) {
+    this.stages = new PlanStages(STAGES, percent);
     this.model = model;
     this.before = before;
     this.after = after;
   }
 
   static AccessReport between(AccessModel model, Snapshot before, Snapshot after) {
-    return new AccessDifference(model, before, after).report();
+    return between(model, before, after, percent -> {});
+  }
+
+  /**
+   * @param percent gets the progress
+   */
+  static AccessReport between(
+      AccessModel model, Snapshot before, Snapshot after, IntConsumer percent) {
+    return new AccessDifference(model, before, after, percent).report();
+  }
+
+  private Profile profile(Snapshot at) {
+    var parts = Profile.parts(at);
+    stages.begin(parts.size());
+    return model.read(
+        at,
+        network -> {
+          parts.forEach(part -> stages.count(network.ask(part)));
+          return network.ask(new Profile.Of());
+        });
   }
 
   private AccessReport report() {
-    var was = model.read(before, network -> network.ask(new Profile.Of()));
-    var is = model.read(after, network -> network.ask(new Profile.Of()));
+    var was = profile(before);
+    var is = profile(after);
     var space = is.outsideSources().space();
     var scope = new ChangeScope(was, is, space);
     translations.addAll(scope.translations());
@@ -105,6 +131,7 @@ final class AccessDifference {
                     .filter(ends -> scope.stays(ends.from()) && scope.stays(ends.to()))));
     var pairs =
         limited(Streams.concat(differing.stream(), answered.stream(), footprint.pairs(false)));
+    stages.begin(2L * pairs.size());
     var old = access(before, pairs, MODE, scope);
     var now = access(after, pairs, MODE, scope);
     var first =
@@ -143,7 +170,9 @@ final class AccessDifference {
       Snapshot at, Collection<Ends> pairs, Mode mode, ChangeScope scope) {
     return pairs.isEmpty()
         ? Map.of()
-        : model.read(at, network -> Maps.toMap(pairs, ends -> access(ends, mode, scope, network)));
+        : model.read(
+            at,
+            network -> Maps.toMap(pairs, ends -> stages.count(access(ends, mode, scope, network))));
   }
 
   /**
@@ -213,16 +242,17 @@ final class AccessDifference {
     return all.stream().limit(most).toList();
   }
 
-  private static Halves halves(
-      Profile profile, List<Party> senders, List<Party> targets, Reads network) {
+  private Halves halves(Profile profile, List<Party> senders, List<Party> targets, Reads network) {
+    stages.begin(senders.size() + (long) targets.size() * profile.switches().size());
     return new Halves(
-        Maps.toMap(senders, party -> sent(party, network)),
+        Maps.toMap(senders, party -> stages.count(sent(party, network))),
         Maps.toMap(
             targets,
             target ->
                 Maps.toMap(
                     profile.switches().keySet(),
-                    in -> ways(profile.switches().get(in).senders(), target, network))),
+                    in ->
+                        stages.count(ways(profile.switches().get(in).senders(), target, network)))),
         Maps.toMap(senders, party -> EndDecisions.of(party, network)));
   }
 

@@ -16,7 +16,6 @@ import io.heddle.v1.AccessReport;
 import io.heddle.v1.Guard;
 import io.heddle.v1.GuardResult;
 import io.heddle.v1.GuardResult.Verdict;
-import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.UnusedAcl;
 import io.heddle.v1.Verification;
 import java.time.Duration;
@@ -27,8 +26,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -36,8 +35,9 @@ import java.util.stream.Collectors;
 
 /**
  * Answers questions about all packets. Checks of commits have one model and thread, and plans and
- * verifications another, so that readers cannot delay writers. The first model stays in memory
- * while there are guards, and the second one always.
+ * verifications another, so that readers cannot delay writers. Each model is built by the first
+ * question that needs it. The first model stays in memory while there are guards, and the second
+ * one always.
  */
 public final class Analyzer implements AccessAnalysis.Source, AutoCloseable {
   /** From the best result to the worst. */
@@ -61,6 +61,8 @@ public final class Analyzer implements AccessAnalysis.Source, AutoCloseable {
   /** The last answer of {@link #guards(Snapshot)}. */
   private volatile Results latest = NO_GUARDS;
 
+  private volatile OptionalInt firstPlan = OptionalInt.empty();
+
   public Analyzer(Scheduler scheduler) {
     this(UnaryOperator.identity(), scheduler);
   }
@@ -80,17 +82,38 @@ public final class Analyzer implements AccessAnalysis.Source, AutoCloseable {
   public CompletableFuture<AccessReport> compare(Snapshot before, Snapshot after) {
     return readers.later(
         () -> {
-          var changes = changes(before, after);
-          return readers
-              .answer(
-                  Purpose.PLAN,
-                  now -> AccessDifference.between(now, before, after),
-                  why -> AccessReport.newBuilder().setTruncated(true).build())
-              .toBuilder()
-              .addAllGuards(
-                  withLimits(object(readers, before, after, changes), before, after, changes))
-              .build();
+          try {
+            return report(before, after);
+          } finally {
+            firstPlan = OptionalInt.empty();
+          }
         });
+  }
+
+  private AccessReport report(Snapshot before, Snapshot after) {
+    var changes = changes(before, after);
+    return readers
+        .use(
+            now -> now.plan(before, after, first -> difference(now, before, after, first)),
+            why -> AccessReport.newBuilder().setTruncated(true).build())
+        .toBuilder()
+        .addAllGuards(withLimits(object(readers, before, after, changes), before, after, changes))
+        .build();
+  }
+
+  private AccessReport difference(
+      AccessModel model, Snapshot before, Snapshot after, boolean first) {
+    long rows = Math.max(Configuration.size(before), Configuration.size(after));
+    if (!first || rows < AnalysisLimits.ROWS_FOR_PROGRESS) {
+      return AccessDifference.between(model, before, after);
+    }
+    return AccessDifference.between(
+        model, before, after, percent -> firstPlan = OptionalInt.of(percent));
+  }
+
+  @Override
+  public OptionalInt firstPlan() {
+    return firstPlan;
   }
 
   @Override
@@ -144,33 +167,6 @@ public final class Analyzer implements AccessAnalysis.Source, AutoCloseable {
                   unused.filter(all -> all.size() <= AnalysisLimits.UNUSED_ACLS).isEmpty())
               .build();
         });
-  }
-
-  /**
-   * Adds the first switches of a snapshot to the model for plans, and with the last ones its
-   * guards.
-   *
-   * @return whether there are more
-   */
-  CompletableFuture<Boolean> prepare(Snapshot snapshot, int switches) {
-    var all = new TreeSet<>(snapshot.rows(LogicalSwitch.class).keySet());
-    return readers.later(
-        () ->
-            !all.isEmpty()
-                && readers.answer(
-                    Purpose.PREPARED,
-                    now -> {
-                      all.stream()
-                          .limit(switches)
-                          .forEach(in -> now.ask(snapshot, new Profile.Prepared(in)));
-                      if (switches >= all.size()) {
-                        now.ask(snapshot, new Profile.Of());
-                        guards(snapshot, true)
-                            .forEach(guard -> now.ask(snapshot, new Judgement.Of(guard)));
-                      }
-                      return switches < all.size();
-                    },
-                    why -> false));
   }
 
   private Optional<Results> known(Snapshot snapshot) {
@@ -298,10 +294,6 @@ public final class Analyzer implements AccessAnalysis.Source, AutoCloseable {
 
   private static List<GuardResult> sorted(List<GuardResult> results) {
     return results.stream().sorted(Comparator.comparing(GuardResult::getGuard)).toList();
-  }
-
-  Scheduler scheduler() {
-    return scheduler;
   }
 
   /** Number of queries that the present model of the checks has run, a measure of work. */

@@ -60,17 +60,22 @@ final class ModelThread implements AutoCloseable {
    * @param failed the answer if there is none, for a reason
    */
   <V> V answer(Purpose purpose, Function<AccessModel, V> question, Function<String, V> failed) {
+    return use(now -> now.answer(purpose, question), failed);
+  }
+
+  /** The same for work that begins its question itself. */
+  <V> V use(Function<AccessModel, V> work, Function<String, V> failed) {
     var used = model;
     model = Optional.empty();
     try {
       var now = used.orElseGet(() -> new AccessModel(time));
-      var answer = now.answer(purpose, question);
+      var answer = work.apply(now);
       model = Optional.of(now);
       return answer;
     } catch (TooComplexException e) {
       if (e.ofMemory() && used.isPresent()) {
         // The nodes may belong to earlier questions.
-        return answer(purpose, question, failed);
+        return use(work, failed);
       }
       LOG.warn("A question about all packets has no answer: {}", e.getMessage());
       return failed.apply(e.getMessage());

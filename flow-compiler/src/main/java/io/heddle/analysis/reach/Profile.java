@@ -4,7 +4,6 @@ import com.google.common.collect.Maps;
 import io.heddle.analysis.reach.network.AclRules;
 import io.heddle.analysis.reach.network.AclRules.Owned;
 import io.heddle.analysis.reach.network.AclRules.Rule;
-import io.heddle.analysis.reach.network.Crossing;
 import io.heddle.analysis.reach.network.Direction;
 import io.heddle.analysis.reach.network.HostRoutes;
 import io.heddle.analysis.reach.network.NatRewrites;
@@ -39,6 +38,7 @@ import io.heddle.framework.rule.AddressSets;
 import io.heddle.framework.rule.RuleSet;
 import io.heddle.framework.topology.Addressing;
 import io.heddle.framework.topology.Routing;
+import io.heddle.model.state.Snapshot;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.PortGroup;
@@ -123,23 +123,13 @@ record Profile(
     }
   }
 
-  /** Asks what plans need to know about a switch, whatever the change is. */
-  record Prepared(UUID uuid) implements Query<Boolean> {
-    @Override
-    public Boolean answer(Reads network) {
-      if (network.row(LogicalSwitch.class, uuid).isEmpty()) {
-        return false;
-      }
-      var crossing = new Crossing(uuid, network);
-      var links = network.ask(new SwitchModel.Of(uuid)).links();
-      network.ask(
-          new SenderWalk.Departures(new Party.InSwitch(uuid, false), uuid, Mode.USUAL_WAY, false));
-      for (var ports : network.ask(new SwitchProfile(uuid)).members().keySet()) {
-        network.ask(new PartAddresses.Received(Part.all(ports), Mode.USUAL_WAY, true));
-        links.stream().limit(1).forEach(link -> crossing.leaving(link.port(), ports));
-      }
-      return true;
-    }
+  /** The queries that take most of the work of {@link Of}. */
+  static List<Query<?>> parts(Snapshot snapshot) {
+    var parts = new ArrayList<Query<?>>();
+    var rows = snapshot.valid();
+    rows.rows(LogicalSwitch.class).keySet().forEach(uuid -> parts.add(new SwitchProfile(uuid)));
+    rows.rows(LogicalRouter.class).keySet().forEach(uuid -> parts.add(new RouterProfile(uuid)));
+    return parts;
   }
 
   private record SwitchProfile(UUID uuid) implements Query<OfSwitch> {

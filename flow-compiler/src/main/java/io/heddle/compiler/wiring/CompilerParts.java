@@ -2,7 +2,6 @@ package io.heddle.compiler.wiring;
 
 import io.heddle.analysis.reach.Analyzer;
 import io.heddle.analysis.reach.GuardWatch;
-import io.heddle.analysis.reach.WarmUp;
 import io.heddle.compiler.CheckedPacketIns;
 import io.heddle.compiler.CompileLoop;
 import io.heddle.compiler.EncapsulationChange;
@@ -55,7 +54,6 @@ public final class CompilerParts implements CompilerAnswers, AutoCloseable {
       reach = new Reach(loop);
       analyzer = parts.add(new Analyzer(scheduler));
       parts.add(new GuardWatch(store, analyzer, problems));
-      parts.add(new WarmUp(store, progress, analyzer));
       var handlers =
           parts.add(
               new PacketInDispatcher(

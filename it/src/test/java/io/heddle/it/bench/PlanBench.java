@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.analysis.reach.Analyzer;
-import io.heddle.analysis.reach.WarmUp;
 import io.heddle.compiler.CompileLoop;
 import io.heddle.compiler.Reach;
 import io.heddle.feature.Features;
@@ -31,8 +30,6 @@ import io.heddle.v1.PortGroup;
 import io.heddle.v1.Transaction;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -117,7 +114,6 @@ class PlanBench {
                 Scheduler.system());
         var analyzer = new Analyzer(Scheduler.system())) {
       progress.whenCompiled(store.snapshot().revision()).join();
-      warmUp(analyzer);
       var reachability = Reachability.of(new Reach(loop));
       var analysis = AccessAnalysis.of(analyzer);
       var planner = new Planner(reachability, analysis);
@@ -136,19 +132,6 @@ class PlanBench {
           planner,
           i -> Edit.transaction(Edit.delete(LogicalSwitch.class, "s" + i)));
     }
-  }
-
-  /** Does what a member does once its hosts have their flows. */
-  private void warmUp(Analyzer analyzer) {
-    long start = System.nanoTime();
-    var served = new Progress();
-    served.compiled(store.snapshot().revision());
-    served.divided(1, Set.of(), Set.of(), Set.of());
-    served.configuring(Map.of(), store.snapshot().revision());
-    try (var warmUp = new WarmUp(store, served, analyzer)) {
-      warmUp.finished().join();
-    }
-    print("the model is built in the background in %.0f s", (System.nanoTime() - start) / 1e9);
   }
 
   private void time(String what, Planner planner, IntFunction<Transaction> change) {

@@ -7,6 +7,7 @@ import io.heddle.v1.GuardResult;
 import io.heddle.v1.Verification;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -25,6 +26,10 @@ public final class AccessAnalysis {
     CompletableFuture<List<GuardResult>> guards(Snapshot snapshot);
 
     CompletableFuture<Verification> verify(Snapshot snapshot);
+
+    default OptionalInt firstPlan() {
+      return OptionalInt.empty();
+    }
   }
 
   private final Supplier<Optional<Source>> source;
@@ -59,6 +64,13 @@ public final class AccessAnalysis {
   /** Returns the results of all guards, and the ACLs that can never match. */
   public CompletableFuture<Verification> verify(Snapshot snapshot) {
     return ask(now -> now.verify(snapshot));
+  }
+
+  /**
+   * Returns the progress in percent while a {@link #compare} builds the model of a large network.
+   */
+  public OptionalInt firstPlan() {
+    return source.get().map(Source::firstPlan).orElse(OptionalInt.empty());
   }
 
   private <T> CompletableFuture<T> ask(Function<Source, CompletableFuture<T>> question) {

@@ -10,6 +10,7 @@ import io.heddle.feature.l3.StaticRoutes;
 import io.heddle.framework.pipeline.ProviderAddresses;
 import io.heddle.framework.rule.AddressSets;
 import io.heddle.framework.topology.Relations;
+import io.heddle.model.state.Configuration;
 import io.heddle.model.state.Difference;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.LearnedRoute;
@@ -32,8 +33,6 @@ public final class AccessModel {
   public enum Purpose {
     GUARDS,
     PLAN,
-    /** What most plans need. */
-    PREPARED,
     OTHER
   }
 
@@ -43,6 +42,9 @@ public final class AccessModel {
   private final UnaryOperator<Duration> time;
   private Set<Query<?>> asked = new HashSet<>();
   private Snapshot snapshot = Snapshot.empty();
+
+  /** The size of the configuration at the last plan. */
+  private long plannedRows;
 
   public AccessModel() {
     this(UnaryOperator.identity());
@@ -73,8 +75,26 @@ public final class AccessModel {
 
   /** Answers a question within the time limit. */
   public <V> V answer(Purpose purpose, Function<AccessModel, V> question) {
-    space.allow(
-        time.apply(kept.containsKey(purpose) ? AnalysisLimits.TIME : AnalysisLimits.FIRST_TIME));
+    var limit = kept.containsKey(purpose) ? AnalysisLimits.TIME : AnalysisLimits.FIRST_TIME;
+    return answer(purpose, limit, question);
+  }
+
+  /**
+   * Answers the question of a plan. It counts as a first plan if the last one had less than half of
+   * its rows, and then gets the time to build the model.
+   *
+   * @param question gets whether it is a first plan
+   */
+  public <V> V plan(Snapshot before, Snapshot after, Function<Boolean, V> question) {
+    long known = plannedRows;
+    plannedRows = Configuration.size(before);
+    boolean first = Math.max(plannedRows, Configuration.size(after)) > 2 * known;
+    var limit = first ? AnalysisLimits.FIRST_PLAN_TIME : AnalysisLimits.TIME;
+    return answer(Purpose.PLAN, limit, model -> question.apply(first));
+  }
+
+  private <V> V answer(Purpose purpose, Duration limit, Function<AccessModel, V> question) {
+    space.allow(time.apply(limit));
     asked = new HashSet<>(Set.of(new Packets.Shared()));
     var answer = question.apply(this);
     var earlier = kept.getOrDefault(purpose, Set.of());

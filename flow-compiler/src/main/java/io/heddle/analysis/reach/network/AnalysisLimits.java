@@ -11,6 +11,12 @@ public final class AnalysisLimits {
   /** Time for the first question of a kind, which builds the model that later ones only update. */
   public static final Duration FIRST_TIME = Duration.ofMinutes(2);
 
+  /** Time for a first plan. It builds the model for all switches and routers. */
+  public static final Duration FIRST_PLAN_TIME = Timings.RESTORE;
+
+  /** Rows of the configuration from which a first plan reports its progress. */
+  public static final int ROWS_FOR_PROGRESS = 1_000;
+
   /** Time that a commit waits for its check if all guards about packets only warn. */
   public static final Duration WARNING_TIME = Duration.ofSeconds(5);
 
@@ -40,12 +46,6 @@ public final class AnalysisLimits {
    * guards.
    */
   public static final Duration IDLE = Duration.ofMinutes(10);
-
-  /** Time after a start, and after work of the compiler, before the model for plans is built. */
-  public static final Duration WARM_UP_DELAY = Duration.ofSeconds(10);
-
-  /** Switches of a network whose model for plans is built before the first plan. */
-  public static final int WARM_UP_SWITCHES = 2_000;
 
   private AnalysisLimits() {}
 }

@@ -30,6 +30,7 @@ final class MethodRoles {
               NorthboundGrpc.getListMethod(),
               NorthboundGrpc.getWatchMethod(),
               NorthboundGrpc.getPlanMethod(),
+              NorthboundGrpc.getGetPlanProgressMethod(),
               NorthboundGrpc.getListHistoryMethod(),
               NorthboundGrpc.getDiffMethod(),
               NorthboundGrpc.getWaitForMethod(),

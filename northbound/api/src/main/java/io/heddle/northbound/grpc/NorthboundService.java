@@ -18,6 +18,7 @@ import io.heddle.v1.Verification;
 import io.heddle.v1.api.Activity;
 import io.heddle.v1.api.DiffRequest;
 import io.heddle.v1.api.GetActivityRequest;
+import io.heddle.v1.api.GetPlanProgressRequest;
 import io.heddle.v1.api.GetRequest;
 import io.heddle.v1.api.GetStatusRequest;
 import io.heddle.v1.api.ListBgpPathsRequest;
@@ -30,6 +31,7 @@ import io.heddle.v1.api.ListProblemsResponse;
 import io.heddle.v1.api.ListRequest;
 import io.heddle.v1.api.ListResponse;
 import io.heddle.v1.api.NorthboundGrpc;
+import io.heddle.v1.api.PlanProgress;
 import io.heddle.v1.api.PlanRequest;
 import io.heddle.v1.api.PlanResponse;
 import io.heddle.v1.api.RowMessage;
@@ -94,6 +96,13 @@ final class NorthboundService extends NorthboundGrpc.NorthboundImplBase {
   public void plan(PlanRequest request, StreamObserver<PlanResponse> client) {
     answerLater(
         client, () -> changes.plan(request, Caller.current(), cancellable(client)::isCancelled));
+  }
+
+  @Override
+  public void getPlanProgress(GetPlanProgressRequest request, StreamObserver<PlanProgress> client) {
+    var progress = PlanProgress.newBuilder();
+    analysis.firstPlan().ifPresent(percent -> progress.setDone(percent).setTotal(100));
+    answer(client, progress::build);
   }
 
   @Override

@@ -64,6 +64,7 @@ class RolesTest {
           Map.entry("heddle.v1.Northbound/List", "read"),
           Map.entry("heddle.v1.Northbound/Watch", "read"),
           Map.entry("heddle.v1.Northbound/Plan", "read"),
+          Map.entry("heddle.v1.Northbound/GetPlanProgress", "read"),
           Map.entry("heddle.v1.Northbound/ListHistory", "read"),
           Map.entry("heddle.v1.Northbound/Diff", "read"),
           Map.entry("heddle.v1.Northbound/WaitFor", "read"),

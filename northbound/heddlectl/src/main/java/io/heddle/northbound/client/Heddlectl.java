@@ -30,6 +30,7 @@ import io.heddle.northbound.command.CommandFailure;
 import io.heddle.northbound.rowfile.FileText;
 import io.heddle.northbound.rowfile.RowFile.MalformedException;
 import io.heddle.northbound.rowfile.UnusableFile;
+import io.heddle.v1.api.PlanProgress;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -179,11 +180,18 @@ public final class Heddlectl implements Connector {
   @Override
   public HeddleClient connect(CommandLine command, String servers) {
     try {
-      return tls.connect(servers, token(command), command);
+      var client = tls.connect(servers, token(command), command);
+      client.onPlanProgress(progress -> print(List.of(text(progress)), command.getErr()));
+      return client;
     } catch (IllegalArgumentException e) {
       var option = servers.isBlank() ? "--server" : "--server " + servers;
       throw new ParameterException(command, option + ": " + e.getMessage(), e);
     }
+  }
+
+  private static String text(PlanProgress progress) {
+    return "the member builds its model of the network for a first plan: %d %%"
+        .formatted(100L * progress.getDone() / progress.getTotal());
   }
 
   @Override

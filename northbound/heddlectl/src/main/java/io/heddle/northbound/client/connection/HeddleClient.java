@@ -47,6 +47,8 @@ import io.heddle.v1.api.ListRequest;
 import io.heddle.v1.api.LostConnections;
 import io.heddle.v1.api.NorthboundGrpc;
 import io.heddle.v1.api.NorthboundGrpc.NorthboundBlockingStub;
+import io.heddle.v1.api.NorthboundGrpc.NorthboundFutureStub;
+import io.heddle.v1.api.PlanProgress;
 import io.heddle.v1.api.PlanRequest;
 import io.heddle.v1.api.PlanResponse;
 import io.heddle.v1.api.ProblemMessage;
@@ -82,9 +84,10 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -111,6 +114,7 @@ public final class HeddleClient implements AutoCloseable {
 
   private final Servers servers;
   private Duration resourceTime = Duration.ZERO;
+  private PlanWait plans = new PlanWait(progress -> {});
 
   /**
    * Connects with plain TCP.
@@ -238,7 +242,19 @@ public final class HeddleClient implements AutoCloseable {
 
   /** Asks what a transaction would do. */
   public PlanResponse plan(PlanRequest request) {
-    return ask(PLAN_TIME, api -> api.plan(request));
+    return analyse(api -> api.plan(request));
+  }
+
+  /** Reports the progress of later calls that wait for a member's first plan. */
+  public void onPlanProgress(Consumer<PlanProgress> listener) {
+    plans = new PlanWait(listener);
+  }
+
+  private <T> T analyse(Function<NorthboundFutureStub, Future<T>> call) {
+    return servers.ask(
+        channel ->
+            plans.await(
+                channel, PLAN_TIME, () -> call.apply(NorthboundGrpc.newFutureStub(channel))));
   }
 
   public ListHistoryResponse history(ListHistoryRequest request) {
@@ -360,7 +376,7 @@ public final class HeddleClient implements AutoCloseable {
 
   /** The results of all guards, and the ACLs that can never match. */
   public Verification verify() {
-    return ask(Timings.CALL.multipliedBy(2), api -> api.verify(VerifyRequest.getDefaultInstance()));
+    return analyse(api -> api.verify(VerifyRequest.getDefaultInstance()));
   }
 
   /** What all members and hosts do at the moment. */
@@ -392,7 +408,7 @@ public final class HeddleClient implements AutoCloseable {
   }
 
   public ResourceClient resources() {
-    return new ResourceClient(servers, resourceTime);
+    return new ResourceClient(servers, resourceTime, plans);
   }
 
   public MigrationClient migration() {
@@ -465,36 +481,38 @@ public final class HeddleClient implements AutoCloseable {
    * server fails meanwhile, the next one is asked; restoring twice has the same result.
    */
   public long restore(byte[] file) {
-    return this.<RestoreResponse>upload(file, ClusterGrpc.ClusterStub::restore).getRevision();
-  }
-
-  /** Asks what {@link #restore} would do. */
-  public ChangePlan planRestore(byte[] file) {
-    return upload(file, ClusterGrpc.ClusterStub::planRestore);
-  }
-
-  private <T> T upload(
-      byte[] file,
-      BiFunction<ClusterGrpc.ClusterStub, StreamObserver<T>, StreamObserver<BackupPiece>> call) {
     return servers.ask(
         channel -> {
-          var restored = new CompletableFuture<T>();
-          var stub =
-              ClusterGrpc.newStub(channel)
-                  .withDeadlineAfter(Timings.RESTORE.toMillis(), TimeUnit.MILLISECONDS);
-          var pieces = call.apply(stub, new SingleResponse<>(restored));
-          for (int from = 0; from < file.length && !restored.isDone(); from += PIECE_BYTES) {
-            int length = Math.min(PIECE_BYTES, file.length - from);
-            pieces.onNext(
-                BackupPiece.newBuilder().setData(ByteString.copyFrom(file, from, length)).build());
-          }
-          pieces.onCompleted();
+          var stub = ClusterGrpc.newStub(channel).withDeadlineAfter(Timings.RESTORE);
           try {
-            return restored.join();
+            return HeddleClient.<RestoreResponse>upload(file, stub::restore).join().getRevision();
           } catch (CompletionException e) {
             throw e.getCause() instanceof StatusRuntimeException refused ? refused : e;
           }
         });
+  }
+
+  /** Asks what {@link #restore} would do. */
+  public ChangePlan planRestore(byte[] file) {
+    return servers.ask(
+        channel ->
+            plans.<ChangePlan>await(
+                channel,
+                Timings.RESTORE,
+                () -> upload(file, ClusterGrpc.newStub(channel)::planRestore)));
+  }
+
+  private static <T> CompletableFuture<T> upload(
+      byte[] file, Function<StreamObserver<T>, StreamObserver<BackupPiece>> call) {
+    var answer = new CompletableFuture<T>();
+    var pieces = call.apply(new SingleResponse<>(answer));
+    for (int from = 0; from < file.length && !answer.isDone(); from += PIECE_BYTES) {
+      int length = Math.min(PIECE_BYTES, file.length - from);
+      pieces.onNext(
+          BackupPiece.newBuilder().setData(ByteString.copyFrom(file, from, length)).build());
+    }
+    pieces.onCompleted();
+    return answer;
   }
 
   private static ClusterGrpc.ClusterBlockingStub cluster(ManagedChannel channel) {

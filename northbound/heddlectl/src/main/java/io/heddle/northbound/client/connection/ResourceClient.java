@@ -1,6 +1,7 @@
 package io.heddle.northbound.client.connection;
 
 import com.google.rpc.ErrorInfo;
+import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
 import io.heddle.northbound.command.CommandFailure;
@@ -24,8 +25,10 @@ public final class ResourceClient {
 
   private final Servers servers;
   private final Duration leastTime;
+  private final PlanWait plans;
 
-  ResourceClient(Servers servers, Duration leastTime) {
+  ResourceClient(Servers servers, Duration leastTime, PlanWait plans) {
+    this.plans = plans;
     this.servers = servers;
     this.leastTime = leastTime;
   }
@@ -42,7 +45,12 @@ public final class ResourceClient {
   }
 
   public ChangePlan plan(ResourceChange change) {
-    return ask(HeddleClient.PLAN_TIME, api -> api.planResources(change));
+    return ask(
+        channel ->
+            plans.await(
+                channel,
+                raised(HeddleClient.PLAN_TIME),
+                () -> ResourcesGrpc.newFutureStub(channel).planResources(change)));
   }
 
   public SuggestRulesResponse suggest(SuggestRulesRequest request) {
@@ -58,10 +66,18 @@ public final class ResourceClient {
   }
 
   private <T> T ask(Duration usual, Function<ResourcesGrpc.ResourcesBlockingStub, T> call) {
-    var within = usual.compareTo(leastTime) < 0 ? leastTime : usual;
+    return ask(
+        channel ->
+            call.apply(ResourcesGrpc.newBlockingStub(channel).withDeadlineAfter(raised(usual))));
+  }
+
+  private Duration raised(Duration usual) {
+    return usual.compareTo(leastTime) < 0 ? leastTime : usual;
+  }
+
+  private <T> T ask(Function<ManagedChannel, T> call) {
     try {
-      return servers.ask(
-          channel -> call.apply(ResourcesGrpc.newBlockingStub(channel).withDeadlineAfter(within)));
+      return servers.ask(call);
     } catch (StatusRuntimeException failure) {
       throw explained(failure);
     }
