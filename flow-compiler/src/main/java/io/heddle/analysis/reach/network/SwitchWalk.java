@@ -1,5 +1,6 @@
 package io.heddle.analysis.reach.network;
 
+import java.util.Set;
 import io.heddle.analysis.reach.network.Cause.Role;
 import io.heddle.analysis.reach.network.HostRoutes.Next;
 import io.heddle.analysis.reach.network.PhysicalSegment.KnownOutside;
@@ -277,7 +278,7 @@ public final class SwitchWalk {
     ways.addAll(new SegmentWalk(this).to(via, scope, path));
     var field = HeaderField.DESTINATION;
     var neighbours = network.ask(new Neighbours.Of(logicalSwitch, field));
-    for (var link : model.links()) {
+    for (var link : candidates(neighbours, via, scope, path)) {
       var held = Neighbours.ofHop(neighbours.byLink().get(link.port()), field, via);
       if (scope.overlaps(held.possible())) {
         var row = Cause.row(LogicalRouterPort.class, link.router().uuid());
@@ -290,6 +291,44 @@ public final class SwitchWalk {
       }
     }
     return walk.any(ways, scope);
+  }
+
+  /**
+   * The links that may take packets on to the target. A walk from each router of a provider network
+   * through each other one would cost the square of their number.
+   */
+  private List<Link> candidates(
+      Neighbours neighbours, Optional<IpAddress> via, PacketSet scope, Path path) {
+    var held = Neighbours.ofHop(neighbours.routers(), HeaderField.DESTINATION, via);
+    if (!scope.overlaps(held.possible())) {
+      return List.of();
+    }
+    // Only the second router of a path, so that the query cannot ask itself.
+    return path.routers() == 1 && via.isEmpty() && !walk.explains && walk.mode != Mode.CONVERSATION
+        ? network.ask(new LinksTowards(logicalSwitch, walk.target, walk.mode))
+        : model.links();
+  }
+
+  /**
+   * The links whose routers may pass a packet for one of their addresses on to the target, as the
+   * second router of its path. Without replies, that does not depend on the first one.
+   */
+  private record LinksTowards(UUID logicalSwitch, Party target, Mode mode)
+      implements Query<List<Link>> {
+    @Override
+    public List<Link> answer(Reads network) {
+      var neighbours = network.ask(new Neighbours.Of(logicalSwitch, HeaderField.DESTINATION));
+      return network.ask(new SwitchModel.Of(logicalSwitch)).links().stream()
+          .filter(link -> leadsOn(link, neighbours.byLink().get(link.port()).possible(), network))
+          .toList();
+    }
+
+    private boolean leadsOn(Link link, PacketSet held, Reads network) {
+      var walk = Walk.ofAll(target, mode, network);
+      var second = new Path(Set.of(), 1);
+      return held.overlaps(
+          RouterWalk.enter(walk, link.router(), Optional.empty(), held, second).possible());
+    }
   }
 
   private boolean isLearned(Link link, Optional<IpAddress> via, PacketSet packet) {

@@ -1,0 +1,53 @@
+package io.heddle.analysis.reach;
+
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.heddle.analysis.reach.network.AccessModel.Purpose;
+import io.heddle.compiler.Tenants;
+import io.heddle.model.MemoryStore;
+import io.heddle.model.Work;
+import io.heddle.model.state.Outcome;
+import io.heddle.model.store.Edit;
+import io.heddle.v1.Operation;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** A plan follows packets from each tenant, but not through the routers of all the others. */
+class PlanCostTest {
+  @Test
+  void thePlanOfARuleGrowsWithTheTenantsNotWithTheirSquare() {
+    long few = work(8);
+    long many = work(32);
+    assertTrue(many < 5 * few, many + " bytes instead of " + few);
+  }
+
+  /** Returns the work of a plan after the first one. */
+  private static long work(int tenants) {
+    var store = new MemoryStore();
+    commit(store, List.of(Tenants.newestFormat()));
+    commit(store, Tenants.cloud(0));
+    for (int t = 0; t < tenants; t++) {
+      commit(store, Tenants.unbound(t, false, 1));
+    }
+    var model = UntimedAnalysis.model();
+    var work = new Work();
+    for (int t = 0; t < 2; t++) {
+      var before = store.snapshot();
+      var match = "outport == @g" + t + " && tcp.dst == 5432";
+      commit(store, List.of(Tenants.rule("g" + t, "to-lport", 1002, match, "allow-related")));
+      work.take();
+      var report =
+          work.of(
+              () ->
+                  model.answer(
+                      Purpose.PLAN, now -> AccessDifference.between(now, before, store.snapshot())));
+      assertTrue(report.getChangesCount() > 0, report::toString);
+    }
+    return work.take();
+  }
+
+  private static void commit(MemoryStore store, List<Operation> rows) {
+    assertInstanceOf(Outcome.Committed.class, store.commit(Edit.observation(rows)).join());
+  }
+}
