@@ -89,7 +89,7 @@ public final class AccessModel {
     long known = plannedRows;
     plannedRows = Configuration.size(before);
     boolean first = Math.max(plannedRows, Configuration.size(after)) > 2 * known;
-    var limit = first ? AnalysisLimits.FIRST_PLAN_TIME : AnalysisLimits.TIME;
+    var limit = first ? AnalysisLimits.FIRST_PLAN_TIME : AnalysisLimits.PLAN_TIME;
     return answer(Purpose.PLAN, limit, model -> question.apply(first));
   }
 

@@ -11,6 +11,9 @@ public final class AnalysisLimits {
   /** Time for the first question of a kind, which builds the model that later ones only update. */
   public static final Duration FIRST_TIME = Duration.ofMinutes(2);
 
+  /** Time for a later plan, which may need parts of the model that no earlier one has built. */
+  public static final Duration PLAN_TIME = FIRST_TIME;
+
   /** Time for a first plan. It builds the model for all switches and routers. */
   public static final Duration FIRST_PLAN_TIME = Timings.RESTORE;
 
