@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.amazon.corretto.crypto.provider.AmazonCorrettoCryptoProvider;
+import com.google.common.base.Splitter;
 import com.google.common.math.IntMath;
 import com.google.gson.JsonObject;
 import io.heddle.it.packets.DummySwitch;
@@ -24,7 +25,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,7 +42,8 @@ import org.junit.jupiter.api.io.TempDir;
  * change; the VMs that {@code boot} together; {@code idle} for the seconds of measuring the quiet
  * network, after twice as many of rest; {@code audit} for further quiet seconds, which contain the
  * periodic check of all flows; the number of {@code failovers}; an {@code encapsulation} for the
- * whole network; and the {@code home} of another distribution.
+ * whole network; the {@code phases} that follow the join, separated by commas; and the {@code home}
+ * of another distribution.
  */
 class CloudBench {
   private static final int HOSTS = Integer.getInteger("heddle.bench.hosts", 1_000);
@@ -57,6 +61,29 @@ class CloudBench {
   private static final int FAILOVERS = Integer.getInteger("heddle.bench.failovers", 3);
   private static final String HEAP = System.getProperty("heddle.bench.heap", "6g");
   private static final String ENCAPSULATION = System.getProperty("heddle.bench.encapsulation", "");
+
+  /** The optional parts of a run, in their order. Each run writes the rows and joins the hosts. */
+  private enum Phase {
+    RECONNECT,
+    QUIET,
+    CHANGES,
+    BOOT,
+    AUDIT,
+    FAILOVER,
+    RESTART,
+    HEAP
+  }
+
+  private static final List<Phase> PHASES =
+      Optional.ofNullable(System.getProperty("heddle.bench.phases"))
+          .map(
+              names ->
+                  Splitter.on(',')
+                      .omitEmptyStrings()
+                      .splitToStream(names.toUpperCase(Locale.ROOT))
+                      .map(Phase::valueOf)
+                      .toList())
+          .orElse(List.of(Phase.values()));
 
   private static final Map<String, String> SETTINGS =
       Map.of("HEDDLE_HEAP", HEAP, "HEDDLE_JAVA_OPTS", System.getProperty("heddle.bench.java", ""));
@@ -88,37 +115,57 @@ class CloudBench {
       join(members, standIns, pool);
       processors.report("that");
       describeHosts(standIns);
-      rest();
-      long rewritten =
-          compareAll(
-              "all stand-ins reconnect at once",
-              () -> standIns.all().forEach(StandIn::interrupt),
-              members,
-              standIns);
-      rest();
-      double background = quiet(IDLE, members, standIns);
-      print("resident memory of a member: %,d MB", members.megabytes() / MEMBERS);
-      try (var client = members.client()) {
-        change(members, client, standIns, background);
+      long rewritten = 0;
+      if (runs(Phase.RECONNECT)) {
+        rest();
+        rewritten =
+            compareAll(
+                "all stand-ins reconnect at once",
+                () -> standIns.all().forEach(StandIn::interrupt),
+                members,
+                standIns);
       }
-      processors.report("the changes");
-      boot(standIns);
-      if (!AUDIT.isZero()) {
+      double background = 0;
+      if (runs(Phase.QUIET) || runs(Phase.CHANGES)) {
+        rest();
+        background = quiet(IDLE, members, standIns);
+        print("resident memory of a member: %,d MB", members.megabytes() / MEMBERS);
+      }
+      if (runs(Phase.CHANGES)) {
+        try (var client = members.client()) {
+          change(members, client, standIns, background);
+        }
+        processors.report("the changes");
+      }
+      if (runs(Phase.BOOT)) {
+        boot(standIns);
+      }
+      if (runs(Phase.AUDIT) && !AUDIT.isZero()) {
         rest();
         quiet(AUDIT, members, standIns);
       }
-      for (int i = 0; MEMBERS > 1 && i < FAILOVERS; i++) {
+      for (int i = 0; runs(Phase.FAILOVER) && MEMBERS > 1 && i < FAILOVERS; i++) {
         if (i > 0) {
           bringBack(members, standIns);
+        } else {
+          settle(members, standIns);
         }
         loseLeader(members, standIns);
       }
-      compareAll("all members are killed and start again", members::restart, members, standIns);
-      // Last, because it stops each member for seconds.
-      print("live heap of a member: %,d MB", members.liveMegabytes());
+      if (runs(Phase.RESTART)) {
+        compareAll("all members are killed and start again", members::restart, members, standIns);
+      }
+      if (runs(Phase.HEAP)) {
+        // Last, because it stops each member for seconds.
+        print("live heap of a member: %,d MB", members.liveMegabytes());
+      }
       assertEquals(0, rewritten, "flows and meters that the reconnect changed");
     }
     print("the whole run: %.0f s", (System.nanoTime() - begun) / 1e9);
+  }
+
+  private static boolean runs(Phase phase) {
+    return PHASES.contains(phase);
   }
 
   /** Outlasts the work that follows a burst, such as G1's two periodic collections. */
@@ -133,7 +180,7 @@ class CloudBench {
     long dumps = standIns.sum(StandInSwitch::dumps);
     double percent = members.idlePercent(time);
     print(
-        "quiet for %d s, with %,d dumps of a host's flows: %.1f %% of a processor for each member",
+        "quiet for %d s, with %,d dumps of a host's flows: %.2f %% of a processor for each member",
         time.toSeconds(), standIns.sum(StandInSwitch::dumps) - dumps, percent / MEMBERS);
     processors.report("that");
     return percent / 100;
@@ -143,9 +190,12 @@ class CloudBench {
   private long compareAll(String name, Runnable event, Members members, StandIns standIns)
       throws IOException, InterruptedException {
     long before = standIns.sum(StandInSwitch::changes);
+    long moves = standIns.sum(StandInSwitch::moves);
     double seconds = standIns.untilCompared(members, event);
     long changes = standIns.sum(StandInSwitch::changes) - before;
-    print("%s: in sync after %.1f s, %,d flows and meters changed", name, seconds, changes);
+    print(
+        "%s: in sync after %.1f s, %,d flows and meters changed, %,d changes of owner",
+        name, seconds, changes, standIns.sum(StandInSwitch::moves) - moves);
     processors.report("that");
     return changes;
   }
@@ -191,7 +241,8 @@ class CloudBench {
     awaitTunnels(members, HOSTS);
     members.persist(NorthboundClient::awaitPorts);
     print(
-        "all hosts join at once: all ports are up after %.1f s", (System.nanoTime() - start) / 1e9);
+        "all hosts join at once: all ports are up after %.1f s, %,d changes of owner",
+        (System.nanoTime() - start) / 1e9, standIns.sum(StandInSwitch::moves));
   }
 
   private static void awaitTunnels(Members members, int hosts) throws InterruptedException {
@@ -264,10 +315,14 @@ class CloudBench {
         standIns.sum(bridge -> bridge.masterPort().isEmpty() ? 1 : 0));
   }
 
-  /** Starts the killed member, and waits until it has hosts and no further ones move. */
   private void bringBack(Members members, StandIns standIns)
       throws IOException, InterruptedException {
     members.revive();
+    settle(members, standIns);
+  }
+
+  /** Waits until each member has hosts, and no further ones move. */
+  private void settle(Members members, StandIns standIns) throws IOException, InterruptedException {
     await(
         "hosts for each member",
         Members.PATIENCE,
@@ -282,6 +337,6 @@ class CloudBench {
       members.persist(client -> client.install(List.of()));
       Thread.sleep(2 * IDLE.toMillis());
     } while (masters != standIns.sum(StandInSwitch::masters));
-    processors.report("the member's return");
+    processors.report("the wait for settled owners");
   }
 }

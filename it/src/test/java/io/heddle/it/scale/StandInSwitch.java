@@ -55,6 +55,8 @@ final class StandInSwitch {
   private long meterChanges;
   private long dumps;
   private long masters;
+  private long moves;
+  private Optional<Integer> lastMasterPort = Optional.empty();
 
   /** The value of {@link #masters} at the last summary. Further ones are periodic checks. */
   private long summarised;
@@ -96,6 +98,11 @@ final class StandInSwitch {
   /** How often another connection has become the master. */
   long masters() {
     return masters;
+  }
+
+  /** How often another member has become the master. */
+  long moves() {
+    return moves;
   }
 
   /** The port on which the master listens. */
@@ -240,6 +247,8 @@ final class StandInSwitch {
             extension(0, Protocol.ONF, Protocol.ONF_ROLE_STATUS).writeInt(Protocol.ROLE_SLAVE);
         master.ifPresent(former -> former.send(deposed.writeZero(4).writeLong(generation)));
         master = Optional.of(this);
+        moves += lastMasterPort.isEmpty() || lastMasterPort.equals(masterPort()) ? 0 : 1;
+        lastMasterPort = masterPort();
       }
       var reply = message(Protocol.ROLE_REPLY, request.getInt(4));
       send(
