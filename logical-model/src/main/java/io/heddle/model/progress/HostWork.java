@@ -19,7 +19,10 @@ public final class HostWork {
   /** The oldest revision for which each chassis may need work. */
   private final OldestFirst pending = new OldestFirst();
 
-  /** The oldest cause of each follow-up. */
+  /**
+   * The cause of each follow-up. A follow-up is left out if a later one has a cause as old, so the
+   * causes ascend too.
+   */
   private final NavigableMap<Long, Long> followUps = new TreeMap<>();
 
   /** The newest revision whose work is known. Without an OVSDB side, no revision needs any. */
@@ -38,8 +41,13 @@ public final class HostWork {
    */
   public void done(UUID chassis, long followUp) {
     var cause = pending.remove(chassis).filter(since -> followUp > since);
-    if (cause.isPresent()) {
-      followUps.merge(followUp, cause.get(), Math::min);
+    var later = followUps.ceilingEntry(followUp);
+    if (cause.isPresent() && (later == null || later.getValue() > cause.get())) {
+      var earlier = followUps.headMap(followUp, true);
+      while (!earlier.isEmpty() && earlier.lastEntry().getValue() >= cause.get()) {
+        earlier.pollLastEntry();
+      }
+      followUps.put(followUp, cause.get());
       if (followUps.size() > FOLLOW_UPS) {
         followUps.pollFirstEntry();
       }
@@ -63,8 +71,13 @@ public final class HostWork {
   }
 
   private long configured(Optional<Long> since, long flows) {
-    long known = Math.min(flows, examined);
+    long known = known(flows);
     return since.isEmpty() ? known : Math.max(0, Math.min(known, since.get() - 1));
+  }
+
+  /** Returns the newest revision up to this one whose work is known. */
+  long known(long revision) {
+    return Math.min(revision, examined);
   }
 
   /** Returns the newest revision that has no follow-up after the configured one. */
@@ -74,10 +87,7 @@ public final class HostWork {
 
   /** The same, but no newer than the limit. */
   public long complete(long limit, long configured) {
-    long complete = limit;
-    for (long cause : followUps.tailMap(configured, false).values()) {
-      complete = Math.min(complete, cause - 1);
-    }
-    return Math.max(0, complete);
+    var next = followUps.higherEntry(configured);
+    return Math.max(0, next == null ? limit : Math.min(limit, next.getValue() - 1));
   }
 }

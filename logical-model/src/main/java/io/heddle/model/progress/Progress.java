@@ -1,6 +1,7 @@
 package io.heddle.model.progress;
 
 import io.heddle.model.cluster.Ownership;
+import io.heddle.model.progress.RevisionWaiters.Waiter;
 import io.heddle.runtime.BackgroundTasks;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -46,13 +47,13 @@ public final class Progress {
    */
   public record Compiling(long runs, long nanoseconds) {}
 
-  private record Waiter(BooleanSupplier reached, CompletableFuture<Void> future) {}
-
   private final ConnectedHosts hosts = new ConnectedHosts();
   private final SwitchRevisions switches = new SwitchRevisions();
 
   private final Set<UUID> missed = new HashSet<>();
-  private final List<Waiter> waiters = new ArrayList<>();
+  private final RevisionWaiters forCompiled = new RevisionWaiters(switches::compiled);
+  private final RevisionWaiters forInstalled = new RevisionWaiters(this::installedByAll);
+  private final RevisionWaiters forReachable = new RevisionWaiters(this::reachable);
   private final List<BiConsumer<UUID, Long>> observers = new CopyOnWriteArrayList<>();
   private final List<Runnable> reporters = new CopyOnWriteArrayList<>();
   private final Map<String, Report> reports = new HashMap<>();
@@ -130,6 +131,7 @@ public final class Progress {
         () -> {
           missed.remove(chassis);
           switches.confirm(chassis, revision);
+          checkSlow(chassis);
         });
     observers.forEach(o -> o.accept(chassis, revision));
   }
@@ -176,6 +178,7 @@ public final class Progress {
         () -> {
           since.forEach(work::pending);
           work.examined(examined);
+          since.keySet().forEach(this::checkSlow);
         });
   }
 
@@ -190,12 +193,17 @@ public final class Progress {
         () -> {
           work.done(chassis, followUp);
           next.ifPresent(since -> work.pending(chassis, since));
+          checkSlow(chassis);
         });
   }
 
   /** Records that this member no longer configures hosts. */
   public void stopsConfiguring() {
-    advance(work::clear);
+    advance(
+        () -> {
+          work.clear();
+          List.copyOf(slowChassis.keySet()).forEach(this::checkSlow);
+        });
   }
 
   /**
@@ -314,7 +322,7 @@ public final class Progress {
 
   /** Completes when the flows of the revision are compiled. */
   public CompletableFuture<Void> whenCompiled(long revision) {
-    return when(() -> switches.compiled() >= revision);
+    return when(forCompiled, revision, () -> true);
   }
 
   /**
@@ -322,12 +330,13 @@ public final class Progress {
    * members.
    */
   public CompletableFuture<Void> whenInstalled(long revision) {
-    return when(
-        () ->
-            divided
-                && missed.isEmpty()
-                && others.stream().allMatch(member -> of(reports, member) >= 0)
-                && everywhere(true) >= revision);
+    return when(forInstalled, revision, () -> true);
+  }
+
+  private long installedByAll() {
+    return divided && missed.isEmpty() && others.stream().allMatch(m -> of(reports, m) >= 0)
+        ? everywhere(true)
+        : Long.MIN_VALUE;
   }
 
   /**
@@ -335,9 +344,11 @@ public final class Progress {
    * are not {@link #overdue}.
    */
   public CompletableFuture<Void> whenReachable(UUID chassis, long revision) {
-    return when(
-        () ->
-            complete(chassis).orElse(0) >= revision && (!divided || everywhere(false) >= revision));
+    return when(forReachable, revision, () -> complete(chassis).orElse(0) >= revision);
+  }
+
+  private long reachable() {
+    return divided ? everywhere(false) : Long.MAX_VALUE;
   }
 
   /**
@@ -347,13 +358,25 @@ public final class Progress {
   public void overdue(long revision) {
     change(
         () -> {
-          switches.connected().stream()
-              .filter(chassis -> work.complete(configured(chassis)) < revision)
-              .forEach(chassis -> slowChassis.put(chassis, switches.compiled()));
+          if (everywhere(false) >= revision) {
+            return;
+          }
+          long newest = work.known(switches.compiled());
+          for (var chassis : switches.connected()) {
+            if (work.complete(configured(chassis)) < revision) {
+              slowChassis.put(chassis, newest);
+              checkSlow(chassis);
+            }
+          }
           others.stream()
               .filter(m -> work.complete(of(reports, m), configured(m)) < revision)
               .forEach(member -> slowMembers.put(member, switches.compiled()));
         });
+  }
+
+  /** Lets a slow chassis count again if it has caught up. Only its own events can cause that. */
+  private void checkSlow(UUID chassis) {
+    slowChassis.computeIfPresent(chassis, (c, due) -> configured(c) >= due ? null : due);
   }
 
   /**
@@ -383,26 +406,25 @@ public final class Progress {
     return report != null && report.epoch() == epoch ? report.installed() : -1;
   }
 
-  private synchronized CompletableFuture<Void> when(BooleanSupplier condition) {
-    var future = new CompletableFuture<Void>();
-    if (condition.getAsBoolean()) {
-      future.complete(null);
-    } else {
-      var waiter = new Waiter(condition, future);
-      waiters.add(waiter);
+  private synchronized CompletableFuture<Void> when(
+      RevisionWaiters waiters, long revision, BooleanSupplier further) {
+    var waiter = new Waiter(revision, further, new CompletableFuture<>());
+    if (waiters.add(waiter)) {
       // Removes cancelled waiters at once: without changes in the network, nothing else would.
-      BackgroundTasks.whenComplete(future, (nothing, failure) -> forget(waiter));
+      BackgroundTasks.whenComplete(waiter.future(), (nothing, failure) -> forget(waiters, waiter));
+    } else {
+      waiter.future().complete(null);
     }
-    return future;
+    return waiter.future();
   }
 
-  private synchronized void forget(Waiter waiter) {
+  private synchronized void forget(RevisionWaiters waiters, Waiter waiter) {
     waiters.remove(waiter);
   }
 
   /** Returns the number of waiting futures. */
   public synchronized int waiting() {
-    return waiters.size();
+    return forCompiled.size() + forInstalled.size() + forReachable.size();
   }
 
   private void advance(Runnable step) {
@@ -418,9 +440,10 @@ public final class Progress {
     synchronized (this) {
       step.run();
       reached.clear();
-      slowChassis.entrySet().removeIf(slow -> configured(slow.getKey()) >= slow.getValue());
       slowMembers.entrySet().removeIf(slow -> of(reports, slow.getKey()) >= slow.getValue());
-      waiters.removeIf(w -> w.reached().getAsBoolean() && done.add(w));
+      forCompiled.takeDone(done);
+      forInstalled.takeDone(done);
+      forReachable.takeDone(done);
     }
     done.forEach(w -> w.future().complete(null));
   }

@@ -5,8 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.model.progress.Progress.Report;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -195,5 +197,28 @@ class ProgressReportTest {
     assertTrue(progress.whenReachable(HV1, 12).isDone());
     progress.installed(HV2, 11);
     assertFalse(progress.whenReachable(HV1, 12).isDone());
+  }
+
+  @Test
+  void aRevisionIsCompleteWithTheFollowUpsOfAllEarlierCauses() {
+    var random = new Random(1);
+    for (int round = 0; round < 50; round++) {
+      var work = new HostWork();
+      var causes = new HashMap<Integer, Integer>();
+      for (int i = 0; i < 12; i++) {
+        int cause = random.nextInt(30);
+        int followUp = cause + 1 + random.nextInt(8);
+        work.pending(HV1, cause);
+        work.done(HV1, followUp);
+        causes.merge(followUp, cause, Math::min);
+      }
+      for (int configured = 0; configured < 40; configured++) {
+        int expected = configured;
+        for (var one : causes.entrySet()) {
+          expected = one.getKey() > configured ? Math.min(expected, one.getValue() - 1) : expected;
+        }
+        assertEquals(Math.max(0, expected), work.complete(configured));
+      }
+    }
   }
 }
