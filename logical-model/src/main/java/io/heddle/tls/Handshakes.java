@@ -70,7 +70,16 @@ public final class Handshakes {
   }
 
   /** Lower ranks run first. */
-  private record Step(long rank, Runnable work) implements Runnable, Comparable<Step> {
+  private static final class Step implements Runnable, Comparable<Step> {
+    private final long rank;
+    private final Runnable work;
+
+    // Not a record, because the queue is searched for the step of each closed connection.
+    Step(long rank, Runnable work) {
+      this.rank = rank;
+      this.work = work;
+    }
+
     @Override
     public void run() {
       work.run();

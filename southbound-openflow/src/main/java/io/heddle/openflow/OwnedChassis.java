@@ -15,6 +15,7 @@ import io.heddle.v1.Chassis;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -57,6 +58,9 @@ final class OwnedChassis {
 
   /** Chassis in {@link #away} that progress no longer waits for. */
   private final Set<UUID> gone = new HashSet<>();
+
+  /** The problems of such chassis. */
+  private final Map<UUID, Problem> reported = new LinkedHashMap<>();
 
   /**
    * @param absenceLimit how long to wait for a missing switch
@@ -154,9 +158,11 @@ final class OwnedChassis {
     }
   }
 
-  /** Whether the chassis has been away for long enough to have a problem. */
-  boolean isAbsent(UUID chassis) {
-    return gone.contains(chassis);
+  /** Ends the problem of a switch at once, before a revision can count as installed there. */
+  void connected(UUID chassis) {
+    if (reported.remove(chassis) != null) {
+      publish();
+    }
   }
 
   /** Records that the switch is disconnected or has another master. */
@@ -203,15 +209,18 @@ final class OwnedChassis {
         ownership.others().isEmpty()
             ? "Heddle"
             : "member " + ownership.self() + ", which owns the chassis";
-    problems.replace(
-        ABSENT,
-        gone.stream()
-            .filter(chassis -> !connected.contains(chassis))
-            // A host that is away altogether has one problem, that of its database.
-            .filter(chassis -> !progress.hosts().lacks(ConnectedHosts.Protocol.OVSDB, chassis))
-            .flatMap(chassis -> network.row(Chassis.class, chassis).stream())
-            .map(row -> problem(row, where))
-            .toList());
+    reported.clear();
+    gone.stream()
+        .filter(chassis -> !connected.contains(chassis))
+        // A host that is away altogether has one problem, that of its database.
+        .filter(chassis -> !progress.hosts().lacks(ConnectedHosts.Protocol.OVSDB, chassis))
+        .flatMap(chassis -> network.row(Chassis.class, chassis).stream())
+        .forEach(row -> reported.put(row.uuid(), problem(row, where)));
+    publish();
+  }
+
+  private void publish() {
+    problems.replace(ABSENT, List.copyOf(reported.values()));
   }
 
   private static Problem problem(Row row, String where) {
@@ -230,6 +239,7 @@ final class OwnedChassis {
     away.clear();
     gone.clear();
     progress.undivided();
-    problems.replace(ABSENT, List.of());
+    reported.clear();
+    publish();
   }
 }

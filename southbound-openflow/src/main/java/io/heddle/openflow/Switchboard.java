@@ -19,6 +19,7 @@ import io.heddle.tls.TlsPeer;
 import io.heddle.v1.Chassis;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -58,6 +59,7 @@ final class Switchboard {
 
   // The fields below are used only on {@link #executor}.
   private final WaitingConnections waiting;
+  private final Map<OpenflowConnection, UUID> chassisOf = new HashMap<>();
 
   private final OwnedChassis own;
   private long appliedEpoch;
@@ -226,15 +228,14 @@ final class Switchboard {
     connectionProblems.forget(connection.remote());
     connectionProblems.succeeded(connection.address());
     var before = assigned.put(chassis, connection);
+    chassisOf.put(connection, chassis);
     if (before != null) {
+      chassisOf.remove(before);
       LOG.info("{}: {} replaces {}", directory.name(chassis), connection.remote(), before.remote());
       before.channel().close("a newer connection of the same switch replaces it");
       loseControl(chassis);
     }
-    if (own.isAbsent(chassis)) {
-      // Its problem must end before a revision counts as installed there.
-      checkAbsent();
-    }
+    own.connected(chassis);
     states.forget(chassis);
     var channel = connection.channel();
     channel.executor().execute(channel.guarded(() -> connection.assign(chassis)));
@@ -275,10 +276,8 @@ final class Switchboard {
           if (ending.fault()) {
             connectionProblems.ended(connection, ending, isReportedElsewhere(state));
           }
-          assigned.entrySet().stream()
-              .filter(e -> e.getValue() == connection)
-              .findAny()
-              .ifPresent(e -> released(e.getKey(), connection, ending));
+          Optional.ofNullable(chassisOf.remove(connection))
+              .ifPresent(chassis -> released(chassis, connection, ending));
         });
     open.remove(connection);
   }
@@ -362,7 +361,7 @@ final class Switchboard {
       divided();
     }
     connectionProblems.forgetOld();
-    checkAbsent();
+    own.tick(directory.network(), directory.ownership(), assigned.keySet(), scheduler.nanos());
     own.deadlines().forEach(alarm::at);
   }
 
@@ -370,10 +369,6 @@ final class Switchboard {
     if (shared.packets().deputies().update(scheduler.nanos())) {
       open.forEach(OpenflowConnection::beginPulses);
     }
-  }
-
-  private void checkAbsent() {
-    own.tick(directory.network(), directory.ownership(), assigned.keySet(), scheduler.nanos());
   }
 
   List<SwitchState> switches() {

@@ -30,6 +30,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -45,6 +46,10 @@ public final class OvsdbTransport implements HostSockets {
       new MultiThreadIoEventLoopGroup(
           THREADS, new DefaultThreadFactory("heddle-ovsdb-io", true), NioIoHandler.newFactory());
   private final Multiset<InetAddress> handshakes = ConcurrentHashMultiset.create();
+
+  /** The size of {@link #handshakes}, which would add up all addresses. */
+  private final AtomicInteger allHandshakes = new AtomicInteger();
+
   private final ChannelGroup channels = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
 
   /**
@@ -144,23 +149,30 @@ public final class OvsdbTransport implements HostSockets {
     var remote = remote(channel);
     channels.add(channel);
     handshakes.add(remote.getAddress());
+    allHandshakes.incrementAndGet();
+    Runnable ended =
+        () -> {
+          if (handshakes.remove(remote.getAddress())) {
+            allHandshakes.decrementAndGet();
+          }
+        };
     TlsHandshake.begin(
         channel,
         tls,
         tls.accepting(),
         peer -> {
-          handshakes.remove(remote.getAddress());
+          ended.run();
           listener.accepted(open(channel, Optional.of(peer)));
         },
         failure -> {
-          handshakes.remove(remote.getAddress());
+          ended.run();
           listener.failed(remote, failure.why(), failure.refusal());
         });
   }
 
   @Override
   public int handshakes() {
-    return handshakes.size();
+    return allHandshakes.get();
   }
 
   @Override
