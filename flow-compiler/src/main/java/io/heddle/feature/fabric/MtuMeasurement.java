@@ -51,6 +51,11 @@ record MtuMeasurement(UUID chassis, Map<UUID, Integer> paths, boolean complete) 
     return Collections.max(paths.values());
   }
 
+  /** Whether the paths differ by enough to be worth a report. */
+  boolean isUneven() {
+    return widest() - Collections.min(paths.values()) >= TunnelCheckLimits.LEAST_GAIN;
+  }
+
   /** The peer with the narrowest of the paths that carry less than the peer's MTU. */
   Optional<UUID> limiting(Snapshot rows) {
     return paths.keySet().stream()

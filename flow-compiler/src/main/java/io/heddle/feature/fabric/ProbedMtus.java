@@ -45,7 +45,7 @@ final class ProbedMtus {
           + " MTU 1500; set ovn-encap-mtu if it carries more";
 
   private final PacketInServices services;
-  private final Function<UUID, List<UUID>> peersOf;
+  private final Function<UUID, List<MtuProbes.Peer>> peersOf;
   private final MtuProbes probes;
   private final BatchWriter<UUID> writer;
   private final Random random;
@@ -74,7 +74,7 @@ final class ProbedMtus {
   /**
    * @param peersOf the chassis that can return the probes of a chassis
    */
-  ProbedMtus(PacketInServices services, Loop loop, Function<UUID, List<UUID>> peersOf) {
+  ProbedMtus(PacketInServices services, Loop loop, Function<UUID, List<MtuProbes.Peer>> peersOf) {
     this.services = services;
     this.peersOf = peersOf;
     this.probes = new MtuProbes(services, loop, this::ended);
@@ -118,10 +118,15 @@ final class ProbedMtus {
     var found =
         Stream.concat(
             results.values().stream()
-                .filter(one -> !one.lowers(rows))
+                .filter(one -> one.isUneven() && !one.lowers(rows))
                 .flatMap(one -> problem(one, rows).stream()),
             alone.stream().flatMap(chassis -> assumed(chassis, rows).stream()));
     services.problems().replace(SOURCE, found.sorted(Problem.ORDER).toList());
+  }
+
+  /** Whether chassis wait until there is room for their measurements. */
+  boolean hasBacklog() {
+    return !due.isEmpty() && !probes.hasRoom();
   }
 
   /** Lets {@link #follow} measure a chassis again. */
@@ -177,7 +182,7 @@ final class ProbedMtus {
     var peers =
         MtuMeasurement.encaps(chassis, rows).isEmpty()
             ? List.<MtuProbes.Peer>of()
-            : choosePeers(chassis, rows);
+            : choosePeers(chassis);
     if (peers.isEmpty()) {
       results.remove(chassis);
       confirming.remove(chassis);
@@ -192,15 +197,8 @@ final class ProbedMtus {
   }
 
   /** Half of them have the largest MTUs, so that the result does not depend on chance. */
-  private List<MtuProbes.Peer> choosePeers(UUID chassis, Snapshot rows) {
-    var all = new ArrayList<MtuProbes.Peer>();
-    for (var peer : peersOf.apply(chassis)) {
-      rows.get(Chassis.class, peer)
-          .map(
-              row ->
-                  new MtuProbes.Peer(peer, row.getChassisKey(), MtuMeasurement.carried(peer, rows)))
-          .ifPresent(all::add);
-    }
+  private List<MtuProbes.Peer> choosePeers(UUID chassis) {
+    var all = new ArrayList<>(peersOf.apply(chassis));
     Collections.shuffle(all, random);
     var chosen = new LinkedHashSet<MtuProbes.Peer>();
     all.stream().filter(peer -> peer.chassis().equals(suspects.get(chassis))).forEach(chosen::add);

@@ -80,6 +80,9 @@ final class TunnelCheck implements PacketInHandler {
 
   private Map<UUID, Integer> mtus = Map.of();
 
+  /** The chassis that can send probes. */
+  private Set<UUID> sources = Set.of();
+
   /** The chassis that can return probes. */
   private Set<UUID> targets = Set.of();
 
@@ -127,17 +130,22 @@ final class TunnelCheck implements PacketInHandler {
   }
 
   private synchronized void runEarly() {
-    follow(store.snapshot());
+    // Following visits all chassis, and a further measurement could not begin yet.
+    if (probedMtus.hasBacklog()) {
+      early.soon();
+    } else {
+      follow(store.snapshot());
+    }
   }
 
   /** A probe proves nothing if both hosts may send it in fragments. */
-  private synchronized List<UUID> measurablePeers(UUID of) {
+  private synchronized List<MtuProbes.Peer> measurablePeers(UUID of) {
     Predicate<UUID> sendsWhole =
         host -> chassis.containsKey(host) && DatapathCapability.CHECK_PKT_LEN.of(chassis.get(host));
     return targets.stream()
         .filter(to -> !to.equals(of) && exists(new ChassisPair(of, to)))
         .filter(to -> sendsWhole.test(of) || sendsWhole.test(to))
-        .sorted()
+        .map(to -> new MtuProbes.Peer(to, chassis.get(to).getChassisKey(), mtus.get(to)))
         .toList();
   }
 
@@ -201,9 +209,12 @@ final class TunnelCheck implements PacketInHandler {
             .filter(c -> from.contains(c.getKey()) || !owners.owns(c.getValue().getName()))
             .map(Map.Entry::getKey)
             .collect(Collectors.toSet());
-    rounds.chassis(from, to);
-    longProbes.chassis(from, to);
-    targets = to;
+    if (!from.equals(sources) || !to.equals(targets)) {
+      rounds.chassis(from, to);
+      longProbes.chassis(from, to);
+      sources = from;
+      targets = to;
+    }
     probedMtus.follow(from);
   }
 
