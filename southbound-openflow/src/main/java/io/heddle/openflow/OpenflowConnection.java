@@ -36,6 +36,9 @@ final class OpenflowConnection implements ChannelReceiver {
     HELD
   }
 
+  /** The ticks for echo requests in one keepalive time. */
+  private static final int PROBE_TICKS = 5;
+
   private final OpenflowChannel channel;
   private final Outbox outbox;
   private final Switchboard board;
@@ -326,15 +329,23 @@ final class OpenflowConnection implements ChannelReceiver {
 
   /** The switch has its time to answer even if a busy member asks late. */
   private void keepAlive() {
-    if (askedAt - heard <= 0 && alarm.isDue(heard + settings.keepalive().toNanos())) {
+    if (askedAt - heard <= 0 && alarm.isDue(probeAfter(heard))) {
       askedAt = scheduler.nanos();
       channel.sendNow(Requests.echo(0));
     }
-    alarm.after(settings.keepalive());
+    alarm.at(probeAfter(scheduler.nanos()));
     long patience = settings.silenceLimit().minus(settings.keepalive()).toNanos();
-    if (askedAt - heard > 0 && alarm.isDue(askedAt + patience)) {
+    if (askedAt - heard > 0
+        && alarm.isDue(askedAt + patience)
+        && alarm.isDue(heard + settings.silenceLimit().toNanos())) {
       channel.failForNow("it sent nothing for " + Durations.text(settings.silenceLimit()));
     }
+  }
+
+  /** The last tick within the keepalive time. Many switches share it, so threads wake rarely. */
+  private long probeAfter(long nanos) {
+    long keepalive = settings.keepalive().toNanos();
+    return nanos + keepalive - Math.floorMod(nanos, keepalive / PROBE_TICKS);
   }
 
   private void handleUnknownSwitch() {

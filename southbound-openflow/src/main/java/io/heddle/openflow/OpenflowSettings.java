@@ -11,7 +11,7 @@ import java.util.Optional;
  *
  * @param listen address that switches connect to; port 0 takes any free port
  * @param tls encrypts connections and authenticates switches by certificate; empty for plain TCP
- * @param keepalive silence after which a switch is sent an echo request
+ * @param keepalive longest silence until a switch is sent an echo request
  * @param silenceLimit silence after which the connection is closed
  * @param handshakeLimit time for a connection to complete the OpenFlow handshake
  * @param replyLimit time for a switch to answer any request, a large bundle included

@@ -1,5 +1,6 @@
 package io.heddle.ovsdb;
 
+import com.google.common.collect.Iterables;
 import io.heddle.model.host.RemoteChassis;
 import io.heddle.model.net.AddressText;
 import io.heddle.model.schema.Row;
@@ -60,6 +61,9 @@ final class AddressConflicts {
 
   private final Set<UUID> seen = new HashSet<>();
 
+  /** The chassis that were connected at the last call, however long ago that was. */
+  private Set<UUID> lastConnected = Set.of();
+
   /**
    * Chassis that were connected at the same time as another host with their address, mapped to that
    * host's chassis.
@@ -70,26 +74,29 @@ final class AddressConflicts {
     this.context = context;
   }
 
-  /** Resolves the conflicts of all connected hosts. Called about every second, by one thread. */
-  void resolve() {
+  /**
+   * Resolves the conflicts of all connected hosts. One thread calls this within a second after each
+   * change.
+   *
+   * @return whether a conflict exists, so that another call is needed a second later
+   */
+  boolean resolve() {
     var snapshot = context.store().snapshot();
     var connected = new TreeMap<>(context.byChassis());
     note(snapshot, connected);
     var operations = new ArrayList<Operation>();
-    connected.forEach(
-        (chassis, session) ->
-            session
-                .identity()
-                .address()
-                .ifPresent(
-                    address ->
-                        holder(snapshot, address)
-                            .filter(holder -> !holder.uuid().equals(chassis))
-                            .filter(holder -> !RemoteChassis.is(holder))
-                            .ifPresent(
-                                holder ->
-                                    operations.addAll(
-                                        resolve(snapshot, connected, holder, chassis, address)))));
+    boolean conflicting = false;
+    for (var host : connected.entrySet()) {
+      var address = host.getValue().identity().address();
+      var holder =
+          address
+              .flatMap(ip -> holder(snapshot, ip))
+              .filter(row -> !row.uuid().equals(host.getKey()) && !RemoteChassis.is(row));
+      if (holder.isPresent()) {
+        conflicting = true;
+        operations.addAll(resolve(snapshot, connected, holder.get(), host.getKey(), address.get()));
+      }
+    }
     if (!operations.isEmpty() && committing.compareAndSet(false, true)) {
       BackgroundTasks.whenComplete(
           context.store().commit(Edit.observation(operations)),
@@ -98,13 +105,16 @@ final class AddressConflicts {
             LOG.debug("{}: {}", operations, failure == null ? outcome : failure);
           });
     }
+    return conflicting;
   }
 
   private void note(Snapshot snapshot, Map<UUID, HostSession> connected) {
     long now = context.nanos();
     var rows = snapshot.rows(Chassis.class);
     rows.keySet().forEach(chassis -> present.putIfAbsent(chassis, now));
-    connected.keySet().forEach(chassis -> present.put(chassis, now));
+    Iterables.concat(lastConnected, connected.keySet())
+        .forEach(chassis -> present.put(chassis, now));
+    lastConnected = connected.keySet();
     seen.addAll(connected.keySet());
     present.keySet().retainAll(rows.keySet());
     seen.retainAll(rows.keySet());

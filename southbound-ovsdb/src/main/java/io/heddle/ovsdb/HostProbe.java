@@ -6,11 +6,23 @@ import io.heddle.runtime.Scheduler;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
-/** Probes a host and closes its connection if it does not answer. */
+/**
+ * Probes a host and closes its connection if it does not answer. Hosts are probed at common ticks,
+ * because waking the threads costs more than a probe.
+ */
 final class HostProbe {
+  /** Hosts that share their ticks. More would delay other work. */
+  private static final int TOGETHER = 500;
+
+  /** Such groups in an interval. */
+  private static final int GROUPS = 20;
+
   private final SessionContext context;
   private final OvsdbConnection connection;
   private final BooleanSupplier open;
+
+  /** The time by which this host's ticks follow those of the first group, in nanoseconds. */
+  private final long offset;
 
   /** {@link Scheduler#nanos} of the first probe since the host was last heard. */
   private long probedAt;
@@ -19,39 +31,50 @@ final class HostProbe {
     this.context = context;
     this.connection = connection;
     this.open = open;
+    this.offset = context.sessions().size() / TOGETHER * (interval() / GROUPS);
     this.probedAt = connection.heardNanos();
   }
 
   /** Starts periodic probes, which continue while the connection is open. */
   void beat() {
-    connection.later(context.settings().timing().probeInterval(), this::probe);
+    beat(interval());
+  }
+
+  private long interval() {
+    return context.settings().timing().probeInterval().toNanos();
+  }
+
+  private void beat(long longestPause) {
+    long untilTick = interval() - Math.floorMod(context.nanos() - offset, interval());
+    connection.later(Duration.ofNanos(Math.min(untilTick, longestPause)), this::probe);
   }
 
   private void probe() {
     if (!open.getAsBoolean()) {
       return;
     }
-    var timing = context.settings().timing();
     long now = context.nanos();
     long heard = connection.heardNanos();
-    var silence = Duration.ofNanos(now - heard);
-    boolean probed = probedAt - heard > 0;
-    // The host has its time to answer even if a busy member asks late.
-    if (probed && now - probedAt > timing.deadAfter().minus(timing.probeInterval()).toNanos()) {
-      connection.close(ConnectionEnd.fault("it sent nothing for " + silence.toSeconds() + " s"));
-      return;
-    }
-    if (!probed && silence.compareTo(timing.probeInterval()) >= 0) {
+    if (probedAt - heard <= 0) {
       probedAt = now;
-      var unused = connection.echo();
+      connection.echo();
     }
-    beat();
+    // The host has its time to answer even if a busy member asks late.
+    long silence = now - heard;
+    long counted = Math.min(silence, now - probedAt + interval());
+    long left = context.settings().timing().deadAfter().toNanos() - counted;
+    if (left > 0) {
+      beat(left);
+    } else {
+      long seconds = Duration.ofNanos(silence).toSeconds();
+      connection.close(ConnectionEnd.fault("it sent nothing for " + seconds + " s"));
+    }
   }
 
   /** Sends a probe and closes the connection if it is not answered in time. */
   void check() {
     long asked = context.nanos();
-    var unused = connection.echo();
+    connection.echo();
     connection.later(
         context.settings().timing().takeover(),
         () -> {

@@ -33,6 +33,7 @@ final class HostSession implements OvsdbConnection.Listener {
   private final SessionContext context;
   private final OvsdbConnection connection;
   private final Executor executor;
+  private final Runnable changed;
   private final Runnable ended;
   private final HostProbe hostProbe;
   private final HostAdmission admission;
@@ -52,13 +53,19 @@ final class HostSession implements OvsdbConnection.Listener {
 
   /**
    * @param dialled chassis that Heddle connected to; empty for a host that connected to Heddle
+   * @param changed called after each comparison, and when the connection has ended
    * @param ended called once, when the connection has ended
    */
   HostSession(
-      SessionContext context, OvsdbConnection connection, Optional<UUID> dialled, Runnable ended) {
+      SessionContext context,
+      OvsdbConnection connection,
+      Optional<UUID> dialled,
+      Runnable changed,
+      Runnable ended) {
     this.context = context;
     this.connection = connection;
     this.executor = connection.executor();
+    this.changed = changed;
     this.ended = ended;
     this.hostProbe = new HostProbe(context, connection, () -> context.sessions().contains(this));
     this.admission = new HostAdmission(context, this, connection, dialled);
@@ -150,6 +157,7 @@ final class HostSession implements OvsdbConnection.Listener {
           () -> {
             checkDue.set(false);
             evaluate();
+            changed.run();
           });
     }
   }
@@ -259,5 +267,6 @@ final class HostSession implements OvsdbConnection.Listener {
     status.closed(claimed, ending);
     claimed.ifPresent(name -> context.assignment().release(name, this));
     ended.run();
+    changed.run();
   }
 }

@@ -47,7 +47,7 @@ public record OvsdbSettings(
    * Time limits and intervals of connections.
    *
    * @param handshake time for a new connection to deliver the host's schema, and again its tables
-   * @param probeInterval silence after which a host is sent an echo request
+   * @param probeInterval time between two echo requests to a host
    * @param deadAfter silence after which a connection is closed
    * @param takeover time for a chassis' connection to answer a probe when another connection claims
    *     the chassis

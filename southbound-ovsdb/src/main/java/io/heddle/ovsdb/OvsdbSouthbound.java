@@ -4,10 +4,7 @@ import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import io.heddle.model.cluster.Membership;
 import io.heddle.model.cluster.Ownership;
-import io.heddle.model.host.RemoteChassis;
 import io.heddle.model.observation.Observations;
-import io.heddle.model.problem.Impact;
-import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.progress.ConnectedHosts;
 import io.heddle.model.progress.Progress;
@@ -30,9 +27,7 @@ import io.heddle.v1.SharedTunnel;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -67,22 +62,16 @@ public final class OvsdbSouthbound implements OvsdbHosts, AutoCloseable {
   private static final Set<Class<?>> OF_HOSTS =
       Set.of(Chassis.class, Encap.class, SharedTunnel.class, PortBinding.class);
 
-  private static final Duration SWEEP = Duration.ofSeconds(1);
-
-  private static final String ABSENT = "ovsdb/absent";
-  private static final String DROPPED = "ovsdb/dropped";
-
   private final Function<Snapshot, Ownership> ownership;
   private final Scheduler scheduler;
   private final Pool workers;
   private final SessionContext context;
   private final HostSockets transport;
   private final Dialer dialer;
-  private final AddressConflicts conflicts;
+  private final HostSweep sweep;
   private final InetSocketAddress address;
   private final Store.Subscription subscription;
   private final AtomicBoolean gathering = new AtomicBoolean();
-  private final Map<UUID, Long> absentSince = new HashMap<>();
   private final AtomicBoolean pausing = new AtomicBoolean();
   private final AtomicBoolean closed = new AtomicBoolean();
   private volatile long nextCheckOfAll;
@@ -146,7 +135,7 @@ public final class OvsdbSouthbound implements OvsdbHosts, AutoCloseable {
     transport = sockets.open(settings.maxMessageBytes(), workers::serial);
     var connections = new Connections();
     dialer = new Dialer(context, connections);
-    conflicts = new AddressConflicts(context);
+    sweep = new HostSweep(context, dialer, this::checkAll);
     address = listen(settings, connections);
     synchronized (this) {
       subscription = store.subscribe(this::committed);
@@ -157,7 +146,7 @@ public final class OvsdbSouthbound implements OvsdbHosts, AutoCloseable {
     progress.hosts().listening(ConnectedHosts.Protocol.OVSDB, context.byChassis().keySet());
     checkAll();
     dialer.reconcile();
-    context.timer().every(SWEEP, this::sweep);
+    sweep.soon();
   }
 
   /** The address that hosts connect to, with the actual port if the settings have port 0. */
@@ -232,6 +221,9 @@ public final class OvsdbSouthbound implements OvsdbHosts, AutoCloseable {
               change -> context.assignment().holder(change.after().orElseThrow().name()).stream())
           .forEach(HostSession::networkChanged);
     }
+    if (!changes.isEmpty()) {
+      sweep.soon();
+    }
   }
 
   private void checkAll() {
@@ -262,70 +254,6 @@ public final class OvsdbSouthbound implements OvsdbHosts, AutoCloseable {
     }
   }
 
-  /** Resolves address conflicts and updates the problems that depend on time. */
-  private void sweep() {
-    if (context.collector().retry()) {
-      checkAll();
-    }
-    try {
-      dialer.reconcile();
-      conflicts.resolve();
-      reportAbsent();
-      context
-          .pending()
-          .expire(
-              chassis -> context.store().snapshot().row(Chassis.class, chassis).isPresent(),
-              context.byChassis()::containsKey,
-              context.settings().timing().absence());
-    } catch (RuntimeException e) {
-      LOG.error("the sweep failed", e);
-    }
-  }
-
-  private void reportAbsent() {
-    var absent = new ArrayList<Problem>();
-    var dropped = new ArrayList<>(context.drops().recent());
-    var connected = context.byChassis().keySet();
-    var snapshot = context.store().snapshot();
-    var owners = ownership.apply(snapshot);
-    var rows = new HashMap<>(snapshot.rows(Chassis.class));
-    rows.values()
-        .removeIf(
-            row ->
-                connected.contains(row.uuid())
-                    || !owners.owns(row.name())
-                    || RemoteChassis.is(row));
-    absentSince.keySet().retainAll(rows.keySet());
-    rows.forEach(
-        (uuid, row) -> {
-          if (isOver(uuid)) {
-            var drop =
-                dropped.stream()
-                    .filter(p -> p.kind().equals("Chassis") && p.name().equals(row.name()))
-                    .findFirst();
-            drop.ifPresent(dropped::remove);
-            var why = dialer.failure(uuid).orElseGet(() -> absence(drop));
-            absent.add(new Problem(Impact.OUTAGE, "Chassis", row.name(), why));
-          }
-        });
-    context.problems().replace(ABSENT, absent);
-    context.problems().replace(DROPPED, dropped);
-  }
-
-  /** A dropped connection is the cause of the absence, and no problem of its own. */
-  private static String absence(Optional<Problem> drop) {
-    return "its ovsdb-server is not connected to Heddle"
-        + drop.map(cause -> ": " + cause.message())
-            .orElse(
-                "; check the host, its manager (ovs-vsctl get-manager) and its network to each member."
-                    + " Delete the chassis only if the host is gone for good");
-  }
-
-  private boolean isOver(UUID chassis) {
-    long since = absentSince.computeIfAbsent(chassis, c -> scheduler.nanos());
-    return scheduler.nanos() - since >= context.settings().timing().absence().toNanos();
-  }
-
   private void release(Optional<Store.Subscription> listening) {
     context.progress().hosts().closed(ConnectedHosts.Protocol.OVSDB);
     listening.ifPresent(Store.Subscription::close);
@@ -337,8 +265,7 @@ public final class OvsdbSouthbound implements OvsdbHosts, AutoCloseable {
     scheduler.await(workers.finish(), Timings.CLOSING);
     context.pending().close();
     context.sessions().forEach(HostSession::forgetProblems);
-    context.problems().replace(ABSENT, List.of());
-    context.problems().replace(DROPPED, List.of());
+    sweep.forgetProblems();
   }
 
   /** Admits the connections of both directions, and gives each a session. */
@@ -362,12 +289,13 @@ public final class OvsdbSouthbound implements OvsdbHosts, AutoCloseable {
       context
           .drops()
           .add("connection", SocketAddresses.address(peer), "a connection was refused: " + why);
+      sweep.soon();
       return false;
     }
 
     @Override
     public void accepted(OvsdbConnection connection) {
-      new HostSession(context, connection, Optional.empty(), () -> {}).start();
+      new HostSession(context, connection, Optional.empty(), sweep::soon, () -> {}).start();
     }
 
     @Override
@@ -386,6 +314,7 @@ public final class OvsdbSouthbound implements OvsdbHosts, AutoCloseable {
                 "a connection failed: "
                     + why
                     + "; if this lasts, see the log of its ovsdb-server and this controller's load");
+        sweep.soon();
       }
     }
 
@@ -396,7 +325,7 @@ public final class OvsdbSouthbound implements OvsdbHosts, AutoCloseable {
 
     @Override
     public HostSession session(OvsdbConnection connection, UUID chassis, Runnable ended) {
-      var session = new HostSession(context, connection, Optional.of(chassis), ended);
+      var session = new HostSession(context, connection, Optional.of(chassis), sweep::soon, ended);
       session.start();
       return session;
     }

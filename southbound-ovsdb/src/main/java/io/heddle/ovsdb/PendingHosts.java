@@ -127,8 +127,9 @@ final class PendingHosts {
    * Ends the waits that have lasted too long, and those for deleted chassis.
    *
    * @param absence how long revisions wait for a host that is not connected
+   * @return whether revisions still wait for a host
    */
-  synchronized void expire(Predicate<UUID> exists, Predicate<UUID> connected, Duration absence) {
+  synchronized boolean expire(Predicate<UUID> exists, Predicate<UUID> connected, Duration absence) {
     long now = scheduler.nanos();
     for (var entry : new TreeMap<>(hosts).entrySet()) {
       var chassis = entry.getKey();
@@ -143,6 +144,7 @@ final class PendingHosts {
         hosts.remove(chassis);
       }
     }
+    return hosts.values().stream().anyMatch(pending -> !pending.expired);
   }
 
   private void configuring(Map<UUID, Long> since) {

@@ -19,7 +19,6 @@ class QuietMemberTest {
           "heddle-cluster-problems",
           "heddle-division",
           "heddle-openflow-clock",
-          "heddle-ovsdb-timer",
           "heddle-progress",
           "heddle-silent-members",
           "heddle-store-watch",

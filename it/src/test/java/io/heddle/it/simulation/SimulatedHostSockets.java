@@ -158,8 +158,8 @@ final class SimulatedHostSockets implements HostSockets {
     }
 
     @Override
-    public CompletableFuture<Void> echo() {
-      return call(() -> {});
+    public void echo() {
+      var unused = call(() -> {});
     }
 
     @Override

@@ -66,6 +66,11 @@ public final class Collector implements AutoCloseable {
     return before && receiver.isPresent();
   }
 
+  /** Whether the port is needed, but was not available. */
+  public synchronized boolean hasFailed() {
+    return failed;
+  }
+
   private void update() {
     var snapshot = store.snapshot();
     if (closed || !ObservationOptions.anywhere(snapshot)) {

@@ -23,6 +23,11 @@ final class LinkHandler extends ChannelInboundHandlerAdapter {
   /** Errors are cut to this many characters. */
   static final int ERROR_LENGTH = 200;
 
+  /** The ID of Heddle's echo requests. They bypass the library, which keeps a timer for each. */
+  private static final String PROBE = "probe";
+
+  private static final String ECHO = "{\"method\":\"echo\",\"params\":[],\"id\":\"" + PROBE + "\"}";
+
   private final Channel channel;
   private final Consumer<ConnectionEnd> closed;
   private final AtomicInteger waiting = new AtomicInteger();
@@ -70,6 +75,11 @@ final class LinkHandler extends ChannelInboundHandlerAdapter {
     return lastError;
   }
 
+  /** Sends an echo request. */
+  void probe() {
+    var unused = channel.writeAndFlush(ECHO);
+  }
+
   /** Counts a message that waits to be handled. */
   void taken() {
     waiting.incrementAndGet();
@@ -97,7 +107,9 @@ final class LinkHandler extends ChannelInboundHandlerAdapter {
         context.fireChannelRead(json);
       }
     } else if (json.has("id") && (json.has("result") || json.hasNonNull("error"))) {
-      context.fireChannelRead(reply((ObjectNode) json));
+      if (!json.get("id").asText().equals(PROBE)) {
+        context.fireChannelRead(reply((ObjectNode) json));
+      }
     } else {
       fail(new MalformedMessageException("a message is neither request nor reply"));
     }

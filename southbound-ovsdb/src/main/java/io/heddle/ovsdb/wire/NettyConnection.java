@@ -184,8 +184,8 @@ final class NettyConnection implements OvsdbConnection {
   }
 
   @Override
-  public CompletableFuture<Void> echo() {
-    return call(rpc.echo()).thenApply(answer -> null);
+  public void echo() {
+    link.probe();
   }
 
   @Override

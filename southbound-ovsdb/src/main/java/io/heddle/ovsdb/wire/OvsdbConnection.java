@@ -72,11 +72,8 @@ public interface OvsdbConnection {
    */
   CompletableFuture<Void> transact(List<Operation> edits);
 
-  /**
-   * Sends an echo request. The future completes with the reply; it fails if the connection ends
-   * first.
-   */
-  CompletableFuture<Void> echo();
+  /** Sends an echo request. The reply only counts for {@link #heardNanos}. */
+  void echo();
 
   /** Closes the connection. The listener gets the first reason given. */
   void close(ConnectionEnd ending);
