@@ -37,7 +37,7 @@ final class HostProbe {
 
   /** Starts periodic probes, which continue while the connection is open. */
   void beat() {
-    beat(interval());
+    connection.later(context.settings().timing().probeInterval(), this::probe);
   }
 
   private long interval() {

@@ -47,7 +47,7 @@ class DeadHostTest {
     var problem = new Duration[HOSTS];
     var connected = life.boards.progress().hosts();
     for (int i = 0; i < HOSTS; i++) {
-      var host = hosts().get(i);
+      var host = hosts().get(HOSTS - 1 - i);
       var chassis = cloud.uuid(Chassis.class, host.name());
       cloud.members().forEach(to -> cloud.cluster().wires().cut(host.address(), to.address()));
       time(() -> connected.lacks(Protocol.OVSDB, chassis), database, i);
@@ -59,7 +59,7 @@ class DeadHostTest {
 
     assertWithin(9_900, 15_100, database);
     assertWithin(14_900, 20_500, bridge);
-    assertWithin(19_900, 27_100, problem);
+    assertWithin(19_900, 27_500, problem);
   }
 
   @Test
