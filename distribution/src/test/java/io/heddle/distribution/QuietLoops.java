@@ -25,15 +25,13 @@ final class QuietLoops {
    */
   private static final Map<String, Double> RATES =
       Map.ofEntries(
-          entry("authority", 0.5),
           entry("backups", 1.0),
           entry("division", 2.0),
-          entry("enrolment", 1.0),
+          entry("enrolment", 0.05),
           entry("openflow", 1.0),
           entry("openflow-clock", 1.0),
           entry("other", 12.0),
           entry("ovsdb-io", 0.5),
-          entry("ovsdb-timer", 1.0),
           entry("ovsdb-work", 0.5),
           entry("progress", 2.0),
           entry("readiness", 1.0),

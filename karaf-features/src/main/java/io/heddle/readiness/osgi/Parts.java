@@ -4,21 +4,35 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.karaf.features.BootFinished;
+import org.osgi.framework.AllServiceListener;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.Constants;
+import org.osgi.framework.SynchronousBundleListener;
 import org.osgi.service.component.runtime.ServiceComponentRuntime;
 import org.osgi.service.component.runtime.dto.ComponentConfigurationDTO;
 import org.osgi.service.component.runtime.dto.ComponentDescriptionDTO;
 
-/** Checks the container's bundles and Heddle's components. */
-final class Parts {
+/**
+ * Checks the container's bundles and Heddle's components. While all work, that is repeated only
+ * after an event of a bundle or a service. The components' runtime has one for each change, too.
+ */
+final class Parts implements AutoCloseable {
   private static final String OURS = "io.heddle.";
 
   private static final Pattern CAUSE = Pattern.compile("(?<type>[\\w.$]+): (?<message>.+)");
+
+  /** Checks after an event. The first may come before the change is complete. */
+  private static final int CHECKS = 3;
+
+  private final AtomicInteger due = new AtomicInteger();
+  private final SynchronousBundleListener bundles = event -> due.set(CHECKS);
+  private final AllServiceListener services = event -> due.set(CHECKS);
+  private Optional<Report> ready = Optional.empty();
 
   private final BundleContext context;
   private final ServiceComponentRuntime components;
@@ -26,9 +40,28 @@ final class Parts {
   Parts(BundleContext context, ServiceComponentRuntime components) {
     this.context = context;
     this.components = components;
+    context.addBundleListener(bundles);
+    context.addServiceListener(services);
+  }
+
+  @Override
+  public void close() {
+    context.removeBundleListener(bundles);
+    context.removeServiceListener(services);
   }
 
   Report report() {
+    if (due.getAndUpdate(checks -> Math.max(0, checks - 1)) == 0 && ready.isPresent()) {
+      return ready.get();
+    }
+    // The check may throw.
+    ready = Optional.empty();
+    var report = check();
+    ready = Optional.of(report).filter(Report::ready);
+    return report;
+  }
+
+  private Report check() {
     List<String> missing = new ArrayList<>();
     List<String> failed = new ArrayList<>();
     if (context.getServiceReference(BootFinished.class) == null) {

@@ -153,6 +153,7 @@ public final class ReadinessWatch {
       systemd.stopping();
     }
     readiness.replace(List.of("the readiness check is not running"));
+    parts.close();
   }
 
   private void check() {

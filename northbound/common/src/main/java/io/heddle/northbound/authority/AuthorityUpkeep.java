@@ -5,8 +5,10 @@ import io.heddle.model.problem.Impact;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.state.Snapshot;
+import io.heddle.model.store.Store;
 import io.heddle.model.wiring.Replication;
 import io.heddle.northbound.authority.DueCommits.Task;
+import io.heddle.runtime.Alarm;
 import io.heddle.runtime.Loop;
 import io.heddle.runtime.Scheduler;
 import io.heddle.tls.Tls;
@@ -27,6 +29,8 @@ public final class AuthorityUpkeep implements AutoCloseable {
   private final Problems problems;
   private final Loop loop;
   private final DueCommits commits;
+  private final Alarm alarm;
+  private final Store.Subscription subscription;
 
   public AuthorityUpkeep(
       Enrolment enrolment, Replication log, Tls tls, Problems problems, Scheduler scheduler) {
@@ -38,12 +42,21 @@ public final class AuthorityUpkeep implements AutoCloseable {
     this.commits = new DueCommits(scheduler::nanos);
     // It may wait for other members, which must not delay the revocations of EnrolmentUpkeep.
     this.loop = scheduler.loop("heddle-authority");
-    loop.every(Tls.WATCH, this::check);
+    this.alarm = new Alarm(loop, scheduler::nanos, Tls.WATCH, this::check);
+    this.subscription = log.store().subscribe((after, changes) -> checkDuringChange(after));
+    alarm.soon();
+  }
+
+  private void checkDuringChange(Snapshot rows) {
+    if (AuthorityReplacement.current(rows).isPresent()) {
+      alarm.soon();
+    }
   }
 
   private void check() {
     commits.beginCheck();
     var rows = log.store().snapshot();
+    checkDuringChange(rows);
     var change = AuthorityReplacement.current(rows);
     var self = log.membership().view().self();
     try {
@@ -51,6 +64,9 @@ public final class AuthorityUpkeep implements AutoCloseable {
         follow(change.get(), rows, self);
       }
       problems.replace(SOURCE, commits.endCheck());
+      if (!commits.isEmpty()) {
+        alarm.soon();
+      }
     } catch (IOException | GeneralSecurityException | TlsException | IllegalArgumentException e) {
       problems.replace(
           SOURCE,
@@ -111,6 +127,7 @@ public final class AuthorityUpkeep implements AutoCloseable {
 
   @Override
   public void close() {
+    subscription.close();
     loop.close();
     problems.replace(SOURCE, List.of());
   }

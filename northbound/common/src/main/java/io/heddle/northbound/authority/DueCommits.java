@@ -89,6 +89,11 @@ final class DueCommits {
     }
   }
 
+  /** Whether the last check has left no task. */
+  boolean isEmpty() {
+    return tasks.isEmpty();
+  }
+
   /** Forgets the tasks that this check has not named, and returns the problems of the others. */
   List<Problem> endCheck() {
     tasks.entrySet().removeIf(one -> !due.contains(one.getKey()) && !one.getValue().isPending());

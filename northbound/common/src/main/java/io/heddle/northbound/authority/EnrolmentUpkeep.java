@@ -11,6 +11,7 @@ import io.heddle.model.wiring.Replication;
 import io.heddle.northbound.access.AccessControl;
 import io.heddle.northbound.access.Role;
 import io.heddle.northbound.authority.DueCommits.Task;
+import io.heddle.runtime.Alarm;
 import io.heddle.runtime.Assembly;
 import io.heddle.runtime.Scheduler;
 import io.heddle.tls.Enrolled;
@@ -38,7 +39,12 @@ public final class EnrolmentUpkeep implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(EnrolmentUpkeep.class);
   private static final int BATCH = 1000;
   private static final String SOURCE = "enrolment";
-  private static final Duration EVERY = Duration.ofSeconds(1);
+
+  /** The time between two checks while there is work, or rows change. */
+  private static final Duration TICK = Duration.ofSeconds(1);
+
+  /** The time between two checks otherwise, for the clock and for files that were edited. */
+  private static final Duration QUIET = Duration.ofSeconds(30);
 
   /** Certificates that expire within this time have missed their renewals for weeks. */
   private static final Duration OVERDUE = EnrolmentLimits.CERTIFICATE.dividedBy(2);
@@ -51,6 +57,8 @@ public final class EnrolmentUpkeep implements AutoCloseable {
   private final Assembly parts = new Assembly();
   private final Identity own;
   private final DueCommits commits;
+  private final Alarm alarm;
+  private volatile long checked;
   private List<Identity> applied = List.of();
   private List<Identity> saved = List.of();
 
@@ -73,8 +81,17 @@ public final class EnrolmentUpkeep implements AutoCloseable {
     access.enrol(peer -> isOwn(peer) ? Optional.of(Role.ADMIN) : identities().role(peer));
     checkPeers();
     var loop = parts.add(scheduler.loop("heddle-enrolment"));
-    loop.repeat(Duration.ZERO, EVERY, this::check);
+    this.alarm = new Alarm(loop, scheduler::nanos, TICK, this::check);
+    parts.add(log.store().subscribe((after, changes) -> committed(after.revision())));
     parts.add(log.membership().subscribe(view -> loop.execute(this::check)));
+    loop.execute(this::check);
+  }
+
+  private void committed(long revision) {
+    // The readiness check commits without a new revision.
+    if (revision > checked) {
+      alarm.soon();
+    }
   }
 
   private boolean isOwn(TlsPeer peer) {
@@ -105,8 +122,10 @@ public final class EnrolmentUpkeep implements AutoCloseable {
   }
 
   private void check() {
+    alarm.after(QUIET);
     commits.beginCheck();
     var identities = identities();
+    checked = identities.snapshot().revision();
     var all = identities.all();
     if (!all.equals(applied)) {
       checkPeers();
@@ -141,6 +160,12 @@ public final class EnrolmentUpkeep implements AutoCloseable {
     }
     found.addAll(commits.endCheck());
     problems.replace(SOURCE, found);
+    if (!found.isEmpty()
+        || !commits.isEmpty()
+        || !log.membership().isCurrent()
+        || AuthorityReplacement.current(identities.snapshot()).isPresent()) {
+      alarm.soon();
+    }
   }
 
   /** Gives the first member its row, and removes the tunnels to revoked hosts. */
