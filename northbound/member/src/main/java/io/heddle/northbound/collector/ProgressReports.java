@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
@@ -19,7 +20,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Reports to the other members which revision this member's chassis have installed, and receives
  * their reports. A change is sent within a few milliseconds. The current report is also sent twice
- * a second, because messages may be lost. Members without chassis need the reports too.
+ * a second, because messages may be lost, but less often while all members report the same. Members
+ * without chassis need the reports too.
  */
 public final class ProgressReports implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ProgressReports.class);
@@ -31,6 +33,9 @@ public final class ProgressReports implements AutoCloseable {
   /** Pause between two checks, so that many confirmations cause only one message. */
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
+  /** While all members agree, only one of so many repetitions is sent, after as many in a row. */
+  private static final int QUIET = 4;
+
   private final Progress progress;
   private final MemberMessenger memberMessenger;
   private final List<MemberMessenger.Listening> listening;
@@ -40,8 +45,11 @@ public final class ProgressReports implements AutoCloseable {
   private final AtomicBoolean due = new AtomicBoolean();
   private volatile long updatedAt;
 
-  /** Used only by the thread. */
+  private final Map<String, Progress.Report> lastReceived = new ConcurrentHashMap<>();
+
+  // Used only by the thread.
   private final Map<String, Progress.Report> lastSent = new HashMap<>();
+  private long quietTicks;
 
   public ProgressReports(Progress progress, MemberMessenger memberMessenger, Scheduler scheduler) {
     this.scheduler = scheduler;
@@ -50,10 +58,23 @@ public final class ProgressReports implements AutoCloseable {
     this.progress = progress;
     this.memberMessenger = memberMessenger;
     this.listening =
-        List.of(
-            listen(SUBJECT, progress::reported), listen(CONFIGURED, progress::reportedConfigured));
+        List.of(listen(SUBJECT, this::received), listen(CONFIGURED, progress::reportedConfigured));
     progress.onReport(observer);
-    thread.repeat(Duration.ZERO, Timings.REPORT, () -> update(true));
+    thread.repeat(Duration.ZERO, Timings.REPORT, this::repeat);
+  }
+
+  private void received(String member, Progress.Report report) {
+    lastReceived.put(member, report);
+    progress.reported(member, report);
+  }
+
+  /**
+   * A member that has restarted or was cut off reports something else, and gets each repetition.
+   */
+  private void repeat() {
+    var own = progress.report();
+    quietTicks = lastReceived.values().stream().allMatch(own::equals) ? quietTicks + 1 : 0;
+    update(quietTicks < QUIET || quietTicks % QUIET == 0);
   }
 
   /** Schedules a check, at once or after the pause. Calls before that check have no effect. */
@@ -96,7 +117,9 @@ public final class ProgressReports implements AutoCloseable {
   }
 
   private void send(String subject, Progress.Report report, boolean again) {
-    if (!report.equals(lastSent.put(subject, report)) || again) {
+    boolean changed = !report.equals(lastSent.put(subject, report));
+    quietTicks = changed ? 0 : quietTicks;
+    if (changed || again) {
       var message = ByteBuffer.allocate(2 * Long.BYTES);
       memberMessenger.send(
           subject, message.putLong(report.epoch()).putLong(report.installed()).array());

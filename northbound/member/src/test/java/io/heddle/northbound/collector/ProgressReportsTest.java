@@ -3,10 +3,12 @@ package io.heddle.northbound.collector;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.heddle.model.LocalMessenger;
 import io.heddle.model.cluster.MemberMessenger;
 import io.heddle.model.progress.Progress;
 import io.heddle.runtime.Scheduler;
 import io.heddle.runtime.VirtualTime;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -98,6 +100,26 @@ class ProgressReportsTest {
     assertTrue(halfSeconds < 10, "each of them took the next telling of all");
     int sent = messages.get();
     time.eventually("reports get lost, so they are repeated", () -> messages.get() > sent);
+  }
+
+  @Test
+  void reportsAreRepeatedRarelyUnlessAMemberDiffers() {
+    var links = new LocalMessenger();
+    var received = new AtomicInteger();
+    try (var unused = new ProgressReports(here, links.of("m1"), scheduler);
+        var listening =
+            links.of("m2").listen("progress", (from, bytes) -> received.incrementAndGet())) {
+      links.of("m2").send("progress", ByteBuffer.allocate(16).putLong(5).putLong(0).array());
+      time.runFor(Duration.ofSeconds(5));
+      received.set(0);
+      time.runFor(Duration.ofSeconds(10));
+      assertEquals(5, received.getAndSet(0), 1);
+
+      // The report of a member that has just started.
+      links.of("m2").send("progress", new byte[16]);
+      time.runFor(Duration.ofSeconds(10));
+      assertEquals(20, received.get(), 1);
+    }
   }
 
   @Test

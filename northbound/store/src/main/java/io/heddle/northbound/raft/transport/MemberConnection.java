@@ -14,9 +14,11 @@ import java.nio.channels.ClosedChannelException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
@@ -56,8 +58,8 @@ final class MemberConnection extends SimpleChannelInboundHandler<ByteBuf> {
   private volatile Channel channel;
   private volatile boolean admitted;
 
-  /** Used only by the channel's thread. */
-  private boolean checking;
+  /** The next timeout check, while requests are pending. Used only by the channel's thread. */
+  private Optional<Future<?>> check = Optional.empty();
 
   /**
    * Since when requests have had no reply, as {@link System#nanoTime}. Used only by the channel's
@@ -112,10 +114,12 @@ final class MemberConnection extends SimpleChannelInboundHandler<ByteBuf> {
 
   /** Schedules the next timeout check. Used only by the channel's thread. */
   private void checkSoon() {
-    if (!checking) {
-      checking = true;
-      BackgroundTasks.schedule(
-          channel.eventLoop(), this::checkDeadlines, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+    if (check.isEmpty() && !channel.eventLoop().isShuttingDown()) {
+      check =
+          Optional.of(
+              channel
+                  .eventLoop()
+                  .schedule(this::checkDeadlines, LOOK_MILLIS, TimeUnit.MILLISECONDS));
     }
   }
 
@@ -124,7 +128,7 @@ final class MemberConnection extends SimpleChannelInboundHandler<ByteBuf> {
    * {@link #silence}. A timer for each request would cost more than the request.
    */
   private void checkDeadlines() {
-    checking = false;
+    check = Optional.empty();
     long now = System.nanoTime();
     if (silentSince.isEmpty() && !pending.isEmpty()) {
       silentSince = OptionalLong.of(now);
@@ -180,6 +184,11 @@ final class MemberConnection extends SimpleChannelInboundHandler<ByteBuf> {
     var request = pending.remove(number);
     if (request != null) {
       request.answer.complete(answer);
+    }
+    if (pending.isEmpty()) {
+      // Between quiet members, each heartbeat would wake the thread once more.
+      check.ifPresent(timer -> timer.cancel(false));
+      check = Optional.empty();
     }
   }
 
