@@ -10,6 +10,7 @@ import java.util.function.Consumer;
 public final class SettableMembership implements Membership {
   private final List<Consumer<View>> listeners = new CopyOnWriteArrayList<>();
   private volatile View view;
+  private volatile boolean othersMayRun;
 
   public SettableMembership(View view) {
     this.view = view;
@@ -19,6 +20,16 @@ public final class SettableMembership implements Membership {
   public void set(View now) {
     view = now;
     listeners.forEach(listener -> listener.accept(now));
+  }
+
+  /** Sets whether members that are not live have only fallen silent. */
+  public void setMayRun(boolean may) {
+    othersMayRun = may;
+  }
+
+  @Override
+  public boolean mayRun(String member) {
+    return othersMayRun;
   }
 
   @Override

@@ -160,6 +160,11 @@ final class SimulatedCluster {
     return peers.stream().filter(peer -> peer.address().equals(address)).findFirst().orElseThrow();
   }
 
+  /** Whether the process of a member exists, even if it is paused. */
+  boolean runs(String member) {
+    return machines.stream().anyMatch(one -> one.name().equals(member) && one.life().isPresent());
+  }
+
   /** The member that owns a host in the newest revision. */
   Optional<SimulatedMember> owner(SimulatedHost host) {
     return owners.computeIfAbsent(host, this::findOwner);

@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /** The members as one {@link SimulatedReplica} sees them. */
 final class SimulatedMembership implements Membership, Cluster {
@@ -21,10 +22,15 @@ final class SimulatedMembership implements Membership, Cluster {
 
   private final List<Consumer<View>> listeners = new CopyOnWriteArrayList<>();
   private final Function<String, Optional<Integer>> versions;
+  private final Predicate<String> running;
   private View view;
 
   SimulatedMembership(
-      String self, SortedSet<String> members, Function<String, Optional<Integer>> versions) {
+      String self,
+      SortedSet<String> members,
+      Function<String, Optional<Integer>> versions,
+      Predicate<String> running) {
+    this.running = running;
     this.versions = versions;
     this.view = new View(self, members, new TreeSet<>(Set.of(self)), Optional.empty(), 0);
   }
@@ -48,6 +54,11 @@ final class SimulatedMembership implements Membership, Cluster {
   @Override
   public View view() {
     return view;
+  }
+
+  @Override
+  public boolean mayRun(String member) {
+    return running.test(member);
   }
 
   @Override

@@ -73,7 +73,8 @@ final class SimulatedReplica implements Store {
     this.scheduler = scheduler;
     this.committed = applied;
     this.applied = applied;
-    this.membership = new SimulatedMembership(self, log.members(), cluster::formatVersion);
+    this.membership =
+        new SimulatedMembership(self, log.members(), cluster::formatVersion, cluster::runs);
     this.raft = scheduler.loop("raft");
     this.applying = scheduler.loop("applying");
     this.answering = scheduler.loop("answers");

@@ -30,6 +30,15 @@ public interface Membership {
   }
 
   /**
+   * Returns whether a member has answered before, and has neither left nor refused connections
+   * since. If it is not live, it may be slow, cut off or without power; its process is not known to
+   * have ended.
+   */
+  default boolean mayRun(String member) {
+    return false;
+  }
+
+  /**
    * Calls the listener with every view that differs from the one before, in order, from the
    * returned subscription's {@link Subscription#from} on. The listener must return quickly.
    */

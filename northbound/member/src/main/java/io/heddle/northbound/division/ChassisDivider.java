@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ChassisDivider implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ChassisDivider.class);
-  private static final DivisionBasis NOTHING = new DivisionBasis(Set.of(), Map.of());
+  private static final DivisionBasis NOTHING = new DivisionBasis(Set.of(), Map.of(), false);
 
   /**
    * How fast members get hosts.
@@ -61,6 +61,7 @@ public final class ChassisDivider implements AutoCloseable {
   private final Membership membership;
   private final ServingMembers serving;
   private final Probation probation;
+  private final HostRush rush;
   private final Duration pause;
   private final Scheduler scheduler;
   private final Loop thread;
@@ -89,6 +90,7 @@ public final class ChassisDivider implements AutoCloseable {
     this.store = store;
     this.membership = membership;
     this.serving = new ServingMembers(progress, messenger, scheduler);
+    this.rush = new HostRush(progress);
     this.pause = pace.pause();
     this.probation = new Probation(pace, scheduler.nanos());
     this.subscription = membership.subscribe(view -> thread.execute(() -> look(view)));
@@ -97,13 +99,15 @@ public final class ChassisDivider implements AutoCloseable {
 
   private void report() {
     serving.update(membership.view(), store.snapshot(), scheduler.nanos());
+    rush.update(serving.missing(), store.snapshot().revision(), scheduler.nanos());
     look(membership.view());
   }
 
-  private void look(Membership.View view) {
+  private void look(Membership.View actual) {
     var snapshot = store.snapshot();
-    probation.update(serving.serving(view, snapshot), view.majority(), scheduler.nanos());
-    if (writing || !view.leads() || !view.majority()) {
+    var view = rush.excusing(actual, membership::mayRun, scheduler.nanos());
+    probation.update(serving.serving(view, snapshot), actual.majority(), scheduler.nanos());
+    if (writing || !actual.leads() || !actual.majority()) {
       return;
     }
     var edits = new ArrayList<Operation>();
@@ -135,7 +139,7 @@ public final class ChassisDivider implements AutoCloseable {
       // All owners are lost, so any member that listens is better than none.
       members = probation.next(before, able, member -> !serving.mayHaveRestarted(member), now);
     }
-    var basis = new DivisionBasis(members, serving.reports());
+    var basis = new DivisionBasis(members, serving.reports(), rush.lasts(now));
     boolean due =
         !members.equals(chosenFrom.members())
             || !members.containsAll(before)

@@ -21,8 +21,10 @@ import java.util.function.Predicate;
  *
  * @param members the members that may own hosts; at least one
  * @param reports of the members that have reported lately
+ * @param rush whether a {@link HostRush} lasts, in which only the hosts of lost members move
  */
-record DivisionBasis(Set<String> members, Map<String, ServingMembers.Report> reports) {
+record DivisionBasis(
+    Set<String> members, Map<String, ServingMembers.Report> reports, boolean rush) {
   /**
    * The weight of every member. Older releases raise the weight of a returning member to it in
    * steps.
@@ -53,7 +55,8 @@ record DivisionBasis(Set<String> members, Map<String, ServingMembers.Report> rep
             .toList();
     // Further moves would prolong a failover.
     var owners =
-        OwnerChoice.of(hosts, members, lost ? 0 : Threshold.MOVED_HOSTS.of(OwnerChoice.MOVES));
+        OwnerChoice.of(
+            hosts, members, lost || rush ? 0 : Threshold.MOVED_HOSTS.of(OwnerChoice.MOVES));
     return shares.equals(present.getSharesMap())
             && hosts.stream()
                 .allMatch(host -> host.owner().equals(Optional.of(owners.get(host.name()))))

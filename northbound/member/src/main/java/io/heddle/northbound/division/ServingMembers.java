@@ -175,6 +175,11 @@ final class ServingMembers implements AutoCloseable {
         : own.current() && (reached.test(own) || fresh.values().stream().noneMatch(reached));
   }
 
+  /** The hosts that each member lacked at its last report, however old that is. */
+  Map<String, Set<UUID>> missing() {
+    return Map.copyOf(Maps.transformValues(reports, Received::missing));
+  }
+
   /** The reports that are new enough to give hosts to their members. */
   Map<String, Report> reports() {
     var fresh = new HashMap<String, Report>();

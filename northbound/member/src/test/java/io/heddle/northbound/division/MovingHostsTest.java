@@ -138,6 +138,98 @@ class MovingHostsTest {
     assertFalse(Ownership.of(store.snapshot(), "m3", false).owns("hv0"));
   }
 
+  @Test
+  void anOwnerThatAcceptsReconnectingHostsLateKeepsThem() {
+    start(FormatVersion.VERSION, EVEN);
+    reconnectTo("m1", "m2");
+    for (var host : HOSTS) {
+      time.runFor(Duration.ofSeconds(3));
+      connected.get("m3").add(uuid(host));
+    }
+    installAll();
+    time.runFor(LONG);
+    assertEquals(EVEN, division());
+  }
+
+  @Test
+  void hostsThatNeverReturnToTheirOwnerMoveAfterTheRush() {
+    start(FormatVersion.VERSION, EVEN);
+    reconnectTo("m1", "m2");
+    installAll();
+    time.runFor(HostRush.CONNECTING.minusSeconds(2));
+    assertEquals(EVEN, division());
+    time.becomes(false, () -> owners().containsValue("m3"), Duration.ofSeconds(5));
+  }
+
+  @Test
+  void aStuckHostOrEndlessReconnectsDelayMovesOnlyForALimitedTime() {
+    start(FormatVersion.VERSION, EVEN);
+    reconnectTo("m1", "m2");
+    time.becomes(false, () -> owners().containsValue("m3"), HostRush.INSTALLING.plus(LONG));
+
+    var end = time.elapsed().plus(HostRush.LONGEST).plus(LONG);
+    var all = Set.copyOf(connected.get("m2"));
+    connected.get("m1").clear();
+    while (owners().containsValue("m1")) {
+      assertTrue(time.elapsed().compareTo(end) < 0);
+      connected.get("m3").addAll(all);
+      time.runFor(Duration.ofSeconds(2));
+      connected.get("m3").clear();
+      time.runFor(Duration.ofSeconds(2));
+    }
+  }
+
+  @Test
+  void aMemberThatLosesAllHostsAloneIsNoRush() {
+    start(FormatVersion.VERSION, EVEN);
+    connected.get("m3").clear();
+    time.becomes(false, () -> owners().containsValue("m3"), ServingMembers.STEADY.plusSeconds(3));
+  }
+
+  @Test
+  void aSilentMemberKeepsItsHostsOnlyInARushAndForALimitedTime() {
+    start(FormatVersion.VERSION, EVEN);
+    leader.setMayRun(true);
+    reconnectTo("m1", "m2", "m3");
+    live("m1", "m2");
+    time.runFor(HostRush.SILENCE.minusSeconds(1));
+    live("m1", "m2", "m3");
+    live("m1", "m2");
+    time.runFor(HostRush.SILENCE.minusSeconds(1));
+    assertEquals(EVEN, division());
+    time.runFor(Duration.ofSeconds(2));
+    assertFalse(division().containsShares("m3"));
+
+    installAll();
+    live("m1", "m2", "m3");
+    time.runFor(LONG);
+    assertTrue(division().containsShares("m3"));
+    live("m1", "m2");
+    assertFalse(division().containsShares("m3"));
+  }
+
+  @Test
+  void aMemberThatEndsInARushLosesItsHostsAtOnce() {
+    start(FormatVersion.VERSION, EVEN);
+    reconnectTo("m1", "m2", "m3");
+    live("m1", "m2");
+    assertFalse(owners().containsValue("m3"));
+  }
+
+  /** All hosts lose all members, and return to these. */
+  private void reconnectTo(String... members) {
+    connected.values().forEach(Set::clear);
+    time.runFor(Duration.ofSeconds(1));
+    for (var member : members) {
+      HOSTS.forEach(host -> connected.get(member).add(uuid(host)));
+    }
+    time.runFor(Duration.ofSeconds(1));
+  }
+
+  private void installAll() {
+    compilers.get("m1").divided(1, Set.of(), Set.of(), Set.of());
+  }
+
   private void start(int version, Division first) {
     upgrade(version);
     commit(Edit.put(Ownership.ROW, first));

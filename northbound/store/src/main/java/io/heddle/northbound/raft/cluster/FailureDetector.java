@@ -25,7 +25,6 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -74,11 +73,13 @@ public final class FailureDetector implements AutoCloseable {
   private final Map<String, String> refusals = new ConcurrentHashMap<>();
   private volatile Supplier<MemberReport> own;
   private volatile Consumer<String> lossListener = member -> {};
-  private volatile long lastHeartbeat;
-  private final AtomicLong pausedNanos = new AtomicLong();
   private volatile boolean stopping;
   private volatile boolean withdrawn;
   private volatile boolean closed;
+
+  // Guarded by this.
+  private long lastHeartbeat;
+  private long pausedNanos;
 
   /**
    * @param own creates this member's report
@@ -164,12 +165,7 @@ public final class FailureDetector implements AutoCloseable {
 
   /** Sends a heartbeat to the members, except to those whose last one is still pending. */
   public void sendHeartbeat(Set<String> members) {
-    long now = clock.getAsLong();
-    long pause = now - lastHeartbeat;
-    if (pause > STILL * heartbeat.toNanos()) {
-      pausedNanos.addAndGet(pause);
-    }
-    lastHeartbeat = now;
+    noteHeartbeat();
     var bytes = report();
     for (var member : members) {
       var address = addresses.get(member);
@@ -251,9 +247,28 @@ public final class FailureDetector implements AutoCloseable {
     }
   }
 
-  /** The time without suspensions of this process, during which it could not receive answers. */
-  private long now() {
-    return clock.getAsLong() - pausedNanos.get();
+  private synchronized void noteHeartbeat() {
+    long now = clock.getAsLong();
+    pausedNanos += suspension(now);
+    lastHeartbeat = now;
+  }
+
+  private long suspension(long now) {
+    return now - lastHeartbeat > STILL * heartbeat.toNanos() ? now - lastHeartbeat : 0;
+  }
+
+  /**
+   * The time without suspensions of this process, during which it could not receive answers. After
+   * one, other threads may run before the next heartbeat.
+   */
+  private synchronized long now() {
+    long now = clock.getAsLong();
+    return now - pausedNanos - suspension(now);
+  }
+
+  /** Whether the member has answered, and has neither left nor ended since. */
+  public boolean mayRun(String member) {
+    return lastReports.containsKey(member) && !isLost(member);
   }
 
   /** Whether the member was live and is known to have ended. */

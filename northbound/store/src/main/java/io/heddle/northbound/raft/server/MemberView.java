@@ -79,6 +79,11 @@ public final class MemberView implements Membership {
     return current;
   }
 
+  @Override
+  public boolean mayRun(String member) {
+    return failureDetector.mayRun(member);
+  }
+
   /** A member that is not current shows neither a leader nor other live members. */
   public void setCurrent(boolean caughtUp) {
     current = caughtUp;

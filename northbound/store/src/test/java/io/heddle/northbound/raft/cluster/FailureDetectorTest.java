@@ -2,12 +2,13 @@ package io.heddle.northbound.raft.cluster;
 
 import static io.heddle.model.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.model.Eventually;
 import io.heddle.model.FreePort;
 import io.heddle.northbound.raft.settings.StoreSettings;
 import io.heddle.northbound.raft.transport.Transport;
-import io.heddle.runtime.Scheduler;
+import io.heddle.runtime.StoppableTime;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.Map;
@@ -16,6 +17,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class FailureDetectorTest {
+  /** Heartbeats in an election timeout. */
+  private static final int HEARTBEATS = 4;
+
+  private final StoppableTime time = StoppableTime.stopped();
+
   @TempDir Path folder;
 
   @Test
@@ -30,6 +36,29 @@ class FailureDetectorTest {
         assertFalse(detector.isLost("m2"));
       }
       eventually("m2 is gone", () -> detector.isLost("m2"));
+      assertFalse(detector.mayRun("m2"));
+    }
+  }
+
+  @Test
+  void onlyTheTimeInWhichThisMemberRunsCountsAsSilence() {
+    var first = FreePort.loopback();
+    var second = FreePort.loopback();
+    try (var m1 = start("m1", first, Map.of("m2", second));
+        var unused = start("m2", second, Map.of("m1", first))) {
+      var detector = m1.failureDetector();
+      detector.sendHeartbeat(Set.of("m2"));
+      eventually("m2 answers", () -> detector.reports().containsKey("m2"));
+
+      time.pass(Eventually.NEVER.multipliedBy(3));
+      assertTrue(detector.reports().containsKey("m2"), "before the next heartbeat");
+      for (int i = 0; i <= 2 * HEARTBEATS; i++) {
+        detector.sendHeartbeat(Set.of());
+        assertTrue(detector.reports().containsKey("m2"));
+        time.pass(Eventually.NEVER.dividedBy(HEARTBEATS));
+      }
+      assertFalse(detector.reports().containsKey("m2"));
+      assertTrue(detector.mayRun("m2"));
     }
   }
 
@@ -38,8 +67,9 @@ class FailureDetectorTest {
     var settings =
         StoreSettings.alone(folder)
             .clustered(name, own, others)
-            .withElectionTimeout(Eventually.NEVER);
-    var links = new MemberLinks(settings, Transport.of(settings), Scheduler.system());
+            .withElectionTimeout(Eventually.NEVER)
+            .withHeartbeat(Eventually.NEVER.dividedBy(HEARTBEATS));
+    var links = new MemberLinks(settings, Transport.of(settings), time);
     links.messaging().start().join();
     return links;
   }
