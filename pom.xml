@@ -508,6 +508,12 @@
           <artifactId>maven-bundle-plugin</artifactId>
           <version>6.0.0</version>
           <extensions>true</extensions>
+          <configuration>
+            <instructions>
+              <!-- Each start reads the classes and unpacks the inner jars. Archives and packages compress the bundles. -->
+              <_compression>STORE</_compression>
+            </instructions>
+          </configuration>
         </plugin>
         <plugin>
           <groupId>org.apache.karaf.tooling</groupId>
