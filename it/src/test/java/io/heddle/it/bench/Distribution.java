@@ -4,6 +4,7 @@ import io.heddle.it.Northbound;
 import io.heddle.model.FreePort;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -39,6 +40,26 @@ public final class Distribution implements AutoCloseable {
     this.folder = folder;
     this.settings = settings;
     begin();
+  }
+
+  /**
+   * Writes the cache of classes as an installation does, unless this release has no such command.
+   */
+  static void cacheClasses() throws IOException, InterruptedException {
+    if (heddle("--help").contains("heddle cache")) {
+      System.out.print(heddle("cache"));
+    }
+  }
+
+  private static String heddle(String command)
+      throws IOException, InterruptedException {
+    var builder = new ProcessBuilder(HOME.resolve("bin/heddle").toString(), command);
+    var heddle = builder.redirectErrorStream(true).start();
+    var output = new String(heddle.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    if (heddle.waitFor() != 0) {
+      throw new IllegalStateException("heddle " + command + " has failed:\n" + output);
+    }
+    return output;
   }
 
   private void begin() throws IOException {

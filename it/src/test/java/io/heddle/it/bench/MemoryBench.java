@@ -50,6 +50,9 @@ class MemoryBench {
   /** A pause without load, in which memory that was needed only temporarily can be released. */
   private static final Duration SETTLE = Duration.ofSeconds(45);
 
+  /** Whether {@link #resident} measures only the network that was just written. */
+  private static final boolean BRIEF = Boolean.getBoolean("heddle.bench.brief");
+
   /** Number of threads printed, the busiest first. */
   private static final int BUSIEST = 6;
 
@@ -61,13 +64,24 @@ class MemoryBench {
   @Test
   @Timeout(900)
   void resident() throws Exception {
+    Distribution.cacheClasses();
     try (var controller = Controller.ready(folder)) {
-      print("the controller without a network: %s", controller.settled());
+      if (!BRIEF) {
+        print("the controller without a network: %s", controller.settled());
+      }
     }
     observe();
     try (var controller = Controller.ready(folder)) {
+      double before = controller.process.cpuSeconds();
       load(controller);
+      double loaded = controller.process.cpuSeconds();
       print("%,d ports, just told by the API: %s", PORTS, controller.settled());
+      print(
+          "%,d ports: %.1f CPU s to write and compile them, %.1f s in the pause after that",
+          PORTS, loaded - before, controller.process.cpuSeconds() - loaded);
+    }
+    if (BRIEF) {
+      return;
     }
     long start = System.nanoTime();
     try (var controller = new Controller(folder, Map.of())) {
@@ -99,6 +113,7 @@ class MemoryBench {
   @Test
   @Timeout(900)
   void threeMembers() throws Exception {
+    Distribution.cacheClasses();
     var addresses = new TreeMap<String, InetSocketAddress>();
     for (var name : List.of("m1", "m2", "m3")) {
       addresses.put(name, new InetSocketAddress(InetAddress.getLoopbackAddress(), FreePort.next()));
