@@ -262,6 +262,10 @@
                 <copy todir="${project.build.directory}/assembly">
                   <fileset dir="${project.basedir}/.." includes="docs/*.png,docs/*.svg"/>
                 </copy>
+                <!-- The start that writes the cache of classes needs a configuration that users have not changed. -->
+                <copy todir="${project.build.directory}/assembly/lib/class-cache/etc">
+                  <fileset dir="${project.build.directory}/assembly/etc"/>
+                </copy>
                 <!-- The definition of the API. -->
                 <copy todir="${project.build.directory}/assembly/proto">
                   <fileset dir="${project.basedir}/../logical-model/src/main/proto" includes="heddle/v1/*" excludes="**/effect.proto,**/snapshot.proto"/>

@@ -30,14 +30,21 @@ systemd-sysusers heddle.conf
 /usr/share/heddle/lib/heddlectl/archive >/dev/null 2>&1 || :
 systemctl daemon-reload >/dev/null 2>&1 || :
 
+# This runs after the installation, and after each update of Java.
+%transfiletriggerin -- /usr/lib/jvm
+cat >/dev/null
+/usr/share/heddle/bin/heddle cache >/dev/null 2>&1 || :
+
 %preun
 if [ "$1" = 0 ]; then
   systemctl disable --now heddle.service >/dev/null 2>&1 || :
   rm -f /var/cache/heddle/heddlectl.jsa /var/cache/heddle/release
+  rm -rf /var/cache/heddle/classes-* /var/cache/heddle/training
 fi
 
 %postun
 if [ "$1" != 0 ]; then
+  /usr/share/heddle/bin/heddle cache >/dev/null 2>&1 || :
   systemctl try-restart heddle.service >/dev/null 2>&1 || :
 fi
 

@@ -78,18 +78,27 @@ final class Instance implements AutoCloseable {
       throws Exception {
     var variables = new HashMap<>(more);
     variables.putIfAbsent("HEDDLE_JAVA_OPTS", QuickStart.JAVA_OPTIONS);
-    return spawn(data, ports, hosts, variables);
+    return spawn(HOME, data, ports, hosts, variables);
   }
 
   /** Starts an instance without {@link QuickStart}, and does not wait for it. */
   static Instance launchAsShipped(Path data, Ports ports, Map<String, String> more)
       throws IOException {
-    return spawn(data, ports, "127.0.0.1", more);
+    return launchAsShipped(HOME, data, ports, more);
   }
 
-  private static Instance spawn(Path data, Ports ports, String hosts, Map<String, String> more)
+  /**
+   * @param home a copy of the distribution
+   */
+  static Instance launchAsShipped(Path home, Path data, Ports ports, Map<String, String> more)
       throws IOException {
-    var builder = new ProcessBuilder(HOME.resolve("bin/heddle").toString(), "run");
+    return spawn(home, data, ports, "127.0.0.1", more);
+  }
+
+  private static Instance spawn(
+      Path home, Path data, Ports ports, String hosts, Map<String, String> more)
+      throws IOException {
+    var builder = new ProcessBuilder(home.resolve("bin/heddle").toString(), "run");
     builder.redirectErrorStream(true);
     builder
         .environment()

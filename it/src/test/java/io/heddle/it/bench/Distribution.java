@@ -51,8 +51,7 @@ public final class Distribution implements AutoCloseable {
     }
   }
 
-  private static String heddle(String command)
-      throws IOException, InterruptedException {
+  private static String heddle(String command) throws IOException, InterruptedException {
     var builder = new ProcessBuilder(HOME.resolve("bin/heddle").toString(), command);
     var heddle = builder.redirectErrorStream(true).start();
     var output = new String(heddle.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
