@@ -105,6 +105,7 @@ class EveryFieldTest {
     field(Field.ROUTER_ZONE, "NXM_NX_REG6", Match.of(Field.ROUTER_ZONE, 8), "reg6=8");
     field(Field.MTU, "NXM_NX_REG8", Match.of(Field.MTU, 1500), "reg8=1500");
     field(Field.FUNCTION, "NXM_NX_REG8", Match.of(Field.FUNCTION, 7), "reg8=7");
+    field(Field.MARKS, "NXM_NX_REG8", Match.of(Field.MARKS, 0x10000), "reg8=0x10000");
     field(Field.PUNT, "NXM_NX_REG9", Match.of(Field.PUNT, 2), "reg9=2");
     field(Field.OWNER_MAC, "NXM_NX_REG11", Match.of(Field.OWNER_MAC, 3), "reg11=3");
     field(Field.GATEWAY_LIST, "NXM_NX_REG11", Match.of(Field.GATEWAY_LIST, 2), "reg11=2");

@@ -16,6 +16,7 @@ import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flow;
 import io.heddle.framework.flow.IpAddress.Family;
 import io.heddle.framework.flow.Match;
+import io.heddle.framework.flow.Register;
 import io.heddle.framework.pipeline.StoredFunction;
 import io.heddle.framework.plan.Decision;
 import io.heddle.framework.plan.Emission;
@@ -33,7 +34,9 @@ import java.util.UUID;
  * is stored with the group of its last request, so that replies take the same way.
  */
 public final class Functions {
-  static final Action NONE = load(Field.FUNCTION, 0);
+  private static final Register GROUP = Register.of(Field.FUNCTION);
+
+  static final Action NONE = load(GROUP, 0);
 
   /** Stores the group with a connection. */
   static final Action STORED = new Action.Move(Field.FUNCTION, 0, Field.CT_LABEL, POSITION, WIDTH);
@@ -92,12 +95,12 @@ public final class Functions {
 
   /** The actions of a rule that accepts a packet. */
   static List<Action> named(int group) {
-    return group == 0 ? List.of() : List.of(load(Field.FUNCTION, group));
+    return group == 0 ? List.of() : List.of(load(GROUP, group));
   }
 
   /** Restricts a match to packets and connections without a group. */
   static Match without(Match match, Bits label, Bits mask) {
-    return match.and(Field.FUNCTION, 0).and(Field.CT_LABEL, label, mask.or(StoredFunction.MASK));
+    return match.and(GROUP, 0).and(Field.CT_LABEL, label, mask.or(StoredFunction.MASK));
   }
 
   /**
@@ -106,7 +109,7 @@ public final class Functions {
    */
   static void emitFragments(Side side, Reads network, Emission.Sink out) {
     boolean leaving = side.leaving();
-    var group = load(Field.FUNCTION, network.first(GROUPS, side).orElseThrow().id());
+    var group = load(GROUP, network.first(GROUPS, side).orElseThrow().id());
     var tracked = Bits.of(ConnectionState.TRACKED.bit());
     var here = Acls.here(side.scope(), network).and(Field.CT_STATE, tracked, tracked);
     int priority = side.scope() instanceof Scope.Switch ? 1 : 2;

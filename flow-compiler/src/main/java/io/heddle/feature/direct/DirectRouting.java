@@ -14,6 +14,7 @@ import io.heddle.feature.direct.DirectLinks.CarriersOf;
 import io.heddle.feature.direct.DirectLinks.DetoursOf;
 import io.heddle.feature.fabric.KernelErrors;
 import io.heddle.feature.fabric.NextHopMacs;
+import io.heddle.feature.fabric.TunnelMarks;
 import io.heddle.feature.gateway.Gateways.PlaceOf;
 import io.heddle.feature.gateway.LocalRouting.OwnMac;
 import io.heddle.framework.flow.Action;
@@ -181,6 +182,7 @@ public final class DirectRouting implements Feature {
         Match.of(Field.DATAPATH, at.get().datapath())
             .and(Field.ETH_SRC, port.mac())
             .and(Flag.EXEMPT, false)
+            .and(TunnelMarks.PLAIN)
             .and(Field.CONJUNCTION, 0);
     var clauses =
         carriers.stream()

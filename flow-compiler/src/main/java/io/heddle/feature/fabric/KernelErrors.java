@@ -52,6 +52,7 @@ public final class KernelErrors {
         new Action.Move(Field.INPORT, 0, Field.ETH_DST, 0, Short.SIZE),
         load(Field.OUTPORT, 0),
         clear(Flag.ANSWER),
+        Action.clearMarks(),
         Action.resubmit(Table.TUNNEL_OUT));
   }
 

@@ -15,6 +15,7 @@ import io.heddle.framework.flow.IpAddress.Family;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.Priority;
 import io.heddle.framework.flow.Punt;
+import io.heddle.framework.flow.Register;
 import io.heddle.framework.flow.ReservedPorts;
 import io.heddle.framework.flow.RouterInTables.RouterPortBands;
 import io.heddle.framework.flow.Stage;
@@ -227,7 +228,7 @@ public final class PathMtu implements Feature {
         table,
         priority,
         match,
-        load(Field.MTU, mtu),
+        load(Register.of(Field.MTU), mtu),
         new Action.CheckLarger(mtu + Mtu.ETHERNET, Flag.TOO_LARGE));
   }
 

@@ -125,7 +125,8 @@ public final class SharedTunnels implements Feature {
 
   private static Flow sent(TunnelProtocol protocol, IpAddress to, Match match, Priority priority) {
     var actions = Tunnels.through(protocol.type(), Optional.of(to), protocol.ofport());
-    return Flow.of(Table.TUNNEL_OUT, priority, match, actions);
+    return Flow.of(
+        Table.TUNNEL_OUT, priority, TunnelMarks.fitting(protocol.type(), match), actions);
   }
 
   private static Flow received(TunnelProtocol protocol, IpAddress from, int key) {

@@ -10,6 +10,7 @@ import io.heddle.framework.flow.Bits;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flag;
 import io.heddle.framework.flow.Flow;
+import io.heddle.framework.flow.Mark;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.PacketActions.Move;
 import io.heddle.framework.flow.Table;
@@ -25,11 +26,12 @@ import java.util.List;
  * Table#TUNNEL_KEY} chose, so the receiver looks up the destination again.
  *
  * <p>The group bit of the frame's source address carries {@link Flag#ANSWER}. All tunnels have room
- * for it, and it makes no frame longer.
+ * for it, and it makes no frame longer. Only Geneve has room for {@link TunnelMarks}.
  */
 final class TunnelHeader {
   private static final int PORT_BITS = 15;
   private static final int OUTPORT_BITS = 16;
+  private static final int REPLY_BIT = OUTPORT_BITS + PORT_BITS;
 
   /** The host would look for a route of marked tunnel packets, and might have none. */
   static final Action UNMARKED = load(Field.PACKET_MARK, 0);
@@ -46,6 +48,7 @@ final class TunnelHeader {
       actions.add(move(Field.DATAPATH, Field.TUNNEL_ID));
       actions.add(new Move(Field.OUTPORT, 0, Field.TUNNEL_PORTS, 0, OUTPORT_BITS));
       actions.add(new Move(Field.INPORT, 0, Field.TUNNEL_PORTS, OUTPORT_BITS, PORT_BITS));
+      actions.add(new Move(Field.MARKS, Mark.REPLY.position(), Field.TUNNEL_PORTS, REPLY_BIT, 1));
     }
     actions.add(new Move(Field.FLAGS, Flag.ANSWER.number(), Field.ETH_SRC, GROUP_BIT, 1));
     return actions;
@@ -62,6 +65,7 @@ final class TunnelHeader {
     if (type.carriesPorts()) {
       actions.add(new Move(Field.TUNNEL_PORTS, 0, Field.OUTPORT, 0, OUTPORT_BITS));
       actions.add(new Move(Field.TUNNEL_PORTS, OUTPORT_BITS, Field.INPORT, 0, PORT_BITS));
+      actions.add(new Move(Field.TUNNEL_PORTS, REPLY_BIT, Field.MARKS, Mark.REPLY.position(), 1));
     }
     actions.add(load(Field.CHASSIS, from));
     actions.add(set(Flag.FROM_TUNNEL));

@@ -48,6 +48,7 @@ public final class Tunnels implements Feature {
   public List<Rule<?>> rules() {
     return List.of(
         Rule.fixed(out -> out.flow(new Layer.Pipeline(), TunnelHeader.answers())),
+        Rule.fixed(TunnelMarks::emit),
         Rule.forEach(Domain.rows(Chassis.class), Tunnels::emitOwn),
         Rule.forEach(Domain.rows(Encap.class), Tunnels::emitTunnel));
   }
@@ -97,7 +98,7 @@ public final class Tunnels implements Feature {
 
   static Flow sent(Underlay.OwnWay way, Match match, Priority priority) {
     var actions = through(way.type(), way.address(), way.ofport());
-    return Flow.of(Table.TUNNEL_OUT, priority, match, actions);
+    return Flow.of(Table.TUNNEL_OUT, priority, TunnelMarks.fitting(way.type(), match), actions);
   }
 
   /** The actions that send a frame through the tunnel with this OpenFlow port. */

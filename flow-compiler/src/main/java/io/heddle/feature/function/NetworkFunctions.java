@@ -14,6 +14,7 @@ import io.heddle.framework.flow.FilterTables.HairpinBands;
 import io.heddle.framework.flow.Flow;
 import io.heddle.framework.flow.IpAddress.Family;
 import io.heddle.framework.flow.Match;
+import io.heddle.framework.flow.Register;
 import io.heddle.framework.flow.ReservedPorts;
 import io.heddle.framework.flow.Table;
 import io.heddle.framework.flow.TransmissionTables.LocateBands;
@@ -73,7 +74,7 @@ public final class NetworkFunctions implements Feature {
     var layer = ConnectedDatapaths.ofFrames(use.logicalSwitch(), network);
     var frames =
         Match.of(Field.DATAPATH, network.ask(new DatapathKey(use.logicalSwitch())))
-            .and(Field.FUNCTION, group.getId())
+            .and(Register.of(Field.FUNCTION), group.getId())
             .and(Field.ETH_DST, Bits.ZERO, Bits.of(PortAddresses.GROUP));
     var active = Uses.active(use, network);
     for (var table : List.of(Table.SWITCH_IN_HAIRPIN, Table.SWITCH_OUT_FUNCTION)) {

@@ -6,13 +6,16 @@ import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.feature.acl.Rejections;
 import io.heddle.feature.fabric.NextHopMacs;
+import io.heddle.feature.fabric.TunnelMarks;
 import io.heddle.feature.fabric.Tunnels;
 import io.heddle.framework.flow.Action;
 import io.heddle.framework.flow.ArrivalTables.RemoteInBands;
 import io.heddle.framework.flow.ArrivalTables.UnescapeBands;
+import io.heddle.framework.flow.DropCause;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flag;
 import io.heddle.framework.flow.Flow;
+import io.heddle.framework.flow.Mark;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.ReservedPorts;
 import io.heddle.framework.flow.Stage;
@@ -71,6 +74,7 @@ public final class RemoteTunnels implements Feature {
     var marks = Table.REMOTE_MARKS;
     var untag = Action.Vlan.POP;
     var escaped = NextHopMacs.ESCAPED;
+    out.flow(layer, Flow.of(marks, 40, TunnelMarks.PACKED).because(DropCause.NO_TUNNEL));
     out.flow(
         layer,
         Flow.of(marks, 30, Rejections.IN_TUNNEL.and(escaped), untag, NextHopMacs.UNESCAPE)
@@ -101,7 +105,12 @@ public final class RemoteTunnels implements Feature {
     // On all hosts, so that none falls back to another tunnel with Heddle's dialect.
     out.flow(
         new Layer.Pipeline(),
-        Flow.of(Table.TUNNEL_OUT, TunnelOutBands.OVN_DIALECT, there, Action.clear(Flag.ANSWER))
+        Flow.of(
+                Table.TUNNEL_OUT,
+                TunnelOutBands.OVN_DIALECT,
+                there,
+                Action.clear(Flag.ANSWER),
+                Action.clear(Mark.REPLY))
             .then(Table.REMOTE_MARKS));
     var geneve = TunnelType.GENEVE;
     if (!network.ask(new Underlay.Encapsulations(chassis)).contains(geneve.toString())) {

@@ -256,6 +256,10 @@ public sealed interface Action extends GroupActions, PacketActions, StatefulActi
     return SharedActions.shared(new Load(flag.field(), flag.number(), 1, Bits.of(1)));
   }
 
+  static Action set(Mark mark) {
+    return load(Field.MARKS, mark.position(), 1, 1);
+  }
+
   /** Copies a whole field to another of equal width. */
   static Action move(Field from, Field to) {
     return SharedActions.shared(new Move(from, 0, to, 0, from.width()));
@@ -282,6 +286,14 @@ public sealed interface Action extends GroupActions, PacketActions, StatefulActi
   /** Clears a flag. */
   static Action clear(Flag flag) {
     return SharedActions.shared(new Load(flag.field(), flag.number(), 1, Bits.ZERO));
+  }
+
+  static Action clear(Mark mark) {
+    return load(Field.MARKS, mark.position(), 1, 0);
+  }
+
+  static Action clearMarks() {
+    return load(Register.of(Field.MARKS), 0);
   }
 
   static Action output(int port) {

@@ -176,21 +176,30 @@ public sealed interface ArrivalTables permits Table {
           .otherwiseNext()
           .dropping(DropCause.NONE);
 
-  /** Separates MAC addresses that stand for next hops from real ones of the same form. */
+  /**
+   * Separates MAC addresses that stand for next hops from real ones of the same form, and marks
+   * from ports.
+   */
   Table TUNNEL_UNESCAPE =
       Table.at(Stage.ARRIVAL, 8)
-          .matching(FLAGS, ETH_DST, CHASSIS)
+          .matching(FLAGS, ETH_DST, CHASSIS, OUTPORT)
           .otherwise(Stage.TUNNEL_ARRIVAL)
           .banded(UnescapeBands.class)
           .dropping(DropCause.NONE);
 
   /** The priorities of {@link Table#TUNNEL_UNESCAPE}, from the highest. */
   interface UnescapeBands {
-    /** Frames with such an address; first, because any chassis may still use Heddle's dialect. */
+    /** Frames with such an address and with marks; above those with only one of them. */
+    Band ESCAPED_MARKS = Band.at(15);
+
+    /** Frames with such an address; any chassis may still use Heddle's dialect. */
     Band ADDRESSES = Band.at(10);
 
     /** The other frames from a chassis that speaks OVN's dialect. */
     Band OVN_DIALECT = Band.at(5);
+
+    /** Frames with marks; below OVN's dialect, in which their output port is a multicast group. */
+    Band MARKS = Band.at(3);
   }
 
   /** Translates the output ports of frames from chassis that speak OVN's dialect. */

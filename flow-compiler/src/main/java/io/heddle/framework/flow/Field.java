@@ -96,6 +96,8 @@ public enum Field {
   MTU("reg8", 0x0001, 8, 32),
   /** The ID of the group of network functions that access rules send a frame to; 0 for none. */
   FUNCTION("reg8", 0x0001, 8, 32),
+  /** The {@link Mark marks} of the packet. */
+  MARKS("reg8", 0x0001, 8, 32),
   /** The number of the {@link Punt reason} why the controller gets the packet. */
   PUNT("reg9", 0x0001, 9, 32),
   /** The kind of a heartbeat from the controller; 0 for a regular one. */
@@ -141,7 +143,7 @@ public enum Field {
   TUNNEL_ID("tun_id", 0x8000, 38, 64),
   /**
    * The Geneve option of class 0x0102, type 0x80: the ingress port in bits 16 to 30, the egress
-   * port in bits 0 to 15.
+   * port in bits 0 to 15, and {@link Mark#REPLY} in bit 31. Other marks replace the ingress port.
    */
   TUNNEL_PORTS("tun_metadata0", 0x0001, 40, 32),
   /** The address of the host that a tunnelled packet came from; 0 if it is an IPv6 address. */

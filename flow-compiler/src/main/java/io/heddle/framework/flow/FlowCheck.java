@@ -108,9 +108,15 @@ final class FlowCheck {
 
   /** Whether a flow clears a flag that it requires, or sets a bit that must be 0. */
   private static boolean matchesNoMore(Flow flow) {
-    return clearsOwnFlag(flow)
-        || flow.actions().stream()
-            .anyMatch(action -> action instanceof Action.Load load && setsUnsetBit(load, flow));
+    return clearsOwnFlag(flow) || setsUnsetBit(flow.actions(), flow);
+  }
+
+  private static boolean setsUnsetBit(List<Action> actions, Flow flow) {
+    return actions.stream()
+        .anyMatch(
+            action ->
+                (action instanceof Action.Load load && setsUnsetBit(load, flow))
+                    || (action instanceof Action.Clone copy && setsUnsetBit(copy.actions(), flow)));
   }
 
   private static boolean setsUnsetBit(Action.Load load, Flow flow) {
@@ -159,6 +165,8 @@ final class FlowCheck {
     require(
         mask.equals(field.all()) || field.maskable(), flow, "matches only some bits of ", field);
     checkLifetime(flow, flow.table(), field, mask);
+    boolean twice = field == Field.MARKS && flow.match().get(Field.FUNCTION).isPresent();
+    require(!twice, flow, "matches two fields of one register, which OpenFlow refuses");
     require(
         !DatapathCheck.preventsOffload(flow.table(), field, mask),
         flow,

@@ -167,6 +167,10 @@ public final class Match {
     return and(flag.field(), set ? flag.bit() : Bits.ZERO, flag.bit());
   }
 
+  public Match and(Mark mark, boolean set) {
+    return and(Field.MARKS, set ? mark.bit() : Bits.ZERO, mark.bit());
+  }
+
   /** Requires a value in a register that is only a part of its field. */
   public Match and(Register register, long value) {
     return and(register.field(), Bits.of(value).shiftLeft(register.offset()), register.bits());

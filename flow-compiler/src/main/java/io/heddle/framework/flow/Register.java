@@ -1,5 +1,6 @@
 package io.heddle.framework.flow;
 
+import com.google.common.collect.Iterables;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -69,7 +70,7 @@ public record Register(String name, Field field, Bits bits, Lifetime lifetime) {
       var beside = ALL.getOrDefault(field, List.of()).stream().filter(one -> !flags.contains(one));
       BESIDE_FLAGS.put(
           field,
-          flags.isEmpty() ? field.all() : beside.map(Register::bits).reduce(Bits.ZERO, Bits::or));
+          flags.isEmpty() ? own(field) : beside.map(Register::bits).reduce(Bits.ZERO, Bits::or));
     }
   }
 
@@ -104,6 +105,7 @@ public record Register(String name, Field field, Bits bits, Lifetime lifetime) {
           Optional.of(
               Lifetime.of(Table.SWITCH_IN_CLASSIFY, Table.SWITCH_OUT_FUNCTION)
                   .without(Table.ANNOUNCE, Table.DELIVER_BATCH));
+      case MARKS -> life(Table.PHYSICAL_IN, Table.MIRROR_OUT);
       case OWNER -> life(Table.SWITCH_IN_NEIGHBOURS, Table.CONTROL, Table.SWITCH_IN_ANSWER);
       case OWNER_MAC ->
           life(Table.SWITCH_IN_NEIGHBOURS, Table.SWITCH_IN_ANSWER, Table.SWITCH_IN_ANSWER);
@@ -188,7 +190,21 @@ public record Register(String name, Field field, Bits bits, Lifetime lifetime) {
   }
 
   private static Register of(Field field, Lifetime life) {
-    return new Register(field.name(), field, field.all(), life);
+    return new Register(field.name(), field, own(field), life);
+  }
+
+  /** The bits that a field has of its register. */
+  private static Bits own(Field field) {
+    return switch (field) {
+      case MTU, FUNCTION -> Bits.ones(Short.SIZE);
+      case MARKS -> Bits.ones(Short.SIZE).shiftLeft(Short.SIZE);
+      default -> field.all();
+    };
+  }
+
+  /** The one register of a field, which may have only some of its bits. */
+  public static Register of(Field field) {
+    return Iterables.getOnlyElement(in(field));
   }
 
   public static Register of(Flag flag) {
@@ -243,7 +259,7 @@ public record Register(String name, Field field, Bits bits, Lifetime lifetime) {
 
   /** Whether writing one changes the other in the switch. */
   public boolean shares(Register other) {
-    return field == other.field
+    return field.header() == other.field.header()
         ? bits.overlaps(other.bits)
         : storage(field).stream().anyMatch(storage(other.field)::contains);
   }

@@ -269,6 +269,7 @@ public sealed interface TransmissionTables permits Table {
               Field.IP_FRAG,
               CHASSIS,
               FLAGS,
+              Field.MARKS,
               CONJUNCTION,
               ETH_DST,
               ETH_SRC,
@@ -315,6 +316,9 @@ public sealed interface TransmissionTables permits Table {
     /** The copy for this chassis, which has its frame already. */
     Band THIS_CHASSIS = Band.at(120);
 
+    /** Packets with marks that replace their ingress port; above all ways to a chassis. */
+    Band MARKS = Band.at(118);
+
     /** Packets for a chassis that speaks OVN's dialect; above all ways with Heddle's. */
     Band OVN_DIALECT = Band.at(115);
 
@@ -344,7 +348,9 @@ public sealed interface TransmissionTables permits Table {
 
   /** Removes Heddle's marks from frames for chassis that speak OVN's dialect. */
   Table REMOTE_MARKS =
-      Table.at(Stage.TUNNELS, 1).matching(ETH_DST, Field.VLAN_TCI).dropping(DropCause.NONE);
+      Table.at(Stage.TUNNELS, 1)
+          .matching(ETH_DST, Field.VLAN_TCI, Field.MARKS)
+          .dropping(DropCause.NONE);
 
   /** Addresses packets to another chassis in the physical network that carries them. */
   Table DIRECT_OUT =

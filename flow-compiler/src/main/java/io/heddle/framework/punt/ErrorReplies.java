@@ -4,6 +4,7 @@ import io.heddle.framework.flow.Bits;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flag;
 import io.heddle.framework.flow.Punt;
+import io.heddle.framework.flow.Register;
 import io.heddle.framework.flow.Stage;
 import io.heddle.framework.packet.HeaderOffsets;
 import io.heddle.framework.packet.Icmp4Error;
@@ -70,7 +71,7 @@ public final class ErrorReplies implements Replies {
 
   private static Optional<Packet> to(PuntedPacket punted) {
     var packet = punted.packet();
-    int mtu = (int) punted.register(Field.MTU).low();
+    int mtu = (int) punted.register(Field.MTU).and(Register.of(Field.MTU).bits()).low();
     return switch (punted.why().reason()) {
       case ICMPV4_TIME_EXCEEDED -> icmp4(punted, 11, 0);
       case ICMPV4_UNREACHABLE_NET -> icmp4(punted, 3, 0);

@@ -24,6 +24,7 @@ class ReleasedNumbersTest {
   void noNumberChanges() throws IOException {
     assertListed("table", Table.all().stream(), Table::number);
     assertListed("flag", Arrays.stream(Flag.values()), Flag::number);
+    assertListed("mark", Arrays.stream(Mark.values()), Mark::number);
     assertListed("reason", Arrays.stream(Punt.values()), Punt::number);
     assertListed("meter", Arrays.stream(Meter.values()), meter -> meter.id(Meter.SHARED));
   }

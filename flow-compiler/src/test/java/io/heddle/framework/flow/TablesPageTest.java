@@ -38,6 +38,7 @@ class TablesPageTest {
     stages();
     bands();
     registers();
+    marks();
     scratch();
     room();
     ports();
@@ -159,6 +160,18 @@ class TablesPageTest {
           (named ? constants : register.flag() ? flags : fields).of(register.name()),
           ranges(life::includes),
           life.certain().map(table -> "" + table.number()).orElse(""));
+    }
+  }
+
+  private void marks() throws IOException {
+    page.heading("Marks");
+    page.paragraph(
+        "Bits of `%s`. Geneve tunnels carry those below bit %d."
+            .formatted(Field.MARKS, Mark.REPLY.position() + Mark.CARRIED));
+    page.columns("bit", "name", "meaning");
+    var comments = new Comments(Mark.class);
+    for (var mark : Mark.values()) {
+      page.row("" + mark.position(), "`" + mark + "`", comments.of(mark.name()));
     }
   }
 

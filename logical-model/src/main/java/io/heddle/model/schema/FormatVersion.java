@@ -243,6 +243,11 @@ public record FormatVersion(int version, String schema) {
   /** From this version on, probes find the MTU of a host that reports none. */
   public static final int PROBED_MTU = 10;
 
+  /**
+   * From this version on, packets have marks by which a host asks the other end of a connection.
+   */
+  public static final int TUNNEL_MARKS = 10;
+
   /** From this version on, gateways watch each other in each of their provider networks. */
   public static final int GATEWAY_LINKS = 10;
 

@@ -1,0 +1,48 @@
+package io.heddle.framework.flow;
+
+/**
+ * Single bits of {@link Field#MARKS}. Unlike a {@link Flag}, each lasts through the whole pipeline,
+ * and those below {@link #CARRIED} follow the packet through a Geneve tunnel. Only flows set them,
+ * and no header of a frame has them, so no VM and no machine outside can. Tunnels contain the
+ * numbers, so a released mark keeps its number.
+ *
+ * <p>A packet with {@link #REPLY} alone takes any way, and may lose the mark. One with another
+ * carried mark reaches another chassis only by Geneve and in Heddle's dialect, without its ingress
+ * port.
+ */
+public enum Mark {
+  /** A port or a gateway tracks the packet as a reply. */
+  REPLY(0),
+  /** The packet may be delivered only where its connection is tracked. */
+  IF_KNOWN(1),
+  /** A gateway asks which port tracks the packet's connection. */
+  SEARCH(2),
+  /** The packet is a copy that answers such a question. */
+  CLAIM(3),
+  /** A gateway has changed the source port of the packet's connection. */
+  PORT_CHANGED(4),
+  /** The ports of the packet have the form in which a tunnel carries its marks. */
+  PACKED(15);
+
+  /** The number of marks that a tunnel has room for. */
+  public static final int CARRIED = 8;
+
+  private final int number;
+
+  Mark(int number) {
+    this.number = number;
+  }
+
+  public int number() {
+    return number;
+  }
+
+  /** Its position in {@link Field#MARKS}. */
+  public int position() {
+    return Short.SIZE + number;
+  }
+
+  public Bits bit() {
+    return Bits.of(1L << position());
+  }
+}
