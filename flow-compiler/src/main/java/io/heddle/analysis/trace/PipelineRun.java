@@ -16,6 +16,7 @@ import io.heddle.framework.flow.Action;
 import io.heddle.framework.flow.Bits;
 import io.heddle.framework.flow.ConnectionState;
 import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.Mark;
 import io.heddle.framework.flow.Table;
 import io.heddle.framework.packet.Packet;
 import java.util.ArrayList;
@@ -238,7 +239,8 @@ final class PipelineRun implements Action.Visitor<Boolean> {
   @Override
   public Boolean clone(Action.Clone clone) {
     if (running.orElseThrow().key().table() == Table.TUNNEL_OUT
-        && clone.actions().contains(Action.resubmit(Table.TUNNEL_OUT))) {
+        && clone.actions().contains(Action.resubmit(Table.TUNNEL_OUT))
+        && !clone.actions().contains(Action.set(Mark.PACKED))) {
       // This copy of a long packet only makes Linux send the same error as the controller.
       return true;
     }
