@@ -227,6 +227,14 @@ public record Vm(Lab lab, String name) {
     lab.call("resume-vm", name);
   }
 
+  /**
+   * Ends a live migration: the VM resumes at the host of {@link #prepareAt}, and leaves the old
+   * one.
+   */
+  public void finishAt(Host host) {
+    lab.call("finish-vm", name, host.name());
+  }
+
   /** Disconnects and deletes the VM. */
   public void remove() {
     lab.call("remove-vm", name);
