@@ -71,6 +71,7 @@ import io.heddle.feature.multicast.MulticastSnooping;
 import io.heddle.feature.multicast.NetworkMembers;
 import io.heddle.feature.multicast.RemoteGroups;
 import io.heddle.feature.nat.AddressTranslation;
+import io.heddle.feature.nat.Witnesses;
 import io.heddle.feature.neighbour.ArpProxy;
 import io.heddle.feature.neighbour.MacBindings;
 import io.heddle.feature.neighbour.NeighbourAnswers;
@@ -159,6 +160,7 @@ public final class Features {
           new ReturningGateways(),
           new ReplacedGateways(),
           new AddressTranslation(),
+          new Witnesses(),
           new Tunnels(),
           new SenderKeys(),
           new EscapedMacs(),

@@ -316,7 +316,20 @@ public final class Edits {
             .setChassis(chassis)
             .setInterface(name)
             .setOfport(freePort(chassis))
+            .setMoved(isElsewhere(port, chassis))
             .build());
+  }
+
+  /** Whether the port of a VM is on another host, which a host's owner reports as a move. */
+  private boolean isElsewhere(String port, String chassis) {
+    return FormatVersion.of(snapshot) >= FormatVersion.TUNNEL_MARKS
+        && snapshot
+            .byName(LogicalSwitchPort.class, port)
+            .filter(row -> row.getType().isEmpty())
+            .isPresent()
+        && snapshot
+            .values(PortBinding.class, "logical_port", port)
+            .anyMatch(claim -> !claim.getChassis().equals(chassis));
   }
 
   private int freePort(String chassis) {

@@ -40,7 +40,7 @@ final class HostSession implements OvsdbConnection.Listener {
   private final HostReading reading;
   private final HostControl control;
   private final ParsedSettings settings = new ParsedSettings();
-  private final HostComparison comparison = new HostComparison(HostState.empty());
+  private final HostComparison comparison;
 
   /** The chassis under which the session is in {@link SessionContext#byChassis}. */
   private Optional<UUID> registered = Optional.empty();
@@ -62,6 +62,7 @@ final class HostSession implements OvsdbConnection.Listener {
     this.ended = ended;
     this.hostProbe = new HostProbe(context, connection, () -> context.sessions().contains(this));
     this.admission = new HostAdmission(context, this, connection, dialled);
+    this.comparison = new HostComparison(HostState.empty(), context.moves());
     this.status = new HostStatus(context, connection, comparison);
     this.reading = new HostReading(context, connection);
     this.control =

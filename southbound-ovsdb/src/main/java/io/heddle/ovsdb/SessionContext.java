@@ -8,6 +8,7 @@ import io.heddle.model.problem.Problems;
 import io.heddle.model.progress.Progress;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Store;
+import io.heddle.ovsdb.host.Moves;
 import io.heddle.ovsdb.ipfix.Collector;
 import io.heddle.runtime.JoinQueue;
 import io.heddle.runtime.Loop;
@@ -38,6 +39,7 @@ record SessionContext(
     Progress progress,
     PendingHosts pending,
     StoreChanges changes,
+    Moves moves,
     Collector collector,
     JoinQueue joins,
     JoinQueue standbyReads,
@@ -67,6 +69,7 @@ record SessionContext(
         progress,
         pending,
         new StoreChanges(),
+        new Moves(scheduler::nanos),
         new Collector(
             new InetSocketAddress(settings.listen().getAddress(), settings.ipfixPort()),
             store,

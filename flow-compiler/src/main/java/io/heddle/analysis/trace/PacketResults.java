@@ -108,12 +108,17 @@ final class PacketResults {
 
   private static List<Step> within(Step step) {
     if (step instanceof Resubmitted resubmitted) {
-      return resubmitted.steps();
+      return isTrial(resubmitted) ? List.of() : resubmitted.steps();
     }
     if (step instanceof Tracked tracked) {
       return tracked.steps();
     }
     return step instanceof Copied copied ? copied.steps() : List.of();
+  }
+
+  /** Whether rules only judge a packet of a moved VM on trial, and so decide nothing. */
+  private static boolean isTrial(Resubmitted step) {
+    return step.table() == Table.SWITCH_IN_PICKUP || step.table() == Table.SWITCH_OUT_PICKUP;
   }
 
   static Stream<Drop> drops(Hop hop) {
@@ -167,7 +172,7 @@ final class PacketResults {
       if (step instanceof Looked looked) {
         refused = last.filter(rule -> enforces(looked));
         last = Optional.of(looked);
-      } else if (step instanceof Resubmitted inner) {
+      } else if (step instanceof Resubmitted inner && !isTrial(inner)) {
         ends(hop, inner.steps(), Optional.of(inner.table()), drops);
       } else if (step instanceof Copied inner) {
         if (!reports(inner) && !mirrors(inner)) {

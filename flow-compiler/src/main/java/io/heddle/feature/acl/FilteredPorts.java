@@ -99,12 +99,17 @@ final class FilteredPorts {
       var placed = network.ask(new WhereaboutsOf(uuid)).placed().orElseThrow();
       var port = placed.port();
       var here =
-          placed.each().stream().filter(one -> one.binding().chassis().equals(site.chassis()));
+          placed.each().stream()
+              .filter(one -> one.binding().chassis().equals(site.chassis()))
+              .findFirst();
       var zone =
           filter.has(Need.TRACKING)
-              ? here.findFirst().flatMap(one -> Zones.at(one, network))
+              ? here.flatMap(one -> Zones.at(one, network))
               : Optional.<Action.ZoneOwner>empty();
       emitOwn(port, filter, ExitBands.PORTS, zone, site.chassis(), out);
+      if (zone.isPresent() && here.orElseThrow().binding().moved()) {
+        MovedConnections.emitPort(port, filter, new Layer.Host(site.chassis()), out);
+      }
       if (UntrackedPorts.include(port, filter, network) && untracked.add(port.groupSet())) {
         UntrackedPorts.emit(port, filter, new Layer.Host(site.chassis()), out);
       }

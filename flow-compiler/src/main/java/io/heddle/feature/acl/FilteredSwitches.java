@@ -105,6 +105,7 @@ public final class FilteredSwitches implements Feature {
     Fragments.emit(out);
     MissedPackets.emit(out);
     ReversedReplies.emit(out);
+    MovedConnections.emit(out);
   }
 
   private static void emitUsual(Reads network, Emission.Sink out) {

@@ -162,6 +162,6 @@ final class Fragments {
         Flow.of(Tables.replies(leaving), 20, stored, Action.resubmit(Tables.fragmented(leaving)));
     out.flow(
         new Layer.Pipeline(),
-        Tables.copying(search, Sessions.found(leaving)).then(Tables.first(leaving)));
+        Tables.copying(search, Sessions.foundReply(leaving)).then(Tables.first(leaving)));
   }
 }

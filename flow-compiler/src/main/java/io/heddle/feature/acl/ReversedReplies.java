@@ -7,6 +7,7 @@ import io.heddle.feature.acl.Filters.Filter;
 import io.heddle.feature.acl.Filters.Trait;
 import io.heddle.framework.flow.Action;
 import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.ConnectionState;
 import io.heddle.framework.flow.ControlTables.ControlBands;
 import io.heddle.framework.flow.EgressTables.ExitBands;
 import io.heddle.framework.flow.EgressTables.SessionBands;
@@ -163,17 +164,25 @@ final class ReversedReplies {
                 .of(replies.and(Flag.REVERSED, false))
                 .and(Field.IP_PROTO, protocol.number())
                 .and(Field.IP_FRAG, Bits.ZERO, Bits.of(1));
-        var actions = new ArrayList<>(List.of(Action.ctClear(), Action.set(Flag.REVERSED)));
-        actions.addAll(reversed(family, protocol));
-        actions.addAll(leaving ? AS_SENT : AS_RECEIVED);
-        actions.addAll(reversed(family, protocol));
-        actions.add(Action.clear(Flag.REVERSED));
+        var actions = new ArrayList<>(List.of(Action.ctClear()));
+        actions.addAll(judged(family, protocol.number(), leaving));
         actions.add(load(Tables.rule(leaving), Tables.REFUSED));
         out.flow(
             layer,
             Flow.of(table, Sessions.UNRULED_REPLIES, whole, actions).then(verdicts(leaving)));
       }
     }
+  }
+
+  /** Judges a reply as a request and restores it. It then has {@link Flag#PASSED} if accepted. */
+  static List<Action> judged(Family family, int number, boolean leaving) {
+    var protocol = PROTOCOLS.stream().filter(one -> one.number() == number).findAny().orElseThrow();
+    var actions = new ArrayList<>(List.of(Action.set(Flag.REVERSED)));
+    actions.addAll(reversed(family, protocol));
+    actions.addAll(leaving ? AS_SENT : AS_RECEIVED);
+    actions.addAll(reversed(family, protocol));
+    actions.add(Action.clear(Flag.REVERSED));
+    return actions;
   }
 
   private static List<Action> reversed(Family family, Protocol protocol) {
@@ -199,10 +208,11 @@ final class ReversedReplies {
    */
   private static void emitRequest(boolean leaving, Emission.Sink out) {
     var layer = new Layer.Pipeline();
+    var untracked = REVERSED.and(Field.CT_STATE, Bits.ZERO, Bits.of(ConnectionState.TRACKED.bit()));
     out.flow(
         layer,
         Tables.untracked(
-            Flow.of(Tables.stateless(leaving), StatelessBands.REVERSED, REVERSED), leaving));
+            Flow.of(Tables.stateless(leaving), StatelessBands.REVERSED, untracked), leaving));
     var table = Tables.session(leaving);
     out.flow(
         layer,

@@ -113,7 +113,7 @@ final class Sessions {
     return store(load(Field.CT_LABEL, position(leaving), Integer.SIZE, number), Functions.STORED);
   }
 
-  private static Action storeRule(boolean leaving, int label) {
+  static Action storeRule(boolean leaving, int label) {
     var rule = Tables.rule(leaving);
     return store(
         new Action.Move(rule, 0, Field.CT_LABEL, position(leaving), rule.width()),
@@ -138,9 +138,11 @@ final class Sessions {
       out.flow(
           new Layer.Pipeline(),
           Flow.of(first, WHOLE_LABEL, Match.ALL.and(Field.CT_LABEL, Field.CT_LABEL.all())));
-      for (var answers : List.of(replies(Match.ALL), errors(Match.ALL))) {
-        out.flow(new Layer.Pipeline(), Flow.of(table, 10, answers, found(leaving)).then(first));
-      }
+      out.flow(
+          new Layer.Pipeline(),
+          Flow.of(table, 10, replies(Match.ALL), foundReply(leaving)).then(first));
+      out.flow(
+          new Layer.Pipeline(), Flow.of(table, 10, errors(Match.ALL), found(leaving)).then(first));
     }
   }
 
@@ -148,10 +150,17 @@ final class Sessions {
    * Copies the number and the group of functions from the connection of a reply; requests pass the
    * other way.
    */
-  static List<Action> found(boolean leaving) {
+  private static List<Action> found(boolean leaving) {
     var rule = Tables.rule(leaving);
     var number = new Action.Move(Field.CT_LABEL, position(!leaving), rule, 0, rule.width());
     return List.of(number, Functions.NONE, Functions.FOUND);
+  }
+
+  /** The same for replies, for which the port also vouches. */
+  static List<Action> foundReply(boolean leaving) {
+    var actions = new ArrayList<>(found(leaving));
+    actions.add(MovedConnections.witnessed(leaving));
+    return actions;
   }
 
   /** Accepts replies in connections that are stored with a number. */
@@ -228,7 +237,12 @@ final class Sessions {
       Emission.Sink out) {
     var first = Tables.first(leaving);
     if (dropsInvalid) {
-      var invalid = state(here, Set.of(ConnectionState.TRACKED, ConnectionState.INVALID), Set.of());
+      // A reversed reply is not judged by its own state.
+      var invalid =
+          state(
+              here.and(Flag.REVERSED, false),
+              Set.of(ConnectionState.TRACKED, ConnectionState.INVALID),
+              Set.of());
       out.flow(
           layer,
           Flow.of(first, INVALID, MissedPackets.unexcused(invalid, leaving), drops.in(first)),

@@ -4,8 +4,10 @@ import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.framework.flow.Action;
 import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.EgressTables.PickupBands;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.FilterTables.TrackBands;
+import io.heddle.framework.flow.Flag;
 import io.heddle.framework.flow.Flow;
 import io.heddle.framework.flow.IpAddress.Family;
 import io.heddle.framework.flow.Match;
@@ -71,12 +73,13 @@ final class BackendPorts {
   }
 
   private static void emit(Port port, Reads network, Emission.Sink out) {
-    if (UntrackedGroups.names(network).isEmpty()) {
-      return;
-    }
     var own = port.logicalSwitch();
     var here = own.map(uuid -> in(uuid, network)).orElse(Match.ALL);
     var layer = own.<Layer>map(Layer.Datapath::new).orElseGet(Layer.Pipeline::new);
+    emitNoPickup(port, here, layer, out);
+    if (UntrackedGroups.names(network).isEmpty()) {
+      return;
+    }
     // The flows overlap, so each needs its own priority.
     var priority = TrackBands.BACKEND_PORTS.plus(own.isPresent() ? 2 : 0);
     for (var transport : Transport.ALL) {
@@ -88,6 +91,23 @@ final class BackendPorts {
             here.and(transport.destination(), port.number()),
             layer,
             out);
+      }
+    }
+  }
+
+  /**
+   * A moved client has lost the translation of its connection to a service. It would answer a reply
+   * from the back end's own address with a reset, so its port does not pick up such replies.
+   */
+  private static void emitNoPickup(Port port, Match here, Layer layer, Emission.Sink out) {
+    for (var transport : Transport.ALL) {
+      if (transport.family() == port.family()
+          && transport.protocol() == port.protocol()
+          && Table.SWITCH_OUT_PICKUP.matches().contains(transport.source())) {
+        // Switches with the usual filter have no services.
+        var replies = here.and(Flag.USUAL_FILTER, false).and(transport.source(), port.number());
+        out.flow(
+            layer, Flow.of(Table.SWITCH_OUT_PICKUP, PickupBands.BACK_ENDS, transport.of(replies)));
       }
     }
   }

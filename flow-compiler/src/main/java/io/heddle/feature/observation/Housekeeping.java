@@ -1,5 +1,6 @@
 package io.heddle.feature.observation;
 
+import io.heddle.feature.acl.MovedConnections;
 import io.heddle.framework.flow.Bits;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flow;
@@ -48,6 +49,8 @@ final class Housekeeping {
     matches.add(
         icmp.and(Field.ICMPV6_TYPE, NEIGHBOUR_SOLICITATION)
             .and(Family.IPV6.source(), Bits.ZERO, Bits.ones(Family.IPV6.source().width())));
+    // A trial decides nothing yet.
+    matches.add(MovedConnections.ON_TRIAL);
     return matches.stream()
         .map(match -> Flow.of(Table.OBSERVE, SampleFlows.PRIORITY + 1, match))
         .toList();

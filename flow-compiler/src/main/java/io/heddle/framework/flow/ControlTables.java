@@ -54,7 +54,7 @@ public sealed interface ControlTables permits Table {
   /** Sends packets to the controller. */
   Table CONTROL =
       Table.at(Stage.CONTROL, 0)
-          .matching(DATAPATH, INPORT, FLAGS, PUNT, ETH_SRC, ETH_DST, VLAN_TCI)
+          .matching(DATAPATH, INPORT, FLAGS, Field.MARKS, PUNT, ETH_SRC, ETH_DST, VLAN_TCI)
           .banded(ControlBands.class)
           .dropping(DropCause.NONE);
 
@@ -62,6 +62,9 @@ public sealed interface ControlTables permits Table {
   interface ControlBands {
     /** Rejections of reversed replies; first, because the client has not sent that packet. */
     Band REVERSED = SwitchInTables.AdmissionBands.REVERSED;
+
+    /** Packets that only the other end of their connection may get; above all that is answered. */
+    Band IF_KNOWN = Band.at(220);
 
     /** Rejected frames that get no answer; above all meters, so that they use up none. */
     Band UNANSWERED = Band.of(200, 210);
@@ -91,7 +94,7 @@ public sealed interface ControlTables permits Table {
   /** Samples copies of new connections and of dropped packets, for heddlectl observe. */
   Table OBSERVE =
       Table.at(Stage.OBSERVATION, 0)
-          .matching(Field.HEADERS, DATAPATH, INPORT, Field.CT_STATE)
+          .matching(Field.HEADERS, DATAPATH, INPORT, FLAGS, Field.CT_STATE)
           .dropping(DropCause.NONE);
 
   /** Finds the mirrors of the port that sends a packet. */

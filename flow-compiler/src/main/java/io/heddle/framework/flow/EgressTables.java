@@ -57,7 +57,7 @@ public sealed interface EgressTables permits Table {
    */
   Table PHYSICAL_OUT =
       Table.at(Stage.EGRESS, 0)
-          .matching(FieldSets.LEAVING, IN_PORT, INPORT, FLAGS, ETH_DST, Field.AWAITED)
+          .matching(FieldSets.LEAVING, IN_PORT, INPORT, FLAGS, ETH_DST, Field.AWAITED, Field.MARKS)
           .banded(ExitBands.class)
           .dropping(DropCause.NOT_RECEIVED);
 
@@ -201,6 +201,7 @@ public sealed interface EgressTables permits Table {
               CT_LABEL,
               OUTPORT,
               FLAGS,
+              Field.MARKS,
               Field.ETH_SRC)
           .dropping(DropCause.NONE);
 
@@ -265,8 +266,11 @@ public sealed interface EgressTables permits Table {
    * the highest.
    */
   interface SessionBands {
-    /** Reversed replies that the rules refuse; above the other reversed replies. */
-    Band REFUSED_REVERSED = Band.at(65_301);
+    /** Reversed replies that the rules refuse or do not track; above the other reversed replies. */
+    Band REFUSED_REVERSED = Band.of(65_302, 65_303);
+
+    /** Reversed datagrams for a moved VM, whose connection is stored; below the refused ones. */
+    Band PICKED_UP = Band.at(65_301);
 
     /**
      * Replies that access rules judge as requests; above all other flows, because they must store
@@ -299,6 +303,25 @@ public sealed interface EgressTables permits Table {
 
     /** All other accepted packets, whose connection is stored. */
     Band ACCEPTED = Band.at(10);
+  }
+
+  /** Judges replies of unknown connections for a moved VM as requests. */
+  Table SWITCH_OUT_PICKUP =
+      Table.at(Stage.EGRESS, 21)
+          .matching(FieldSets.PICKED_UP)
+          .branch()
+          .banded(PickupBands.class)
+          .dropping(DropCause.NONE);
+
+  /** The priorities of {@link Table#SWITCH_OUT_PICKUP}, from the highest. */
+  interface PickupBands {
+    /**
+     * Replies that may have lost the translation of a service; first, so that they get no trial.
+     */
+    Band BACK_ENDS = Band.at(20);
+
+    /** All other replies. */
+    Band REPLIES = Band.at(10);
   }
 
   /** Sends frames to the network function that their rule names. */
@@ -349,6 +372,7 @@ public sealed interface EgressTables permits Table {
               INPORT,
               ETH_DST,
               CT_STATE,
+              Field.MARKS,
               Field.IPV6_SRC,
               Field.UDP_SRC,
               Field.TCP_SRC)
@@ -383,6 +407,12 @@ public sealed interface EgressTables permits Table {
       Table.at(Stage.VLAN_DEPARTURE, 0)
           .matching(DATAPATH, OUTPORT, VLAN_TCI)
           .dropping(DropCause.VLAN);
+
+  /**
+   * Finds out whether a moved VM has long been on this host. Each switch learns these flows by
+   * itself; the controller writes none here.
+   */
+  Table MOVE_AGES = Table.at(Stage.MOVE_AGES, 0).matching(Field.CT_ZONE).filledBySwitch();
 
   /** Has a flow while a controller reads DNS answers. The controller writes none here. */
   Table DNS_READER = Table.at(Stage.DNS_READER, 0).matching().filledBySwitch();

@@ -56,7 +56,17 @@ final class FieldSets {
 
   /** The fields that decide how the connection of a judged packet is stored. */
   static final Set<Field> STORED =
-      Set.of(DATAPATH, CLASS, FLAGS, FUNCTION, ETH_TYPE, IP_PROTO, IP_FRAG, CT_STATE, CT_LABEL);
+      Set.of(
+          DATAPATH,
+          CLASS,
+          FLAGS,
+          FUNCTION,
+          Field.MARKS,
+          ETH_TYPE,
+          IP_PROTO,
+          IP_FRAG,
+          CT_STATE,
+          CT_LABEL);
 
   /** The fields that identify connections that are tracked. */
   static final Set<Field> CONNECTIONS =
@@ -77,6 +87,22 @@ final class FieldSets {
       Set.of(
           DATAPATH, INPORT, ETH_TYPE, IP_PROTO, IPV4_SRC, IPV4_DST, IPV6_SRC, IPV6_DST, TCP_SRC,
           TCP_DST, UDP_SRC, UDP_DST, SCTP_SRC, SCTP_DST);
+
+  /** The fields that decide whether the port of a moved VM picks up a connection. */
+  static final Set<Field> PICKED_UP =
+      Set.of(
+          DATAPATH,
+          INPORT,
+          FLAGS,
+          Field.MARKS,
+          Field.MOVE_AGE,
+          CT_STATE,
+          ETH_TYPE,
+          IP_PROTO,
+          IP_FRAG,
+          Field.TCP_FLAGS,
+          TCP_SRC,
+          UDP_SRC);
 
   /** The fields of packets that are copied for the mirrors of a port. */
   static final Set<Field> COPIED = Set.of(DATAPATH, ETH_TYPE, IP_PROTO, UDP_DST);

@@ -75,7 +75,10 @@ public sealed interface FilterTables permits Table {
    * Table#SWITCH_OUT_TRACK}, from the highest.
    */
   interface TrackBands {
-    /** Frames of ports without a zone; first, because they cannot be tracked. */
+    /** Packets that rules judge on trial; first, because they are tracked already. */
+    Band ON_TRIAL = Band.at(130);
+
+    /** Frames of ports without a zone, which cannot be tracked. */
     Band WITHOUT_ZONE = Band.at(120);
 
     /** Neighbour discovery, which Open vSwitch takes for invalid. */
@@ -127,6 +130,8 @@ public sealed interface FilterTables permits Table {
               CT_STATE,
               CT_LABEL,
               INPORT,
+              FLAGS,
+              Field.MARKS,
               ETH_SRC)
           .dropping(DropCause.NONE);
 
@@ -178,6 +183,10 @@ public sealed interface FilterTables permits Table {
           .matching(FieldSets.FILTERED, INPORT)
           .otherwise(Stage.QOS)
           .dropping(DropCause.NO_CONNECTION);
+
+  /** Judges segments of unknown connections that a moved VM sends, as requests and as replies. */
+  Table SWITCH_IN_PICKUP =
+      Table.at(Stage.FILTER, 16).matching(FieldSets.PICKED_UP).branch().dropping(DropCause.NONE);
 
   /** Marks and limits packets that enter the switch. */
   Table SWITCH_IN_QOS =

@@ -35,7 +35,7 @@ public enum Flag {
   /** The packet replies to a question that the whole physical network got. */
   ASKED_ALL(9, Table.SWITCH_IN_NEIGHBOURS, Table.LOCATE),
   /** No more access rules apply to the frame in this switch. */
-  PASSED(10, Table.SWITCH_IN_FILTER, Table.SWITCH_OUT_SESSION),
+  PASSED(10, Table.SWITCH_IN_REPLIES, Table.SWITCH_OUT_SESSION),
   /** The router has sent the packet to a back end, and may have to translate its source. */
   BALANCED(11, Table.ROUTER_IN_SERVICES, Table.GATEWAY),
   /** Rows of the router leave the source of the packet as it is. */
@@ -51,7 +51,7 @@ public enum Flag {
   /** The packet is a reply with swapped addresses, which access rules judge as a request. */
   REVERSED(15, Table.SWITCH_IN_ADMISSION, Table.CONTROL),
   /** The switch filters in the usual way, whose flows all such switches share. */
-  USUAL_FILTER(16, Table.SWITCH_IN_CLASSIFY, Table.SWITCH_OUT_SESSION),
+  USUAL_FILTER(16, Table.SWITCH_IN_CLASSIFY, Table.SWITCH_OUT_PICKUP),
   /**
    * The packet goes to a gateway that speaks OVN's dialect, with the MAC address of its next hop.
    */

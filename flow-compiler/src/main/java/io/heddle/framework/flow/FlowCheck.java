@@ -106,24 +106,21 @@ final class FlowCheck {
                     && !flow.match().overlaps(Match.ALL.and(flag, false)));
   }
 
-  /** Whether a flow clears a flag that it requires, or sets a bit that must be 0. */
-  private static boolean matchesNoMore(Flow flow) {
-    return clearsOwnFlag(flow) || setsUnsetBit(flow.actions(), flow);
-  }
-
-  private static boolean setsUnsetBit(List<Action> actions, Flow flow) {
+  /** Whether a flow changes a bit that it matches, so that its packets match no more. */
+  private static boolean flipsMatchedBit(List<Action> actions, Flow flow) {
     return actions.stream()
         .anyMatch(
             action ->
-                (action instanceof Action.Load load && setsUnsetBit(load, flow))
-                    || (action instanceof Action.Clone copy && setsUnsetBit(copy.actions(), flow)));
+                (action instanceof Action.Load load && flipsMatchedBit(load, flow))
+                    || (action instanceof Action.Clone copy
+                        && flipsMatchedBit(copy.actions(), flow)));
   }
 
-  private static boolean setsUnsetBit(Action.Load load, Flow flow) {
+  private static boolean flipsMatchedBit(Action.Load load, Flow flow) {
     var bit = Bits.of(1).shiftLeft(load.offset());
     return load.width() == 1
-        && !load.value().isZero()
-        && !flow.match().overlaps(Match.ALL.and(load.field(), bit, bit));
+        && !flow.match()
+            .overlaps(Match.ALL.and(load.field(), load.value().shiftLeft(load.offset()), bit));
   }
 
   /** A packet must enter a stage at its first table; other tables are internal to the stage. */
@@ -246,7 +243,9 @@ final class FlowCheck {
       var table = resubmit.table();
       boolean forward = table.compareTo(flow.table()) > 0;
       require(
-          forward || table.entrance() || (table == flow.table() && matchesNoMore(flow)),
+          forward
+              || table.entrance()
+              || (table == flow.table() && flipsMatchedBit(flow.actions(), flow)),
           flow,
           "goes back to ",
           table);

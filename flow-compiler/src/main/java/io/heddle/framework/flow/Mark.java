@@ -21,6 +21,12 @@ public enum Mark {
   CLAIM(3),
   /** A gateway has changed the source port of the packet's connection. */
   PORT_CHANGED(4),
+  /** No stateless rule has kept a packet from tracking that rules judge on trial. */
+  TRACKABLE(12),
+  /** The port of a moved VM that sends the packet has tried to pick up its connection. */
+  TRIED_ENTERING(13),
+  /** The port of a moved VM that receives the packet has tried that. */
+  TRIED_LEAVING(14),
   /** The ports of the packet have the form in which a tunnel carries its marks. */
   PACKED(15);
 

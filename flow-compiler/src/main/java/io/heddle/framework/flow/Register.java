@@ -156,12 +156,15 @@ public record Register(String name, Field field, Bits bits, Lifetime lifetime) {
               Lifetime.of(Table.ROUTER_IN_OWN, Table.SWITCH_IN_NEIGHBOURS)
                   .without(Table.ROUTER_IN_ROUTING, Table.SWITCH_IN_HAIRPIN);
           case SWAP ->
-              Lifetime.of(Table.ROUTER_IN_OWN, Table.SWITCH_OUT_FILTER)
+              Lifetime.of(Table.ROUTER_IN_OWN, Table.SWITCH_OUT_PICKUP)
                   .without(Table.ROUTER_IN_ECMP, Table.SWITCH_IN_FRAGMENTED)
                   .without(Table.SWITCH_IN_QUESTIONS, Table.SWITCH_OUT_FRAGMENTED);
           case SAVED_INPORT ->
-              Lifetime.of(Table.SWITCH_IN_ADMISSION, Table.SWITCH_OUT_FILTER)
+              Lifetime.of(Table.SWITCH_IN_ADMISSION, Table.SWITCH_OUT_PICKUP)
                   .without(Table.SWITCH_IN_QUESTIONS, Table.SWITCH_OUT_FRAGMENTED);
+          case MOVE_AGE ->
+              Lifetime.of(Table.SWITCH_IN_REPLIES, Table.MOVE_AGES)
+                  .without(Table.SWITCH_IN_QOS, Table.SWITCH_OUT_UNTRACKED);
           case SERVICE_SOURCE, BACKEND ->
               Lifetime.of(Table.ROUTER_IN_SERVICES, Table.AFFINITY)
                   .without(Table.ROUTER_IN_NAT, Table.SWITCH_IN_STATELESS)

@@ -241,14 +241,19 @@ public sealed interface RouterInTables permits Table {
               ICMPV6_CODE,
               Field.TCP_FLAGS,
               ARP_SPA,
-              ND_TARGET)
+              ND_TARGET,
+              Field.CT_STATE,
+              Field.MARKS)
           .otherwiseNext()
           .banded(RouterLocalBands.class)
           .dropping(DropCause.NOT_ROUTABLE);
 
   /** The priorities of {@link Table#ROUTER_IN_LOCAL}, from the highest. */
   interface RouterLocalBands {
-    /** Frames that still have a VLAN tag; first, because no router forwards them. */
+    /** Tracked packets whose marks change; first, because they pass the table again. */
+    Band WITNESSED = Band.at(260);
+
+    /** Frames that still have a VLAN tag; above all addresses, because no router forwards them. */
     Band TAGGED = Band.at(250);
 
     /** Addresses that no router may forward or learn from; above the flows that learn. */

@@ -293,7 +293,7 @@ public sealed interface RoutingTables permits Table {
   /** Translates the addresses of packets that the gateway sends on. */
   Table GATEWAY =
       Table.at(Stage.NEXT_HOP, 4)
-          .matching(Field.HEADERS, DATAPATH, FLAGS, CT_STATE)
+          .matching(Field.HEADERS, DATAPATH, FLAGS, Field.MARKS, CT_STATE)
           .otherwiseNext()
           .recirculating()
           .banded(GatewayBands.class)
@@ -390,7 +390,7 @@ public sealed interface RoutingTables permits Table {
   /** Drops packets that a gateway should have translated but could not. */
   Table TRANSLATED =
       Table.at(Stage.NEXT_HOP, 6)
-          .matching(FLAGS, CT_STATE, CT_ZONE)
+          .matching(FLAGS, Field.MARKS, CT_STATE, CT_ZONE)
           .otherwiseNext()
           .dropping(DropCause.NOT_TRANSLATED);
 

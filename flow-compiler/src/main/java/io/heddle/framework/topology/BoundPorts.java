@@ -33,6 +33,7 @@ public final class BoundPorts {
    * @param seenMac MAC address from which the VM sends, if it is known not to be one of the port's;
    *     otherwise empty
    * @param zone the interface's connection tracking zone; 0 if it has none
+   * @param moved whether the VM has come from another host
    * @param waiting see {@link AdditionalClaim}
    * @param barred see {@link AdditionalClaim}
    */
@@ -42,6 +43,7 @@ public final class BoundPorts {
       int ofport,
       String seenMac,
       int zone,
+      boolean moved,
       boolean waiting,
       boolean barred) {}
 
@@ -126,7 +128,14 @@ public final class BoundPorts {
       var chassis = UUID.fromString(claim.getChassis());
       int key = network.ask(new ChassisKey(chassis));
       return new Binding(
-          chassis, key, claim.getOfport(), claim.getSeenMac(), claim.getCtZone(), waiting, barred);
+          chassis,
+          key,
+          claim.getOfport(),
+          claim.getSeenMac(),
+          claim.getCtZone(),
+          claim.getMoved(),
+          waiting,
+          barred);
     }
   }
 

@@ -240,6 +240,20 @@ final class Household {
     return new Connection(protocol, from, own, far, provider.router(), seen, far, true);
   }
 
+  /** A connection that the server has never opened to the outside. */
+  Connection stray(Family family) {
+    return outward(Protocol.TCP, server, floating, family, 9_000).forbidden();
+  }
+
+  /** The same to another household's server, which answers from its floating IP. */
+  Connection stray(Family family, Household other) {
+    var own = new End(server.address(family), 9_001);
+    var seen = new End(address(family, floating), own.port());
+    var to = new End(address(family, other.floating), SERVED);
+    var seenTo = new End(other.server.address(family), SERVED);
+    return new Connection(Protocol.TCP, server, own, to, other.server, seen, seenTo, false);
+  }
+
   /** A connection to a port that only an {@link #open} household serves. */
   Connection intrusion(Family family) {
     var from = new End(client.address(family), 10_001);

@@ -92,6 +92,7 @@ final class Misdeeds {
     if (draft.chance(50)) {
       succeed();
     }
+    migrate();
     return acts;
   }
 
@@ -509,6 +510,27 @@ final class Misdeeds {
     changeIfPossible();
     check();
     end("Other tenants change their rows.", false);
+  }
+
+  /**
+   * A bystander's VM moves, and keeps its connections while others go on. A distributed floating IP
+   * would lose them with the VM's host.
+   */
+  private void migrate() {
+    var vm =
+        bystander.floatingMac.isEmpty() && draft.chance(50) ? bystander.server : bystander.client;
+    var host = draft.any(Draft.HOSTS);
+    steps.add(
+        run -> {
+          // A new interface on the same host is no move.
+          if (!run.hosts.with(vm.name()).contains(host)) {
+            run.faults.addAll(run.change(List.of("move " + vm.name() + " to " + host)));
+          }
+        });
+    var strays = List.of(bystander.stray(family), bystander.stray(family, rival));
+    steps.add(run -> strays.forEach(stray -> run.faults.addAll(stray.push(run.around))));
+    check();
+    end("A bystander's VM migrates.", false);
   }
 
   /** A new tenant gets the names, keys and addresses of the rival, but none of its state. */

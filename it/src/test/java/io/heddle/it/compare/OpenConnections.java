@@ -156,16 +156,15 @@ public final class OpenConnections {
     }
 
     private void transmit(Frame frame, int acknowledged) {
-      if (!hosts.with(frame.port()).contains(frame.host())) {
-        // The VM has moved, and its new host does not know the connection.
-        return;
-      }
+      // The VM may have moved.
+      var now = hosts.with(frame.port());
+      var host = now.contains(frame.host()) ? frame.host() : now.get(0);
       var packet = frame.packet();
       if (isTcp(packet)) {
         var filled = Packet.parse(packet + " zeros " + WINDOW);
         packet = segment(filled, next, acknowledged, ACK, WINDOW);
       }
-      hosts.send(frame.host(), frame.port(), packet);
+      hosts.send(host, frame.port(), packet);
     }
   }
 

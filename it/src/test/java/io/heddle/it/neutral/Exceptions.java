@@ -2,14 +2,19 @@ package io.heddle.it.neutral;
 
 import io.heddle.framework.flow.Bits;
 import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.IpAddress;
+import io.heddle.framework.flow.IpAddress.Family;
 import io.heddle.framework.packet.Packet;
 import io.heddle.model.state.Snapshot;
 import io.heddle.packets.Script;
 import io.heddle.v1.LoadBalancer;
+import io.heddle.v1.LogicalSwitchPort;
+import io.heddle.v1.PortBinding;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The cases in which a neutral option does change a fate. The manual names each of them. {@link
@@ -18,6 +23,7 @@ import java.util.regex.Pattern;
 final class Exceptions {
   private static final String THREE_TAGS = ".*( vlan \\d+){3}.*";
 
+  private static final Bits SYN = Bits.of(0x02);
   private static final Bits SYN_ACK = Bits.of(0x12);
 
   private boolean untracked;
@@ -65,6 +71,7 @@ final class Exceptions {
    *   <li>A connection that had lost its back end before the option was switched on breaks, unless
    *       its client sends first.
    *   <li>A client has to repeat its SYN if the option is switched off before the answer.
+   *   <li>They cannot confirm the connections of a VM that has moved.
    * </ul>
    *
    * @param invalid whether connection tracking refuses it without options
@@ -83,10 +90,25 @@ final class Exceptions {
       senders.add(from);
     }
     boolean answersSyn = packet.get(Field.TCP_FLAGS).equals(Optional.of(SYN_ACK));
-    return (invalid && everUntracked)
+    return (everUntracked && (invalid || continuesWithMovedVm(packet, rows)))
         || lost.contains(from)
         || lost.contains(to)
         || (answersSyn && !untracked && senders.contains(to));
+  }
+
+  private static boolean continuesWithMovedVm(Packet packet, Snapshot rows) {
+    var ends =
+        Stream.of(packet.address(Family::source), packet.address(Family::destination))
+            .flatMap(Optional::stream)
+            .map(IpAddress::text)
+            .toList();
+    return packet.get(Field.TCP_FLAGS).filter(SYN::equals).isEmpty()
+        && rows.values(PortBinding.class)
+            .filter(PortBinding::getMoved)
+            .flatMap(moved -> rows.byName(LogicalSwitchPort.class, moved.getLogicalPort()).stream())
+            .flatMap(port -> port.getAddressesList().stream())
+            .flatMap(addresses -> Stream.of(addresses.split(" ", -1)))
+            .anyMatch(ends::contains);
   }
 
   private static long port(Packet packet, Field tcp, Field udp) {

@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Neutral options change no packet's fate in the tracer, even under open connections. */
 class NeutralOptionsTest {
@@ -48,6 +49,16 @@ class NeutralOptionsTest {
     var files = Script.all(Script.FOLDER);
     var file = files.get(Math.floorMod(seed, files.size()));
     NeutralPlay.of(Baseline.ofFile(file), seed, SWITCHES, ALL);
+  }
+
+  @ParameterizedTest
+  @Thorough
+  @ValueSource(strings = {"moved-connections", "moved-connections-safety"})
+  void movedConnections(String name) throws IOException {
+    var baseline = Baseline.ofFile(Script.FOLDER.resolve(name + ".packets"));
+    for (long seed = 0; seed < 2; seed++) {
+      NeutralPlay.of(baseline, seed, SWITCHES, ALL);
+    }
   }
 
   @Test

@@ -27,6 +27,7 @@ import java.util.stream.Stream;
 /** Compares the interfaces that claim logical ports with the host's {@link PortBinding} rows. */
 final class Bindings {
   private final UUID chassis;
+  private final Moves moves;
 
   /** The names of the interfaces that claim a port. */
   private final NavigableSet<String> claims = new TreeSet<>();
@@ -40,8 +41,9 @@ final class Bindings {
   /** The interfaces that differed last time. The store may have refused their changes. */
   private Set<String> differing = Set.of();
 
-  Bindings(UUID chassis) {
+  Bindings(UUID chassis, Moves moves) {
     this.chassis = chassis;
+    this.moves = moves;
   }
 
   /** Returns the binding of an interface. */
@@ -137,15 +139,22 @@ final class Bindings {
         stored.filter(row -> port.equals(Optional.of(row.as(PortBinding.class).getLogicalPort())));
     if (same.isPresent()) {
       var known = same.get().as(PortBinding.class);
-      var observed = observed(claim.orElseThrow(), known, snapshot);
+      var observed = withMove(observed(claim.orElseThrow(), known, snapshot), same, snapshot);
       return observed.equals(known) ? List.of() : List.of(Edit.put(same.get().uuid(), observed));
     }
     var operations = new ArrayList<Operation>(2);
     stored.ifPresent(row -> operations.add(Edit.delete(PortBinding.class, row.uuid())));
     claim
         .map(row -> observed(row, PortBinding.getDefaultInstance(), snapshot))
+        .map(observed -> withMove(observed, Optional.empty(), snapshot))
         .ifPresent(observed -> operations.add(Edit.put(observed)));
     return operations;
+  }
+
+  private PortBinding withMove(PortBinding binding, Optional<Row> stored, Snapshot snapshot) {
+    return !binding.getMoved() && moves.ledTo(binding, stored, snapshot)
+        ? binding.toBuilder().setMoved(true).build()
+        : binding;
   }
 
   private PortBinding observed(Interface claim, PortBinding known, Snapshot snapshot) {
@@ -158,6 +167,7 @@ final class Bindings {
         // These fields do not come from the host's database.
         .setSeenMac(known.getSeenMac())
         .setArrival(known.getArrival())
+        .setMoved(known.getMoved())
         .setCtZone(known.getCtZone())
         .build();
   }

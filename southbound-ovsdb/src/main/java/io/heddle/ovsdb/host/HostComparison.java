@@ -37,17 +37,23 @@ public final class HostComparison {
 
     Outdated sinceConfigured = new Outdated();
 
-    Results(Basis basis) {
+    Results(Basis basis, Moves moves) {
       this.basis = basis;
-      this.bindings = new Bindings(basis.chassis());
+      this.bindings = new Bindings(basis.chassis(), moves);
     }
   }
 
+  private final Moves moves;
   private HostState host;
   private Optional<Results> results = Optional.empty();
 
-  public HostComparison(HostState host) {
+  HostComparison(HostState host) {
+    this(host, Moves.withoutMemory());
+  }
+
+  public HostComparison(HostState host, Moves moves) {
     this.host = host;
+    this.moves = moves;
   }
 
   public HostState host() {
@@ -142,7 +148,7 @@ public final class HostComparison {
             bridge(request).map(Bridge::uuid),
             FormatVersion.of(snapshot));
     if (results.filter(kept -> kept.basis.equals(basis)).isEmpty()) {
-      results = Optional.of(new Results(basis));
+      results = Optional.of(new Results(basis, moves));
       var all = new Outdated();
       host.index().interfaceNames().keysIterator().forEach(all::addInterface);
       for (var uuid : snapshot.index(PortBinding.class, "chassis", chassis.uuid().toString())) {

@@ -164,7 +164,7 @@ public final class KeptRows {
     var former = new ArrayList<>(snapshot.index(PortBinding.class, "chassis", chassis));
     var byPort = new HashMap<String, UUID>();
     former.forEach(uuid -> byPort.put(binding(uuid).getLogicalPort(), uuid));
-    var observer = new Bindings(UUID.fromString(chassis));
+    var observer = new Bindings(UUID.fromString(chassis), Moves.withoutMemory());
     var bindings = new ArrayList<PortBinding>();
     var puts = new ArrayList<Operation>();
     var kept = new HashSet<UUID>();

@@ -18,13 +18,19 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** A host and a store that one {@link HostComparison} keeps in agreement, as a session does. */
 final class FollowedHost {
   static final List<String> TARGETS = List.of("tcp:192.0.2.9:6653");
 
   final InMemoryHost host = InMemoryHost.joining("hv1", "geneve", "192.0.2.1");
-  final HostComparison comparison = new HostComparison(HostState.empty());
+
+  /** The time in nanoseconds. */
+  final AtomicLong clock = new AtomicLong();
+
+  private final Moves moves = new Moves(clock::get);
+  final HostComparison comparison = new HostComparison(HostState.empty(), moves);
   final Work work = new Work();
   final UUID integration = host.bridge("br-int");
   final UUID provider = host.bridge("br-ex");
@@ -64,6 +70,7 @@ final class FollowedHost {
     var before = snapshot;
     var applied = StateMachine.apply(before, Edit.observation(operations));
     snapshot = applied.snapshot();
+    moves.committed(snapshot, applied.changes());
     var hosts = work.of(() -> ConcernedHosts.of(before, snapshot, applied.changes()));
     hosts
         .parts()
