@@ -32,6 +32,8 @@ final class OvnDialectReplay extends Replay {
           + "multicast-gateways.,"
           // With redirect-type=bridged, the gateway cannot tell a VM's packets from those outside.
           + "nat-bridged-hairpin.,"
+          // The dialect has no marks.
+          + "moved-connections.,"
           // A gateway passes no segments to the former one.
           + "nat-former-gateway.,"
           // Hosts learn no MAC addresses from tunnels, and flood instead.

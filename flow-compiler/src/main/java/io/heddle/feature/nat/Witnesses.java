@@ -64,6 +64,12 @@ public final class Witnesses implements Feature {
     out.flow(layer, Flow.of(entering, RouterLocalBands.WITNESSED, others, denied(entering)));
     out.flow(layer, Flow.of(leaving, TRANSLATED, replies, vouched(leaving)));
     out.flow(layer, Flow.of(leaving, TRANSLATED, others, denied(leaving)));
+    var unknown =
+        Match.ALL
+            .and(Field.CT_STATE, TRACKED, REPLY)
+            .and(Mark.REPLY, false)
+            .and(Mark.IF_KNOWN, true);
+    out.flow(layer, Flow.of(leaving, TRANSLATED, unknown).because(DropCause.NO_CONNECTION));
     out.flow(
         layer,
         Flow.of(Table.CONTROL, ControlBands.IF_KNOWN, Match.ALL.and(Mark.IF_KNOWN, true))

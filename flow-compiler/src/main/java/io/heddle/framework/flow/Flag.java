@@ -49,7 +49,7 @@ public enum Flag {
    */
   ANSWER(14, Table.TUNNEL_EXEMPT, Table.SWITCH_OUT_FILTER),
   /** The packet is a reply with swapped addresses, which access rules judge as a request. */
-  REVERSED(15, Table.SWITCH_IN_ADMISSION, Table.CONTROL),
+  REVERSED(15, Table.SWITCH_IN_ADMISSION, Table.OBSERVE),
   /** The switch filters in the usual way, whose flows all such switches share. */
   USUAL_FILTER(16, Table.SWITCH_IN_CLASSIFY, Table.SWITCH_OUT_PICKUP),
   /**

@@ -73,6 +73,7 @@ class NbctlPacketsIT {
           "functions-unknown.packets",
           "functions.packets",
           "health-ports.packets",
+          "moved-connections.packets",
           "mirrors-links.packets",
           "mirrors-rules.packets",
           "mirrors.packets",
