@@ -197,7 +197,7 @@ public final class OvsdbSouthbound implements OvsdbHosts, AutoCloseable {
 
   /** Runs on the store's thread, so it only schedules work. */
   private synchronized void committed(Snapshot after, List<Change> changes) {
-    context.moves().committed(after, changes);
+    context.moves().ended(ConcernedHosts.endedBindings(changes), after);
     var concerned = ConcernedHosts.of(newest, after, changes);
     var before = newest;
     newest = after;

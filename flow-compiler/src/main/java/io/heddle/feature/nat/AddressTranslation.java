@@ -23,6 +23,7 @@ import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flag;
 import io.heddle.framework.flow.Flow;
 import io.heddle.framework.flow.IcmpErrors;
+import io.heddle.framework.flow.Mark;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.Punt;
 import io.heddle.framework.flow.RouterInTables.RouterNatBands;
@@ -323,7 +324,8 @@ public final class AddressTranslation implements Feature {
     }
     if (rule.stateless()) {
       var ip = rule.external();
-      var rewrite = Action.loadWide(ip.family().source(), ip.bits());
+      var rewrite = new ArrayList<>(Action.loadWide(ip.family().source(), ip.bits()));
+      rewrite.add(clear(Mark.REPLY));
       return GatewayRouters.rewritten(gate, rewrite, network);
     }
     var actions = new ArrayList<Action>(List.of(set(Flag.TRANSLATES)));

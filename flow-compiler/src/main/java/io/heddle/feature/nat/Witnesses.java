@@ -10,6 +10,7 @@ import io.heddle.framework.flow.ConnectionState;
 import io.heddle.framework.flow.ControlTables.ControlBands;
 import io.heddle.framework.flow.DropCause;
 import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.Flag;
 import io.heddle.framework.flow.Flow;
 import io.heddle.framework.flow.Mark;
 import io.heddle.framework.flow.Match;
@@ -26,8 +27,8 @@ import java.util.stream.Stream;
  * Lets routers vouch for the connections of moved VMs, as the ports of VMs do, and keeps packets
  * inside that no one has vouched for.
  *
- * <p>The last place that tracks a packet decides about {@link Mark#REPLY}. So a tenant cannot make
- * a reply of its own connection into one of a connection behind another router's NAT. A packet
+ * <p>A packet loses {@link Mark#REPLY} where a router translates it as a request, or without
+ * tracking. So a tenant cannot make a reply of its own connection into one beyond its NAT. A packet
  * loses {@link Mark#IF_KNOWN} where it is tracked as a reply. Until then it begins no translation
  * at a gateway, leaves by no port, and does not reach the controller, which would send it on
  * without its marks.
@@ -63,7 +64,9 @@ public final class Witnesses implements Feature {
     out.flow(layer, Flow.of(entering, RouterLocalBands.WITNESSED, replies, vouched(entering)));
     out.flow(layer, Flow.of(entering, RouterLocalBands.WITNESSED, others, denied(entering)));
     out.flow(layer, Flow.of(leaving, TRANSLATED, replies, vouched(leaving)));
-    out.flow(layer, Flow.of(leaving, TRANSLATED, others, denied(leaving)));
+    // A router on one chassis tracks a translated reply again at its inner port, and finds nothing.
+    var translated = others.and(Flag.TRANSLATES, true);
+    out.flow(layer, Flow.of(leaving, TRANSLATED, translated, denied(leaving)));
     var unknown =
         Match.ALL
             .and(Field.CT_STATE, TRACKED, REPLY)

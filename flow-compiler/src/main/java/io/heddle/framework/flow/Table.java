@@ -1,5 +1,6 @@
 package io.heddle.framework.flow;
 
+import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Sets;
 import java.util.EnumSet;
 import java.util.List;
@@ -208,8 +209,21 @@ public final class Table
 
   /** Gives it the bands that are the constants of an interface. These must not refer to a table. */
   Table banded(Class<?> declaration) {
-    var declared = new Bands(declaration, Constants.of(declaration, Band.class));
+    var declared = new Bands(declaration, constants(declaration, Band.class));
     return new Table(number, stage, matches, miss, traits, Optional.of(declared), drops);
+  }
+
+  /** The public fields that a class declares or inherits, all of one type, with their names. */
+  static <T> Map<T, String> constants(Class<?> owner, Class<T> type) {
+    var names = ImmutableMap.<T, String>builder();
+    for (var field : owner.getFields()) {
+      try {
+        names.put(type.cast(field.get(null)), field.getName());
+      } catch (IllegalAccessException e) {
+        throw new LinkageError(field.toString(), e);
+      }
+    }
+    return names.buildOrThrow();
   }
 
   /** Declares the cause for its misses, and for its flows without actions. */

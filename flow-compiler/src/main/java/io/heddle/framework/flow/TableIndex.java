@@ -10,7 +10,7 @@ import java.util.Optional;
  * not use this class, because its initialisation needs them all.
  */
 final class TableIndex {
-  private static final Map<Table, String> NAMES = Constants.of(Table.class, Table.class);
+  private static final Map<Table, String> NAMES = Table.constants(Table.class, Table.class);
 
   static final List<Table> ALL = NAMES.keySet().stream().sorted().toList();
 

@@ -1,5 +1,6 @@
 package io.heddle.ovsdb.host;
 
+import io.heddle.model.host.Moves;
 import io.heddle.model.host.PortClaims;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.model.schema.FormatVersion;

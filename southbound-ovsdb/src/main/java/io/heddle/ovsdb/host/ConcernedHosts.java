@@ -84,6 +84,14 @@ public record ConcernedHosts(Map<UUID, Outdated> parts, boolean all) {
     return hosts;
   }
 
+  /** The bindings that a commit has deleted. Their ports may appear on other hosts. */
+  public static List<Row> endedBindings(List<Change> changes) {
+    return changes.stream()
+        .filter(change -> change.kind().type() == PortBinding.class && change.after().isEmpty())
+        .map(change -> change.before().orElseThrow())
+        .toList();
+  }
+
   private Outdated of(UUID chassis) {
     return parts.computeIfAbsent(chassis, c -> new Outdated());
   }

@@ -1,5 +1,6 @@
 package io.heddle.ovsdb.host;
 
+import io.heddle.model.host.Moves;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;

@@ -1,6 +1,7 @@
 package io.heddle.ovsdb.host;
 
 import com.google.protobuf.Message;
+import io.heddle.model.host.Moves;
 import io.heddle.model.migration.HostController;
 import io.heddle.model.migration.KeptZones;
 import io.heddle.model.migration.Migrations;

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.heddle.model.Work;
 import io.heddle.model.apply.StateMachine;
+import io.heddle.model.host.Moves;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Outcome;
@@ -70,7 +71,7 @@ final class FollowedHost {
     var before = snapshot;
     var applied = StateMachine.apply(before, Edit.observation(operations));
     snapshot = applied.snapshot();
-    moves.committed(snapshot, applied.changes());
+    moves.ended(ConcernedHosts.endedBindings(applied.changes()), snapshot);
     var hosts = work.of(() -> ConcernedHosts.of(before, snapshot, applied.changes()));
     hosts
         .parts()

@@ -1,8 +1,7 @@
-package io.heddle.ovsdb.host;
+package io.heddle.model.host;
 
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
-import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.PortBinding;
@@ -39,17 +38,14 @@ public final class Moves {
   }
 
   /** Returns an instance that knows only the bindings of a snapshot. */
-  static Moves withoutMemory() {
+  public static Moves withoutMemory() {
     return new Moves(() -> 0);
   }
 
   /** Notes the bindings that a commit has ended. */
-  public void committed(Snapshot after, List<Change> changes) {
-    for (var change : changes) {
-      if (change.kind().type() == PortBinding.class && change.after().isEmpty()) {
-        var binding = change.before().orElseThrow();
-        port(binding.as(PortBinding.class), after).ifPresent(port -> note(port, binding));
-      }
+  public void ended(List<Row> bindings, Snapshot after) {
+    for (var binding : bindings) {
+      port(binding.as(PortBinding.class), after).ifPresent(port -> note(port, binding));
     }
   }
 
@@ -75,7 +71,7 @@ public final class Moves {
    *
    * @param stored its row; empty if it is new
    */
-  boolean ledTo(PortBinding binding, Optional<Row> stored, Snapshot snapshot) {
+  public boolean ledTo(PortBinding binding, Optional<Row> stored, Snapshot snapshot) {
     var port = port(binding, snapshot);
     if (port.isEmpty() || FormatVersion.of(snapshot) < FormatVersion.TUNNEL_MARKS) {
       return false;
