@@ -70,6 +70,7 @@ nav:
       - encryption.md
       - web.md
       - connections.md
+      - surviving-connections.md
       - metrics.md
       - doctor.md
       - disaster-recovery.md

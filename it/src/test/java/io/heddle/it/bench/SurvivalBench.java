@@ -78,7 +78,9 @@ class SurvivalBench {
       for (var started : threads.invokeAll(starts(ports, lab.controllerAddress()))) {
         members.add(started.get());
       }
-      count("Heddle", lab, "tcp:127.0.0.1:" + ports.get(0).northbound(), lab::host);
+      // ovn-nbctl searches the leader.
+      var all = ports.stream().map(one -> "tcp:127.0.0.1:" + one.northbound()).toList();
+      count("Heddle", lab, String.join(",", all), lab::host);
     } finally {
       threads.shutdown();
       for (var member : members) {
