@@ -3,6 +3,7 @@ package io.heddle.ovsdb;
 import com.google.common.collect.ConcurrentHashMultiset;
 import com.google.common.collect.Multiset;
 import io.heddle.model.cluster.Ownership;
+import io.heddle.model.host.Moves;
 import io.heddle.model.observation.Observations;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.progress.Progress;
@@ -38,6 +39,7 @@ record SessionContext(
     Progress progress,
     PendingHosts pending,
     StoreChanges changes,
+    Moves moves,
     Collector collector,
     JoinQueue joins,
     JoinQueue standbyReads,
@@ -67,6 +69,7 @@ record SessionContext(
         progress,
         pending,
         new StoreChanges(),
+        new Moves(scheduler::nanos),
         new Collector(
             new InetSocketAddress(settings.listen().getAddress(), settings.ipfixPort()),
             store,

@@ -1,5 +1,6 @@
 package io.heddle.ovsdb.host;
 
+import io.heddle.model.host.Moves;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
@@ -37,17 +38,23 @@ public final class HostComparison {
 
     Outdated sinceConfigured = new Outdated();
 
-    Results(Basis basis) {
+    Results(Basis basis, Moves moves) {
       this.basis = basis;
-      this.bindings = new Bindings(basis.chassis());
+      this.bindings = new Bindings(basis.chassis(), moves);
     }
   }
 
+  private final Moves moves;
   private HostState host;
   private Optional<Results> results = Optional.empty();
 
-  public HostComparison(HostState host) {
+  HostComparison(HostState host) {
+    this(host, Moves.withoutMemory());
+  }
+
+  public HostComparison(HostState host, Moves moves) {
     this.host = host;
+    this.moves = moves;
   }
 
   public HostState host() {
@@ -142,7 +149,7 @@ public final class HostComparison {
             bridge(request).map(Bridge::uuid),
             FormatVersion.of(snapshot));
     if (results.filter(kept -> kept.basis.equals(basis)).isEmpty()) {
-      results = Optional.of(new Results(basis));
+      results = Optional.of(new Results(basis, moves));
       var all = new Outdated();
       host.index().interfaceNames().keysIterator().forEach(all::addInterface);
       for (var uuid : snapshot.index(PortBinding.class, "chassis", chassis.uuid().toString())) {
