@@ -34,6 +34,7 @@ import io.heddle.feature.fabric.TunnelProbes;
 import io.heddle.feature.fabric.Tunnels;
 import io.heddle.feature.function.NetworkFunctions;
 import io.heddle.feature.gateway.GatewayPorts;
+import io.heddle.feature.gateway.Handovers;
 import io.heddle.feature.gateway.Heartbeats;
 import io.heddle.feature.gateway.LinkHeartbeats;
 import io.heddle.feature.gateway.PortAnnouncements;
@@ -85,6 +86,7 @@ import io.heddle.feature.qos.QosRules;
 import io.heddle.feature.qos.Queues;
 import io.heddle.feature.ra.MachineSolicitations;
 import io.heddle.feature.ra.RouterAdvertisements;
+import io.heddle.feature.recovery.ConnectionRecovery;
 import io.heddle.feature.remote.FromRemoteHosts;
 import io.heddle.feature.remote.KeptTunnels;
 import io.heddle.feature.remote.RemoteSwitches;
@@ -159,8 +161,10 @@ public final class Features {
           new PortAnnouncements(),
           new ReturningGateways(),
           new ReplacedGateways(),
+          new Handovers(),
           new AddressTranslation(),
           new Witnesses(),
+          new ConnectionRecovery(),
           new Tunnels(),
           new SenderKeys(),
           new EscapedMacs(),

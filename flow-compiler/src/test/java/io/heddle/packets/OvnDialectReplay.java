@@ -34,8 +34,8 @@ final class OvnDialectReplay extends Replay {
           + "nat-bridged-hairpin.,"
           // The dialect has no marks.
           + "moved-connections.,"
-          // A gateway passes no segments to the former one.
-          + "nat-former-gateway.,"
+          // A gateway passes no segments to the former one, and asks no other chassis.
+          + "nat-former-gateway.,recovery-,"
           // Hosts learn no MAC addresses from tunnels, and flood instead.
           + "switch-links.";
 

@@ -1,5 +1,6 @@
 package io.heddle.analysis.explain;
 
+import io.heddle.analysis.trace.GatewayCopies;
 import io.heddle.analysis.trace.LearnedState;
 import io.heddle.analysis.trace.Trace;
 import io.heddle.analysis.trace.Trace.Delivery;
@@ -79,7 +80,7 @@ final class PacketPath {
             .orElse(at -> physical.of(at).isEmpty() && !functions.got(at) && !at.toVtep());
     var trace = physical.enter(start.chassis(), start.ofport(), start.learned(), packet);
     for (int crossing = 0; ; crossing++) {
-      var now = trace;
+      var now = GatewayCopies.removedFrom(trace);
       legs.add(new Explanation.Leg(reply, now));
       var arrived = now.arrivals().stream().filter(expected).findFirst();
       if (arrived.isPresent()) {

@@ -17,6 +17,7 @@ import io.heddle.framework.rule.Templates;
 import io.heddle.framework.rule.WrittenMatch;
 import io.heddle.framework.topology.GlobalOptions;
 import io.heddle.framework.topology.PortGroups;
+import io.heddle.framework.topology.Topology;
 import io.heddle.model.problem.BooleanOptions;
 import io.heddle.v1.Acl;
 import io.heddle.v1.LogicalSwitch;
@@ -165,6 +166,13 @@ public final class Filters {
     Function<Owners, Collection<Pair<UUID, Demand>>> pairs =
         owned -> Lists.transform(owners.apply(owned), owner -> new Pair<>(owner, owned.demand()));
     return new Relation<>(name, RuleScopes.OWNERS, pairs);
+  }
+
+  /** Whether stateful rules store the TCP and UDP connections of a port in its zone. */
+  public static boolean storeConnections(Topology.Port port, Reads network) {
+    var filter = network.ask(new FilterOf(port.logicalSwitch()));
+    return filter.traits().contains(Trait.STATEFUL)
+        && !UntrackedPorts.include(port, filter, network);
   }
 
   /** Whether frames that no rule is about are dropped, in switches that have rules. */

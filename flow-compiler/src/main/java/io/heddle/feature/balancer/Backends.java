@@ -97,7 +97,7 @@ final class Backends {
     return Stream.concat(service.uses(backend, options), Stream.of(translate)).toList();
   }
 
-  private static Translation to(Endpoint backend) {
+  static Translation to(Endpoint backend) {
     return backend.port() == 0
         ? Translation.destination(backend.ip())
         : Translation.destination(backend.ip(), backend.port());

@@ -9,6 +9,8 @@ import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flag;
 import io.heddle.framework.flow.Flow;
 import io.heddle.framework.flow.Match;
+import io.heddle.framework.flow.Priority;
+import io.heddle.framework.flow.RouterInTables.RouterChooseBands;
 import io.heddle.framework.flow.Stage;
 import io.heddle.framework.flow.Table;
 import io.heddle.framework.flow.Translation;
@@ -55,6 +57,11 @@ enum Balancing {
     return choose;
   }
 
+  /** A priority for new connections in that table, from 1. */
+  Priority choice(int priority) {
+    return this == SWITCH ? Priority.of(priority) : RouterChooseBands.CHOICES.plus(priority - 1);
+  }
+
   /** The table that names the chosen back end, for clients that stay with theirs. */
   Table member() {
     return member;
@@ -87,8 +94,8 @@ enum Balancing {
    */
   Flow reject(int priority, Match packets) {
     return this == SWITCH
-        ? Flow.of(choose, priority, packets, RejectedPackets.copy(false))
-        : Flow.of(choose, priority, packets, Action.set(Flag.NO_BACK_END))
+        ? Flow.of(choose, choice(priority), packets, RejectedPackets.copy(false))
+        : Flow.of(choose, choice(priority), packets, Action.set(Flag.NO_BACK_END))
             .then(Table.ROUTER_IN_OWN);
   }
 

@@ -80,7 +80,7 @@ final class Choice {
     if (count == 0) {
       out.flow(
           layer,
-          Flow.of(table, SHARED, begins(NONE)).because(DropCause.NO_BACKEND),
+          Flow.of(table, balancing.choice(SHARED), begins(NONE)).because(DropCause.NO_BACKEND),
           Decision.without(EMPTY));
       var rejected = balancing.reject(SHARED, begins(REJECTING)).because(DropCause.SERVICE_REFUSES);
       out.flow(layer, rejected, Decision.without(REJECTED));
@@ -89,10 +89,13 @@ final class Choice {
         emitAborts(out);
       }
     } else if (count == 1) {
-      out.flow(layer, Flow.of(table, SHARED, begins(count), only()).then(balancing.backend()));
+      out.flow(
+          layer,
+          Flow.of(table, balancing.choice(SHARED), begins(count), only())
+              .then(balancing.backend()));
     } else {
       var select = new Action.Select(count, balancing.backend());
-      out.flow(layer, Flow.of(table, SHARED, begins(count), select));
+      out.flow(layer, Flow.of(table, balancing.choice(SHARED), begins(count), select));
       emitFragments(count, balancing, out);
       emitDatagrams(count, balancing, out);
     }
@@ -106,7 +109,11 @@ final class Choice {
       var refused = ipv4 ? Punt.ICMPV4_UNREACHABLE_HOST : Punt.ICMPV6_PROHIBITED;
       out.flow(
           new Layer.Pipeline(),
-          Flow.of(Balancing.ROUTER.choose(), PINGS, pings, load(Field.PUNT, refused.number()))
+          Flow.of(
+                  Balancing.ROUTER.choose(),
+                  Balancing.ROUTER.choice(PINGS),
+                  pings,
+                  load(Field.PUNT, refused.number()))
               .then(Stage.ROUTER_ERRORS)
               .because(DropCause.SERVICE_REFUSES),
           Decision.without(REJECTED));
@@ -121,7 +128,7 @@ final class Choice {
           new Layer.Pipeline(),
           Flow.of(
                   Balancing.ROUTER.choose(),
-                  PINGS,
+                  Balancing.ROUTER.choice(PINGS),
                   packets,
                   load(Field.PUNT, Punt.TCP_RESET.number()))
               .then(Stage.CONTROL)
@@ -141,7 +148,8 @@ final class Choice {
       var fragments = family.of(begins(count)).and(Field.IP_FRAG, FRAGMENT, FRAGMENT);
       out.flow(
           new Layer.Pipeline(),
-          Flow.of(balancing.choose(), FRAGMENTS, fragments, actions).then(balancing.member()));
+          Flow.of(balancing.choose(), balancing.choice(FRAGMENTS), fragments, actions)
+              .then(balancing.member()));
     }
   }
 
@@ -158,14 +166,15 @@ final class Choice {
         var actions = choose(Hash.SYMMETRIC_L3L4_UDP, count);
         out.flow(
             layer,
-            Flow.of(balancing.choose(), DATAGRAMS, datagrams, actions).then(balancing.backend()));
+            Flow.of(balancing.choose(), balancing.choice(DATAGRAMS), datagrams, actions)
+                .then(balancing.backend()));
         continue;
       }
       for (int bits = 0; bits < ROTATIONS; bits++) {
         var ports = datagrams.and(Field.UDP_SRC, Bits.of(bits), Bits.of(ROTATIONS - 1));
         var select = new Action.Select(count, balancing.backend(), bits * count / ROTATIONS);
         if (select.rotation() != 0) {
-          out.flow(layer, Flow.of(balancing.choose(), DATAGRAMS, ports, select));
+          out.flow(layer, Flow.of(balancing.choose(), balancing.choice(DATAGRAMS), ports, select));
         }
       }
     }
@@ -197,7 +206,11 @@ final class Choice {
   /** Emits what happens to new connections to a service without back ends that is reported. */
   static void emitReport(Service service, Action report, UUID loadBalancer, Emission.Sink out) {
     var flow =
-        Flow.of(service.balancing().choose(), priority(service), service.begins(NONE), report)
+        Flow.of(
+                service.balancing().choose(),
+                service.balancing().choice(priority(service)),
+                service.begins(NONE),
+                report)
             .because(DropCause.NO_BACKEND);
     out.flow(service.layer(), flow, Decision.of(loadBalancer, "reported: " + EMPTY));
   }
@@ -216,7 +229,8 @@ final class Choice {
         var without =
             options.rejects()
                 ? balancing.reject(priority, begins).because(DropCause.SERVICE_REFUSES)
-                : Flow.of(balancing.choose(), priority, begins).because(DropCause.NO_BACKEND);
+                : Flow.of(balancing.choose(), balancing.choice(priority), begins)
+                    .because(DropCause.NO_BACKEND);
         var reason = options.rejects() ? REJECTED : EMPTY;
         out.flow(service.layer(), without, Decision.of(loadBalancer, reason));
       }
@@ -243,7 +257,7 @@ final class Choice {
     if (selects) {
       actions.add(new Action.Select(count, next));
     }
-    var flow = Flow.of(balancing.choose(), priority, begins, actions);
+    var flow = Flow.of(balancing.choose(), balancing.choice(priority), begins, actions);
     out.flow(service.layer(), selects ? flow : flow.then(next));
   }
 }

@@ -19,6 +19,8 @@ import io.heddle.framework.flow.Flow;
 import io.heddle.framework.flow.IcmpErrors;
 import io.heddle.framework.flow.IpAddress.Family;
 import io.heddle.framework.flow.Match;
+import io.heddle.framework.flow.RouterInTables.RouterChooseBands;
+import io.heddle.framework.flow.RouterInTables.RouterServicesBands;
 import io.heddle.framework.flow.RouterInTables.RouterTranslatedBands;
 import io.heddle.framework.flow.RoutingTables.GatewayBands;
 import io.heddle.framework.flow.Table;
@@ -105,7 +107,7 @@ public final class RouterServices implements Feature {
         layer,
         Flow.of(
                 Table.ROUTER_IN_SERVICES,
-                1,
+                RouterServicesBands.OTHERS,
                 Match.ALL,
                 clear(Flag.BALANCED),
                 clear(Flag.KEEPS_SOURCE),
@@ -116,27 +118,39 @@ public final class RouterServices implements Feature {
     var others = Match.of(Field.SERVICE, 0);
     out.flow(
         layer,
-        Flow.of(Table.ROUTER_IN_CHOOSE, 210, others.and(Field.CT_STATE, RELATED, RELATED))
+        Flow.of(
+                Table.ROUTER_IN_CHOOSE,
+                RouterChooseBands.NO_SERVICE.top(),
+                others.and(Field.CT_STATE, RELATED, RELATED))
             .then(Table.ROUTER_IN_TRANSLATED));
-    out.flow(layer, Flow.of(Table.ROUTER_IN_CHOOSE, 200, others).then(Table.ROUTER_IN_NAT));
+    out.flow(
+        layer,
+        Flow.of(Table.ROUTER_IN_CHOOSE, RouterChooseBands.NO_SERVICE, others)
+            .then(Table.ROUTER_IN_NAT));
     // Above the next flow, whose state TC lacks, so that the search ends before it.
     var established = bits(ConnectionState.TRACKED, ConnectionState.ESTABLISHED);
     out.flow(
         layer,
         Flow.of(
                 Table.ROUTER_IN_CHOOSE,
-                160,
+                RouterChooseBands.KNOWN.top(),
                 Match.ALL.and(Field.CT_STATE, established, established))
             .then(Table.ROUTER_IN_TRANSLATED));
     // Packets that the client sends before the first reply.
     var again = Match.ALL.and(Field.CT_STATE, TRANSLATED, TRANSLATED);
-    out.flow(layer, Flow.of(Table.ROUTER_IN_CHOOSE, 150, again).then(Table.ROUTER_IN_TRANSLATED));
+    out.flow(
+        layer,
+        Flow.of(Table.ROUTER_IN_CHOOSE, RouterChooseBands.KNOWN, again)
+            .then(Table.ROUTER_IN_TRANSLATED));
     var invalid = Match.ALL.and(Field.CT_STATE, INVALID, INVALID);
     out.flow(
         layer,
-        Flow.of(Table.ROUTER_IN_CHOOSE, 100, invalid),
+        Flow.of(Table.ROUTER_IN_CHOOSE, RouterChooseBands.INVALID, invalid),
         Decision.without("belongs to no connection with the service"));
-    out.flow(layer, Flow.of(Table.ROUTER_IN_CHOOSE, 1, Match.ALL).then(Table.ROUTER_IN_TRANSLATED));
+    out.flow(
+        layer,
+        Flow.of(Table.ROUTER_IN_CHOOSE, RouterChooseBands.CHOICES, Match.ALL)
+            .then(Table.ROUTER_IN_TRANSLATED));
 
     var mark = Match.ALL.and(Field.CT_STATE, TRACKED, TRACKED.or(REPLY));
     out.flow(
@@ -246,7 +260,7 @@ public final class RouterServices implements Feature {
     for (var family : Family.values()) {
       out.flow(
           gate.layer(),
-          Flow.of(Table.ROUTER_IN_SERVICES, 100, family.of(here), actions)
+          Flow.of(Table.ROUTER_IN_SERVICES, RouterServicesBands.SERVICES, family.of(here), actions)
               .then(Table.ROUTER_IN_SERVICE_TRACK));
     }
   }

@@ -44,6 +44,12 @@ public final class ActiveGateway {
         of(gateways, gateways.size(), 0, WatchPort::packets, network), gateways, network);
   }
 
+  /** Finds the first of some gateways that answers, or else the last one. */
+  public static List<Action> firstOrLast(List<UUID> gateways, Reads network) {
+    int last = gateways.size() - 1;
+    return of(gateways, last, last, WatchPort::packets, network);
+  }
+
   /** Adds the gateway to which packets go if the active one is {@link #unknown}. */
   static List<Action> orFirst(List<Action> choice, List<UUID> gateways, Reads network) {
     var first = load(Field.FIRST_GATEWAY, network.ask(new ChassisKey(gateways.get(0))));

@@ -182,7 +182,7 @@ public final class SharedPorts implements Feature {
         speaker(10, leaving, seat.earlierOverLink(Field.CHASSIS, network).orElse(NOBODY), seat));
   }
 
-  private static Flow speaker(int priority, Match frames, Action found, Seat seat) {
+  static Flow speaker(int priority, Match frames, Action found, Seat seat) {
     var actions = new ArrayList<>(List.of(found));
     if (!seat.earlier().isEmpty()) {
       actions.add(resubmit(Stage.RETURNED));

@@ -16,8 +16,8 @@ import io.heddle.framework.topology.Routing;
 import io.heddle.framework.topology.Routing.RouteTable;
 import io.heddle.framework.topology.Routing.RouterPort;
 import io.heddle.framework.topology.Routing.TableNumber;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 /** The way of packets into a router. */
 public final class RouterEntrance {
@@ -28,26 +28,29 @@ public final class RouterEntrance {
    * the other end get a copy.
    */
   public static List<Action> by(RouterPort port, Reads network) {
+    var actions = new ArrayList<Action>();
+    Routing.attached(port.name(), network)
+        .ifPresent(from -> actions.addAll(Mirroring.received(from, network)));
+    actions.addAll(registers(port, network));
+    actions.add(resubmit(port.mtu().isPresent() ? Stage.ROUTER_LENGTH : Stage.ROUTER_ADMISSION));
+    return List.copyOf(actions);
+  }
+
+  /** Actions that give a packet the registers of one that has entered by a port. */
+  public static List<Action> registers(RouterPort port, Reads network) {
     int table =
         network
             .ask(new TableNumber(new RouteTable(port.router(), port.routeTable())))
             .orElseThrow();
-    var copies =
-        Routing.attached(port.name(), network)
-            .map(from -> Mirroring.received(from, network))
-            .orElse(List.of());
-    var entering =
-        List.of(
-            ctClear(),
-            load(Field.DATAPATH, port.datapath()),
-            load(Field.INPORT, port.key()),
-            load(Field.OUTPORT, 0),
-            clear(Flag.FROM_TUNNEL),
-            load(Register.ROUTE_TABLE, table),
-            SilentGateways.mark(port.router(), network),
-            // A packet may leave the router by the port it came from.
-            Action.mayReturn(),
-            resubmit(port.mtu().isPresent() ? Stage.ROUTER_LENGTH : Stage.ROUTER_ADMISSION));
-    return copies.isEmpty() ? entering : Stream.concat(copies.stream(), entering.stream()).toList();
+    return List.of(
+        ctClear(),
+        load(Field.DATAPATH, port.datapath()),
+        load(Field.INPORT, port.key()),
+        load(Field.OUTPORT, 0),
+        clear(Flag.FROM_TUNNEL),
+        load(Register.ROUTE_TABLE, table),
+        SilentGateways.mark(port.router(), network),
+        // A packet may leave the router by the port it came from.
+        Action.mayReturn());
   }
 }

@@ -27,11 +27,13 @@ import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.Punt;
 import io.heddle.framework.flow.RouterInTables.RouterNatBands;
 import io.heddle.framework.flow.RoutingTables.GatewayBands;
+import io.heddle.framework.flow.RoutingTables.TranslatedBands;
 import io.heddle.framework.flow.Table;
 import io.heddle.framework.plan.Coverage;
 import io.heddle.framework.plan.Decision;
 import io.heddle.framework.plan.Emission;
 import io.heddle.framework.plan.Feature;
+import io.heddle.framework.plan.Feature.Rule;
 import io.heddle.framework.plan.Layer;
 import io.heddle.framework.punt.PacketIns;
 import io.heddle.framework.topology.Addressing;
@@ -196,29 +198,35 @@ public final class AddressTranslation implements Feature {
                 .and(Field.CT_STATE, established, established.or(reply)))) {
       out.flow(
           layer,
-          Flow.of(Table.TRANSLATED, 105, settled, ctClear(), clear(Flag.TRANSLATES)).proceed());
+          Flow.of(
+                  Table.TRANSLATED,
+                  TranslatedBands.SETTLED,
+                  settled,
+                  ctClear(),
+                  clear(Flag.TRANSLATES))
+              .proceed());
     }
     var untracked = Match.ALL.and(Field.CT_STATE, Bits.ZERO, TRACKED);
-    out.flow(layer, Flow.of(Table.TRANSLATED, 105, untracked).proceed());
+    out.flow(layer, Flow.of(Table.TRANSLATED, TranslatedBands.SETTLED, untracked).proceed());
     // Open vSwitch does not translate a packet if no port is left for its connection. The packet
     // must not leave with its logical address.
     out.flow(
         layer,
         Flow.of(
             Table.TRANSLATED,
-            100,
+            TranslatedBands.UNTRANSLATED,
             Match.ALL
                 .and(Flag.TRANSLATES, true)
                 .and(Field.CT_STATE, TRACKED, TRACKED.or(SETTLED))));
     // The userspace datapath releases the fragments of a datagram that never became complete among
     // other packets, untranslated and in this state.
     var released = Match.ALL.and(Field.CT_STATE, INVALID, INVALID.or(TRACKED));
-    out.flow(layer, Flow.of(Table.TRANSLATED, 110, released));
+    out.flow(layer, Flow.of(Table.TRANSLATED, TranslatedBands.RELEASED, released));
     out.flow(
         layer,
         Flow.of(
                 Table.TRANSLATED,
-                50,
+                TranslatedBands.OTHERS,
                 Match.ALL.and(Field.CT_STATE, TRACKED, TRACKED),
                 ctClear(),
                 clear(Flag.TRANSLATES))

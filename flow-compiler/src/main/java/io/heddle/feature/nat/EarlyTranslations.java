@@ -15,6 +15,7 @@ import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.RouterInTables.RouterNatBands;
 import io.heddle.framework.flow.RoutingTables.GatewayBands;
+import io.heddle.framework.flow.RoutingTables.TranslatedBands;
 import io.heddle.framework.flow.Table;
 import io.heddle.framework.plan.Emission;
 import io.heddle.framework.plan.Layer;
@@ -35,9 +36,6 @@ final class EarlyTranslations {
       Bits.of(ConnectionState.TRACKED.bit() | ConnectionState.DESTINATION_TRANSLATED.bit());
   private static final Bits REPLY = Bits.of(ConnectionState.REPLY.bit());
 
-  /** Above the flow for all tracked packets, and below those that drop packets. */
-  private static final int LEAVING = 60;
-
   private EarlyTranslations() {}
 
   /**
@@ -57,7 +55,9 @@ final class EarlyTranslations {
   static void emitLeaving(Emission.Sink out) {
     var requests = Match.ALL.and(Field.CT_STATE, TRANSLATED, TRANSLATED.or(REPLY));
     var actions = List.<Action>of(ctClear(), clear(Flag.TRANSLATES), set(Flag.TRANSLATED_EARLY));
-    out.flow(new Layer.Pipeline(), Flow.of(Table.TRANSLATED, LEAVING, requests, actions).proceed());
+    out.flow(
+        new Layer.Pipeline(),
+        Flow.of(Table.TRANSLATED, TranslatedBands.TRANSLATED_EARLY, requests, actions).proceed());
   }
 
   static void emitEntering(Gate gate, Emission.Sink out) {

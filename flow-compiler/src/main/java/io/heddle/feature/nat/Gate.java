@@ -67,7 +67,7 @@ public record Gate(RouterPort port, Optional<Port> inSwitch, Zone zone, At at, b
    * The gateways of a port: as one place if they need the same flows for its NAT rules, or else one
    * by one.
    */
-  record GatewaysOf(UUID port) implements Query<List<At>> {
+  public record GatewaysOf(UUID port) implements Query<List<At>> {
     @Override
     public List<At> answer(Reads network) {
       var list = network.ask(new PlaceOf(port)).list();

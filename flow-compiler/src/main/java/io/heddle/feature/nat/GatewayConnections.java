@@ -56,7 +56,7 @@ public final class GatewayConnections {
       Domain.rows(Nat.class, row -> row.hasExternalMac() || row.containsOptions("stateless"));
 
   /** Rows that translate the destinations of connections, by their logical address. */
-  private static final Relation<RouterAddress, UUID> TARGETS =
+  static final Relation<RouterAddress, UUID> TARGETS =
       Relation.toSubjects(
           "NAT_TARGETS",
           Domain.rows(Nat.class),

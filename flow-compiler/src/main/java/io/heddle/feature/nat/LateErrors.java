@@ -17,6 +17,7 @@ import io.heddle.framework.flow.Flag;
 import io.heddle.framework.flow.Flow;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.RoutingTables.ToGatewayBands;
+import io.heddle.framework.flow.RoutingTables.TranslatedBands;
 import io.heddle.framework.flow.Stage;
 import io.heddle.framework.flow.Table;
 import io.heddle.framework.plan.Emission;
@@ -32,9 +33,6 @@ import java.util.UUID;
  * chassis finds its connection.
  */
 final class LateErrors {
-  /** Above the flow of {@link Table#TRANSLATED} for all untracked packets. */
-  private static final int UNTRACKED = 106;
-
   private LateErrors() {}
 
   /** Tracked errors without a connection are dropped like all packets with this flag. */
@@ -49,9 +47,15 @@ final class LateErrors {
         Flow.of(Table.TO_GATEWAY, ToGatewayBands.LATE_ERRORS, marked.and(Flag.BY_GATEWAY, true))
             .because(DropCause.NOT_TRANSLATED));
     var untracked = marked.and(Field.CT_STATE, Bits.ZERO, Bits.of(ConnectionState.TRACKED.bit()));
-    out.flow(layer, Flow.of(Table.TRANSLATED, UNTRACKED, untracked.and(Flag.BY_GATEWAY, true)));
+    out.flow(
+        layer,
+        Flow.of(
+            Table.TRANSLATED, TranslatedBands.LATE_ERRORS, untracked.and(Flag.BY_GATEWAY, true)));
     var inward = untracked.and(Flag.BY_GATEWAY, false);
-    out.flow(layer, Flow.of(Table.TRANSLATED, UNTRACKED, inward, clear(Flag.TRANSLATES)).proceed());
+    out.flow(
+        layer,
+        Flow.of(Table.TRANSLATED, TranslatedBands.LATE_ERRORS, inward, clear(Flag.TRANSLATES))
+            .proceed());
   }
 
   /**

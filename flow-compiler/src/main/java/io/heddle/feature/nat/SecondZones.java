@@ -19,6 +19,7 @@ import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.RouterInTables.RouterNatBands;
 import io.heddle.framework.flow.RouterInTables.RouterTranslatedBands;
 import io.heddle.framework.flow.RoutingTables.GatewayBands;
+import io.heddle.framework.flow.RoutingTables.TranslatedBands;
 import io.heddle.framework.flow.Table;
 import io.heddle.framework.plan.Emission;
 import io.heddle.framework.plan.Feature.Rule;
@@ -50,9 +51,6 @@ final class SecondZones {
 
   /** OVN's ct_mark.force_snat. */
   private static final Bits FORCED = Bits.of(1 << 3);
-
-  /** Above the flows that drop packets whose translation has failed. */
-  private static final int UNTRANSLATED = 120;
 
   private SecondZones() {}
 
@@ -142,12 +140,17 @@ final class SecondZones {
             .and(Field.CT_ZONE, gate.zone().destinations());
     out.flow(
         gate.layer(),
-        Flow.of(Table.TRANSLATED, UNTRANSLATED, lookedUp, ctClear(), clear(Flag.TRANSLATES))
+        Flow.of(
+                Table.TRANSLATED,
+                TranslatedBands.OTHER_ZONE,
+                lookedUp,
+                ctClear(),
+                clear(Flag.TRANSLATES))
             .proceed());
     // Not so the errors that need their connection (LateErrors).
     var invalid = Bits.of(ConnectionState.INVALID.bit());
     var late = lookedUp.and(Flag.TRANSLATES, true).and(Field.CT_STATE, invalid, invalid);
-    out.flow(gate.layer(), Flow.of(Table.TRANSLATED, UNTRANSLATED + 1, late));
+    out.flow(gate.layer(), Flow.of(Table.TRANSLATED, TranslatedBands.OTHER_ZONE.top(), late));
     var forced = here.and(Field.CT_STATE, TRACKED, REPLY).and(Field.CT_MARK, FORCED, FORCED);
     out.flow(
         gate.layer(),

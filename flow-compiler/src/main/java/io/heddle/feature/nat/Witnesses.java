@@ -14,10 +14,12 @@ import io.heddle.framework.flow.Flow;
 import io.heddle.framework.flow.Mark;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.RouterInTables.RouterLocalBands;
+import io.heddle.framework.flow.RoutingTables.TranslatedBands;
 import io.heddle.framework.flow.Table;
 import io.heddle.framework.plan.Coverage;
 import io.heddle.framework.plan.Emission;
 import io.heddle.framework.plan.Feature;
+import io.heddle.framework.plan.Feature.Rule;
 import io.heddle.framework.plan.Layer;
 import java.util.List;
 import java.util.stream.Stream;
@@ -33,9 +35,6 @@ import java.util.stream.Stream;
  * without its marks.
  */
 public final class Witnesses implements Feature {
-  /** Above all other flows of {@link Table#TRANSLATED}, which the packets then pass. */
-  private static final int TRANSLATED = 200;
-
   private static final Bits TRACKED = Bits.of(ConnectionState.TRACKED.bit());
   private static final Bits REPLY = TRACKED.or(Bits.of(ConnectionState.REPLY.bit()));
 
@@ -62,14 +61,16 @@ public final class Witnesses implements Feature {
     var leaving = Table.TRANSLATED;
     out.flow(layer, Flow.of(entering, RouterLocalBands.WITNESSED, replies, vouched(entering)));
     out.flow(layer, Flow.of(entering, RouterLocalBands.WITNESSED, others, denied(entering)));
-    out.flow(layer, Flow.of(leaving, TRANSLATED, replies, vouched(leaving)));
-    out.flow(layer, Flow.of(leaving, TRANSLATED, others, denied(leaving)));
+    out.flow(layer, Flow.of(leaving, TranslatedBands.WITNESSED, replies, vouched(leaving)));
+    out.flow(layer, Flow.of(leaving, TranslatedBands.WITNESSED, others, denied(leaving)));
     var unknown =
         Match.ALL
             .and(Field.CT_STATE, TRACKED, REPLY)
             .and(Mark.REPLY, false)
             .and(Mark.IF_KNOWN, true);
-    out.flow(layer, Flow.of(leaving, TRANSLATED, unknown).because(DropCause.NO_CONNECTION));
+    out.flow(
+        layer,
+        Flow.of(leaving, TranslatedBands.WITNESSED, unknown).because(DropCause.NO_CONNECTION));
     out.flow(
         layer,
         Flow.of(Table.CONTROL, ControlBands.IF_KNOWN, Match.ALL.and(Mark.IF_KNOWN, true))

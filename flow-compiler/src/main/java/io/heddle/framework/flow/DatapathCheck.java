@@ -20,7 +20,12 @@ final class DatapathCheck {
    * The tables in which the search for established packets ends above the flows with these states.
    */
   private static final Set<Table> SCREENED =
-      Set.of(Table.ROUTER_IN_CHOOSE, Table.TRANSLATED, Table.SWITCH_IN_TRANSLATE);
+      Set.of(
+          Table.ROUTER_IN_CHOOSE,
+          Table.RECOVERY_RESULT,
+          Table.GATEWAY_RECOVERY,
+          Table.TRANSLATED,
+          Table.SWITCH_IN_TRANSLATE);
 
   /**
    * Those in which only routers with OVN's two zones or with dnat_force_snat_ip have such flows,
@@ -83,15 +88,16 @@ final class DatapathCheck {
         || (action instanceof Action.Sample sample && !sample.isRandom());
   }
 
-  /** Returns the fault of an action for the packets of a match; empty if it has none. */
-  static Optional<String> fault(Match match, Action.Ct ct) {
+  /** Returns the fault of an action for the packets of a flow; empty if it has none. */
+  static Optional<String> fault(Flow flow, Action.Ct ct) {
+    var match = flow.match();
     if (ct.translation().isEmpty()) {
       return Optional.empty();
     }
     var translation = ct.translation().get();
     if (translation.kind() != Kind.EXISTING) {
       return Optional.of("translates an end to itself, which aborts Open vSwitch 3.1.0")
-          .filter(fault -> changesNothing(match, translation));
+          .filter(fault -> changesNothing(flow, translation));
     }
     boolean errors = IcmpErrors.areAll(match);
     if (ct.commit()) {
@@ -104,14 +110,17 @@ final class DatapathCheck {
         .filter(fault -> errors && !replies);
   }
 
-  /** Whether the match requires the destination that the translation writes. */
-  private static boolean changesNothing(Match match, Translation translation) {
+  /** Whether the match requires the destination that the translation writes, and it stays. */
+  private static boolean changesNothing(Flow flow, Translation translation) {
+    var match = flow.match();
     if (translation.kind() != Kind.DESTINATION || translation.addresses().isEmpty()) {
       return false;
     }
     var address = translation.addresses().get().first();
     var field = address.family().destination();
     return match.get(field).equals(Optional.of(new Match.Masked(address.bits(), field.all())))
+        && flow.actions().stream()
+            .noneMatch(action -> action instanceof Action.Load load && load.field() == field)
         && translation.ports().stream().allMatch(ports -> keepsPort(match, ports));
   }
 

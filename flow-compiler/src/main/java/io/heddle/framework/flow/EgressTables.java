@@ -278,6 +278,9 @@ public sealed interface EgressTables permits Table {
      */
     Band REVERSED = SwitchInTables.AdmissionBands.REVERSED;
 
+    /** Packets that get marks for their gateway; above the flows that then see them. */
+    Band KEPT_PORTS = Band.of(90, 92);
+
     /**
      * Fragments, whose rule the switch also learns; above whole packets. Refused ones come first.
      */

@@ -351,7 +351,7 @@ final class FlowCheck {
       }
       boolean lasting = ct.translation().filter(t -> t.kind() != Kind.EXISTING).isPresent();
       require(ct.commit() || (ct.writes().isEmpty() && !lasting), flow, "does not commit ", ct);
-      DatapathCheck.fault(flow.match(), ct).ifPresent(fault -> require(false, flow, fault));
+      DatapathCheck.fault(flow, ct).ifPresent(fault -> require(false, flow, fault));
       for (var write : ct.writes()) {
         keep(write);
       }

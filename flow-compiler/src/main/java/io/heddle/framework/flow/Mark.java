@@ -15,12 +15,20 @@ public enum Mark {
   REPLY(0),
   /** The packet may be delivered only where its connection is tracked. */
   IF_KNOWN(1),
-  /** A gateway asks which port tracks the packet's connection. */
-  SEARCH(2),
-  /** The packet is a copy that answers such a question. */
-  CLAIM(3),
+  /** The host of the sender does not know yet whether SNAT keeps the packet's source port. */
+  UNCHECKED(2),
+  /** Another gateway has translated the packet's source. */
+  TRANSLATED(3),
   /** A gateway has changed the source port of the packet's connection. */
   PORT_CHANGED(4),
+  /** The packet is from a VM whose host answers searches for connections. */
+  SEARCHED_VM(8),
+  /** The same as {@link #UNCHECKED}, for packets that need not go to a gateway. */
+  UNCHECKED_HERE(9),
+  /** The same for {@link #PORT_CHANGED}. */
+  PORT_CHANGED_HERE(10),
+  /** The gateway has asked other chassis about the packet's connection already. */
+  ASKED(11),
   /** No stateless rule has kept a packet from tracking that rules judge on trial. */
   TRACKABLE(12),
   /** The port of a moved VM that sends the packet has tried to pick up its connection. */

@@ -33,7 +33,9 @@ public enum Meter {
   MULTICAST_GROUPS(20, 20, 100),
   ARRIVALS(21, 5, 20),
   SHARED_ADDRESSES(22, 5, 20),
-  DNS_BYPASS(23, 1_000, 1_000);
+  DNS_BYPASS(23, 1_000, 1_000),
+  /** Searches for connections, which go to other hosts and not to the controller. */
+  SEARCHES(24, 1_000, 1_000);
 
   /**
    * Number of shares of each kind, including {@link #SHARED}. Together they take a quarter of the

@@ -26,6 +26,9 @@ public final class ReservedPorts {
   /** The ports that get the reports of other ports about their multicast groups. */
   public static final int REPORTS = 0x8004;
 
+  /** The flows of a chassis that find unknown connections for gateways. */
+  public static final int RECOVERY = 0x8005;
+
   /**
    * In {@link Field#CHASSIS}: all chassis that have ports of the packet's group. No chassis has
    * this key.

@@ -75,7 +75,58 @@ public sealed interface RouterInTables permits Table {
   Table ROUTER_IN_SERVICES =
       Table.at(Stage.ROUTER_ADMISSION, 0)
           .matching(DATAPATH, INPORT, ETH_TYPE)
+          .banded(RouterServicesBands.class)
           .dropping(DropCause.ENTRANCE_DOWN);
+
+  /** The priorities of {@link Table#ROUTER_IN_SERVICES}, from the highest. */
+  interface RouterServicesBands {
+    /** Packets that chassis pass to each other; first, because no port has sent them. */
+    Band RECOVERY = Band.at(200);
+
+    /** Packets that may be for a service. */
+    Band SERVICES = Band.at(100);
+
+    /** All other packets, which skip the tables for services. */
+    Band OTHERS = Band.at(1);
+  }
+
+  /** Handles the packets that chassis pass to each other to find their connection. */
+  Table RECOVERY =
+      Table.at(Stage.ROUTER_ADMISSION, 1)
+          .matching(FieldSets.ENDS, Field.ETH_SRC, Field.ETH_DST, IP_FRAG)
+          .branch()
+          .recirculating()
+          .dropping(DropCause.NO_CONNECTION);
+
+  /** Sends such packets to the hosts of VMs. */
+  Table RECOVERY_HOST =
+      Table.at(Stage.ROUTER_ADMISSION, 3)
+          .matching(FieldSets.ENDS, Field.ETH_DST)
+          .branch()
+          .dropping(DropCause.NONE);
+
+  /** Looks their connection up in the conntrack zone of a VM. */
+  Table RECOVERY_ZONE =
+      Table.at(Stage.ROUTER_ADMISSION, 5)
+          .matching(FieldSets.ENDS, Field.ETH_DST)
+          .branch()
+          .recirculating()
+          .dropping(DropCause.NONE);
+
+  /** Answers the gateway that has asked if the connection is known here. */
+  Table RECOVERY_RESULT =
+      Table.at(Stage.ROUTER_ADMISSION, 7)
+          .matching(
+              DATAPATH, Field.ETH_SRC, Field.ETH_DST, ETH_TYPE, CT_STATE, CT_MARK, Field.CT_LABEL)
+          .branch()
+          .dropping(DropCause.NONE);
+
+  /** Stores the UDP streams that a search has found, if NAT rules still give them their address. */
+  Table RECOVERY_STREAM =
+      Table.at(Stage.ROUTER_ADMISSION, 9)
+          .matching(Field.HEADERS, DATAPATH)
+          .branch()
+          .dropping(DropCause.NOT_TRANSLATED);
 
   /** Finds the connections of packets to services, and of ICMP errors. */
   Table ROUTER_IN_SERVICE_TRACK =
@@ -87,8 +138,30 @@ public sealed interface RouterInTables permits Table {
   /** Chooses a back end for new connections. */
   Table ROUTER_IN_CHOOSE =
       Table.at(Stage.ROUTER_ADMISSION, 4)
-          .matching(FieldSets.ENDS, SERVICE, CT_STATE, IP_FRAG)
+          .matching(FieldSets.ENDS, SERVICE, CT_STATE, IP_FRAG, Field.TCP_FLAGS, Field.MARKS)
+          .banded(RouterChooseBands.class)
           .dropping(DropCause.NO_CONNECTION);
+
+  /** The priorities of {@link Table#ROUTER_IN_CHOOSE}, from the highest. */
+  interface RouterChooseBands {
+    /** Packets for no service; first, because they need no back end. */
+    Band NO_SERVICE = Band.of(200, 210);
+
+    /** Packets of connections that have a back end. */
+    Band KNOWN = Band.of(150, 160);
+
+    /**
+     * Segments whose connection another chassis may know; above the choice of a back end. Services
+     * with a port come first.
+     */
+    Band RECOVERY = Band.of(140, 141);
+
+    /** Packets that cannot begin a connection. */
+    Band INVALID = Band.at(100);
+
+    /** All other packets. */
+    Band CHOICES = Band.of(1, 99);
+  }
 
   /** Names the back end that was chosen for a client that is bound to none yet. */
   Table ROUTER_IN_MEMBER =
@@ -240,6 +313,7 @@ public sealed interface RouterInTables permits Table {
               ICMPV6_TYPE,
               ICMPV6_CODE,
               Field.TCP_FLAGS,
+              IP_FRAG,
               ARP_SPA,
               ND_TARGET,
               Field.CT_STATE,
@@ -269,6 +343,9 @@ public sealed interface RouterInTables permits Table {
      * ICMP errors that quote an address translated without state; above the router's own addresses.
      */
     Band QUOTING_ERRORS = Band.at(115);
+
+    /** Packets about which the gateway asks other chassis; above those that it only passes on. */
+    Band RECOVERY = Band.at(114);
 
     /** Packets whose connection another gateway may know; above the flows that drop them. */
     Band OTHER_GATEWAYS = Band.at(113);

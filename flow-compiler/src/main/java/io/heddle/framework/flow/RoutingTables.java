@@ -211,7 +211,8 @@ public sealed interface RoutingTables permits Table {
   /** Sends these packets to the gateway. */
   Table TO_GATEWAY =
       Table.at(Stage.NEXT_HOP, 2)
-          .matching(Field.HEADERS, DATAPATH, FLAGS, CHASSIS, NEXTHOP_IPV4, NEXTHOP_IPV6)
+          .matching(
+              Field.HEADERS, DATAPATH, FLAGS, CHASSIS, NEXTHOP_IPV4, NEXTHOP_IPV6, Field.MARKS)
           .otherwiseNext()
           .banded(ToGatewayBands.class)
           .dropping(DropCause.NO_GATEWAY);
@@ -247,6 +248,12 @@ public sealed interface RoutingTables permits Table {
      * and below rows.
      */
     Band ERRORS = GatewayBands.ERRORS;
+
+    /** Packets whose marks are for their gateway; above all ways there. */
+    Band KEPT_PORTS = Band.of(102, 103);
+
+    /** Packets whose gateway is this chassis, if it shares ports with other gateways. */
+    Band RECOVERY = Band.at(101);
 
     /** Packets whose gateway is this chassis. */
     Band GATEWAY_HERE = Band.at(100);
@@ -289,6 +296,21 @@ public sealed interface RoutingTables permits Table {
     /** All other packets, which go to the gateway by tunnel. */
     Band GATEWAY_ELSEWHERE = Band.at(40);
   }
+
+  /** Finds leaving packets whose connection may have begun at another gateway. */
+  Table GATEWAY_RECOVERY =
+      Table.at(Stage.NEXT_HOP, 3)
+          .matching(FieldSets.ENDS, ETH_SRC, Field.IP_FRAG, Field.TCP_FLAGS, CT_STATE, Field.MARKS)
+          .branch()
+          .otherwiseNext()
+          .recirculating()
+          .dropping(DropCause.NONE);
+
+  /** Finds the gateway that is asked next about an unknown connection. */
+  Table NEXT_GATEWAY =
+      Table.at(Stage.NEXT_GATEWAYS, 0)
+          .matching(Field.GATEWAY_LIST, Field.ETH_DST)
+          .dropping(DropCause.NONE);
 
   /** Translates the addresses of packets that the gateway sends on. */
   Table GATEWAY =
@@ -390,9 +412,43 @@ public sealed interface RoutingTables permits Table {
   /** Drops packets that a gateway should have translated but could not. */
   Table TRANSLATED =
       Table.at(Stage.NEXT_HOP, 6)
-          .matching(FLAGS, Field.MARKS, CT_STATE, CT_ZONE)
+          .matching(Field.HEADERS, DATAPATH, FLAGS, CT_STATE, CT_ZONE, Field.MARKS)
           .otherwiseNext()
+          .banded(TranslatedBands.class)
           .dropping(DropCause.NOT_TRANSLATED);
+
+  /** The priorities of {@link Table#TRANSLATED}, from the highest. */
+  interface TranslatedBands {
+    /** Packets whose marks change, or that no one vouches for; first, as others pass again. */
+    Band WITNESSED = Band.at(200);
+
+    /** Packets of which the host of their VM gets a copy; above the flows that then see them. */
+    Band KEPT_PORTS = Band.at(130);
+
+    /** Packets that were only looked up in a second zone; above the flows that drop packets. */
+    Band OTHER_ZONE = Band.of(120, 121);
+
+    /** Fragments that connection tracking has given up; above all packets that leave. */
+    Band RELEASED = Band.at(110);
+
+    /** Untracked errors that needed a translation; above the other untracked packets. */
+    Band LATE_ERRORS = Band.at(106);
+
+    /** Established and untracked packets; above the flows with states that TC lacks. */
+    Band SETTLED = Band.at(105);
+
+    /** Echo replies that another gateway may translate; above the flow that drops them. */
+    Band RECOVERY = Band.at(101);
+
+    /** Packets that lack their translation. */
+    Band UNTRANSLATED = Band.at(100);
+
+    /** Requests whose destination was translated; above the flow for all tracked packets. */
+    Band TRANSLATED_EARLY = Band.at(60);
+
+    /** All other packets, which leave. */
+    Band OTHERS = Band.at(50);
+  }
 
   /** Finds the MAC address of the next hop, if this chassis knows it. */
   Table NEIGHBOUR =

@@ -34,7 +34,9 @@ public enum Stage {
   /** Packets leave the router, into a switch or another router. */
   ROUTER_EGRESS(4),
   /** Packets get the MAC address of their next hop. */
-  NEXT_HOP(12),
+  NEXT_HOP(11),
+  /** Finds the next gateway to ask about an unknown connection. */
+  NEXT_GATEWAYS(1),
 
   /** Packets that routers send into a switch are copied for mirrors, or go to a remote gateway. */
   FROM_ROUTERS(2),

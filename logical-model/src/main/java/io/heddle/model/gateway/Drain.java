@@ -14,6 +14,12 @@ public final class Drain {
   /** The key in {@code external_ids} of a chassis; "true" drains it. */
   public static final String KEY = "drained";
 
+  /**
+   * The key of a chassis whose drain is about to begin or end. While it is "true", the gateways
+   * that share ports with the chassis do not announce these ports.
+   */
+  public static final String HANDOVER = "handing-over";
+
   /** The beginning of the problems about the roles that a drained host keeps. */
   public static final String INCOMPLETE = "is drained, but";
 
@@ -23,7 +29,11 @@ public final class Drain {
     return chassis.getExternalIdsOrDefault(KEY, "").equalsIgnoreCase("true");
   }
 
-  /** The same for a chassis that need not exist. */
+  public static boolean handsOver(Chassis chassis) {
+    return chassis.getExternalIdsOrDefault(HANDOVER, "").equalsIgnoreCase("true");
+  }
+
+  /** Whether a chassis is drained, if it exists. */
   public static boolean is(UUID chassis, RowSource rows) {
     return rows.row(Chassis.class, chassis).filter(Drain::is).isPresent();
   }

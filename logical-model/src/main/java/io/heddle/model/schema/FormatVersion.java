@@ -254,6 +254,9 @@ public record FormatVersion(int version, String schema) {
   /** From this version on, router ports without a gateway leave a host that has failed. */
   public static final int DESIGNATED_FAILOVER = 10;
 
+  /** From this version on, gateways hand over in stages, and ask for unknown connections. */
+  public static final int GATEWAY_HANDOVER = 10;
+
   /** From this version on, the hash that members compare covers the values of all rows. */
   public static final int ROW_DIGESTS = 10;
 

@@ -61,7 +61,7 @@ record HostSoftwareChecks(Evidence evidence) {
         ? ""
         : "; without a member, ovs-ctl restart loses the flows of "
             + SwitchRisks.some(unkept)
-            + " if they have rate limits, observation or over 300 shared router ports";
+            + " if they have rate limits, observation, search_connections or over 300 shared router ports";
   }
 
   private List<Chassis> hosts() {

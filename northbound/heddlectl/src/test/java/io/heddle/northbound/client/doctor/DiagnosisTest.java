@@ -102,7 +102,7 @@ class DiagnosisTest {
     reports("full", "0.9.0", "no space in /run");
     assertFindings("versions old", "versions silent", "flows full", "flows stopped");
     assertEquals(
-        "2 of 7 hosts report a copy; without a member, ovs-ctl restart loses the flows of by-hand, silent if they have rate limits, observation or over 300 shared router ports",
+        "2 of 7 hosts report a copy; without a member, ovs-ctl restart loses the flows of by-hand, silent if they have rate limits, observation, search_connections or over 300 shared router ports",
         diagnosis().results().get(Check.FLOWS).summary());
   }
 
