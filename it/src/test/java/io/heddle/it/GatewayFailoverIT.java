@@ -16,15 +16,6 @@ import org.junit.jupiter.api.Timeout;
 /** Two gateways replace each other, with and without a controller. */
 @Timeout(300)
 class GatewayFailoverIT extends TwoGateways {
-  /** The pings of 40 ms, which a handover may cost if all hosts get their flows at once. */
-  private static final int LOST_IN_HANDOVER = 2;
-
-  /**
-   * The same if a busy machine delays one of the hosts. A failover costs at least 20 pings, those
-   * of two BFD intervals.
-   */
-  private static final int LOST_IN_DELAYED_HANDOVER = 9;
-
   /** The VM reaches the host outside soon after this step; GatewayFailoverBench measures when. */
   private void survives(Runnable step) {
     step.run();
@@ -87,7 +78,7 @@ class GatewayFailoverIT extends TwoGateways {
   }
 
   @Test
-  void aDrainedGatewayLeavesAndReturnsWithoutLoss() throws InterruptedException {
+  void aDrainLosesNoPacket() throws InterruptedException {
     var inDrain = lostInHandover("drain", " can be switched off.\n", gw2);
     try (var ping = inside.startPing(OUTSIDE, Duration.ofMillis(20))) {
       gw1.unplug(Host.Cable.UNDERLAY);
@@ -97,15 +88,10 @@ class GatewayFailoverIT extends TwoGateways {
       assertEquals(List.of(), ping.stop().missing());
     }
     var inUndrain = lostInHandover("undrain", " is in service.\n", gw1);
-    var lost = "drain lost " + inDrain + ", undrain " + inUndrain;
-    assertTrue(Math.min(inDrain.size(), inUndrain.size()) <= LOST_IN_HANDOVER, lost);
-    assertTrue(Math.max(inDrain.size(), inUndrain.size()) <= LOST_IN_DELAYED_HANDOVER, lost);
+    assertEquals(List.of(), inDrain, "lost in the drain");
+    assertEquals(List.of(), inUndrain, "lost at its end");
   }
 
-  /**
-   * The handover itself can lose replies: the next gateway does not know the request's translation,
-   * and its provider bridge drops frames for the router until the cached flows are revalidated.
-   */
   private List<Integer> lostInHandover(String command, String result, Host next)
       throws InterruptedException {
     var port = "to-" + next.name() + " ";

@@ -1,6 +1,8 @@
 package io.heddle.northbound.client;
 
+import com.google.protobuf.Message;
 import io.heddle.model.gateway.Drain;
+import io.heddle.model.gateway.GatewayChoice;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.store.Edit;
@@ -15,6 +17,8 @@ import io.heddle.northbound.command.CommandFailure;
 import io.heddle.northbound.rowfile.RowFile;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.ClusterVersion;
+import io.heddle.v1.GatewayChassis;
+import io.heddle.v1.HaChassis;
 import io.heddle.v1.Migration;
 import io.heddle.v1.Receipt;
 import io.heddle.v1.api.ProblemMessage;
@@ -37,6 +41,9 @@ import picocli.CommandLine.Parameters;
 class DrainCommand extends Subcommand {
   /** Hosts hand a gateway over in three seconds, and peers pass routes on meanwhile. */
   private static final Duration HANDOVER = Duration.ofSeconds(4);
+
+  /** Bridges learn from cached flows when these are revalidated, twice a second. */
+  private static final Duration SETTLING = Duration.ofMillis(1500);
 
   private static final Duration POLL = Duration.ofMillis(200);
 
@@ -78,12 +85,9 @@ class DrainCommand extends Subcommand {
       if (!doubts.isEmpty()) {
         throw new FailedException(ErrorMessages.REFUSED, doubts);
       }
-      var receipt = mark(client, host);
-      print(
-          "revision %d: %s is %s"
-              .formatted(receipt.getRevision(), name, drains() ? "draining" : "returning"));
-      await(client, receipt.getRevision());
+      var receipt = isStaged(client, host) ? handOver(client, host) : change(client, host);
       if (!drains()) {
+        client.waitFor(client.status().getRevision(), Stage.INSTALLED, timeout);
         print(name + " is in service.");
         return 0;
       }
@@ -104,17 +108,53 @@ class DrainCommand extends Subcommand {
     return 0;
   }
 
+  /** Changes the gateways while they announce nothing, so that no bridge drops replies. */
+  private Receipt handOver(HeddleClient client, Row host) throws InterruptedException {
+    var quiet = mark(client, host, Drain.HANDOVER, true);
+    try {
+      client.waitFor(quiet.getRevision(), Stage.INSTALLED, timeout);
+      TimeUnit.NANOSECONDS.sleep(SETTLING.toNanos());
+      var receipt = change(client, host(client));
+      TimeUnit.NANOSECONDS.sleep(SETTLING.toNanos());
+      return receipt;
+    } finally {
+      mark(client, host(client), Drain.HANDOVER, false);
+    }
+  }
+
+  private Receipt change(HeddleClient client, Row host) throws InterruptedException {
+    var receipt = mark(client, host, Drain.KEY, drains());
+    print(
+        "revision %d: %s is %s"
+            .formatted(receipt.getRevision(), name, drains() ? "draining" : "returning"));
+    await(client, receipt.getRevision());
+    return receipt;
+  }
+
   /** OVN and members of older versions would keep the host as the gateway, on their hosts only. */
   private static void requireSupport(HeddleClient client) {
     if (!ListedRows.list(client, Migration.class).isEmpty()) {
       throw CommandFailure.refused(
           "OVN knows no drain; finish the migration first, or lower the host's gateway priorities");
     }
-    if (ListedRows.list(client, ClusterVersion.class).stream()
-        .noneMatch(
-            row -> row.as(ClusterVersion.class).getVersion() >= FormatVersion.WATCHED_EXITS)) {
+    if (!hasVersion(client, FormatVersion.WATCHED_EXITS)) {
       throw CommandFailure.refused("some members cannot drain hosts; upgrade all members first");
     }
+  }
+
+  private static boolean hasVersion(HeddleClient client, int version) {
+    return ListedRows.list(client, ClusterVersion.class).stream()
+        .anyMatch(row -> row.as(ClusterVersion.class).getVersion() >= version);
+  }
+
+  /** Whether gateways change, or an interrupted command has left them without announcements. */
+  private boolean isStaged(HeddleClient client, Row host) {
+    var chassis = host.as(Chassis.class);
+    var gateways = List.<Class<? extends Message>>of(GatewayChassis.class, HaChassis.class);
+    return Drain.handsOver(chassis)
+        || (Drain.is(chassis) != drains()
+            && hasVersion(client, FormatVersion.GATEWAY_HANDOVER)
+            && GatewayChoice.isCandidate(host.name(), ListedRows.of(client, gateways)));
   }
 
   private Row host(HeddleClient client) {
@@ -135,12 +175,12 @@ class DrainCommand extends Subcommand {
     return found.get(0);
   }
 
-  private Receipt mark(HeddleClient client, Row host) {
+  private Receipt mark(HeddleClient client, Row host, String key, boolean set) {
     var row = Chassis.newBuilder().putAllExternalIds(host.as(Chassis.class).getExternalIdsMap());
-    if (drains()) {
-      row.putExternalIds(Drain.KEY, "true");
+    if (set) {
+      row.putExternalIds(key, "true");
     } else {
-      row.removeExternalIds(Drain.KEY);
+      row.removeExternalIds(key);
     }
     var transaction =
         Edit.transaction(Edit.update(host.uuid(), row.build(), "external_ids")).toBuilder()
