@@ -45,6 +45,11 @@ final class HostMetrics implements Topic {
         Series.Type.COUNTER,
         "packet.ins",
         "Packets that the host sent to the controller, by reason, such as dhcp or dns"),
+    SEARCHES(
+        Series.Type.COUNTER,
+        "connection.searches",
+        "Searches for connections that the host has begun as a gateway, if there were any. Those"
+            + " over the limit also count as drops with the reason searches"),
     DROPS(
         Series.Type.COUNTER,
         "packet.drops",
@@ -162,6 +167,9 @@ final class HostMetrics implements Topic {
                     Metric.DROPS,
                     dropped(labels, "meter", topic(limited.getKey())),
                     limited.getValue()));
+    if (packets.searches() > 0) {
+      values.add(Metric.SEARCHES, labels, packets.searches());
+    }
     values.add(Metric.DROPS, dropped(labels, "unknown", "none"), packets.strange());
     values.add(Metric.DROPS, dropped(labels, "output", "none"), packets.lost());
   }

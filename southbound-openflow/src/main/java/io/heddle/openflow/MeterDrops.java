@@ -14,13 +14,15 @@ import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.LongConsumer;
 
 /**
  * Counts the packet-ins that a switch has dropped by itself, because a port or network sent too
- * many: the statistics of its meters (OpenFlow 1.3 section 7.3.5.12).
+ * many: the statistics of its meters (OpenFlow 1.3 section 7.3.5.12). They also show its searches
+ * for connections.
  */
 final class MeterDrops {
   /** Size of a meter's statistics before its bands, and of a band, in bytes. */
@@ -28,6 +30,7 @@ final class MeterDrops {
 
   private static final int BAND = 16;
   private static final int LENGTH_AT = 4;
+  private static final int PACKETS_AT = 16;
 
   /** Value of a counter that the switch does not have. */
   private static final long UNKNOWN = -1;
@@ -57,6 +60,11 @@ final class MeterDrops {
 
   /** The kinds whose counts have grown at the last reading. */
   private final Set<Meter> dropping = EnumSet.noneOf(Meter.class);
+
+  /** The packets that the meters of searches had got at their last reading, by their IDs. */
+  private final Map<Integer, Long> searched = new HashMap<>();
+
+  private long searches;
 
   private final Map<Meter, Long> total = new EnumMap<>(Meter.class);
 
@@ -128,8 +136,22 @@ final class MeterDrops {
           reading.merge(statistics.getInt(at), dropped, Long::sum);
         }
       }
+      countSearches(statistics.getInt(at), statistics.getLong(at + PACKETS_AT));
       statistics.position(at + length);
     }
+  }
+
+  private void countSearches(int id, long packets) {
+    if (packets != UNKNOWN && Meter.of(id).equals(Optional.of(Meter.SEARCHES))) {
+      long before = searched.getOrDefault(id, 0L);
+      searches += begun ? Math.max(0, packets - before) : 0;
+      searched.put(id, packets);
+    }
+  }
+
+  /** The searches for connections since the first reading. */
+  long searches() {
+    return searches;
   }
 
   /** Meters come and go with their flows, so only increases count. */

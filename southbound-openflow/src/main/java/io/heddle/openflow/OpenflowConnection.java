@@ -102,7 +102,9 @@ final class OpenflowConnection implements ChannelReceiver {
     var last = state;
     return packets
         .flatMap(PacketDuty::counts)
-        .map(counts -> last.withPunts(counts.withLimited(last.punts().limited())))
+        .map(
+            counts ->
+                last.withPunts(counts.withMetered(last.punts().limited(), last.punts().searches())))
         .orElse(last);
   }
 

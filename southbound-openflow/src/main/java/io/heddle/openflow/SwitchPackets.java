@@ -159,7 +159,7 @@ final class SwitchPackets implements Injector {
 
   PuntCounts counts() {
     return new PuntCounts(
-        counted(taken), counted(refused), Map.of(), strange.sum(), lost.sum(), ports);
+        counted(taken), counted(refused), Map.of(), 0, strange.sum(), lost.sum(), ports);
   }
 
   private static Map<Punt, Long> counted(Map<Punt, LongAdder> adders) {

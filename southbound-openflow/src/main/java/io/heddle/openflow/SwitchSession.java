@@ -152,7 +152,8 @@ final class SwitchSession {
         .with(
             state ->
                 state
-                    .punts(connected.punts().withLimited(meterDrops.counts()))
+                    .punts(
+                        connected.punts().withMetered(meterDrops.counts(), meterDrops.searches()))
                     .lastError(switchProblems.lastError()));
   }
 
