@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 import java.util.function.BiFunction;
@@ -64,7 +65,7 @@ class SurvivalBench {
       print("OVN is not installed here (ovn-central, ovn-host), so nothing stands beside it");
     } else if (sides.contains(Side.OVN)) {
       try (var ovn = new OvnLab()) {
-        count("OVN", ovn.lab(), ovn.northbound(), ovn::host);
+        count("OVN", ovn.lab(), ovn.northbound(), OptionalInt.empty(), ovn::host);
       }
     }
   }
@@ -78,7 +79,12 @@ class SurvivalBench {
       for (var started : threads.invokeAll(starts(ports, lab.controllerAddress()))) {
         members.add(started.get());
       }
-      count("Heddle", lab, "tcp:127.0.0.1:" + ports.get(0).northbound(), lab::host);
+      count(
+          "Heddle",
+          lab,
+          "tcp:127.0.0.1:" + ports.get(0).northbound(),
+          OptionalInt.of(ports.get(0).grpc()),
+          lab::host);
     } finally {
       threads.shutdown();
       for (var member : members) {
@@ -109,7 +115,12 @@ class SurvivalBench {
     return starts;
   }
 
-  private void count(String side, Lab lab, String northbound, BiFunction<String, String, Host> host)
+  private void count(
+      String side,
+      Lab lab,
+      String northbound,
+      OptionalInt api,
+      BiFunction<String, String, Host> host)
       throws Exception {
     var hosts =
         new SurvivalNetwork.Hosts(
@@ -119,6 +130,7 @@ class SurvivalBench {
             host.apply("hv3", "192.0.2.5"));
     var versions = chosen("versions", Addresses.class, List.of(Addresses.IPV4));
     var network = new SurvivalNetwork(lab, northbound, hosts, versions);
+    api.ifPresent(network.gateways()::useApi);
     var conversations = new Conversations(network, folder, EACH);
     for (var event : chosen("events", Event.class, List.of(Event.values()))) {
       var result = conversations.across(event, LIMIT);

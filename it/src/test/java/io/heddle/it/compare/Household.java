@@ -146,6 +146,9 @@ final class Household {
       draft.add(
           "row GatewayChassis name=%s-%d router_ports=%s chassis_name=%s priority=%d",
           name, i, outerPort(), hosts.get(i), i);
+      if (i == 2) {
+        draft.add("set LogicalRouter %s options.search_connections=true", name);
+      }
     }
     createVms();
     Subnet.both(family -> family).forEach(this::createTranslations);

@@ -2,6 +2,7 @@ package io.heddle.it.neutral;
 
 import io.heddle.v1.Acl;
 import io.heddle.v1.Chassis;
+import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
@@ -74,6 +75,15 @@ enum NeutralOption {
 
   /** A connection may take another of equal next hops, but then keeps to it. */
   DATAPATH_HASH(rows -> rows.global("ecmp_dp_hash=true"), "NbGlobal ecmp_dp_hash"),
+
+  /** Neutral while no gateway has lost its connections. */
+  SEARCHES(
+      rows -> {
+        rows.global("search_connections=true");
+        rows.entries(LogicalRouter.class, "options", "search_connections=true");
+      },
+      "NbGlobal search_connections",
+      "LogicalRouter search_connections"),
 
   /** Neutral for valid packets of ports whose ACLs accept replies. */
   UNTRACKED_PORTS(NeutralOption::untrack, "NbGlobal untracked_port_groups");

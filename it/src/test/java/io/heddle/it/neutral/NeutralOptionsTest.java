@@ -53,8 +53,8 @@ class NeutralOptionsTest {
 
   @ParameterizedTest
   @Thorough
-  @ValueSource(strings = {"moved-connections", "moved-connections-safety"})
-  void movedConnections(String name) throws IOException {
+  @ValueSource(strings = {"moved-connections", "moved-connections-safety", "recovery-gateways"})
+  void survivingConnections(String name) throws IOException {
     var baseline = Baseline.ofFile(Script.FOLDER.resolve(name + ".packets"));
     for (long seed = 0; seed < 2; seed++) {
       NeutralPlay.of(baseline, seed, SWITCHES, ALL);

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -99,6 +100,12 @@ public final class Conversations {
    * @param limit the time after the event in which a connection must work again
    */
   public Result across(Event event, Duration limit) throws IOException, InterruptedException {
+    return across(event, limit, result -> result.lost().isEmpty());
+  }
+
+  /** The same for events that some connections need not survive. */
+  Result across(Event event, Duration limit, Predicate<Result> enough)
+      throws IOException, InterruptedException {
     event.prepare(network);
     var round = Files.createTempDirectory(folder, event.name());
     var plan = plan();
@@ -115,16 +122,23 @@ public final class Conversations {
       }
       event.happen(network);
       Files.createFile(round.resolve("go"));
-      awaitAll(round, "alive", plan, limit);
-      return new Result(
-          plan,
-          without(plan, noted(round, "alive", plan)),
-          noted(round, "reset", plan),
-          noted(round, "foreign", plan));
+      long end = System.nanoTime() + limit.toNanos();
+      while (!enough.test(result(round, plan)) && System.nanoTime() - end < 0) {
+        Thread.sleep(200);
+      }
+      return result(round, plan);
     } finally {
       ends.forEach(RunningProgram::close);
       event.undo(network);
     }
+  }
+
+  private static Result result(Path round, List<Connection> plan) {
+    return new Result(
+        plan,
+        without(plan, noted(round, "alive", plan)),
+        noted(round, "reset", plan),
+        noted(round, "foreign", plan));
   }
 
   private static List<Connection> without(List<Connection> all, List<Connection> some) {

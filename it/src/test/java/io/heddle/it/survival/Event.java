@@ -29,6 +29,62 @@ public enum Event {
     void undo(SurvivalNetwork network) {
       network.restrictEgress(false);
     }
+  },
+
+  /** The first gateway is drained and stays on. No gateway searches. */
+  DRAIN {
+    @Override
+    void prepare(SurvivalNetwork network) {
+      network.gateways().prepare(/* searches= */ false);
+    }
+
+    @Override
+    void happen(SurvivalNetwork network) {
+      network.gateways().drain();
+    }
+
+    @Override
+    void undo(SurvivalNetwork network) {
+      network.gateways().undrain();
+    }
+  },
+
+  /** The first gateway is drained and switched off, with search_connections. */
+  DRAIN_AND_OFF {
+    @Override
+    void prepare(SurvivalNetwork network) {
+      network.gateways().prepare(/* searches= */ true);
+    }
+
+    @Override
+    void happen(SurvivalNetwork network) {
+      network.gateways().drain();
+      network.gateways().kill();
+    }
+
+    @Override
+    void undo(SurvivalNetwork network) {
+      network.gateways().start();
+      network.gateways().undrain();
+    }
+  },
+
+  /** The first gateway is killed, with search_connections. */
+  FAILURE {
+    @Override
+    void prepare(SurvivalNetwork network) {
+      network.gateways().prepare(/* searches= */ true);
+    }
+
+    @Override
+    void happen(SurvivalNetwork network) {
+      network.gateways().fail();
+    }
+
+    @Override
+    void undo(SurvivalNetwork network) {
+      network.gateways().start();
+    }
   };
 
   /** Runs before the connections open. */

@@ -49,6 +49,7 @@ public final class SurvivalNetwork {
   private final Hosts hosts;
   private final List<Addresses> versions;
   private final Map<String, Vm> machines = new ConcurrentHashMap<>();
+  private final Gateways gateways = new Gateways(this);
   private boolean atFirst = true;
 
   /**
@@ -71,6 +72,10 @@ public final class SurvivalNetwork {
 
   public Hosts hosts() {
     return hosts;
+  }
+
+  public Gateways gateways() {
+    return gateways;
   }
 
   public List<Addresses> versions() {
