@@ -34,6 +34,7 @@ nav:
       - domain-names.md
       - guards.md
       - gateways.md
+      - surviving-gateways.md
       - bgp.md
       - leaf-spine.md
       - load-balancers.md
