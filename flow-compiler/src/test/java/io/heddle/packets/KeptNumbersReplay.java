@@ -29,7 +29,9 @@ final class KeptNumbersReplay extends Replay {
       // A client uses one source port for a service and for its back end.
       "balancer-outside-rerouted.,"
           // The second zone takes a path beyond the look-ups of the userspace datapath.
-          + "balancer-paths.";
+          + "balancer-paths.,"
+          // Such gateways ask no other chassis about a connection.
+          + "recovery-";
 
   KeptNumbersReplay(Script script) {
     super(script, Installation.NEW.withSharedPorts(host -> false));

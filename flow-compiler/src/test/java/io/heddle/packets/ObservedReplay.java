@@ -33,6 +33,7 @@ final class ObservedReplay extends Replay {
   private static final Set<Table> SPARE_COPIES =
       Set.of(
           Table.DIRECT_IN,
+          Table.RECOVERY_RESULT,
           Table.SWITCH_IN_ANSWER,
           Table.UPLINK,
           Table.RETURN,

@@ -22,6 +22,7 @@ import io.heddle.framework.pipeline.Transport;
 import io.heddle.framework.plan.Decision;
 import io.heddle.framework.plan.Emission;
 import io.heddle.framework.plan.Feature.Rule;
+import io.heddle.model.problem.Impact;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -59,12 +60,28 @@ final class SourceSearches {
         own.forEach(external -> emitGateway(at, gate, external, out));
         addresses.addAll(own);
       }
-      // Each gateway must return copies, or hosts would mark packets for ever.
-      if (!addresses.isEmpty()
-          && gates.size() == network.ask(new Gate.GatewaysOf(at.port().uuid())).size()) {
+      if (gates.size() < network.ask(new Gate.GatewaysOf(at.port().uuid())).size()) {
+        reportZones(at, network, out);
+      } else if (!addresses.isEmpty()) {
+        // Only if each gateway returns copies, or hosts would mark packets for ever.
         KeptSourcePorts.emitTunnels(at, gates.get(0).leaving(), network, out);
       }
       addresses.forEach(address -> emitAnswer(at, address, network, out));
+    }
+  }
+
+  private static void reportZones(RecoveringPort at, Reads network, Emission.Sink out) {
+    boolean kept =
+        network.ask(new Gate.GatewaysOf(at.port().uuid())).stream()
+            .flatMap(place -> Gate.of(place, network).stream())
+            .anyMatch(gate -> gate.zone().destinations() != gate.zone().number());
+    if (kept) {
+      out.problem(
+          Impact.NOTICE,
+          "LogicalRouterPort",
+          at.port().name(),
+          "options:%s has no effect, because a gateway has kept two conntrack zones from OVN; create the router anew"
+              .formatted(RecoveringPort.OPTION));
     }
   }
 

@@ -1,6 +1,8 @@
 package io.heddle.northbound.client;
 
 import com.google.protobuf.Message;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.heddle.model.gateway.Drain;
 import io.heddle.model.gateway.GatewayChoice;
 import io.heddle.model.schema.FormatVersion;
@@ -112,13 +114,24 @@ class DrainCommand extends Subcommand {
   private Receipt handOver(HeddleClient client, Row host) throws InterruptedException {
     var quiet = mark(client, host, Drain.HANDOVER, true);
     try {
-      client.waitFor(quiet.getRevision(), Stage.INSTALLED, timeout);
+      awaitSilence(client, quiet.getRevision());
       TimeUnit.NANOSECONDS.sleep(SETTLING.toNanos());
       var receipt = change(client, host(client));
       TimeUnit.NANOSECONDS.sleep(SETTLING.toNanos());
       return receipt;
     } finally {
       mark(client, host(client), Drain.HANDOVER, false);
+    }
+  }
+
+  /** A host that does not follow must not prevent its drain. The next stage reports it. */
+  private void awaitSilence(HeddleClient client, long revision) {
+    try {
+      client.waitFor(revision, Stage.INSTALLED, timeout);
+    } catch (StatusRuntimeException e) {
+      if (e.getStatus().getCode() != Status.Code.DEADLINE_EXCEEDED) {
+        throw e;
+      }
     }
   }
 
