@@ -38,7 +38,7 @@ migration: ## move a network from OVN to three members with TLS and back under t
 	@$(if $(DISTRIBUTION),,it/tools/build)
 	@it/migration/migration $(if $(filter-out 0,$(ONCE)),--once)
 
-production: build ## follow docs/production.md and ansible.md with the package, and upgrade the last release, on bare Debian 12 and 13; DEBIAN=13 takes one
+production: build ## follow docs/start/production.md and ansible.md with the package, and upgrade the last release, on bare Debian 12 and 13; DEBIAN=13 takes one
 	@it/setup test ansible
 	@package=$$(it/packaging/package) && for release in $(or $(DEBIAN),12 13); do \
 	  it/production/production $$release "$$package" && it/production/ansible $$release "$$package" && \

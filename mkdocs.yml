@@ -16,82 +16,88 @@ theme:
 nav:
   - Overview: index.md
   - Start:
-      - getting-started.md
-      - everyday.md
-      - files.md
-      - libvirt.md
-      - concepts.md
-      - packet-walks.md
-      - status.md
-      - installation.md
-      - production.md
-      - ansible.md
-      - migration.md
-  - Build networks:
-      - switches.md
-      - routing.md
-      - firewall.md
-      - domain-names.md
-      - guards.md
-      - gateways.md
-      - bgp.md
-      - leaf-spine.md
-      - load-balancers.md
-      - dhcp-dns.md
-      - vlans.md
-      - qos.md
-      - multicast.md
-      - zones.md
-      - evpn.md
-      - mirrors.md
-      - network-functions.md
-  - Kubernetes:
-      - kubernetes.md
-      - kubernetes-installation.md
-      - kubernetes-platforms.md
-      - kubernetes-load-balancers.md
-      - kubernetes-egress.md
-      - kubernetes-tenants.md
-      - kubevirt.md
-      - pod-addresses.md
-      - kubernetes-nodes.md
-  - Other platforms:
-      - openstack.md
-      - incus.md
-      - ovn-kubernetes.md
-  - Operate:
-      - hosts.md
-      - sizing.md
-      - packet-cost.md
-      - changes.md
-      - cluster.md
-      - upgrading.md
-      - security.md
-      - encryption.md
-      - web.md
-      - connections.md
-      - metrics.md
-      - doctor.md
-      - disaster-recovery.md
-      - troubleshooting.md
-  - Look up:
-      - api.md
-      - http-api.md
-      - commands.md
-      - rows.md
-      - ovsdb.md
-      - southbound.md
-      - ovn.md
-      - configuration.md
-      - limits.md
-      - benchmarks.md
-      - CHANGELOG.md
-      - security-policy.md
+      - start/getting-started.md
+      - start/concepts.md
+      - start/production.md
+  - How-to:
+      - Build networks:
+          - how-to/leaf-spine.md
+      - Connect platforms:
+          - how-to/libvirt.md
+          - how-to/openstack.md
+          - how-to/incus.md
+          - how-to/ovn-kubernetes.md
+      - Operate:
+          - how-to/ansible.md
+  - Explanation:
+      - explanation/packet-walks.md
+  - Reference:
+      - Networks:
+          - everyday.md
+          - files.md
+          - switches.md
+          - routing.md
+          - firewall.md
+          - domain-names.md
+          - guards.md
+          - gateways.md
+          - bgp.md
+          - load-balancers.md
+          - dhcp-dns.md
+          - vlans.md
+          - qos.md
+          - multicast.md
+          - zones.md
+          - evpn.md
+          - mirrors.md
+          - network-functions.md
+          - encryption.md
+          - packet-cost.md
+          - changes.md
+          - connections.md
+          - web.md
+      - Kubernetes:
+          - kubernetes.md
+          - kubernetes-installation.md
+          - kubernetes-platforms.md
+          - kubernetes-load-balancers.md
+          - kubernetes-egress.md
+          - kubernetes-tenants.md
+          - kubevirt.md
+          - pod-addresses.md
+          - kubernetes-nodes.md
+      - Operation:
+          - installation.md
+          - hosts.md
+          - sizing.md
+          - cluster.md
+          - upgrading.md
+          - security.md
+          - migration.md
+          - metrics.md
+          - doctor.md
+          - disaster-recovery.md
+          - troubleshooting.md
+      - Interfaces:
+          - api.md
+          - http-api.md
+          - commands.md
+          - rows.md
+          - ovsdb.md
+          - southbound.md
+          - ovn.md
+          - configuration.md
+          - limits.md
+      - The project:
+          - status.md
+          - benchmarks.md
+          - CHANGELOG.md
+          - security-policy.md
   - Develop:
       - CONTRIBUTING.md
-      - development.md
-      - testing.md
-      - labs.md
+      - develop/development.md
+      - develop/testing.md
+      - develop/labs.md
       - ARCHITECTURE.md
       - module-logical-model.md
       - module-northbound.md
@@ -99,5 +105,5 @@ nav:
       - module-southbound-openflow.md
       - module-southbound-ovsdb.md
       - module-karaf-features.md
-      - decisions.md
-      - tables.md
+      - develop/decisions.md
+      - develop/tables.md

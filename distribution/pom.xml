@@ -249,13 +249,13 @@
                 </exec>
                 <!-- Links to files that the distribution has elsewhere are adapted, those to source code removed. -->
                 <copy todir="${project.build.directory}/assembly" overwrite="true" encoding="UTF-8">
-                  <fileset dir="${project.basedir}/.." includes="LICENSE,NOTICE,*.md,docs/*.md"/>
+                  <fileset dir="${project.basedir}/.." includes="LICENSE,NOTICE,*.md,docs/**/*.md"/>
                   <filterchain>
                     <tokenfilter>
                       <replaceregex flags="g" pattern="\.\./distribution/src/(main/assembly/examples|container)/" replace="../examples/"/>
                       <replaceregex flags="g" pattern="\.\./[a-z/-]+/src/main/proto/" replace="../proto/"/>
-                      <replaceregex flags="g" pattern="\[([^\]]+)\]\(\.\./([a-z/-]+/src/main/java|it)/[^)]+\)" replace="\1"/>
-                      <replaceregex flags="g" pattern="\[([^\]]+)\]\((\.\./)?[a-z-]+/ARCHITECTURE[^)]+\)" replace="\1"/>
+                      <replaceregex flags="g" pattern="\[([^\]]+)\]\((\.\./)+([a-z/-]+/src/main/java|it)/[^)]+\)" replace="\1"/>
+                      <replaceregex flags="g" pattern="\[([^\]]+)\]\((\.\./)*[a-z-]+/ARCHITECTURE[^)]+\)" replace="\1"/>
                     </tokenfilter>
                   </filterchain>
                 </copy>

@@ -11,6 +11,8 @@ fail() {
   exit 1
 }
 
+manual_page() { find "$top/docs" -name "$1" | grep . || fail "the manual has no page $1"; } # FILE_NAME → its path
+
 bold() { # a headline, bold on a terminal
   if [ -t 1 ]; then printf '\n\033[1m%s\033[0m\n' "$*"; else printf '\n%s\n' "$*"; fi
 }

@@ -11,9 +11,9 @@ files() { echo "$folder/files/$1"; } # MACHINE → the folder that stands for it
 
 section() { # PAGE HEADING → the text up to the next heading, with the lab's addresses
   local printed edits=()
-  grep -qx "##* $2" "$top/docs/$1" || fail "$1 has no section '$2'"
+  grep -qx "##* $2" "$(manual_page "$1")" || fail "$1 has no section '$2'"
   for printed in "${!replacements[@]}"; do edits+=(-e "s|${printed//./\\.}\\b|${replacements[$printed]}|g"); done
-  sed -n "/^##* $2\$/,/^##/p" "$top/docs/$1" | sed -e '' "${edits[@]}"
+  sed -n "/^##* $2\$/,/^##/p" "$(manual_page "$1")" | sed -e '' "${edits[@]}"
 }
 
 # Puts a test certificate where an invited client has its files.

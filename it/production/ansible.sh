@@ -15,7 +15,7 @@ prepare_ansible() { # PAGE PACKAGE: the page prints the inventory
   # No connection outlasts a run, because tests cut machines off between two runs.
   export LC_ALL=C.UTF-8 ANSIBLE_HOME=$work/home ANSIBLE_PIPELINING=1 \
     ANSIBLE_SSH_ARGS="-F none -o UserKnownHostsFile=$work/known_hosts -o ControlMaster=auto -o ControlPersist=10m -o ControlPath=$work/ssh-%h"
-  awk '/^```/ {code = /yaml/; next} code' "$top/docs/$1" >"$work/inventory.yml"
+  awk '/^```/ {code = /yaml/; next} code' "$(manual_page "$1")" >"$work/inventory.yml"
   cp "$2" "$work/heddle.deb"
   ansible-galaxy collection install "$top/distribution/ansible" </dev/null 2>&1 | tail -n 1
 }

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# What "control" and "compute" share. Both run inside their machines, and add to the settings of docs/openstack.md.
+# What "control" and "compute" share. Both run inside their machines, and add to the settings of docs/how-to/openstack.md.
 set -euo pipefail
 readonly control=192.0.2.20 secret=lab metadata=198.51.100.254
 

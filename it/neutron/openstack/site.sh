@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2154,SC2034 # the sourcing script sets $top, $work, $peer and $package
-# The machines of docs/openstack.md, and its steps.
+# The machines of docs/how-to/openstack.md, and its steps.
 
 readonly release=13 folder=$work hosts=(hv1 hv2)
 . "$top/it/production/machines.sh"

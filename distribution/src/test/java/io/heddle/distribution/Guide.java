@@ -1,8 +1,8 @@
 package io.heddle.distribution;
 
+import io.heddle.model.ManualPages;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -24,7 +24,6 @@ import java.util.stream.Stream;
  * comment "# prints nothing" have no output.
  */
 final class Guide {
-  private static final Path PAGES = Path.of("..", "docs");
   private static final Pattern BLOCK =
       Pattern.compile("(?ms)^```(sh|ini)\\n(.*?)^```\\n(?:```text\\n(.*?)^```\\n)?");
   private static final Pattern HEAD = Pattern.compile("# on (\\w+(?: and \\w+)*)(?:, in (\\S+))?");
@@ -59,12 +58,12 @@ final class Guide {
 
   /** The steps of this page of the manual, in its order. */
   static List<Step> steps(String page) throws IOException {
-    return parse(page, Files.readString(PAGES.resolve(page)));
+    return parse(page, Files.readString(ManualPages.named(page)));
   }
 
   /** The steps between this heading and the next one. */
   static List<Step> steps(String page, String heading) throws IOException {
-    return Stream.of(Files.readString(PAGES.resolve(page)).split("(?m)^##+ ", -1))
+    return Stream.of(Files.readString(ManualPages.named(page)).split("(?m)^##+ ", -1))
         .filter(section -> section.startsWith(heading + "\n"))
         .map(section -> parse(page, section))
         .filter(steps -> !steps.isEmpty())

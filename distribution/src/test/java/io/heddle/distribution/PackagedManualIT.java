@@ -3,6 +3,7 @@ package io.heddle.distribution;
 import static io.heddle.distribution.DebianPackage.run;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.heddle.model.ManualPages;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -33,11 +34,9 @@ class PackagedManualIT {
     var command =
         new ArrayList<Object>(
             List.of("node", "src/test/resources/browse-manual.cjs", site.toUri()));
-    try (var pages = Files.newDirectoryStream(Path.of("../docs"), "*.md")) {
-      for (var page : pages) {
-        if (Files.readString(page).contains("```mermaid")) {
-          command.add(page.getFileName().toString().replace(".md", ".html"));
-        }
+    for (var page : ManualPages.all()) {
+      if (Files.readString(page).contains("```mermaid")) {
+        command.add(page.getFileName().toString().replace(".md", ".html"));
       }
     }
     run(Map.of(), command.toArray());

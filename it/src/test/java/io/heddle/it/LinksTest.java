@@ -1,23 +1,29 @@
 package io.heddle.it;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.heddle.model.ManualPages;
+import io.heddle.model.SourceTree;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /** The links of the manual lead to files and headings that exist. */
 class LinksTest {
-  private static final Path TOP = Path.of("..");
-  private static final Path DOCS = TOP.resolve("docs");
+  private static final Path TOP = SourceTree.path("");
   private static final Pattern CODE = Pattern.compile("(?ms)^ *```.*?^ *```");
   private static final Pattern LINK = Pattern.compile("]\\(([^):#\\s]*)(?:#([^)]*))?\\)");
   private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)");
@@ -27,7 +33,8 @@ class LinksTest {
     var dead = new ArrayList<String>();
     var anchors = new HashMap<Path, List<String>>();
     int links = 0;
-    var folders = new ArrayList<>(List.of(TOP, DOCS));
+    var folders = new ArrayList<>(List.of(TOP));
+    ManualPages.all().stream().map(Path::getParent).distinct().forEach(folders::add);
     try (var files = Files.list(TOP)) {
       files.filter(module -> Files.exists(module.resolve("ARCHITECTURE.md"))).forEach(folders::add);
     }
@@ -55,9 +62,75 @@ class LinksTest {
     var readme = Files.readString(TOP.resolve("README.md"));
     assertEquals(
         List.of(),
-        pages(DOCS).stream()
-            .filter(page -> !readme.contains("](docs/" + page.getFileName() + ")"))
+        ManualPages.all().stream()
+            .filter(page -> !readme.contains("](" + TOP.relativize(page) + ")"))
             .toList());
+  }
+
+  @Test
+  void linksToReleasedManualsKeepWorking() throws IOException {
+    var present = presentTargets();
+    var moved = new HashMap<String, String>();
+    records("distribution/site/moved.txt").forEach(move -> moved.put(move.get(0), move.get(1)));
+    var released = new TreeSet<>(moved.keySet());
+    for (var page : records("it/src/test/resources/released-headings.txt")) {
+      released.add(page.get(0));
+      page.stream().skip(1).forEach(anchor -> released.add(page.get(0) + "#" + anchor));
+    }
+    released.removeIf(link -> present.contains(moved.getOrDefault(link, link)));
+    assertEquals(Set.of(), released, "give each a line in distribution/site/moved.txt");
+    assertEquals(
+        List.of(),
+        moved.keySet().stream().filter(present::contains).toList(),
+        "a redirect would hide these");
+  }
+
+  /** Messages, help and comments name pages in plain text. */
+  @Test
+  void pagesThatTheProductNamesExist() throws IOException {
+    var present = presentTargets();
+    var mention = Pattern.compile("(docs/(?:[a-z-]+/)?)?\\b([a-z][a-z-]*\\.md)(#[a-z0-9-]+)?");
+    var dead = new TreeSet<String>();
+    for (var file : productSources()) {
+      for (var link : mention.matcher(Files.readString(file, ISO_8859_1)).results().toList()) {
+        if (!present.contains(link.group(2) + Objects.toString(link.group(3), ""))
+            || (link.group(1) != null
+                && !Files.exists(TOP.resolve(link.group(1) + link.group(2))))) {
+          dead.add(file.getFileName() + ": " + link.group());
+        }
+      }
+    }
+    assertEquals(Set.of(), dead);
+  }
+
+  private static List<Path> productSources() throws IOException {
+    try (var sources = Files.find(TOP, 4, (path, kind) -> path.endsWith("src/main"))) {
+      var files = new ArrayList<Path>();
+      for (var tree : sources.filter(path -> !path.startsWith(TOP.resolve(".run"))).toList()) {
+        try (var all = Files.walk(tree)) {
+          all.filter(Files::isRegularFile).forEach(files::add);
+        }
+      }
+      assertTrue(files.size() > 1000, "only " + files.size());
+      return files;
+    }
+  }
+
+  /** Each page's file name, alone and with each of its anchors. */
+  private static Set<String> presentTargets() {
+    var targets = new HashSet<String>();
+    for (var page : ManualPages.all()) {
+      targets.add(page.getFileName().toString());
+      anchors(page).forEach(anchor -> targets.add(page.getFileName() + "#" + anchor));
+    }
+    return targets;
+  }
+
+  private static List<List<String>> records(String file) throws IOException {
+    return Files.readAllLines(TOP.resolve(file)).stream()
+        .filter(line -> !line.isBlank() && !line.startsWith("#"))
+        .map(line -> List.of(line.split(" +", -1)))
+        .toList();
   }
 
   private static List<Path> pages(Path folder) throws IOException {

@@ -2,9 +2,12 @@ package io.heddle.it;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.heddle.model.ManualPages;
+import io.heddle.model.SourceTree;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -12,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** Rules for the pages of the manual. {@link LinksTest} checks their links. */
 class ManualPagesTest {
-  private static final Path DOCS = Path.of("../docs");
+  private static final Path DOCS = SourceTree.path("docs");
   private static final Pattern NOTE_OF_A_RUN =
       Pattern.compile(
           "(?i)busy machine|machine was busy|was stopped|\\bgoals?\\b|other processes|other work|test suite");
@@ -20,15 +23,21 @@ class ManualPagesTest {
   @Test
   void theNavigationHasEveryPage() throws IOException {
     var navigation = Files.readString(Path.of("../mkdocs.yml"));
-    try (var files = Files.list(DOCS)) {
-      assertEquals(
-          List.of(),
-          files
-              .map(file -> file.getFileName().toString())
-              .filter(name -> name.endsWith(".md") && !navigation.contains(" " + name + "\n"))
-              .toList(),
-          "pages that mkdocs.yml lacks");
-    }
+    assertEquals(
+        List.of(),
+        ManualPages.all().stream()
+            .filter(page -> !navigation.contains(" " + DOCS.relativize(page) + "\n"))
+            .toList(),
+        "pages that mkdocs.yml lacks");
+  }
+
+  /** The site has all pages in one directory. */
+  @Test
+  void fileNamesAreUnique() {
+    var names = new HashSet<Path>();
+    assertEquals(
+        List.of(),
+        ManualPages.all().stream().filter(page -> !names.add(page.getFileName())).toList());
   }
 
   @Test

@@ -8,6 +8,7 @@ import io.heddle.model.GeneratedPage;
 import io.heddle.model.SourceTree;
 import io.heddle.model.Thorough;
 import io.heddle.model.schema.Schema;
+import io.heddle.model.ManualPages;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -123,9 +124,7 @@ class LimitsPageTest {
     var javaName =
         Pattern.compile("`([A-Z][a-z]\\w*\\.[A-Z][A-Z_]+|" + compounds + ")`|\\w+\\.java\\)");
     var pages = new ArrayList<>(List.of(Path.of("../README.md")));
-    try (var files = Files.list(Path.of("../docs"))) {
-      files.filter(file -> file.toString().endsWith(".md")).forEach(pages::add);
-    }
+    pages.addAll(ManualPages.all());
     pages.removeIf(page -> FOR_DEVELOPERS.contains(page.getFileName().toString()));
     var found = new TreeSet<String>();
     for (var page : pages) {

@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** docs/tables.md lists all tables, registers and packet-in reasons that the code defines. */
+/** docs/develop/tables.md lists all tables, registers and packet-in reasons that the code defines. */
 @Thorough
 class TablesPageTest {
   private final GeneratedPage page =
@@ -42,7 +42,7 @@ class TablesPageTest {
     room();
     ports();
     reasons();
-    page.check("tables.md");
+    page.check("develop/tables.md");
   }
 
   private void tables() throws IOException {

@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The machines and cables of docs/leaf-spine.md, with a client behind the border router, and the
+ * The machines and cables of docs/how-to/leaf-spine.md, with a client behind the border router, and the
  * host hv3, which has only tunnels.
  */
 final class Fabric {

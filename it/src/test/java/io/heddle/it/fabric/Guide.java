@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/** The blocks of docs/leaf-spine.md for one design, with the management addresses of the lab. */
+/** The blocks of docs/how-to/leaf-spine.md for one design, with the management addresses of the lab. */
 final class Guide {
   private static final Pattern BLOCK = Pattern.compile("(?ms)^```\\w+\\n# (\\w+)\\n(.*?)^```");
   private static final Pattern MANAGEMENT = Pattern.compile("192\\.0\\.2\\.([\\d/]+)");
@@ -20,7 +20,7 @@ final class Guide {
   Guide(boolean reflected, Map<String, String> addresses) throws IOException {
     var other = reflected ? "external BGP" : "route reflectors";
     var text =
-        Files.readString(Path.of("docs/leaf-spine.md"))
+        Files.readString(Path.of("docs/how-to/leaf-spine.md"))
             .replaceFirst("(?s)\n## Connect by " + other + ".*?(?=\n## )", "");
     page = MANAGEMENT.matcher(text).replaceAll(address -> addresses.get(address.group(1)));
   }

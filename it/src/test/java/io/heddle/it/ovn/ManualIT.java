@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.heddle.packets.Script;
 import io.heddle.packets.Script.Entry;
 import io.heddle.packets.TestScene;
+import io.heddle.model.ManualPages;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -28,7 +29,6 @@ import org.junit.jupiter.api.TestFactory;
  */
 class ManualIT {
   private static final Path FOLDER = Path.of("src/test/resources/manual");
-  private static final Path PAGES = Path.of("..", "docs");
   private static final boolean REWRITE = Boolean.getBoolean("packets.rewrite");
 
   @TestFactory
@@ -40,7 +40,7 @@ class ManualIT {
   private static void play(Path file) throws Exception {
     var script = Script.read(file);
     var name = file.getFileName().toString().replace(".packets", ".md");
-    var manual = new Manual(PAGES.resolve(name));
+    var manual = new Manual(ManualPages.named(name));
     var answered = new ArrayList<Entry>();
     try (var store = new NbctlStore()) {
       var scene = new TestScene(store.valid(), TestScene.Witness.NOBODY);

@@ -14,7 +14,7 @@ public record OvnReason(Kind kind, String text, boolean toEnd) {
   private static final Pattern BEGINNING = Pattern.compile("(?i)#\\s*ovn( from here)?\\s*:.*");
   private static final Pattern FORM = Pattern.compile("# ovn( from here)?: ([a-z]+): (\\S.*)");
 
-  /** docs/testing.md describes the kinds. */
+  /** docs/develop/testing.md describes the kinds. */
   public enum Kind {
     OWN,
     NEWER,

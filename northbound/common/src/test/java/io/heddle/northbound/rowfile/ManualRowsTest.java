@@ -9,6 +9,7 @@ import io.heddle.model.state.Outcome;
 import io.heddle.model.store.Edit;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalSwitch;
+import io.heddle.model.ManualPages;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,18 +25,15 @@ import org.junit.jupiter.api.TestFactory;
  */
 class ManualRowsTest {
   private static final Path README = SourceTree.path("README.md");
-  private static final Path PAGES = SourceTree.path("docs");
   private static final Pattern BLOCK = Pattern.compile("(?ms)^( *)```\\w*\\n(.*?)^\\1```");
   private static final Pattern HERE_DOCUMENT = Pattern.compile("(?s).*?<<END\\n(.*)END\\n");
   private static final Pattern ROWS = Pattern.compile("(?m)^(- (\\{)?kind: | *\\{\"kind\": )");
 
   @TestFactory
   Stream<DynamicTest> pages() throws IOException {
-    try (var pages = Files.list(PAGES)) {
-      return Stream.concat(Stream.of(README), pages.sorted().toList().stream())
-          .filter(page -> page.toString().endsWith(".md") && !blocks(page).isEmpty())
+      return Stream.concat(Stream.of(README), ManualPages.all().stream())
+          .filter(page -> !blocks(page).isEmpty())
           .map(page -> DynamicTest.dynamicTest(page.getFileName().toString(), () -> write(page)));
-    }
   }
 
   private static List<String> blocks(Path page) {
