@@ -16,21 +16,52 @@ theme:
 nav:
   - Overview: index.md
   - Start:
+      - start/requirements.md
       - start/getting-started.md
       - start/concepts.md
       - start/production.md
   - How-to:
       - Build networks:
           - how-to/leaf-spine.md
+      - Use Kubernetes:
+          - how-to/install-kubernetes.md
+          - how-to/expose-service.md
+          - how-to/egress-ip.md
+          - how-to/tenant-network.md
+          - how-to/kubevirt-vm.md
       - Connect platforms:
           - how-to/libvirt.md
           - how-to/openstack.md
           - how-to/incus.md
           - how-to/ovn-kubernetes.md
-      - Operate:
+      - Move from OVN:
+          - how-to/move-from-ovn.md
+          - how-to/move-neutron.md
+          - how-to/move-incus.md
+          - how-to/return-to-ovn.md
+      - Manage hosts:
+          - how-to/add-hosts.md
+          - how-to/remove-host.md
+          - how-to/update-hosts.md
+          - how-to/set-mtu.md
+          - how-to/change-tunnels.md
+          - how-to/host-interface.md
+          - how-to/find-drops.md
+      - Operate controllers:
           - how-to/ansible.md
+          - how-to/invite-client.md
+          - how-to/remote-databases.md
+          - how-to/renew-certificates.md
+          - how-to/rotate-ca.md
+          - how-to/own-ca.md
+          - how-to/monitor.md
+          - how-to/upgrade.md
+          - how-to/back-up.md
+          - how-to/replace-member.md
+          - how-to/recover-cluster.md
   - Explanation:
       - explanation/packet-walks.md
+      - explanation/high-availability.md
   - Reference:
       - Networks:
           - everyday.md
@@ -78,6 +109,7 @@ nav:
           - doctor.md
           - disaster-recovery.md
           - troubleshooting.md
+          - trace.md
       - Interfaces:
           - api.md
           - http-api.md
@@ -105,5 +137,6 @@ nav:
       - module-southbound-openflow.md
       - module-southbound-ovsdb.md
       - module-karaf-features.md
+      - develop/kubernetes-internals.md
       - develop/decisions.md
       - develop/tables.md

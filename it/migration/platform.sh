@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2154,SC2034 # the sourcing script shares the variables
-# Moves a running platform from OVN without TLS to three members with TLS, by the commands of docs/migration.md. The
+# Moves a running platform from OVN without TLS to three members with TLS, by the commands of the manual. The
 # platform creates ports all the time. The sourcing script sets $folder, and defines these functions:
 #
 #   create_port NAME HOST   a port with a guest; succeeds if the platform has acknowledged it
@@ -82,9 +82,9 @@ outage() { # COMMAND…: the platform may refuse ports until it acknowledges one
 
 # --- The steps ---------------------------------------------------------------------------------------------------------
 
-run_indented() { # HEADING of migration.md
+run_indented() { # HEADING of move-from-ovn.md
   local line
-  line=$(section migration.md "$1" | grep '^    heddlectl ')
+  line=$(section move-from-ovn.md "$1" | grep '^    heddlectl ')
   run_block '# on controller' "${line#    }"$'\n'
 }
 
@@ -101,8 +101,8 @@ move_host() { # HOST
   wait_for "flows of Heddle on $1" has_flows_of_heddle "$1"
 }
 
-finish() { # HEADING
-  follow migration.md "$1"
+finish() { # PAGE HEADING
+  follow "$@"
   stop_central
 }
 
@@ -120,7 +120,7 @@ step() { # NAME HEADLINE COMMAND…
   check_platform
 }
 
-move_platform() { # HEADING of its finish in migration.md
+move_platform() { # PAGE HEADING of its finish
   local host creator
   touch "$folder"/{acknowledged,creating}
   create_ports </dev/null &
@@ -131,7 +131,7 @@ move_platform() { # HEADING of its finish in migration.md
   for host in "${hosts[@]}"; do step "$host" "$host moves" move_host "$host"; done
   ctl migrate status
   check_healthy
-  step finish "The move ends, and OVN stops" outage finish "$1"
+  step finish "The move ends, and OVN stops" outage finish "$@"
   step restart "The platform restarts" outage restart
   rm "$folder/creating"
   wait "$creator"

@@ -1,8 +1,8 @@
 # shellcheck shell=bash disable=SC2154 # it/migration/migration shares the variables
-# The return to OVN after the finish, with the commands for hosts that docs/migration.md prints. Sourced by that script.
+# The return to OVN after the finish, with the commands for hosts that docs/how-to/return-to-ovn.md prints. Sourced by that script.
 
 printed_commands() { # HEADING: the indented commands of this section
-  sed -n "/^## $1\$/,/^## /s/^    //p" docs/migration.md | grep -v '^heddlectl '
+  sed -n "/^## $1\$/,/^## /s/^    //p" docs/how-to/return-to-ovn.md | grep -v '^heddlectl '
 }
 
 reaches() { "$lab" exec "$1" ping -c 1 -W 1 "$2"; } # VM ADDRESS

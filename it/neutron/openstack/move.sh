@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2154,SC2034 # the sourcing script shares the variables
-# Moves the running cloud from OVN into a created cluster, by the steps of docs/migration.md. No key leaves its machine.
+# Moves the running cloud from OVN into a created cluster, by the steps of move-neutron.md. No key leaves its machine.
 
 move_host() { # HOST: it first undoes its join, which must leave OVN's bridge alone
   on "$1" "$(on m1 heddlectl invite host "$1") --from-ovn"

@@ -16,11 +16,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The procedures of docs/disaster-recovery.md work as they are printed, with the Debian package,
- * TLS and two hosts. Their VMs lose no packet meanwhile.
+ * The how-tos for backups and recovery work as they are printed, with the Debian package, TLS and
+ * two hosts. Their VMs lose no packet meanwhile.
  */
 class DisasterRecoveryIT {
-  private static final String PAGE = "disaster-recovery.md";
+  private static final String BACKUP = "back-up.md";
+  private static final String MEMBER = "replace-member.md";
+  private static final String CLUSTER = "recover-cluster.md";
   private static final List<String> HOSTS = List.of("hv1", "hv2");
   private static final String DAMAGE =
       "dd if=/dev/urandom of=/var/lib/heddle/store/raft/heddle-1.log bs=64 count=1 seek=8 conv=notrunc";
@@ -46,20 +48,20 @@ class DisasterRecoveryIT {
     createCluster();
     addNetwork("m1", "hv1");
     on("m1", "heddlectl network add db 10.0.2.0/24");
-    follow("Prepare");
+    follow(BACKUP, "Take a backup");
     site.lab().call("move-vm", "vm2", "hv2");
     startTraffic();
 
     on("m1", "heddlectl network remove db");
-    follow("A bad change");
+    follow(BACKUP, "Undo a bad change");
     on("m1", "heddlectl network remove db");
-    follow("Restore a backup");
+    follow(BACKUP, "Restore a backup");
     on("m1", "heddlectl get LogicalSwitch db");
 
     cutPower("m3");
     on("m3", DAMAGE);
     refused("m3", "heddle recover", "has a majority");
-    follow("One store is damaged");
+    follow(MEMBER, "Resync a damaged store");
     on("m3", "heddlectl get --stale-ok LogicalSwitch db");
 
     on("m1", "heddlectl network add latest 10.0.3.0/24");
@@ -67,13 +69,14 @@ class DisasterRecoveryIT {
     cutPower("m1", "m2", "m3");
     startAlone("m1");
     refused("m1", "heddle resync", "no majority");
-    follow("A majority is lost");
+    follow(CLUSTER, "A majority is lost");
     on("m1", "heddlectl get LogicalSwitch latest");
     await("m1", "heddlectl doctor", "ok backups …lacks no commit");
     assertHostsFollow("m1");
 
     replaceMachine("m1");
-    follow("All machines are lost");
+    follow(CLUSTER, "All machines are lost");
+    follow(CLUSTER, "Check");
     on("m1", "heddlectl get LogicalSwitch latest");
     assertHostsFollow("m1");
   }
@@ -94,15 +97,15 @@ class DisasterRecoveryIT {
             + "x".repeat(18_000)
             + "}}' | heddlectl apply -");
     await("m1", "heddlectl cluster", "m3 … no …");
-    follow("A full disk");
+    follow(MEMBER, "Free a full disk");
     await("m3", "heddlectl doctor", "ok majority 2 of 3 members answer…");
     await("m1", "heddlectl doctor", "FAIL disk m3: …the disk is full…");
     on("m3", "rm /var/fill; mount -o remount,size=2g /var");
     await("m3", "heddlectl get --stale-ok LogicalSwitch big", "name big");
 
     replaceMachine("m3");
-    follow("One machine is lost");
-    await("m3", "heddlectl doctor", "ok majority 3 of 3 members answer…");
+    follow(MEMBER, "Replace a lost machine");
+    follow(MEMBER, "Check");
 
     cutPower("m1");
     await("m2", "heddlectl cluster", "… yes leader …");
@@ -114,8 +117,8 @@ class DisasterRecoveryIT {
     assertHostsFollow("m1");
 
     cutPower("m2");
-    follow("A majority is lost");
-    follow("Add members again");
+    follow(CLUSTER, "A majority is lost");
+    follow(CLUSTER, "Add members again");
     on("m2", "heddlectl get --stale-ok LogicalSwitch big");
     assertHostsFollow("m2");
   }
@@ -139,7 +142,7 @@ class DisasterRecoveryIT {
     cutPower("controller");
     on("controller", DAMAGE);
     refused("controller", "heddle resync", "single controller");
-    follow("A single controller");
+    follow(CLUSTER, "A single controller");
     assertHostsFollow("controller");
   }
 
@@ -194,9 +197,9 @@ class DisasterRecoveryIT {
   }
 
   /** The token in a step stands for the one that the step before has printed. */
-  private void follow(String heading) throws Exception {
+  private void follow(String page, String heading) throws Exception {
     var output = "";
-    for (var step : Guide.steps(PAGE, heading)) {
+    for (var step : Guide.steps(page, heading)) {
       if (step.excerpt().isPresent()) {
         site.awaitOutput(step);
       } else {

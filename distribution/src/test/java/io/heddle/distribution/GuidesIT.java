@@ -104,14 +104,7 @@ class GuidesIT {
   @Test
   void databasesForATrial() throws Exception {
     addControllerAndHost();
-    for (var step : Guide.steps("security.md", "Open the databases for a trial")) {
-      site.on(step.machine()).succeed(step.commands());
-    }
-    site.on("hv1")
-        .succeed("cd /srv; scp root@192.0.2.10:/etc/heddle/tls/{ca,cloud,cloud-key}.pem .");
-    site.on("hv1")
-        .succeed(
-            "ovn-nbctl --db=ssl:192.0.2.10:6641 -C ca.pem -c cloud.pem -p cloud-key.pem ls-add blue");
+    site.follow("remote-databases.md");
   }
 
   @Test

@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /**
- * An operator who moves one host to Heddle and back, with the commands of docs/migration.md. Each
+ * An operator who moves one host to Heddle and back, with the commands of move-from-ovn.md. Each
  * command is repeated until it has worked.
  */
 final class MovingHost {

@@ -193,7 +193,7 @@ public final class Storm {
     return System.nanoTime();
   }
 
-  /** Follows docs/upgrading.md, with the leader first: that causes the most changes of leader. */
+  /** Follows upgrade.md, with the leader first: that causes the most changes of leader. */
   private void upgrade(Path distribution) throws InterruptedException {
     var remaining = new ArrayList<>(PackagedCluster.NAMES);
     while (!remaining.isEmpty()) {

@@ -26,7 +26,7 @@ class HostUpdateTest extends EnrolmentFixture {
 
   /** Returns the manual's command for hosts of any release. */
   static String documentedUpdate(String server) throws IOException {
-    return Files.readAllLines(SourceTree.path("docs/start/production.md")).stream()
+    return Files.readAllLines(SourceTree.path("docs/how-to/update-hosts.md")).stream()
         .filter(line -> line.endsWith("sh -c \"$s\" heddle-join update"))
         .map(line -> line.substring(line.indexOf("s=$(")).replace("192.0.2.11:9655", server))
         .findFirst()

@@ -22,7 +22,7 @@ import java.util.Optional;
 
 /**
  * The notes that {@code heddle-cni} reads from the interfaces of pods and nodes ({@link
- * HostNotes}). docs/kubernetes.md describes their format.
+ * HostNotes}). kubernetes-internals.md has their format.
  */
 public final class Notes {
   private static final Gson JSON = new Gson();

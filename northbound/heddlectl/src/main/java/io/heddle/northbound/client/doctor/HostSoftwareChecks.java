@@ -19,7 +19,7 @@ record HostSoftwareChecks(Evidence evidence) {
                     host.getName(),
                     "has heddle-join " + version(host) + ", but the cluster " + members,
                     version(host).equals(HostSoftware.UNREPORTED)
-                        ? "install the package heddle-host there, or see \"Update the hosts\" in production.md of the manual"
+                        ? "install the package heddle-host there, or see update-hosts.md in the manual"
                         : "upgrade its package heddle-host, or run heddle-join update there"))
         .toList();
   }
