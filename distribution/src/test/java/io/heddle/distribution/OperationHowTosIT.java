@@ -49,6 +49,8 @@ class OperationHowTosIT {
     site.on("m1").succeed("cd /tmp; heddle create 192.0.2.11");
     site.on("hv1").succeed("mkdir -p \"$OVS_SYSCONFDIR/openvswitch\" /etc/prometheus");
     site.on("hv1").succeed(invitation("host hv1"));
+    // With the lab's OVS_SYSCONFDIR, a join creates no link in /usr/local/sbin.
+    site.on("hv1").succeed("PATH=$PATH:$OVS_SYSCONFDIR/openvswitch/heddle");
 
     var ca = "cat /var/lib/heddle/cluster/ca.pem";
     var former = site.on("m1").succeed(ca);
@@ -67,6 +69,13 @@ class OperationHowTosIT {
   void withACaOfItsOwn() throws Exception {
     site.controller("192.0.2.10");
     site.host("hv1", "192.0.2.1");
+    // The lab's Open vSwitch does not see this machine's /etc.
+    site.on("hv1")
+        .succeed(
+            """
+            mkdir -p "$OVS_SYSCONFDIR/openvswitch"; rm -rf /etc/openvswitch
+            ln -s "$OVS_SYSCONFDIR/openvswitch" /etc/; set -o physical
+            """);
     site.follow("own-ca.md");
   }
 
