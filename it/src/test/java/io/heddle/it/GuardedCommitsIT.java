@@ -10,6 +10,7 @@ import io.grpc.ManagedChannelBuilder;
 import io.grpc.StatusRuntimeException;
 import io.heddle.analysis.reach.GuardWatch;
 import io.heddle.analysis.reach.UntimedAnalysis;
+import io.heddle.model.ManualPages;
 import io.heddle.model.Needs;
 import io.heddle.model.activity.ActivityReader;
 import io.heddle.model.activity.LogLevels;
@@ -228,7 +229,7 @@ class GuardedCommitsIT {
   @Test
   void theManualShowsWhatHappens() throws Exception {
     clear();
-    var page = Files.readString(Path.of("../docs/guards.md"));
+    var page = Files.readString(ManualPages.named("how-guards-work.md"));
     Function<String, List<String>> lines =
         start -> page.lines().filter(line -> line.startsWith(start)).toList();
     apply(0, "- {kind: LogicalSwitch, name: blue}\n" + page.split("```(yaml)?\n", -1)[1]);
