@@ -12,10 +12,10 @@ import io.heddle.it.lab.Command;
 import io.heddle.it.lab.Frr;
 import io.heddle.it.lab.Host;
 import io.heddle.it.lab.Vm;
+import io.heddle.model.ManualPages;
 import io.heddle.v1.LearnedNextHops;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -30,8 +30,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Follows docs/bgp.md with its blocks as they are printed: FRR is the data centre, and a client
- * behind it reaches a floating IP. Then the VM moves, the controller restarts, and a gateway fails.
+ * Follows the first two how-tos about BGP with their blocks as they are printed: FRR is the data
+ * centre, and a client behind it reaches a floating IP. Then the VM moves, the controller restarts,
+ * and a gateway fails.
  */
 @Timeout(400)
 class BgpIT extends LabTest {
@@ -80,10 +81,12 @@ class BgpIT extends LabTest {
 
   @Test
   void aFloatingAddressIsReachedWithoutACommonNetwork() throws IOException {
-    BLOCK
-        .matcher(Files.readString(Path.of("../docs/bgp.md")))
-        .results()
-        .forEach(block -> blocks.add(block.group(3).stripTrailing().stripIndent() + "\n"));
+    for (var page : List.of("bgp-floating-ips.md", "bgp-routed-links.md")) {
+      BLOCK
+          .matcher(Files.readString(ManualPages.named(page)))
+          .results()
+          .forEach(block -> blocks.add(block.group(3).stripTrailing().stripIndent() + "\n"));
+    }
     build();
     fromAFlatNetwork();
     aLinkForEachHost();

@@ -14,7 +14,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Follows the first part of docs/evpn.md: a VM and a server behind FRR's Linux bridge. */
+/** Follows evpn-layer-2.md: a VM and a server behind FRR's Linux bridge. */
 @Timeout(400)
 class EvpnIT extends LabTest {
   private static final String SERVER = "10.0.1.200";

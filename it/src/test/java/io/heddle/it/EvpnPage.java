@@ -1,26 +1,29 @@
 package io.heddle.it;
 
 import io.heddle.it.lab.Command;
+import io.heddle.model.ManualPages;
 import io.heddle.northbound.client.Heddlectl;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
-/** The blocks of docs/evpn.md, with the addresses of the lab, and the commands that they use. */
+/**
+ * The blocks of the how-tos about EVPN, with the addresses of the lab, and the commands that they
+ * use.
+ */
 record EvpnPage(ControllerProcess controller, String peerAddress, String vtepAddress) {
   static final Duration PATIENCE = Duration.ofSeconds(120);
 
   private static final Pattern BLOCK =
       Pattern.compile("(?ms)^( *)```(text|yaml|sh)\\n(.*?)^\\1```");
 
-  /** The network that the page begins with. */
+  /** The network that the pages begin with. */
   static final String NETWORK =
       """
       - {kind: LogicalSwitch, name: blue}
@@ -36,8 +39,11 @@ record EvpnPage(ControllerProcess controller, String peerAddress, String vtepAdd
 
   /** The first block that contains a text. */
   String block(String text) throws IOException {
+    var pages =
+        Files.readString(ManualPages.named("evpn-layer-2.md"))
+            + Files.readString(ManualPages.named("evpn-vrf.md"));
     return BLOCK
-        .matcher(Files.readString(Path.of("../docs/evpn.md")))
+        .matcher(pages)
         .results()
         .map(block -> block.group(3).stripTrailing().stripIndent() + "\n")
         .filter(block -> block.contains(text))

@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIf;
 
 /**
- * Follows the second part of docs/evpn.md: VMs and a server in a VRF of FRR, by routes of type 5.
- * The leaf is an emulated machine, because VRFs need a whole Linux kernel.
+ * Follows evpn-vrf.md: VMs and a server in a VRF of FRR, by routes of type 5. The leaf is an
+ * emulated machine, because VRFs need a whole Linux kernel.
  */
 @EnabledIf(value = "io.heddle.model.Depth#isComplete", disabledReason = "make kernel")
 @Timeout(1200)

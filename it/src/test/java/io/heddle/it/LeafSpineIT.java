@@ -17,22 +17,19 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs the configurations for external BGP in docs/bgp.md, and cuts links and drains hosts and a
- * leaf under traffic.
+ * Runs external BGP with one leaf for each host, and cuts links and drains hosts and a leaf under
+ * traffic.
  */
 @Tag("long")
 @Timeout(600)
 class LeafSpineIT extends LabTest {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
-  private static final Pattern BLOCK =
-      Pattern.compile("(?ms)^( *)```(text|yaml|sh)\\n(.*?)^\\1```");
   private static final String CLIENT = "100.64.9.9";
   private static final String VM = "10.0.0.1";
 
@@ -91,8 +88,7 @@ class LeafSpineIT extends LabTest {
     northbound.commit(NETWORK);
     racks = List.of(rack(1), rack(2));
     var vm1 = vm(1, racks.get(0).host(), VM + "/24", "10.0.0.254");
-    var blocks = blocks();
-    Files.writeString(folder.resolve("bird.conf"), blocks.get(0));
+    Files.writeString(folder.resolve("bird.conf"), file("bird.conf"));
     try (var upper = new Frr(spine, SPINE);
         var bird =
             racks
@@ -108,11 +104,11 @@ class LeafSpineIT extends LabTest {
                     "bird.conf",
                     "-s",
                     "bird.ctl");
-        var frr = new Frr(racks.get(1).leaf(), blocks.get(1))) {
+        var frr = new Frr(racks.get(1).leaf(), file("frr.conf"))) {
       spineFrr = upper;
-      northbound.commit(blocks.get(2));
+      northbound.commit(file("peers.yaml"));
       Command.run(
-          List.of("sh", "-ec", blocks.get(3)),
+          List.of("sh", "-ec", file("bfd.sh")),
           Map.of("OVN_NB_DB", "tcp:127.0.0.1:" + controller.ports().northbound()),
           PATIENCE);
       awaitWhole(vm1);
@@ -158,19 +154,12 @@ class LeafSpineIT extends LabTest {
     return new Rack(number, leaf, host);
   }
 
-  /** The page's blocks, with the management addresses of the lab. */
-  private List<String> blocks() throws IOException {
-    var page =
-        Files.readString(Path.of("../docs/bgp.md"))
-            .replaceFirst("(?s).*\n## External BGP", "")
-            .replace("192.0.2.0/24", lab.controllerAddress() + "/32")
-            .replace("192.0.2.254", racks.get(0).leaf().managementAddress())
-            .replace("192.0.2.253", racks.get(1).leaf().managementAddress());
-    return BLOCK
-        .matcher(page)
-        .results()
-        .map(block -> block.group(3).stripTrailing().stripIndent() + "\n")
-        .toList();
+  /** Returns a file of the configuration, with the management addresses of the lab. */
+  private String file(String name) throws IOException {
+    return Files.readString(Path.of("src/test/resources/leaf-spine", name))
+        .replace("192.0.2.0/24", lab.controllerAddress() + "/32")
+        .replace("192.0.2.254", racks.get(0).leaf().managementAddress())
+        .replace("192.0.2.253", racks.get(1).leaf().managementAddress());
   }
 
   private void cut(Rack rack, String to, Vm vm) {

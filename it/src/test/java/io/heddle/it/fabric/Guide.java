@@ -7,7 +7,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/** The blocks of docs/how-to/leaf-spine.md for one design, with the management addresses of the lab. */
+/**
+ * The blocks of the how-tos for one design of the fabric, with the management addresses of the lab.
+ */
 final class Guide {
   private static final Pattern BLOCK = Pattern.compile("(?ms)^```\\w+\\n# (\\w+)\\n(.*?)^```");
   private static final Pattern MANAGEMENT = Pattern.compile("192\\.0\\.2\\.([\\d/]+)");
@@ -18,10 +20,12 @@ final class Guide {
    * @param addresses the replacements, by the text after "192.0.2."
    */
   Guide(boolean reflected, Map<String, String> addresses) throws IOException {
-    var other = reflected ? "external BGP" : "route reflectors";
-    var text =
-        Files.readString(Path.of("docs/how-to/leaf-spine.md"))
-            .replaceFirst("(?s)\n## Connect by " + other + ".*?(?=\n## )", "");
+    var text = Files.readString(Path.of("docs/how-to/leaf-spine.md"));
+    if (reflected) {
+      text =
+          text.replaceFirst("(?s)\n## Connect by external BGP.*?(?=\n## )", "")
+              + Files.readString(Path.of("docs/how-to/bgp-route-reflectors.md"));
+    }
     page = MANAGEMENT.matcher(text).replaceAll(address -> addresses.get(address.group(1)));
   }
 

@@ -1,0 +1,2 @@
+- {kind: BgpPeer, name: leaf1, address: 192.0.2.254, local_as: 65100, peer_as: 65001}
+- {kind: BgpPeer, name: leaf2, address: 192.0.2.253, local_as: 65100, peer_as: 65002, ttl_security_hops: 2}
