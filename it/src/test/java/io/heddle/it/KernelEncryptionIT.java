@@ -10,6 +10,7 @@ import io.heddle.it.lab.Command;
 import io.heddle.it.lab.Host;
 import io.heddle.it.lab.Lab;
 import io.heddle.it.lab.Vm;
+import io.heddle.model.ManualPages;
 import io.heddle.northbound.authority.ClusterFolder;
 import io.heddle.northbound.authority.JoinedHost;
 import io.heddle.v1.Encap;
@@ -32,8 +33,8 @@ import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Follows docs/encryption.md on two hosts with a real Linux kernel, strongSwan and WireGuard, and
- * looks at the packets between them. Each step builds on the one before.
+ * Follows ipsec.md and wireguard.md on two hosts with a real Linux kernel, strongSwan and
+ * WireGuard, and looks at the packets between them. Each step builds on the one before.
  */
 @EnabledIf(value = "io.heddle.model.Depth#isComplete", disabledReason = "make kernel")
 class KernelEncryptionIT {
@@ -279,10 +280,13 @@ class KernelEncryptionIT {
     hosts.parallelStream().forEach(action);
   }
 
-  /** The page's shell block that contains a text. */
+  /** The pages' shell block that contains a text. */
   private static String block(String text) throws IOException {
+    var pages =
+        Files.readString(ManualPages.named("ipsec.md"))
+            + Files.readString(ManualPages.named("wireguard.md"));
     return BLOCK
-        .matcher(Files.readString(Path.of("..", "docs", "encryption.md")))
+        .matcher(pages)
         .results()
         .map(block -> block.group(1))
         .filter(block -> block.contains(text))
