@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.it.lab.Command;
 import io.heddle.it.lab.Vm;
+import io.heddle.model.ManualPages;
 import io.heddle.northbound.client.Heddlectl;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -26,7 +27,7 @@ import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The example of docs/changes.md works as it is printed. A YAML block is the file that its first
+ * The how-to plan-and-roll-back.md works as it is printed. A YAML block is the file that its first
  * line names. In a console block, each command is followed by an excerpt of its output, with "…"
  * for any text. Revisions, times and numbers of flows may differ.
  */
@@ -46,8 +47,7 @@ class ChangesPageIT extends LabTest {
 
   @Test
   void planGuardAndRollback() throws IOException {
-    var page = Files.readString(Path.of("../docs/changes.md"));
-    var example = page.substring(page.indexOf("## Example"), page.indexOf("## Plan"));
+    var example = Files.readString(ManualPages.named("plan-and-roll-back.md"));
     var checks = new ArrayList<Executable>();
     for (var block : BLOCK.matcher(example).results().toList()) {
       var text = block.group(2);

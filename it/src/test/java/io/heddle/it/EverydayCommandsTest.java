@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Message;
-import io.heddle.model.SourceTree;
+import io.heddle.model.ManualPages;
 import io.heddle.model.Thorough;
 import io.heddle.model.schema.Kind;
 import io.heddle.model.schema.Schema;
@@ -336,12 +336,9 @@ class EverydayCommandsTest {
 
   @Test
   void theFileOfTheManualProtectsItsPortsAndIsPruned() throws Exception {
-    var page = Files.readString(SourceTree.path("docs/files.md"));
-    var text = page.replaceFirst("(?s).*?```yaml\n(.*?)```.*", "$1");
-    var file =
-        Files.writeString(
-            folder.resolve("shop.yaml"),
-            text.replace("web", "own").replace("vm", "w").replace("db1", "sql1"));
+    var page = Files.readString(ManualPages.named("declare-networks.md"));
+    var text = page.replaceFirst("(?s).*?<<END\n(.*?)END\n.*", "$1");
+    var file = Files.writeString(folder.resolve("shop.yaml"), text.replace("app", "w"));
     heddlectl.prints(7, "declare --plan " + file, "Plan for owner shop");
     heddlectl.run(0, "declare " + file);
     List.of("w1", "w2", "sql1").forEach(this::bind);
