@@ -21,7 +21,35 @@ nav:
       - start/production.md
   - How-to:
       - Build networks:
+          - how-to/provider-network.md
+          - how-to/floating-ip.md
+          - how-to/port-forwarding.md
+          - how-to/gateway-failover.md
+          - how-to/balance-load.md
+          - how-to/dns-records.md
+          - how-to/ipv6.md
+          - how-to/static-routes.md
+          - how-to/virtual-ip.md
+          - how-to/vlan-trunk.md
+          - how-to/limit-bandwidth.md
+          - how-to/declare-networks.md
+      - Protect networks:
+          - how-to/security-groups.md
+          - how-to/allow-domain-names.md
+          - how-to/log-dropped-packets.md
+          - how-to/port-mirror.md
+          - how-to/add-a-guard.md
+          - how-to/plan-and-roll-back.md
+          - how-to/ipsec.md
+          - how-to/wireguard.md
+      - Connect the data centre:
+          - how-to/bgp-floating-ips.md
+          - how-to/bgp-routed-links.md
           - how-to/leaf-spine.md
+          - how-to/bgp-route-reflectors.md
+          - how-to/evpn-layer-2.md
+          - how-to/evpn-vrf.md
+          - how-to/connect-zones.md
       - Connect platforms:
           - how-to/libvirt.md
           - how-to/openstack.md
@@ -31,6 +59,8 @@ nav:
           - how-to/ansible.md
   - Explanation:
       - explanation/packet-walks.md
+      - explanation/gateway-high-availability.md
+      - explanation/how-guards-work.md
   - Reference:
       - Networks:
           - everyday.md
