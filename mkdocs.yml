@@ -30,6 +30,7 @@ nav:
           - how-to/dns-records.md
           - how-to/ipv6.md
           - how-to/static-routes.md
+          - how-to/peer-routers.md
           - how-to/virtual-ip.md
           - how-to/vlan-trunk.md
           - how-to/limit-bandwidth.md

@@ -16,6 +16,9 @@ async function browse(site, ...illustrated) {
   await page.getByRole("textbox", { name: "Search" }).pressSequentially("wireguard");
   await page.locator(".md-search-result a[href*='encryption.html']").first().waitFor();
 
+  await page.goto(`${site}production.html#renewal`, { waitUntil: "commit" });
+  await page.waitForURL(`${site}renew-certificates.html`);
+
   for (const name of illustrated) {
     await page.goto(site + name);
     const pictures = await page.locator(".picture").all();

@@ -37,6 +37,7 @@ class OperationHowTosIT {
         "ovs-vsctl del-manager");
 
     site.follow("find-drops.md");
+    site.follow("peer-routers.md");
     site.follow("change-tunnels.md");
     site.follow("host-interface.md");
     site.follow("set-mtu.md");

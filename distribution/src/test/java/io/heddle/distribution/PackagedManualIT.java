@@ -42,6 +42,28 @@ class PackagedManualIT {
     run(Map.of(), command.toArray());
   }
 
+  @Test
+  @Tag("long")
+  void theSearchAnswersTheQuestionsOfNewUsers() throws Exception {
+    var questions =
+        Files.readAllLines(Path.of("src/test/resources/questions.txt")).stream()
+            .filter(line -> !line.startsWith("#"))
+            .map(line -> line.split(" \\| ", -1))
+            .toList();
+    var site = home.resolve("manual").toUri();
+    var command = new ArrayList<Object>(List.of("node", "src/test/resources/ask-manual.cjs", site));
+    questions.forEach(question -> command.add(question[1]));
+    var found = run(Map.of(), command.toArray()).lines().toList();
+
+    var missed = new ArrayList<String>();
+    for (int i = 0; i < questions.size(); i++) {
+      if (!List.of(found.get(i).split(" ", -1)).contains(questions.get(i)[2] + ".html")) {
+        missed.add(questions.get(i)[1] + ": " + found.get(i));
+      }
+    }
+    assertTrue(missed.size() <= questions.size() / 10, () -> String.join("\n", missed));
+  }
+
   /** The provider's jar lacks them, and they require that binary copies have their text. */
   @Test
   void hasTheLicencesOfTheNativeCryptography() throws Exception {
