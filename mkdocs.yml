@@ -16,84 +16,153 @@ theme:
 nav:
   - Overview: index.md
   - Start:
-      - getting-started.md
-      - everyday.md
-      - files.md
-      - libvirt.md
-      - concepts.md
-      - packet-walks.md
-      - status.md
-      - installation.md
-      - production.md
-      - ansible.md
-      - migration.md
-  - Build networks:
-      - switches.md
-      - routing.md
-      - firewall.md
-      - domain-names.md
-      - guards.md
-      - gateways.md
-      - surviving-gateways.md
-      - bgp.md
-      - leaf-spine.md
-      - load-balancers.md
-      - dhcp-dns.md
-      - vlans.md
-      - qos.md
-      - multicast.md
-      - zones.md
-      - evpn.md
-      - mirrors.md
-      - network-functions.md
-  - Kubernetes:
-      - kubernetes.md
-      - kubernetes-installation.md
-      - kubernetes-platforms.md
-      - kubernetes-load-balancers.md
-      - kubernetes-egress.md
-      - kubernetes-tenants.md
-      - kubevirt.md
-      - pod-addresses.md
-      - kubernetes-nodes.md
-  - Other platforms:
-      - openstack.md
-      - incus.md
-      - ovn-kubernetes.md
-  - Operate:
-      - hosts.md
-      - sizing.md
-      - packet-cost.md
-      - changes.md
-      - cluster.md
-      - upgrading.md
-      - security.md
-      - encryption.md
-      - web.md
-      - connections.md
-      - surviving-connections.md
-      - metrics.md
-      - doctor.md
-      - disaster-recovery.md
-      - troubleshooting.md
-  - Look up:
-      - api.md
-      - http-api.md
-      - commands.md
-      - rows.md
-      - ovsdb.md
-      - southbound.md
-      - ovn.md
-      - configuration.md
-      - limits.md
-      - benchmarks.md
-      - CHANGELOG.md
-      - security-policy.md
+      - start/requirements.md
+      - start/getting-started.md
+      - start/concepts.md
+      - start/production.md
+  - How-to:
+      - Build networks:
+          - how-to/provider-network.md
+          - how-to/floating-ip.md
+          - how-to/port-forwarding.md
+          - how-to/gateway-failover.md
+          - how-to/balance-load.md
+          - how-to/dns-records.md
+          - how-to/ipv6.md
+          - how-to/static-routes.md
+          - how-to/peer-routers.md
+          - how-to/virtual-ip.md
+          - how-to/vlan-trunk.md
+          - how-to/limit-bandwidth.md
+          - how-to/declare-networks.md
+      - Protect networks:
+          - how-to/security-groups.md
+          - how-to/allow-domain-names.md
+          - how-to/log-dropped-packets.md
+          - how-to/port-mirror.md
+          - how-to/add-a-guard.md
+          - how-to/plan-and-roll-back.md
+          - how-to/ipsec.md
+          - how-to/wireguard.md
+      - Connect the data centre:
+          - how-to/bgp-floating-ips.md
+          - how-to/bgp-routed-links.md
+          - how-to/leaf-spine.md
+          - how-to/bgp-route-reflectors.md
+          - how-to/evpn-layer-2.md
+          - how-to/evpn-vrf.md
+          - how-to/connect-zones.md
+      - Use Kubernetes:
+          - how-to/install-kubernetes.md
+          - how-to/expose-service.md
+          - how-to/egress-ip.md
+          - how-to/tenant-network.md
+          - how-to/kubevirt-vm.md
+      - Connect platforms:
+          - how-to/libvirt.md
+          - how-to/openstack.md
+          - how-to/incus.md
+          - how-to/ovn-kubernetes.md
+      - Move from OVN:
+          - how-to/move-from-ovn.md
+          - how-to/move-neutron.md
+          - how-to/move-incus.md
+          - how-to/return-to-ovn.md
+      - Manage hosts:
+          - how-to/add-hosts.md
+          - how-to/remove-host.md
+          - how-to/update-hosts.md
+          - how-to/set-mtu.md
+          - how-to/change-tunnels.md
+          - how-to/host-interface.md
+          - how-to/find-drops.md
+      - Operate controllers:
+          - how-to/ansible.md
+          - how-to/invite-client.md
+          - how-to/remote-databases.md
+          - how-to/renew-certificates.md
+          - how-to/rotate-ca.md
+          - how-to/own-ca.md
+          - how-to/monitor.md
+          - how-to/upgrade.md
+          - how-to/back-up.md
+          - how-to/replace-member.md
+          - how-to/recover-cluster.md
+  - Explanation:
+      - explanation/packet-walks.md
+      - explanation/high-availability.md
+      - explanation/gateway-high-availability.md
+      - explanation/how-guards-work.md
+  - Reference:
+      - Networks:
+          - everyday.md
+          - files.md
+          - switches.md
+          - routing.md
+          - firewall.md
+          - domain-names.md
+          - guards.md
+          - gateways.md
+          - surviving-connections.md
+          - surviving-gateways.md
+          - bgp.md
+          - load-balancers.md
+          - dhcp-dns.md
+          - vlans.md
+          - qos.md
+          - multicast.md
+          - zones.md
+          - evpn.md
+          - mirrors.md
+          - network-functions.md
+          - encryption.md
+          - packet-cost.md
+          - changes.md
+          - connections.md
+          - web.md
+      - Kubernetes:
+          - kubernetes.md
+          - kubernetes-installation.md
+          - kubernetes-platforms.md
+          - kubernetes-load-balancers.md
+          - kubernetes-egress.md
+          - kubernetes-tenants.md
+          - kubevirt.md
+          - pod-addresses.md
+          - kubernetes-nodes.md
+      - Operation:
+          - installation.md
+          - hosts.md
+          - sizing.md
+          - cluster.md
+          - upgrading.md
+          - security.md
+          - migration.md
+          - metrics.md
+          - doctor.md
+          - disaster-recovery.md
+          - troubleshooting.md
+          - trace.md
+      - Interfaces:
+          - api.md
+          - http-api.md
+          - commands.md
+          - rows.md
+          - ovsdb.md
+          - southbound.md
+          - ovn.md
+          - configuration.md
+          - limits.md
+      - The project:
+          - status.md
+          - benchmarks.md
+          - CHANGELOG.md
+          - security-policy.md
   - Develop:
       - CONTRIBUTING.md
-      - development.md
-      - testing.md
-      - labs.md
+      - develop/development.md
+      - develop/testing.md
+      - develop/labs.md
       - ARCHITECTURE.md
       - module-logical-model.md
       - module-northbound.md
@@ -101,5 +170,6 @@ nav:
       - module-southbound-openflow.md
       - module-southbound-ovsdb.md
       - module-karaf-features.md
-      - decisions.md
-      - tables.md
+      - develop/kubernetes-internals.md
+      - develop/decisions.md
+      - develop/tables.md
