@@ -101,6 +101,7 @@ final class MeasuredController implements AutoCloseable {
                 Map.of(Punt.DNS, 9L, Punt.LOGGED_ENTERING, 4L, Punt.LOGGED_LEAVING, 5L),
                 Map.of(Punt.DNS, 1L),
                 Map.of(Meter.DHCP, 6L, Meter.DNS, 0L),
+                7,
                 2,
                 3,
                 new PortPackets()),
