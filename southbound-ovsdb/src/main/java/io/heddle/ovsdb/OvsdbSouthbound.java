@@ -191,7 +191,8 @@ public final class OvsdbSouthbound implements OvsdbHosts, AutoCloseable {
     var before = newest;
     newest = after;
     context.changes().committed(after.revision(), concerned.parts());
-    if (changes.stream().anyMatch(change -> Ownership.dependsOn(change.kind()))) {
+    boolean divided = changes.stream().anyMatch(change -> Ownership.dependsOn(change.kind()));
+    if (divided) {
       // The comparisons of hosts that stay with this member remain valid.
       var former = ownership.apply(before);
       var present = ownership.apply(after);
@@ -222,7 +223,10 @@ public final class OvsdbSouthbound implements OvsdbHosts, AutoCloseable {
               change -> context.assignment().holder(change.after().orElseThrow().name()).stream())
           .forEach(HostSession::networkChanged);
     }
-    if (!changes.isEmpty()) {
+    if (divided
+        || concerned.all()
+        || !concerned.parts().isEmpty()
+        || changes.stream().anyMatch(change -> OF_HOSTS.contains(change.kind().type()))) {
       sweep.soon();
     }
   }
