@@ -8,6 +8,7 @@ import com.google.gson.JsonObject;
 import io.heddle.northbound.view.RowJson;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
@@ -90,10 +91,10 @@ class ContainerTest {
     var user = only("USER");
     var folder = only("VOLUME");
     assertTrue((only("ENV") + " ").contains("HEDDLE_DATA=" + folder + " "), only("ENV"));
-    assertTrue(only("RUN").contains(" --no-create-home " + user + " "), only("RUN"));
+    var setup = file.get("RUN").get(0);
+    assertTrue(setup.contains(" --no-create-home " + user + " "), setup);
     assertTrue(
-        only("RUN").contains("install --directory --owner=" + user + " --mode=0700 " + folder),
-        only("RUN"));
+        setup.contains("install --directory --owner=" + user + " --mode=0700 " + folder), setup);
   }
 
   @Test
@@ -127,10 +128,11 @@ class ContainerTest {
   @Test
   void theImageHasAllThatThePackageDependsOn() throws Exception {
     var control = Files.readString(TOP.resolve("distribution/src/debian/control"));
-    var needed = found("^ (?!\\$)([a-z][\\w.+-]*)(?: \\|.*)?,?$", dependencies(control));
+    var needed = found("^ (?!\\$)([a-z][^,\\n]*),?$", dependencies(control));
     assertTrue(needed.size() > 1, needed::toString);
     var included = found("([\\w.+-]+)", found("--include=(\\S+)", script).first());
-    needed.removeAll(included);
+    needed.removeIf(
+        alternatives -> !Collections.disjoint(found("([\\w.+-]+)", alternatives), included));
     assertEquals(new TreeSet<>(), needed, "not in the image");
   }
 
