@@ -143,6 +143,11 @@ public final class TestScene {
     /** The same for a packet of the controller. */
     default void injected(TestScene scene, TracedNetwork.Host host, Injection sent, Trace trace) {}
 
+    /** Whether the rows themselves leave the choice between these flows to the switch. */
+    default boolean isHarmless(Trace.Looked ambiguous) {
+      return false;
+    }
+
     /** The file asked what the switches have learned, and the tracer returned this. */
     default void learned(TestScene scene, LearnedState learned) {}
 
@@ -330,12 +335,17 @@ public final class TestScene {
         fabric().hosts().stream().filter(one -> one.name().equals(name)).findFirst().orElseThrow();
     var packet = Packet.parse(command.substring(Script.packetAt(command)));
     var trace = answered(Tracer.fromVtep(fabric(), learned, host.chassis(), vtep, vni, packet));
-    if (!trace.ambiguities().isEmpty()) {
-      throw new IllegalArgumentException("ambiguous: " + trace.ambiguities());
-    }
+    checkDefinite(trace);
     learned = trace.learned();
     witness.sentByVtep(this, host, vtep, vni, packet, trace);
     return answer(trace);
+  }
+
+  private void checkDefinite(Trace trace) {
+    var open = trace.ambiguities().stream().filter(one -> !witness.isHarmless(one)).toList();
+    if (!open.isEmpty()) {
+      throw new IllegalArgumentException("ambiguous: " + open);
+    }
   }
 
   private List<String> inject(Injected sent) {
@@ -345,9 +355,7 @@ public final class TestScene {
             .findFirst()
             .orElseThrow();
     var trace = answered(follow(sent.injection(), learned, host.chassis()));
-    if (!trace.ambiguities().isEmpty()) {
-      throw new IllegalArgumentException("ambiguous: " + trace.ambiguities());
-    }
+    checkDefinite(trace);
     learned = trace.learned();
     witness.injected(this, host, sent.injection(), trace);
     return answer(trace);
@@ -362,9 +370,7 @@ public final class TestScene {
     var packet = Packet.parse(command.substring(Script.packetAt(command)));
     var trace =
         answered(Tracer.trace(fabric(), learned, from.host().chassis(), from.ofport(), packet));
-    if (!trace.ambiguities().isEmpty()) {
-      throw new IllegalArgumentException("ambiguous: " + trace.ambiguities());
-    }
+    checkDefinite(trace);
     if (verb.equals("trace")) {
       return shortened(TraceText.of(fabric(), trace).lines());
     } else if (verb.equals("recirculations")) {
