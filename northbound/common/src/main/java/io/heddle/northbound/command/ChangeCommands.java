@@ -153,6 +153,11 @@ public record ChangeCommands(
     out.accept(json.map(format -> format.apply(result) + "\n").orElseGet(text));
   }
 
+  /** The line that shows the progress of a member's first plan. */
+  public static String firstPlanProgress(long percent) {
+    return "the member builds its model of the network for a first plan: %d %%".formatted(percent);
+  }
+
   private static RowFile undoing(long revision) {
     return new RowFile(List.of(), Transaction.newBuilder().setRollback(revision).build());
   }

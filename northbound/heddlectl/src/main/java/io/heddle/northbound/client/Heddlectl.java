@@ -190,8 +190,7 @@ public final class Heddlectl implements Connector {
   }
 
   private static String text(PlanProgress progress) {
-    return "the member builds its model of the network for a first plan: %d %%"
-        .formatted(100L * progress.getDone() / progress.getTotal());
+    return ChangeCommands.firstPlanProgress(100L * progress.getDone() / progress.getTotal());
   }
 
   @Override
