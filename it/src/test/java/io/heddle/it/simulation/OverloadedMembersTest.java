@@ -38,4 +38,25 @@ class OverloadedMembersTest {
     assertEquals(
         epoch, Ownership.of(cluster.log().newest(), "", false).epoch(), cluster.story()::summary);
   }
+
+  @Test
+  void aMemberThatIsCutOffDuringAReconnectLosesItsHostsWithinFiveSeconds() {
+    var cloud = new GrowingCloud();
+    cloud.join(15);
+    cloud.rest(Duration.ofSeconds(30));
+    var cluster = cloud.cluster();
+    var lost =
+        cloud.members().stream().filter(one -> one != cloud.leader()).findAny().orElseThrow();
+    cluster.wires().disconnect(OvsdbSettings.OVSDB_PORT);
+    cluster.wires().disconnect(OpenflowSettings.PORT);
+    cloud.rest(Duration.ofSeconds(5));
+    assertTrue(cluster.hosts().stream().limit(15).anyMatch(h -> cluster.owner(h).get() == lost));
+
+    for (var other : cloud.members()) {
+      cluster.wires().cut(lost.address(), other.address());
+      cluster.wires().cut(other.address(), lost.address());
+    }
+    cloud.rest(Duration.ofSeconds(5));
+    assertTrue(cluster.hosts().stream().limit(15).noneMatch(h -> cluster.owner(h).get() == lost));
+  }
 }

@@ -160,9 +160,14 @@ final class SimulatedCluster {
     return peers.stream().filter(peer -> peer.address().equals(address)).findFirst().orElseThrow();
   }
 
-  /** Whether the process of a member exists, even if it is paused. */
-  boolean runs(String member) {
-    return machines.stream().anyMatch(one -> one.name().equals(member) && one.life().isPresent());
+  /** Whether a member accepts connections of another one, even if its process is paused. */
+  boolean accepts(String member, String from) {
+    return machine(member).life().isPresent()
+        && wires.cutFor(machine(member).address(), machine(from).address()).isZero();
+  }
+
+  private SimulatedMember machine(String name) {
+    return machines.stream().filter(one -> one.name().equals(name)).findAny().orElseThrow();
   }
 
   /** The member that owns a host in the newest revision. */

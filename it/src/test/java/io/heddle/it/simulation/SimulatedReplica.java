@@ -75,7 +75,8 @@ final class SimulatedReplica implements Store {
     this.committed = applied;
     this.applied = applied;
     this.membership =
-        new SimulatedMembership(self, log.members(), cluster::formatVersion, cluster::runs);
+        new SimulatedMembership(
+            self, log.members(), cluster::formatVersion, other -> cluster.accepts(other, self));
     this.raft = scheduler.loop("raft");
     this.applying = scheduler.loop("applying");
     this.answering = scheduler.loop("answers");

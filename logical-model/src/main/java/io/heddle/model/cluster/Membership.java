@@ -30,9 +30,8 @@ public interface Membership {
   }
 
   /**
-   * Returns whether a member has answered before, and has neither left nor refused connections
-   * since. If it is not live, it may be slow, cut off or without power; its process is not known to
-   * have ended.
+   * Returns whether a member has answered before, has not left, and its machine still accepts
+   * connections for it. If it is not live, its process is slow or stands still.
    */
   default boolean mayRun(String member) {
     return false;

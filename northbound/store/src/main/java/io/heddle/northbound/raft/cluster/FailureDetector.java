@@ -1,7 +1,6 @@
 package io.heddle.northbound.raft.cluster;
 
 import com.google.common.base.Throwables;
-import io.atomix.cluster.messaging.MessagingService;
 import io.atomix.utils.net.Address;
 import io.heddle.northbound.raft.message.MemberReport;
 import io.heddle.northbound.raft.settings.StoreSettings;
@@ -59,7 +58,7 @@ public final class FailureDetector implements AutoCloseable {
   private record Heard(MemberReport report, long at) {}
 
   private final String self;
-  private final MessagingService messaging;
+  private final MemberTransport messaging;
   private final LongSupplier clock;
   private final Duration patience;
   private final Duration heartbeat;
@@ -71,6 +70,10 @@ public final class FailureDetector implements AutoCloseable {
   private final Set<String> lost = ConcurrentHashMap.newKeySet();
   private final Set<String> diverged = ConcurrentHashMap.newKeySet();
   private final Map<String, String> refusals = new ConcurrentHashMap<>();
+
+  /** For members whose answer is late: whether their machines accept a connection. */
+  private final Map<String, CompletableFuture<Boolean>> probes = new ConcurrentHashMap<>();
+
   private volatile Supplier<MemberReport> own;
   private volatile Consumer<String> lossListener = member -> {};
   private volatile boolean stopping;
@@ -172,7 +175,16 @@ public final class FailureDetector implements AutoCloseable {
       if (address != null && !member.equals(self) && awaitingReply.add(member)) {
         sendHeartbeat(member, address, bytes, 1);
       }
+      if (address != null && isLate(member)) {
+        var unused = probes.computeIfAbsent(member, late -> messaging.probe(address));
+      }
     }
+  }
+
+  /** Whether the member has left the previous heartbeat unanswered. */
+  private boolean isLate(String member) {
+    var last = lastReports.get(member);
+    return last != null && now() - last.at() > heartbeat.toNanos() * 3 / 2;
   }
 
   /** Only a few times after each answer, because a peer may close every connection. */
@@ -244,6 +256,7 @@ public final class FailureDetector implements AutoCloseable {
       lastReports.put(member, new Heard(report, now()));
       lost.remove(member);
       suspected.remove(member);
+      probes.remove(member);
     }
   }
 
@@ -266,9 +279,12 @@ public final class FailureDetector implements AutoCloseable {
     return now - pausedNanos - suspension(now);
   }
 
-  /** Whether the member has answered, and has neither left nor ended since. */
+  /** Whether the member has answered, and has not left, ended or become unreachable since. */
   public boolean mayRun(String member) {
-    return lastReports.containsKey(member) && !isLost(member);
+    var probe = probes.get(member);
+    return lastReports.containsKey(member)
+        && !isLost(member)
+        && (probe == null || probe.getNow(true));
   }
 
   /** Whether the member was live and is known to have ended. */

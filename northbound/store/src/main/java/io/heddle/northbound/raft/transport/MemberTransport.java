@@ -40,6 +40,14 @@ public abstract class MemberTransport implements ManagedMessagingService {
   abstract CompletableFuture<byte[]> call(
       Address to, String type, byte[] payload, Duration patience);
 
+  /**
+   * Opens and closes a TCP connection, and completes with whether it was accepted. The kernel of a
+   * reachable member accepts it even while the process stands still.
+   */
+  public CompletableFuture<Boolean> probe(Address to) {
+    return CompletableFuture.completedFuture(false);
+  }
+
   /** Passes a message to its handler; empty if there is none for this type. */
   final Optional<CompletableFuture<byte[]>> answer(Address from, String type, byte[] payload) {
     return Optional.ofNullable(handlers.get(type))

@@ -12,6 +12,7 @@ import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.ConnectTimeoutException;
@@ -325,13 +326,26 @@ final class NetworkTransport extends MemberTransport {
     return made;
   }
 
-  private void connect(Address to, CompletableFuture<MemberConnection> connected) {
-    new Bootstrap()
+  private Bootstrap client() {
+    return new Bootstrap()
         .group(threads)
         .channel(NioSocketChannel.class)
         .option(ChannelOption.TCP_NODELAY, true)
         .option(ChannelOption.SO_KEEPALIVE, true)
-        .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
+        .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS);
+  }
+
+  @Override
+  public CompletableFuture<Boolean> probe(Address to) {
+    var accepted = new CompletableFuture<Boolean>();
+    var attempt = client().handler(initializer(channel -> {})).connect(to.host(), to.port());
+    attempt.addListener(done -> accepted.complete(done.isSuccess()));
+    attempt.addListener(ChannelFutureListener.CLOSE);
+    return accepted;
+  }
+
+  private void connect(Address to, CompletableFuture<MemberConnection> connected) {
+    client()
         .handler(
             initializer(
                 channel -> {
