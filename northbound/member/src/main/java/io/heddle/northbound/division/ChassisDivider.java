@@ -39,7 +39,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class ChassisDivider implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ChassisDivider.class);
-  private static final DivisionBasis NOTHING = new DivisionBasis(Set.of(), Map.of(), false);
+  private static final DivisionBasis NOTHING =
+      new DivisionBasis(Set.of(), Map.of(), Optional.empty());
 
   /**
    * How fast members get hosts.
@@ -139,7 +140,7 @@ public final class ChassisDivider implements AutoCloseable {
       // All owners are lost, so any member that listens is better than none.
       members = probation.next(before, able, member -> !serving.mayHaveRestarted(member), now);
     }
-    var basis = new DivisionBasis(members, serving.reports(), rush.lasts(now));
+    var basis = new DivisionBasis(members, serving.reports(), rush.hosts(now));
     boolean due =
         !members.equals(chosenFrom.members())
             || !members.containsAll(before)

@@ -21,10 +21,13 @@ import java.util.function.Predicate;
  *
  * @param members the members that may own hosts; at least one
  * @param reports of the members that have reported lately
- * @param rush whether a {@link HostRush} lasts, in which only the hosts of lost members move
+ * @param rush present while a {@link HostRush} lasts. Loads are then not evened out, and its hosts
+ *     wait for their owners
  */
 record DivisionBasis(
-    Set<String> members, Map<String, ServingMembers.Report> reports, boolean rush) {
+    Set<String> members,
+    Map<String, ServingMembers.Report> reports,
+    Optional<HostRush.Hosts> rush) {
   /**
    * The weight of every member. Older releases raise the weight of a returning member to it in
    * steps.
@@ -55,8 +58,7 @@ record DivisionBasis(
             .toList();
     // Further moves would prolong a failover.
     var owners =
-        OwnerChoice.of(
-            hosts, members, lost || rush ? 0 : Threshold.MOVED_HOSTS.of(OwnerChoice.MOVES));
+        OwnerChoice.of(hosts, members, lost ? 0 : Threshold.MOVED_HOSTS.of(OwnerChoice.MOVES));
     return shares.equals(present.getSharesMap())
             && hosts.stream()
                 .allMatch(host -> host.owner().equals(Optional.of(owners.get(host.name()))))
@@ -70,6 +72,9 @@ record DivisionBasis(
       return connected.isEmpty() ? new TreeSet<>(members) : connected;
     }
     boolean cutOff = owner.map(reports::get).filter(report -> report.hasLost(chassis)).isPresent();
+    if (rush.isPresent() && (!cutOff || rush.get().include(chassis))) {
+      return new TreeSet<>(Set.of(owner.get()));
+    }
     var able = members(report -> report.canTake(chassis));
     if (!cutOff || able.isEmpty()) {
       able.add(owner.get());

@@ -3,10 +3,12 @@ package io.heddle.northbound.division;
 import com.google.common.collect.Sets;
 import io.heddle.model.cluster.Membership;
 import io.heddle.model.progress.Progress;
+import io.heddle.model.schema.Row;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
@@ -39,8 +41,20 @@ final class HostRush {
   /** Limit on a rush, so that hosts that keep reconnecting cannot prevent all moves. */
   static final Duration LONGEST = Duration.ofMinutes(15);
 
-  /** How long a member that is no longer live, but has not ended, keeps its hosts in a rush. */
+  /** How long a member that is no longer live, but still reachable, keeps its hosts in a rush. */
   static final Duration SILENCE = Duration.ofSeconds(15);
+
+  /**
+   * The hosts that take part in a rush.
+   *
+   * @param connecting those that have connected, or lost all members
+   * @param revision chassis that were created after it take part too
+   */
+  record Hosts(Set<UUID> connecting, long revision) {
+    boolean include(Row chassis) {
+      return connecting.contains(chassis.uuid()) || chassis.created() > revision;
+    }
+  }
 
   private final Progress progress;
 
@@ -50,6 +64,7 @@ final class HostRush {
   private final Map<String, Long> silentSince = new HashMap<>();
   private Map<String, Set<UUID>> missing = Map.of();
   private Set<UUID> absent = Set.of();
+  private Hosts hosts = new Hosts(Set.of(), 0);
   private OptionalLong began = OptionalLong.empty();
   private long crowdedAt;
   private Future<?> installed = CompletableFuture.completedFuture(null);
@@ -65,8 +80,8 @@ final class HostRush {
   void update(Map<String, Set<UUID>> reported, long revision, long now) {
     var changed = new HashSet<UUID>();
     reported.forEach(
-        (member, hosts) ->
-            changed.addAll(Sets.difference(missing.getOrDefault(member, hosts), hosts)));
+        (member, lacked) ->
+            changed.addAll(Sets.difference(missing.getOrDefault(member, lacked), lacked)));
     missing = reported;
     // Hosts that only one member loses do not count, because that member may be cut off.
     var nowhere = reported.values().stream().reduce(Sets::intersection).map(Set::copyOf);
@@ -75,6 +90,9 @@ final class HostRush {
 
     changed.forEach(host -> recent.put(host, now));
     recent.values().removeIf(at -> now - at >= WINDOW.toNanos());
+    var earlier = began.isPresent() ? hosts.connecting() : Set.<UUID>of();
+    var connecting = Set.copyOf(Sets.union(earlier, recent.keySet()));
+    hosts = new Hosts(connecting, connecting.isEmpty() ? revision : hosts.revision());
     if (!changed.isEmpty() && recent.size() >= HOSTS) {
       began = OptionalLong.of(began.orElse(now));
       crowdedAt = now;
@@ -86,7 +104,7 @@ final class HostRush {
 
   private void awaitEnd(long revision, long calm) {
     boolean lagging =
-        missing.values().stream().anyMatch(hosts -> hosts.size() - absent.size() >= HOSTS);
+        missing.values().stream().anyMatch(lacked -> lacked.size() - absent.size() >= HOSTS);
     if (calm < (lagging ? CONNECTING : WINDOW).toNanos()) {
       installed.cancel(false);
       installed = progress.whenInstalled(revision);
@@ -96,7 +114,12 @@ final class HostRush {
     }
   }
 
-  boolean lasts(long now) {
+  /** Returns the hosts of the rush; empty if none lasts. */
+  Optional<Hosts> hosts(long now) {
+    return Optional.of(hosts).filter(any -> lasts(now));
+  }
+
+  private boolean lasts(long now) {
     return began.isPresent() && now - began.getAsLong() < LONGEST.toNanos();
   }
 

@@ -180,6 +180,35 @@ class MovingHostsTest {
   }
 
   @Test
+  void aRushDoesNotDelayOtherHostsThatLoseTheirOwner() {
+    start(FormatVersion.VERSION, EVEN);
+    var before = owners();
+    var host = hostOf("m3");
+    var others = HOSTS.stream().filter(name -> !name.equals(host)).map(this::uuid).toList();
+    connected.values().forEach(hosts -> others.forEach(hosts::remove));
+    time.runFor(Duration.ofSeconds(1));
+    connected.get("m1").addAll(others);
+
+    connected.get("m3").remove(uuid(host));
+    time.runFor(ServingMembers.STEADY.plusSeconds(3));
+    assertEquals(Set.of(host), Maps.difference(before, owners()).entriesDiffering().keySet());
+  }
+
+  @Test
+  void aHostThatJoinsDuringARushTakesPartInIt() {
+    start(FormatVersion.VERSION, EVEN);
+    reconnectTo("m1", "m2", "m3");
+    commit(Edit.put(Chassis.newBuilder().setName("new").build()));
+    connected.values().forEach(hosts -> hosts.add(uuid("new")));
+    time.runFor(Duration.ofSeconds(1));
+
+    var owner = Ownership.divided("", 0, EVEN).owner("new").orElseThrow();
+    connected.get(owner).remove(uuid("new"));
+    time.runFor(LONG);
+    assertEquals(EVEN, division());
+  }
+
+  @Test
   void aMemberThatLosesAllHostsAloneIsNoRush() {
     start(FormatVersion.VERSION, EVEN);
     connected.get("m3").clear();
