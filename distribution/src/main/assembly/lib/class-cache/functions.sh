@@ -111,12 +111,16 @@ stop_training() {
 
 # The command "heddle cache".
 write_cache() {
+  # The packages run this beside the service. If the memory is too small for both, the kernel must end the training.
+  { echo 1000 >/proc/self/oom_score_adj; } 2>/dev/null
   [ -d "$cache_folder" ] || mkdir -m 755 "$(readlink -f "$cache_folder")" 2>/dev/null
   [ -w "$cache_folder" ] || cache_failure "$cache_folder is not writable; run this command as root or as the owner of $home"
   is_protected "$cache_folder" || cache_failure "only root or the owner of $home may own $cache_folder and write to it"
   exec 8<"$cache_folder"
   flock 8 || cache_failure "$cache_folder cannot be locked"
   if [ -z "$(fitting_cache)" ]; then
+    # The training needs half of this. A running member on the same disk would stop taking part if it were full.
+    [ "$(($(stat -fc '%a * %S' "$cache_folder") >> 20))" -ge 500 ] || cache_failure "$cache_folder has less than 500 MB free"
     prefix=$(cache_prefix) work=$cache_folder/training member=
     java_home=$(readlink -f "$java_home")
     trap 'stop_training; rm -rf "$work"' EXIT

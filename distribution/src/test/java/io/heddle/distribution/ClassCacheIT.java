@@ -55,6 +55,7 @@ class ClassCacheIT {
     run(Map.of(), "rm", "-rf", home.resolve("cache"));
     assertFalse(isUsed(""), "there is none");
     aReadOnlyDistributionIsReported();
+    aSmallDiskIsNotFilled();
 
     var cache = twoCommandsWriteOneCacheWithoutTheUsersSettings();
     assertTrue(isUsed(""));
@@ -73,6 +74,18 @@ class ClassCacheIT {
     assertTrue(failure.getMessage().contains("/cache is not writable"), failure.getMessage());
   }
 
+  private void aSmallDiskIsNotFilled() {
+    var script =
+        """
+        mkdir -m 755 "$0/cache" && mount -t tmpfs -o size=400m,mode=755 small "$0/cache" &&
+        "$0/bin/heddle" cache
+        """;
+    var failure =
+        assertThrows(
+            AssertionError.class, () -> run(Map.of(), "unshare", "-m", "sh", "-c", script, home));
+    assertTrue(failure.getMessage().contains("less than 500 MB free"), failure.getMessage());
+  }
+
   private Path twoCommandsWriteOneCacheWithoutTheUsersSettings() throws Exception {
     var real = folder.resolve("real data");
     var settings = home.resolve("etc/io.heddle.cfg");
@@ -82,7 +95,12 @@ class ClassCacheIT {
         Map.of("HEDDLE_JAVA_HOME", "" + java, "HEDDLE_DATA", "" + real),
         "sh",
         "-c",
-        "\"$0\" cache & \"$0\" cache && wait $!",
+        """
+        "$0" cache &
+        # Without memory, the kernel ends the training and not a running controller.
+        until grep -qx 1000 /proc/$!/oom_score_adj; do kill -0 $! && sleep 0.1 || exit; done
+        "$0" cache && wait $!
+        """,
         home.resolve("bin/heddle"));
     Files.writeString(settings, shipped);
     assertFalse(Files.exists(real));
