@@ -21,7 +21,6 @@ import io.heddle.framework.flow.IpAddress.Family;
 import io.heddle.framework.flow.Mark;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.Stage;
-import io.heddle.framework.flow.StatefulActions.Spec;
 import io.heddle.framework.flow.Table;
 import io.heddle.framework.packet.HeaderOffsets;
 import io.heddle.framework.pipeline.SwitchNeeds.Need;
@@ -35,35 +34,27 @@ import java.util.List;
 
 /**
  * Lets a VM that has moved keep its connections, which its new host does not know. A request
- * restores a connection by itself. A reply passes if the rules accept it as a request ({@link
- * ReversedReplies}), and if the other end of the connection tracks it as a reply:
+ * restores a connection by itself. A TCP reply without SYN passes if the rules accept it as a
+ * request ({@link ReversedReplies}), and if the other end of the connection tracks it as a reply:
  *
  * <ul>
  *   <li>A reply for the VM needs {@link Mark#REPLY} from there.
- *   <li>A reply from the VM gets {@link Mark#IF_KNOWN}, and is dropped there otherwise. This is
- *       only for TCP segments without SYN, because a datagram may be a request that the rules must
- *       reject.
+ *   <li>A reply from the VM gets {@link Mark#IF_KNOWN}, and is dropped there otherwise.
  * </ul>
+ *
+ * <p>The other end believes the source address of a request, so a forged request can make any
+ * packet a reply. Such a segment opens nothing. A datagram would reach a service that the rules
+ * protect, so datagrams are never picked up.
  *
  * <p>These trials come before the rules and leave no trace, so a packet that fails them meets the
  * rules as on any port. Only ports that have moved try: a new port with the address of a deleted
  * one must not get its connections.
  */
 public final class MovedConnections {
-  /**
-   * Seconds after a moved VM's first packet in which datagrams for it are picked up; as long as
-   * Linux keeps a UDP stream. A forged request could make any datagram a reply, and unlike a
-   * segment without SYN, a datagram reaches a service.
-   */
-  public static final int DATAGRAM_SECONDS = 180;
-
   // Priorities in the tables after connection tracking: below the replies of known connections.
   private static final int UNCONFIRMED = 9;
   private static final int ACCEPTED = 8;
   private static final int TRIAL = 7;
-
-  private static final int YOUNG = 1;
-  private static final int OLD = 2;
 
   private static final Bits TRACKED = Bits.of(ConnectionState.TRACKED.bit());
   private static final Bits NEW = TRACKED.or(Bits.of(ConnectionState.NEW.bit()));
@@ -108,30 +99,10 @@ public final class MovedConnections {
     out.flow(layer, trial(received.and(Mark.REPLY, true), true));
     var sent = here.and(Field.INPORT, port.key());
     out.flow(layer, trial(sent.and(Field.CT_STATE, NEW, NEW), false));
-    var table = trials(false);
-    out.flow(
-        layer,
-        Flow.of(
-            table,
-            50,
-            sent.and(Field.MOVE_AGE, 0).and(Mark.TRIED_ENTERING, false),
-            age(1, OLD, 0),
-            age(2, YOUNG, DATAGRAM_SECONDS),
-            load(Field.MOVE_AGE, 0, 1, YOUNG),
-            resubmit(table)));
     if (filter.has(Need.SERVICES) && filter.tiers(RuleSet.BALANCED) > 0) {
       // A trial chooses no back end, so it would refuse requests that these rules accept.
-      out.flow(layer, Flow.of(table, 40, sent));
+      out.flow(layer, Flow.of(trials(false), 40, sent));
     }
-  }
-
-  /** The learned flows end with the flow that learns them, when the port leaves the host. */
-  private static Action age(int priority, int value, int seconds) {
-    var specs =
-        List.<Spec>of(
-            new Spec.MatchField(Field.CT_ZONE, Field.CT_ZONE),
-            new Spec.LoadValue(Bits.of(value), Field.MOVE_AGE));
-    return new Action.Learn(Table.MOVE_AGES, priority, seconds, 2, specs);
   }
 
   private static Flow trial(Match packets, boolean leaving) {
@@ -142,8 +113,6 @@ public final class MovedConnections {
         packets.and(tried(leaving), false),
         clear(Flag.PASSED),
         load(Tables.rule(leaving), 0),
-        load(Field.MOVE_AGE, 0),
-        resubmit(Table.MOVE_AGES),
         resubmit(trials(leaving)),
         set(tried(leaving)),
         resubmit(table));
@@ -174,7 +143,6 @@ public final class MovedConnections {
         layer, Flow.of(trials(false), 30, Match.ALL.and(Flag.PASSED, true), clear(Flag.PASSED)));
     for (var family : Family.values()) {
       emitSegments(family, out);
-      emitDatagrams(family, out);
     }
   }
 
@@ -195,27 +163,22 @@ public final class MovedConnections {
             ON_TRIAL.and(Mark.TRACKABLE, false)));
   }
 
-  private static Match whole(Family family, int protocol) {
-    return family.packets().and(Field.IP_PROTO, protocol).and(Field.IP_FRAG, Bits.ZERO, Bits.of(1));
-  }
-
-  private static List<Action> asRequest(Family family, int protocol, boolean leaving) {
+  private static List<Action> asRequest(Family family, boolean leaving) {
     var actions = new ArrayList<>(List.of(clear(Mark.TRACKABLE)));
-    actions.addAll(ReversedReplies.judged(family, protocol, leaving));
+    actions.addAll(ReversedReplies.judged(family, HeaderOffsets.TCP, leaving));
     return actions;
   }
 
   /** No segment stores its connection. The answer of the client does, as a request. */
   private static void emitSegments(Family family, Emission.Sink out) {
     var layer = new Layer.Pipeline();
-    var segments = whole(family, HeaderOffsets.TCP).and(Field.TCP_FLAGS, Bits.ZERO, SYN);
-    out.flow(
-        layer,
-        Flow.of(
-            trials(true),
-            PickupBands.REPLIES,
-            segments,
-            asRequest(family, HeaderOffsets.TCP, true)));
+    var segments =
+        family
+            .packets()
+            .and(Field.IP_PROTO, HeaderOffsets.TCP)
+            .and(Field.IP_FRAG, Bits.ZERO, Bits.of(1))
+            .and(Field.TCP_FLAGS, Bits.ZERO, SYN);
+    out.flow(layer, Flow.of(trials(true), PickupBands.REPLIES, segments, asRequest(family, true)));
     var table = trials(false);
     out.flow(
         layer,
@@ -230,33 +193,6 @@ public final class MovedConnections {
             resubmit(table)));
     out.flow(
         layer,
-        Flow.of(
-            table,
-            10,
-            segments.and(Mark.TRIED_ENTERING, true),
-            asRequest(family, HeaderOffsets.TCP, false)));
-  }
-
-  /** A client may never send again, so the reversed datagram stores its connection. */
-  private static void emitDatagrams(Family family, Emission.Sink out) {
-    var layer = new Layer.Pipeline();
-    var datagrams = whole(family, HeaderOffsets.UDP).and(Field.CT_STATE, NEW, NEW);
-    out.flow(
-        layer,
-        Flow.of(
-            trials(true),
-            PickupBands.REPLIES,
-            datagrams.and(Field.MOVE_AGE, Bits.ZERO, Bits.of(OLD)),
-            asRequest(family, HeaderOffsets.UDP, true)));
-    out.flow(
-        layer,
-        Flow.of(
-            Tables.session(false),
-            SessionBands.PICKED_UP,
-            datagrams.and(Flag.REVERSED, true),
-            // Linux would store the entry that it has made for the reply.
-            Action.ctClear(),
-            Sessions.storeRule(false, 0),
-            set(Flag.PASSED)));
+        Flow.of(table, 10, segments.and(Mark.TRIED_ENTERING, true), asRequest(family, false)));
   }
 }

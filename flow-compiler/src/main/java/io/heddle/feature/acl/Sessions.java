@@ -113,7 +113,7 @@ final class Sessions {
     return store(load(Field.CT_LABEL, position(leaving), Integer.SIZE, number), Functions.STORED);
   }
 
-  static Action storeRule(boolean leaving, int label) {
+  private static Action storeRule(boolean leaving, int label) {
     var rule = Tables.rule(leaving);
     return store(
         new Action.Move(rule, 0, Field.CT_LABEL, position(leaving), rule.width()),

@@ -267,10 +267,7 @@ public sealed interface EgressTables permits Table {
    */
   interface SessionBands {
     /** Reversed replies that the rules refuse or do not track; above the other reversed replies. */
-    Band REFUSED_REVERSED = Band.of(65_302, 65_303);
-
-    /** Reversed datagrams for a moved VM, whose connection is stored; below the refused ones. */
-    Band PICKED_UP = Band.at(65_301);
+    Band REFUSED_REVERSED = Band.of(65_301, 65_302);
 
     /**
      * Replies that access rules judge as requests; above all other flows, because they must store
@@ -410,12 +407,6 @@ public sealed interface EgressTables permits Table {
       Table.at(Stage.VLAN_DEPARTURE, 0)
           .matching(DATAPATH, OUTPORT, VLAN_TCI)
           .dropping(DropCause.VLAN);
-
-  /**
-   * Finds out whether a moved VM has long been on this host. Each switch learns these flows by
-   * itself; the controller writes none here.
-   */
-  Table MOVE_AGES = Table.at(Stage.MOVE_AGES, 0).matching(Field.CT_ZONE).filledBySwitch();
 
   /** Has a flow while a controller reads DNS answers. The controller writes none here. */
   Table DNS_READER = Table.at(Stage.DNS_READER, 0).matching().filledBySwitch();

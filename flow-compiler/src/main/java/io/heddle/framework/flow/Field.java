@@ -55,10 +55,6 @@ public enum Field {
   SWAP_IPV4(NEXTHOP_IPV4),
   /** The port that a reply came in by, while access rules judge the reply as a request. */
   SAVED_INPORT(NEXTHOP_IPV4),
-  /**
-   * Whether a moved VM has long been on this host: 2 if so, 1 if not, and 0 if it has sent nothing.
-   */
-  MOVE_AGE(NEXTHOP_IPV4),
   /** The key of the switch, router or load balancer group whose services are searched. */
   SERVICE_SOURCE(NEXTHOP_IPV4),
   /**

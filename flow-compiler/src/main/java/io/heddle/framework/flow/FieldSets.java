@@ -95,14 +95,12 @@ final class FieldSets {
           INPORT,
           FLAGS,
           Field.MARKS,
-          Field.MOVE_AGE,
           CT_STATE,
           ETH_TYPE,
           IP_PROTO,
           IP_FRAG,
           Field.TCP_FLAGS,
-          TCP_SRC,
-          UDP_SRC);
+          TCP_SRC);
 
   /** The fields of packets that are copied for the mirrors of a port. */
   static final Set<Field> COPIED = Set.of(DATAPATH, ETH_TYPE, IP_PROTO, UDP_DST);

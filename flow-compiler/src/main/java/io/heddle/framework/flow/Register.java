@@ -162,9 +162,6 @@ public record Register(String name, Field field, Bits bits, Lifetime lifetime) {
           case SAVED_INPORT ->
               Lifetime.of(Table.SWITCH_IN_ADMISSION, Table.SWITCH_OUT_PICKUP)
                   .without(Table.SWITCH_IN_QUESTIONS, Table.SWITCH_OUT_FRAGMENTED);
-          case MOVE_AGE ->
-              Lifetime.of(Table.SWITCH_IN_REPLIES, Table.MOVE_AGES)
-                  .without(Table.SWITCH_IN_QOS, Table.SWITCH_OUT_UNTRACKED);
           case SERVICE_SOURCE, BACKEND ->
               Lifetime.of(Table.ROUTER_IN_SERVICES, Table.AFFINITY)
                   .without(Table.ROUTER_IN_NAT, Table.SWITCH_IN_STATELESS)

@@ -138,9 +138,7 @@ public enum Stage {
   /** Finds the interfaces at which a migrating VM has announced itself. */
   ARRIVED(1),
   /** Finds the mirrors of a port for a copy of a packet that a port receives. */
-  RECEIVED_COPIES(1),
-  /** Finds out whether a moved VM has long been on this host. */
-  MOVE_AGES(1),
+  RECEIVED_COPIES(2),
   /** Copies go where their mirror sends them. */
   MIRRORS(3),
 

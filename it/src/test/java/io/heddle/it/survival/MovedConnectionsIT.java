@@ -8,13 +8,12 @@ import io.heddle.it.lab.Lab;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** VMs migrate, and all their connections continue, whichever end sends first. */
+/** VMs migrate, and all their TCP connections continue, whichever end sends first. */
 @Timeout(600)
 class MovedConnectionsIT {
   /** TCP repeats a lost segment ever later. */
@@ -42,9 +41,16 @@ class MovedConnectionsIT {
       var northbound = "tcp:127.0.0.1:" + ports.northbound();
       var network =
           new SurvivalNetwork(lab, northbound, hosts.apply(lab), List.of(Addresses.values()));
-      var result = new Conversations(network, folder, EACH).across(Event.RESTRICTED_MOVE, PATIENCE);
-      assertEquals(Map.of(), result.losses(), () -> "" + controller.problems().list());
+      var result =
+          new Conversations(network, folder, EACH)
+              .across(Event.RESTRICTED_MOVE, PATIENCE, now -> lostTcp(now).isEmpty());
+      assertEquals(List.of(), lostTcp(result), () -> "" + controller.problems().list());
       assertEquals(List.of(), result.foreign());
     }
+  }
+
+  /** UDP streams wait until their VM sends, which it never does here. */
+  private static List<Conversations.Connection> lostTcp(Conversations.Result result) {
+    return result.lost().stream().filter(one -> one.kind() != Conversations.Kind.UDP).toList();
   }
 }
