@@ -90,6 +90,6 @@ public final class Handovers implements Feature {
         "Chassis",
         network.ask(new ChassisName(chassis)),
         "is handing over, so gateways do not announce its router ports; if heddlectl drain or"
-            + " undrain was interrupted, repeat it");
+            + " undrain was interrupted, use that command again");
   }
 }

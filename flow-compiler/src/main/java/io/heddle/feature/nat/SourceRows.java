@@ -12,6 +12,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /** Rows of the type snat, for topics that depend on the ports of their connections. */
 public final class SourceRows {
@@ -56,13 +57,33 @@ public final class SourceRows {
   public static boolean areOnlyRows(Gate gate, IpAddress ip, Reads network) {
     var address = new RouterAddress(gate.port().router(), ip);
     return network.related(GatewayConnections.TARGETS, address).isEmpty()
-        && network.related(NatKeys.LENGTHS, gate.at()).stream()
-            .filter(length -> length <= ip.family().width())
-            .map(length -> new NatKeys.Inside(gate.at(), ip.network(length), length))
-            .flatMap(inside -> network.related(NatKeys.INSIDES, inside).stream())
+        && covering(gate, ip, network)
             .flatMap(nat -> Nats.read(nat, network).rule().stream())
             .max(Comparator.comparingInt(Nats.Rule::length))
             .filter(rule -> !rule.keepsAddress())
             .isPresent();
+  }
+
+  /** Whether a gateway stores all connections that external machines open to an address. */
+  public static boolean storeInbound(Gate gate, IpAddress ip, Reads network) {
+    return covering(gate, ip, network).findAny().isPresent();
+  }
+
+  /** Whether it also stores all that the address opens, because it translates them. */
+  public static boolean storeAll(Gate gate, IpAddress ip, Reads network) {
+    return storeInbound(gate, ip, network)
+        && covering(gate, ip, network)
+            .noneMatch(
+                nat ->
+                    Selection.isConditional(network.get(Nat.class, nat).orElseThrow())
+                        || Nats.read(nat, network).rule().orElseThrow().keepsAddress());
+  }
+
+  /** The rows that translate an address as a source, with connection tracking. */
+  private static Stream<UUID> covering(Gate gate, IpAddress ip, Reads network) {
+    return network.related(NatKeys.LENGTHS, gate.at()).stream()
+        .filter(length -> length <= ip.family().width())
+        .map(length -> new NatKeys.Inside(gate.at(), ip.network(length), length))
+        .flatMap(inside -> network.related(NatKeys.INSIDES, inside).stream());
   }
 }

@@ -1,5 +1,6 @@
 package io.heddle.feature.recovery;
 
+import static io.heddle.framework.flow.Action.clear;
 import static io.heddle.framework.flow.Action.ctClear;
 import static io.heddle.framework.flow.Action.resubmit;
 
@@ -12,6 +13,7 @@ import io.heddle.feature.balancer.BalancingRouters;
 import io.heddle.feature.balancer.RouterService;
 import io.heddle.feature.balancer.Services.Offer;
 import io.heddle.feature.balancer.Services.Source;
+import io.heddle.feature.gateway.Handovers;
 import io.heddle.feature.nat.Gate;
 import io.heddle.feature.nat.SourceRows;
 import io.heddle.feature.recovery.Message.Kind;
@@ -197,6 +199,16 @@ final class ServiceConnections {
             .allMatch(one -> TrackedVms.answers(at.port().router(), one.ip(), network));
   }
 
+  /**
+   * Whether the gateway stores the back end's other connections too. Otherwise it would ask about
+   * each of their segments, which is acceptable only during a handover.
+   */
+  private static boolean isStored(Endpoint backend, Gate gate, Reads network) {
+    return backend.port() == 0
+        ? SourceRows.storeAll(gate, backend.ip(), network)
+        : SourceRows.storeInbound(gate, backend.ip(), network);
+  }
+
   private static void emitBackend(Backend backend, Reads network, Emission.Sink out) {
     var at = RecoveringPort.of(backend.port, network);
     var endpoint = backend.endpoint;
@@ -204,6 +216,9 @@ final class ServiceConnections {
     var whole = new Backend(backend.port, new Endpoint(endpoint.ip(), 0));
     boolean unique = services.size() == 1 && network.related(BACKENDS, whole).isEmpty();
     for (var gate : at.gates(network)) {
+      if (!isStored(endpoint, gate, network) && !network.ask(new Handovers.Among(at.list()))) {
+        continue;
+      }
       var sent = Tracked.with(endpoint, true, gate.leaving());
       var fresh = sent.and(Tracked.is(ConnectionState.TRACKED, false)).and(Message.POSSIBLE);
       var lookUp = gate.existing(Table.GATEWAY_RECOVERY);
@@ -213,7 +228,7 @@ final class ServiceConnections {
       if (unique && SourceRows.areOnlyRows(gate, endpoint.ip(), network)) {
         // Without its host as a witness, a VM could send any segment from the service's address.
         var replies = sent.and(TRACKED).and(Tracked.NO_SYN).and(Mark.REPLY, true);
-        var actions = new ArrayList<>(List.of(ctClear()));
+        var actions = new ArrayList<>(List.of(ctClear(), clear(Mark.REPLY)));
         actions.addAll(Tracked.rewrite(services.iterator().next(), true));
         out.flow(
             gate.layer(),
