@@ -9,6 +9,7 @@ import io.heddle.it.compare.Habit.Question;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A tenant whose packets have known results: a client and a server behind a router, with SNAT, a
@@ -54,6 +55,9 @@ final class Household {
   private final ProviderNetwork provider;
   private final int number;
   private int sourcePort = 20_000;
+
+  /** The host that is no gateway, if the router has two. */
+  private Optional<String> spareHost = Optional.empty();
 
   /**
    * @param number from 0 to 8
@@ -148,10 +152,28 @@ final class Household {
           name, i, outerPort(), hosts.get(i), i);
       if (i == 2) {
         draft.add("set LogicalRouter %s options.search_connections=true", name);
+        spareHost = Optional.of(hosts.get(0));
       }
     }
     createVms();
     Subnet.both(family -> family).forEach(this::createTranslations);
+  }
+
+  boolean hasStandbyGateway() {
+    return spareHost.isPresent();
+  }
+
+  /** Adds the command that makes its standby gateway the active one. */
+  void swapGateways() {
+    draft.add("set GatewayChassis %s-1 priority=3", name);
+  }
+
+  /** Adds the commands after which none of its gateways knows the current connections. */
+  void replaceGateway() {
+    draft.add(
+        "row GatewayChassis name=%s-0 router_ports=%s chassis_name=%s priority=4",
+        name, outerPort(), spareHost.orElseThrow());
+    draft.add("delete GatewayChassis %s-1", name);
   }
 
   private String named(Family family) {
@@ -246,6 +268,11 @@ final class Household {
   /** A connection that the server has never opened to the outside. */
   Connection stray(Family family) {
     return outward(Protocol.TCP, server, floating, family, 9_000).forbidden();
+  }
+
+  /** The same for the client, which shares the router's address. */
+  Connection strayOfClient(Family family) {
+    return outward(Protocol.TCP, client, outer, family, 9_002).forbidden();
   }
 
   /** The same to another household's server, which answers from its floating IP. */

@@ -93,6 +93,9 @@ final class Misdeeds {
       succeed();
     }
     migrate();
+    if (bystander.hasStandbyGateway()) {
+      changeGateways();
+    }
     return acts;
   }
 
@@ -531,6 +534,26 @@ final class Misdeeds {
     steps.add(run -> strays.forEach(stray -> run.faults.addAll(stray.push(run.around))));
     check();
     end("A bystander's VM migrates.", false);
+  }
+
+  /**
+   * A bystander's standby gateway takes over, and asks the former one. Then a third one must search
+   * for the client's connection, while the rival has one with the same addresses and ports.
+   */
+  private void changeGateways() {
+    var stray = bystander.strayOfClient(family);
+    bystander.swapGateways();
+    change();
+    steps.add(run -> run.faults.addAll(stray.push(run.around)));
+    check();
+    var twin = rival.outward(family);
+    steps.add(run -> twin.begin(run.around, 0));
+    bystander.replaceGateway();
+    change();
+    var outward = bystander.outward(family);
+    steps.add(run -> run.faults.addAll(stray.push(run.around)));
+    steps.add(run -> run.faults.addAll(outward.resume(run.around)));
+    end("A bystander's gateway changes.", false);
   }
 
   /** A new tenant gets the names, keys and addresses of the rival, but none of its state. */
