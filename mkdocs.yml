@@ -92,6 +92,7 @@ nav:
       - explanation/packet-walks.md
       - explanation/high-availability.md
       - explanation/gateway-high-availability.md
+      - explanation/surviving-connections.md
       - explanation/how-guards-work.md
   - Reference:
       - Networks:
@@ -103,8 +104,6 @@ nav:
           - domain-names.md
           - guards.md
           - gateways.md
-          - surviving-connections.md
-          - surviving-gateways.md
           - bgp.md
           - load-balancers.md
           - dhcp-dns.md
