@@ -47,6 +47,8 @@ final class Exceptions {
           case DSCP -> THREE_TAGS + "|.*ip\\.dscp.*";
           // No fault of the option: these files name the keys that their own mirrors get.
           case MIRRORS -> ".*mirror_id=mirror-.*";
+          // These files need their searches, which do not find the connections of untracked ports.
+          case SEARCHES, UNTRACKED_PORTS -> ".*search_connections.*";
           default -> "(?!)";
         };
     var lines = baseline.script().entries().stream().map(Script.Entry::command);

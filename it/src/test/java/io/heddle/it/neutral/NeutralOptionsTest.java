@@ -53,7 +53,14 @@ class NeutralOptionsTest {
 
   @ParameterizedTest
   @Thorough
-  @ValueSource(strings = {"moved-connections", "moved-connections-safety", "recovery-gateways"})
+  @ValueSource(
+      strings = {
+        "moved-connections",
+        "moved-connections-safety",
+        "recovery-gateways",
+        "recovery-ports",
+        "recovery-searches"
+      })
   void survivingConnections(String name) throws IOException {
     var baseline = Baseline.ofFile(Script.FOLDER.resolve(name + ".packets"));
     for (long seed = 0; seed < 2; seed++) {
