@@ -17,7 +17,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** docs/develop/tables.md lists all tables, registers and packet-in reasons that the code defines. */
+/**
+ * docs/develop/tables.md lists all tables, registers and packet-in reasons that the code defines.
+ */
 @Thorough
 class TablesPageTest {
   private final GeneratedPage page =
@@ -32,7 +34,7 @@ class TablesPageTest {
     page.paragraph(
         """
         What the flows of `br-int` mean, as `ovs-ofctl dump-flows br-int` prints them. ovs-fields(7) lists the names
-        of fields and their aliases: `eth_src` is also `dl_src`. [The compiler's page](../flow-compiler/ARCHITECTURE.md) has the rules for flows.
+        of fields and their aliases: `eth_src` is also `dl_src`. [The compiler's page](../../flow-compiler/ARCHITECTURE.md) has the rules for flows.
         """);
     tables();
     stages();
