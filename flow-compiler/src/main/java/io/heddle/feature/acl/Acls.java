@@ -9,7 +9,6 @@ import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
 import io.heddle.framework.expression.Product;
-import io.heddle.framework.flow.Bits;
 import io.heddle.framework.flow.EgressTables.StatelessBands;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Match;
@@ -50,12 +49,6 @@ public final class Acls {
 
   /** The highest bit of the numbers that follow from a row alone. */
   private static final long PERSISTENT = 0x8000_0000L;
-
-  /** The bits of {@link Field#DATAPATH} that keys can have. */
-  private static final Bits KEY = Bits.ones(Integer.SIZE);
-
-  /** One of the others. */
-  private static final Bits UNUSED = Bits.of(1L << Integer.SIZE);
 
   /** The rules of a group often match the same, such as all its packets in both directions. */
   private static final Recent<Match> MATCHES = new Recent<>();
@@ -208,6 +201,12 @@ public final class Acls {
               .filter(match -> WideRules.include(applied, match, network))
               .isPresent();
       var packets = expand(written, meaning, wide, network);
+      if (wide && !packets.faults().isEmpty()) {
+        // Each named set is an alternative of its own, whereas the members of small sets merge.
+        var merged = expand(written, meaning, false, network);
+        wide = merged.faults().size() >= packets.faults().size();
+        packets = wide ? packets : merged;
+      }
       var here = here(applied.scope(), network);
       var matches = new ArrayList<Match>();
       boolean conjunctive = false;
@@ -270,21 +269,6 @@ public final class Acls {
     return Match.of(
         Field.CLASS,
         scope instanceof Scope.Links links ? links.set() : ((Scope.Groups) scope).set());
-  }
-
-  /**
-   * Matches the frames of a rule's clauses. Those of a rule for one chassis leave out bits of the
-   * datapath that are always 0, or ask for one of them. Otherwise a switch could not tell these
-   * clauses from the same ones of other rules.
-   */
-  static Match ofClauses(Applied applied, Reads network) {
-    if (applied.chassis().isEmpty()) {
-      return here(applied.scope(), network);
-    } else if (applied.scope() instanceof Scope.Switch in) {
-      int key = network.ask(new DatapathKey(in.logicalSwitch()));
-      return Match.ALL.and(Field.DATAPATH, Bits.of(key), KEY);
-    }
-    return here(applied.scope(), network).and(Field.DATAPATH, Bits.ZERO, UNUSED);
   }
 
   static Layer layer(Scope scope, Reads network) {

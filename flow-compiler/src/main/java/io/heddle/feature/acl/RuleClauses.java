@@ -9,10 +9,15 @@ import io.heddle.feature.acl.Acls.MeaningOf;
 import io.heddle.feature.acl.Acls.PacketsOf;
 import io.heddle.framework.expression.Product;
 import io.heddle.framework.flow.Action;
+import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.Match;
 import io.heddle.framework.plan.AddressSource;
 import io.heddle.framework.plan.Conjunctions;
 import io.heddle.framework.plan.Conjunctions.Clause;
 import io.heddle.framework.rule.AddressSets;
+import io.heddle.framework.topology.PortGroups.Scope;
+import io.heddle.framework.topology.Topology.DatapathKey;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -21,6 +26,12 @@ import java.util.function.Function;
 
 /** The clauses of rules that match several addresses and ports at once. */
 final class RuleClauses {
+  /** The bits of {@link Field#DATAPATH} that keys can have. */
+  private static final Bits KEY = Bits.ones(Integer.SIZE);
+
+  /** One of the others. */
+  private static final Bits UNUSED = Bits.of(1L << Integer.SIZE);
+
   private RuleClauses() {}
 
   /** Rules that match several addresses and ports at once, in one place. */
@@ -54,10 +65,25 @@ final class RuleClauses {
   private static List<Conjunctions.Place> places(Applied applied, Reads network) {
     var meaning = network.ask(new MeaningOf(applied.acl()));
     var layer = Acls.layer(applied, network);
-    var here = Acls.ofClauses(applied, network);
+    var here = ofClauses(applied, network);
     return meaning.tables().stream()
         .map(table -> new Conjunctions.Place(layer, table, meaning.flowPriority(table), here))
         .toList();
+  }
+
+  /**
+   * Matches the frames of a rule's clauses. Those of a rule for one chassis leave out bits of the
+   * datapath that are always 0, or ask for one of them. Otherwise a switch could not tell these
+   * clauses from the same ones of other rules.
+   */
+  private static Match ofClauses(Applied applied, Reads network) {
+    if (applied.chassis().isEmpty()) {
+      return Acls.here(applied.scope(), network);
+    } else if (applied.scope() instanceof Scope.Switch in) {
+      int key = network.ask(new DatapathKey(in.logicalSwitch()));
+      return Match.ALL.and(Field.DATAPATH, Bits.of(key), KEY);
+    }
+    return Acls.here(applied.scope(), network).and(Field.DATAPATH, Bits.ZERO, UNUSED);
   }
 
   /** Whether a rule for one chassis has no effect, because a rule for all has the same match. */
@@ -74,7 +100,6 @@ final class RuleClauses {
   }
 
   private static List<Pair<Clause, Action.Conjunction>> clauses(Applied applied, Reads network) {
-
     var numbers = Acls.numbers(network.ask(new MeaningOf(applied.acl())));
     var packets = network.ask(new PacketsOf(applied));
     var products = packets.products();

@@ -1,5 +1,6 @@
 package io.heddle.framework.plan;
 
+import com.google.common.collect.Lists;
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
@@ -7,6 +8,7 @@ import io.heddle.engine.Relation.Contribution;
 import io.heddle.engine.Relation.Pair;
 import io.heddle.framework.expression.Product;
 import io.heddle.framework.flow.Action;
+import io.heddle.framework.flow.Bits;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flow;
 import io.heddle.framework.flow.Match;
@@ -71,6 +73,12 @@ public final class Conjunctions {
   private static final Comparator<Action.Conjunction> ORDER =
       Comparator.comparingInt(Action.Conjunction::id).thenComparingInt(Action.Conjunction::clause);
 
+  /** The most conjunctions in one flow. They fill half of the longest OpenFlow message. */
+  private static final int IN_FLOW = 2_048;
+
+  /** From this bit on, {@link Field#DATAPATH} is always 0, and no place has a mask of its own. */
+  private static final int SPARE_BIT = Integer.SIZE + 1;
+
   private static final Product.Clause ALL_PACKETS = new Product.Listed(List.of(Match.ALL));
 
   private final Relation<Clause, Action.Conjunction> clauses;
@@ -93,7 +101,7 @@ public final class Conjunctions {
     return List.of(clauses, shares, parts);
   }
 
-  /** Creates one flow per match that is part of any clause. */
+  /** Creates the flow of each match that is part of any clause; several if it is part of many. */
   public Rule<?> rule() {
     return Rule.forEach(
         Domain.keys(parts),
@@ -103,10 +111,27 @@ public final class Conjunctions {
               .related(parts, part)
               .forEach(clause -> conjunctions.addAll(network.related(clauses, clause)));
           conjunctions.sort(ORDER);
-          out.flow(
-              part.layer(),
-              Flow.of(part.table(), part.priority(), part.match(), List.copyOf(conjunctions)));
+          var portions = Lists.partition(conjunctions, IN_FLOW);
+          for (int i = 0; i < portions.size(); i++) {
+            var match = i == 0 ? part.match() : variant(part.match(), i);
+            out.flow(
+                part.layer(),
+                Flow.of(part.table(), part.priority(), match, List.copyOf(portions.get(i))));
+          }
         });
+  }
+
+  /** Matches the same packets with another mask, so that a switch keeps both flows. */
+  private static Match variant(Match match, long number) {
+    var fields = match.fields();
+    var own = match.get(Field.DATAPATH).orElse(new Match.Masked(Bits.ZERO, Bits.ZERO));
+    var mask = Bits.of(own.mask().low() ^ (number << SPARE_BIT));
+    fields.put(Field.DATAPATH, new Match.Masked(own.value(), mask));
+    var variant = Match.ALL;
+    for (var field : fields.entrySet()) {
+      variant = variant.and(field.getKey(), field.getValue().value(), field.getValue().mask());
+    }
+    return variant;
   }
 
   private static List<Pair<Share, Clause>> sharesOf(Clause clause, Reads network) {
