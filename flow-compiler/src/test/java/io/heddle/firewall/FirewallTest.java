@@ -6,6 +6,8 @@ import io.heddle.model.MemoryStore;
 import io.heddle.model.Seeds;
 import io.heddle.model.Thorough;
 import io.heddle.packets.TestScene;
+import io.heddle.runtime.Threshold;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 
@@ -18,6 +20,18 @@ class FirewallTest {
   @Seeds(value = 4, kept = 953665952)
   void packetsPassAsInTheModel(long seed) {
     FirewallTrial.run(seed, PACKETS, new MemoryStore(), TestScene.Witness.NOBODY);
+  }
+
+  /** All port groups then share the flows of their address sets. */
+  @ParameterizedTest
+  @Seeds(4)
+  void soDoTheyInLargePortGroups(long seed) {
+    Threshold.lower(Set.of(Threshold.FEW_SCOPES));
+    try {
+      packetsPassAsInTheModel(seed);
+    } finally {
+      Threshold.lower(Set.of());
+    }
   }
 
   /** Shares vary between networks, so this test has fixed seeds. */
