@@ -6,6 +6,7 @@ import io.heddle.model.RefusingStore;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.progress.Progress;
 import io.heddle.model.schema.FormatVersion;
+import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Edit;
 import io.heddle.model.wiring.Replication;
 import io.heddle.northbound.access.AccessControl;
@@ -21,6 +22,7 @@ import io.heddle.tls.Tls;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.api.InviteRequest;
 import io.heddle.v1.api.InviteResponse;
+import java.lang.ref.WeakReference;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,6 +51,9 @@ abstract class EnrolmentFixture {
   Enrolment enrolment;
   int port;
 
+  /** The rows before any part has started. */
+  WeakReference<Snapshot> firstRows;
+
   @BeforeEach
   void create() throws Exception {
     Needs.address("127.0.0.77");
@@ -66,6 +71,7 @@ abstract class EnrolmentFixture {
             Edit.observation(
                 Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build())))
         .join();
+    firstRows = new WeakReference<>(store.snapshot());
     tls = parts.add(new Tls(folder.tls()));
     tls.watch(Duration.ofMillis(200), renewed -> {}, complaint -> {});
     var access =

@@ -43,7 +43,7 @@ public final class AuthorityUpkeep implements AutoCloseable {
     // It may wait for other members, which must not delay the revocations of EnrolmentUpkeep.
     this.loop = scheduler.loop("heddle-authority");
     this.alarm = new Alarm(loop, scheduler::nanos, Tls.WATCH, this::check);
-    this.subscription = log.store().subscribe((after, changes) -> checkDuringChange(after));
+    this.subscription = log.store().listen((after, changes) -> checkDuringChange(after));
     alarm.soon();
   }
 

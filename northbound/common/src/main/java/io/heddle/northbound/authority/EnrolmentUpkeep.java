@@ -82,7 +82,7 @@ public final class EnrolmentUpkeep implements AutoCloseable {
     checkPeers();
     var loop = parts.add(scheduler.loop("heddle-enrolment"));
     this.alarm = new Alarm(loop, scheduler::nanos, TICK, this::check);
-    parts.add(log.store().subscribe((after, changes) -> committed(after.revision())));
+    parts.add(log.store().listen((after, changes) -> committed(after.revision())));
     parts.add(log.membership().subscribe(view -> loop.execute(this::check)));
     loop.execute(this::check);
   }
