@@ -88,6 +88,7 @@ class RandomEditsTest {
     }
     pods.check();
     api.settle();
+    pods.checkFinalizers();
     var faults = api.traced.cluster.faults();
     assertFalse(faults.toString().contains("Heddle refuses"), faults::toString);
     if (edits.chance(16)) {

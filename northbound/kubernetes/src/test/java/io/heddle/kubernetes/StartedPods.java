@@ -148,6 +148,22 @@ final class StartedPods {
     }
   }
 
+  /** Only a finalizer lets the object of a network outlast its deletion. */
+  void checkFinalizers() {
+    for (var one : working()) {
+      one.interfaces.values().stream()
+          .map(Interface::network)
+          .filter(network -> !network.isEmpty() && spec(network).equals(one.specs.get(network)))
+          .forEach(
+              network -> {
+                var metadata = at(api.get(networkId(network)).orElseThrow(), "metadata");
+                assertTrue(
+                    metadata.has("finalizers") && !metadata.getAsJsonArray("finalizers").isEmpty(),
+                    network + " can be deleted under running " + one.name);
+              });
+    }
+  }
+
   private void checkRunning(Workload one) {
     var now = observe(one);
     // A node that is deleted and added again, or a lost store, ends no pod.
