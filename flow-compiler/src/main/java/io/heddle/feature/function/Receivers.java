@@ -9,6 +9,7 @@ import io.heddle.framework.flow.EgressTables.FunctionBands;
 import io.heddle.framework.flow.EgressTables.SessionBands;
 import io.heddle.framework.flow.EgressTables.StatelessBands;
 import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.Flag;
 import io.heddle.framework.flow.Flow;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.Table;
@@ -162,9 +163,11 @@ final class Receivers {
   }
 
   private static void skipRules(Match frames, Layer layer, Emission.Sink out) {
+    // Only the rules return a reversed reply to the flow that has reversed it.
+    var judged = frames.and(Flag.REVERSED, false);
     out.flow(
         layer,
-        Flow.of(Table.SWITCH_OUT_STATELESS, StatelessBands.FROM_FUNCTIONS, frames)
+        Flow.of(Table.SWITCH_OUT_STATELESS, StatelessBands.FROM_FUNCTIONS, judged)
             .then(Table.SWITCH_OUT_QOS),
         Decision.without(BACK));
   }
