@@ -30,7 +30,7 @@ final class FollowedHost {
   /** The time in nanoseconds. */
   final AtomicLong clock = new AtomicLong();
 
-  private final Moves moves = new Moves(clock::get);
+  final Moves moves = new Moves(clock::get);
   final HostComparison comparison = new HostComparison(HostState.empty(), moves);
   final Work work = new Work();
   final UUID integration = host.bridge("br-int");

@@ -69,7 +69,8 @@ class HostComparisonTest {
     var request = site.receive();
     var host = site.host.state();
     var facts = site.comparison.observe("hv1", request, site.snapshot());
-    assertEquals(Observation.of("hv1", request, host, site.snapshot()), facts, "step " + step);
+    var fresh = new HostComparison(host, site.moves).observe("hv1", request, site.snapshot());
+    assertEquals(fresh, facts, "step " + step);
     if (!facts.operations().isEmpty() && random.nextInt(4) > 0) {
       site.attempt(facts.operations());
     }
