@@ -6,6 +6,8 @@ import static io.heddle.openflow.TablePlans.unit;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.collect.ImmutableSet;
+import com.google.common.collect.Sets;
 import io.heddle.framework.flow.Action;
 import io.heddle.framework.flow.Bits;
 import io.heddle.framework.flow.ControlTables.ControlBands;
@@ -28,7 +30,7 @@ import io.heddle.model.store.Edit;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.DomainSet;
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,6 +46,10 @@ import org.junit.jupiter.api.Test;
 
 /** Packet-ins of real switches, and the packets that are injected in reply. */
 class SwitchPacketsTest {
+  /** The kinds of meters that every switch has. Only a gateway that searches has the other one. */
+  static final ImmutableSet<Meter> SHARED_METERS =
+      Sets.immutableEnumSet(EnumSet.complementOf(EnumSet.of(Meter.SEARCHES)));
+
   private static final Packet PROBE =
       Packet.parse("eth 0a:01 > 0a:fe ip 10.0.0.1 > 10.9.0.7 ttl 1 udp 1 > 33434 \"hops\"");
   private static final Bits ADDRESS6 = new Bits(0xfd00_0000_0000_0001L, 0xfe);
@@ -375,11 +381,11 @@ class SwitchPacketsTest {
       host.connect(controller.port());
       var chassis = controller.chassis("hv1", host);
       controller.install(chassis, unit("1", heard(1)), unit("2", heard(2)));
-      assertEquals(Meter.values().length + 2, host.meters().size());
+      assertEquals(SHARED_METERS.size() + 2, host.meters().size());
       controller.install(chassis, unit("2", heard(2)));
       controller.restart();
       eventually("it is connected again", () -> controller.current(chassis));
-      assertEquals(Meter.values().length + 1, host.meters().size());
+      assertEquals(SHARED_METERS.size() + 1, host.meters().size());
     }
   }
 
@@ -391,7 +397,7 @@ class SwitchPacketsTest {
       var chassis = controller.chassis("hv1", host);
       controller.install(chassis, unit("x", routed()));
       var expected =
-          Arrays.stream(Meter.values())
+          SHARED_METERS.stream()
               .map(
                   m ->
                       "meter=%d pktps burst bands= type=drop rate=%d burst_size=%d"

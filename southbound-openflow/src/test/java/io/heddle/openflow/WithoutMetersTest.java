@@ -96,7 +96,7 @@ class WithoutMetersTest {
     try (var relay =
         new ChangingRelay(controller.port(), WithoutMetersTest::spoilt, message -> {})) {
       assertInstalledUnlimited(relay, "METER_MOD_FAILED");
-      assertEquals(Meter.values().length + 1, host.meters().size());
+      assertEquals(SwitchPacketsTest.SHARED_METERS.size() + 1, host.meters().size());
     }
   }
 
