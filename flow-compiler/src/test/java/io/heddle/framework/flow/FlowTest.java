@@ -274,6 +274,15 @@ class FlowTest {
               Table.ROUTER_IN_TRANSLATED,
               Table.ROUTER_OUT,
               Table.SWITCH_OUT_TRACK),
+          // A gateway searches for an unknown connection, and a VM of its own has it.
+          List.of(
+              Table.ROUTER_IN_SERVICE_TRACK,
+              Table.ROUTER_IN_NAT,
+              Table.RECOVERY_ZONE,
+              Table.RECOVERY,
+              Table.SWITCH_OUT_TRACK),
+          // A back end on the gateway sends a segment that no gateway knows.
+          List.of(Table.SWITCH_IN_TRACK, Table.GATEWAY_RECOVERY, Table.GATEWAY),
           List.of(Table.ANNOUNCE));
 
   @Test
