@@ -59,6 +59,8 @@ final class Household {
   /** The host that is no gateway, if the router has two. */
   private Optional<String> spareHost = Optional.empty();
 
+  private boolean serverOnStandby;
+
   /**
    * @param number from 0 to 8
    */
@@ -155,12 +157,20 @@ final class Household {
         spareHost = Optional.of(hosts.get(0));
       }
     }
-    createVms();
+    serverOnStandby = createVms().equals(hosts.get(1));
     Subnet.both(family -> family).forEach(this::createTranslations);
   }
 
   boolean hasStandbyGateway() {
     return spareHost.isPresent();
+  }
+
+  /**
+   * Whether its standby can take over the connections to its service. The host of a distributed
+   * floating IP has stored them without their translation, as the manual says.
+   */
+  boolean keepsServices() {
+    return floatingMac.isEmpty() || !serverOnStandby;
   }
 
   /** Adds the command that makes its standby gateway the active one. */
@@ -189,18 +199,21 @@ final class Household {
         port, to, port, more);
   }
 
-  private void createVms() {
+  /** Returns the host of the server. */
+  private String createVms() {
     draft.add("row PortGroup name=%s", name);
     if (draft.chance(30)) {
       // The server has migrated as in ovn-kubernetes, with a second port.
       draft.add(
           "port %s-old on %s disabled addresses \"%s\"", server.name(), name, addresses(server));
     }
+    var host = "";
     for (var vm : List.of(client, server)) {
       draft.add(
           "row LogicalSwitchPort name=%s logical_switch=%s \"addresses=%s\" port_groups=%s dhcpv4_options=external_ids.id=%sIPV4 dhcpv6_options=external_ids.id=%sIPV6",
           vm.name(), name, addresses(vm), name, name, name);
-      draft.add("bind %s at %s", vm.name(), draft.any(Draft.HOSTS));
+      host = draft.any(Draft.HOSTS);
+      draft.add("bind %s at %s", vm.name(), host);
     }
     draft.add(
         "port %s on %s at %s addresses \"%s\"",
@@ -213,6 +226,7 @@ final class Household {
       acl("to-lport", 1001, "drop", to + "ip");
       acl("to-lport", 1002, "allow-related", to + "(tcp.dst == 8080 || udp.dst == 8080)");
     }
+    return host;
   }
 
   private void acl(String direction, int priority, String action, String match) {

@@ -545,7 +545,9 @@ final class Misdeeds {
     bystander.swapGateways();
     change();
     steps.add(run -> run.faults.addAll(stray.push(run.around)));
-    check();
+    if (bystander.keepsServices()) {
+      check();
+    }
     var twin = rival.outward(family);
     steps.add(run -> twin.begin(run.around, 0));
     bystander.replaceGateway();
