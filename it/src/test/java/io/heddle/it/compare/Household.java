@@ -178,7 +178,7 @@ final class Household {
     draft.add("set GatewayChassis %s-1 priority=3", name);
   }
 
-  /** Adds the commands after which none of its gateways knows the current connections. */
+  /** Adds the commands after which none of its gateways knows the connections since the swap. */
   void replaceGateway() {
     draft.add(
         "row GatewayChassis name=%s-0 router_ports=%s chassis_name=%s priority=4",
@@ -270,6 +270,11 @@ final class Household {
   /** The client's connection to the outside. */
   Connection outward(Family family) {
     return outward(Protocol.TCP, client, outer, family, 10_000);
+  }
+
+  /** Another one, which is none of its habits. */
+  Connection lateOutward(Family family) {
+    return outward(Protocol.TCP, client, outer, family, 10_050);
   }
 
   private Connection outward(Protocol protocol, Machine from, int as, Family family, int port) {

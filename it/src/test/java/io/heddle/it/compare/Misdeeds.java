@@ -548,11 +548,12 @@ final class Misdeeds {
     if (bystander.keepsServices()) {
       check();
     }
-    var twin = rival.outward(family);
+    var outward = bystander.lateOutward(family);
+    steps.add(run -> run.faults.addAll(outward.begin(run.around, 0)));
+    var twin = rival.lateOutward(family);
     steps.add(run -> twin.begin(run.around, 0));
     bystander.replaceGateway();
     change();
-    var outward = bystander.outward(family);
     steps.add(run -> run.faults.addAll(stray.push(run.around)));
     steps.add(run -> run.faults.addAll(outward.resume(run.around)));
     end("A bystander's gateway changes.", false);
