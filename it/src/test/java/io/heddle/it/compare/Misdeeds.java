@@ -545,12 +545,15 @@ final class Misdeeds {
     bystander.swapGateways();
     change();
     steps.add(run -> run.faults.addAll(stray.push(run.around)));
-    check();
-    var twin = rival.outward(family);
+    if (bystander.keepsServices()) {
+      check();
+    }
+    var outward = bystander.lateOutward(family);
+    steps.add(run -> run.faults.addAll(outward.begin(run.around, 0)));
+    var twin = rival.lateOutward(family);
     steps.add(run -> twin.begin(run.around, 0));
     bystander.replaceGateway();
     change();
-    var outward = bystander.outward(family);
     steps.add(run -> run.faults.addAll(stray.push(run.around)));
     steps.add(run -> run.faults.addAll(outward.resume(run.around)));
     end("A bystander's gateway changes.", false);
