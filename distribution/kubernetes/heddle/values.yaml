@@ -7,7 +7,7 @@ image:
   tag: ""
   pullPolicy: IfNotPresent
   pullSecrets: []
-  # Only nodes with these processors run Heddle, such as [amd64]. Empty: all.
+  # Only nodes with these CPUs run Heddle, such as [amd64]. Empty: all.
   architectures: []
 
 # Empty: that of the release, or heddle-system instead of default. The chart creates it, unless it is the release's.
@@ -52,11 +52,11 @@ encapsulation: geneve
 # Encrypts what pods send to other nodes, with WireGuard. Nodes create and exchange their keys themselves.
 encryption: false
 
-# A bridge of Open vSwitch that has the network card, on each node. Nodes in the same IP network then exchange the
+# A bridge of Open vSwitch that has the NIC, on each node. Nodes in the same IP network then exchange the
 # packets of pods without tunnels.
 directBridge: ""
 
-# The folder on each node for Heddle's data, certificates and the database of the chart's Open vSwitch.
+# The directory on each node for Heddle's data, certificates and the database of the chart's Open vSwitch.
 dataFolder: /var/lib/heddle-kubernetes
 
 tls:

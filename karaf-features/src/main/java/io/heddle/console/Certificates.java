@@ -14,12 +14,12 @@ import org.apache.karaf.shell.api.console.Session;
 @Command(
     scope = "heddle",
     name = "certificates",
-    description = "Creates a test authority and certificates as PEM files in a folder")
+    description = "Creates a test CA and certificates as PEM files in a directory")
 public final class Certificates extends HeddleCommand {
   @Argument(
       index = 0,
-      name = "folder",
-      description = "A folder on the controller's machine; an authority in it is used again",
+      name = "directory",
+      description = "A directory on the controller's machine; a CA in it is used again",
       required = true)
   private String folder;
 

@@ -29,7 +29,7 @@ final class LoopMetrics implements Topic {
             registry,
             Series.Type.COUNTER,
             "heddle.loop.cpu.seconds",
-            "Processor time of the loop's threads");
+            "CPU time of the loop's threads");
   }
 
   @Override

@@ -32,7 +32,7 @@ class TablesPageTest {
     page.paragraph(
         """
         What the flows of `br-int` mean, as `ovs-ofctl dump-flows br-int` prints them. ovs-fields(7) lists the names
-        of fields and their aliases: `eth_src` is also `dl_src`. [The compiler's page](../flow-compiler/ARCHITECTURE.md) has the rules for flows.
+        of fields and their aliases: `eth_src` is also `dl_src`. [The compiler's page](../../flow-compiler/ARCHITECTURE.md) has the rules for flows.
         """);
     tables();
     stages();

@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
     name = "certificates",
     description = {
       "Shows the certificate of each controller and when it expires.",
-      "With a folder, creates a test authority and certificates there as PEM files, without asking"
+      "With a directory, creates a test CA and certificates there as PEM files, without asking"
           + " a controller."
     })
 final class CertificatesCommand extends Subcommand {
@@ -30,8 +30,8 @@ final class CertificatesCommand extends Subcommand {
   @Parameters(
       index = "0",
       arity = "0..1",
-      paramLabel = "FOLDER",
-      description = "a folder for test certificates; an authority in it is used again")
+      paramLabel = "DIRECTORY",
+      description = "a directory for test certificates; a CA in it is used again")
   private Path folder;
 
   @Option(

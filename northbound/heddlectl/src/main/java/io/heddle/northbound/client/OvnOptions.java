@@ -31,7 +31,7 @@ final class OvnOptions {
   @Option(
       names = "--ovn-ca",
       paramLabel = "FILE",
-      description = "the authority that has signed the certificates of OVN's databases")
+      description = "the CA that has signed the certificates of OVN's databases")
   private String authorities = "";
 
   OvnOptions() {}

@@ -22,7 +22,7 @@ public final class BackupOptions {
   @Option(
       names = "--with-keys",
       description =
-          "on a member: add the cluster's authority, which \"heddle recover\" needs on a new machine")
+          "on a member: add the cluster's CA, which \"heddle recover\" needs on a new machine")
   private boolean withKeys;
 
   @Mixin private PassphraseOption passphrase = new PassphraseOption();

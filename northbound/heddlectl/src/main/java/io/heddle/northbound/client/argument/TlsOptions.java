@@ -24,7 +24,7 @@ public final class TlsOptions {
       scope = ScopeType.INHERIT,
       paramLabel = "FILE",
       defaultValue = "${env:HEDDLE_CA:-}",
-      description = "use TLS, and trust controllers with certificates from these authorities")
+      description = "use TLS, and trust controllers with certificates from these CAs")
   private String ca;
 
   @Option(

@@ -11,7 +11,7 @@ import picocli.CommandLine.Option;
 /** Shows or replaces the cluster's own authority. */
 @Command(
     name = "authority",
-    description = "Shows the cluster's certificate authority, or replaces it.")
+    description = "Shows the cluster's certificate authority (CA), or rotates it.")
 public final class AuthorityCommand extends Subcommand {
   private static final List<String> STEPS =
       List.of(

@@ -37,13 +37,13 @@ final class Recovery {
   @Option(
       names = "--from",
       paramLabel = "BACKUP",
-      description = "take the rows from this backup file or store folder")
+      description = "take the rows from this backup file or store directory")
   private Optional<Path> from = Optional.empty();
 
   @Option(
       names = "--keys",
       paramLabel = "BACKUP",
-      description = "take the authority from this backup instead")
+      description = "take the CA from this backup instead")
   private Optional<Path> keys = Optional.empty();
 
   @Option(

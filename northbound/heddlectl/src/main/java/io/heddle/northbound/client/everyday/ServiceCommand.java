@@ -33,7 +33,7 @@ public final class ServiceCommand {
 
   @Command(
       name = "add",
-      description = "Adds a service to the router of its back ends, and to all its networks.")
+      description = "Adds a service to the router of its backends, and to all its networks.")
   static final class Add extends Change.Adding {
     @Parameters(index = "0", paramLabel = "NAME", description = "the name of the service")
     private String name;
@@ -57,7 +57,7 @@ public final class ServiceCommand {
     @Option(names = "--udp", description = "UDP instead of TCP")
     private boolean udp;
 
-    @Option(names = "--health-check", description = "take failed back ends out")
+    @Option(names = "--health-check", description = "take failed backends out")
     private boolean healthCheck;
 
     @Override
@@ -80,7 +80,7 @@ public final class ServiceCommand {
     }
   }
 
-  @Command(name = "set", description = "Replaces the back ends of a service.")
+  @Command(name = "set", description = "Replaces the backends of a service.")
   static final class Replace extends Change {
     @Parameters(index = "0", paramLabel = "NAME", description = "the name of the service")
     private String name;
