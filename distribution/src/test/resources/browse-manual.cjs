@@ -23,7 +23,7 @@ async function browse(site, ...illustrated) {
     await page.goto(site + name);
     const pictures = await page.locator(".picture").all();
     expect(pictures.length, name).toBeGreaterThan(0);
-    for (const picture of pictures) await picture.locator(".node, .error-text").first().waitFor();
+    for (const picture of pictures) await picture.locator(".node, .actor, .error-text").first().waitFor();
     if (await page.locator(".picture .error-text").count()) faults.push(`${name} has a picture with a syntax error`);
   }
   await browser.close();
