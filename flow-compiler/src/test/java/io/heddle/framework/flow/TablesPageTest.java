@@ -17,7 +17,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** docs/develop/tables.md lists all tables, registers and packet-in reasons that the code defines. */
+/**
+ * docs/develop/tables.md lists all tables, registers and packet-in reasons that the code defines.
+ */
 @Thorough
 class TablesPageTest {
   private final GeneratedPage page =
