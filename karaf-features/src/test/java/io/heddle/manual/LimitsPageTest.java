@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.framework.flow.Meter;
 import io.heddle.model.GeneratedPage;
+import io.heddle.model.ManualPages;
 import io.heddle.model.SourceTree;
 import io.heddle.model.Thorough;
 import io.heddle.model.schema.Schema;
-import io.heddle.model.ManualPages;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

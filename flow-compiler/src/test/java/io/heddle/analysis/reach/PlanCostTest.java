@@ -41,7 +41,8 @@ class PlanCostTest {
           work.of(
               () ->
                   model.answer(
-                      Purpose.PLAN, now -> AccessDifference.between(now, before, store.snapshot())));
+                      Purpose.PLAN,
+                      now -> AccessDifference.between(now, before, store.snapshot())));
       assertTrue(report.getChangesCount() > 0, report::toString);
     }
     return work.take();

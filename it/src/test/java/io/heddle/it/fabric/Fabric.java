@@ -18,8 +18,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The machines and cables of docs/how-to/leaf-spine.md, with a client behind the border router, and the
- * host hv3, which has only tunnels.
+ * The machines and cables of docs/how-to/leaf-spine.md, with a client behind the border router, and
+ * the host hv3, which has only tunnels.
  */
 final class Fabric {
   static final List<String> HOSTS = List.of("gw1", "gw2", "hv3");

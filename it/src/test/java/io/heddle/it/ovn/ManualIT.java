@@ -2,10 +2,10 @@ package io.heddle.it.ovn;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.heddle.model.ManualPages;
 import io.heddle.packets.Script;
 import io.heddle.packets.Script.Entry;
 import io.heddle.packets.TestScene;
-import io.heddle.model.ManualPages;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,6 +1,5 @@
 package io.heddle.analysis.reach.network;
 
-import java.util.Set;
 import io.heddle.analysis.reach.network.Cause.Role;
 import io.heddle.analysis.reach.network.HostRoutes.Next;
 import io.heddle.analysis.reach.network.PhysicalSegment.KnownOutside;
@@ -21,6 +20,7 @@ import io.heddle.v1.LogicalSwitchPort;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
 
