@@ -52,12 +52,12 @@ final class DomainChanges {
     if (row.isEmpty()) {
       return false;
     } else if (domain instanceof Domain.Rows of) {
-      return of.kind() == row.get().kind()
+      return of.kind().equals(row.get().kind())
           && isOpen(of.gate().map(relations::get))
           && of.test().test(row.get().value());
     }
     return domain instanceof Domain.Indexed of
-        && of.index().kind() == row.get().kind()
+        && of.index().kind().equals(row.get().kind())
         && !relations.get(of.values()).of(of.index().key(row.get().value()).value()).isEmpty();
   }
 
