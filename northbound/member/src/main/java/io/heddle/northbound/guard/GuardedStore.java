@@ -240,6 +240,11 @@ public final class GuardedStore implements Store {
   }
 
   @Override
+  public Subscription listen(Listener listener) {
+    return store.listen(listener);
+  }
+
+  @Override
   public LastCommits lastCommits() {
     return store.lastCommits();
   }
