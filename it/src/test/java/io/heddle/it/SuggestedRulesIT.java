@@ -12,6 +12,7 @@ import io.heddle.it.lab.Vm;
 import io.heddle.model.cluster.Ownership;
 import io.heddle.northbound.client.Heddlectl;
 import io.heddle.v1.ChangePlan;
+import io.heddle.v1.Chassis;
 import io.heddle.v1.Division;
 import io.heddle.v1.ServiceMonitor;
 import io.heddle.v1.api.MemberStatus;
@@ -149,6 +150,13 @@ class SuggestedRulesIT {
     var hv2 = cluster.host("hv2", "192.0.2.2");
     hosts = List.of(hv1, hv2);
     LabTest.connect(hv1);
+    // The file names hv1, so it is refused until that host has joined.
+    Northbound.await(
+        "the chassis hv1",
+        PATIENCE,
+        () ->
+            cluster.northbound("m1").rows(Chassis.class).stream()
+                .anyMatch(chassis -> chassis.getName().equals("hv1")));
     ctl("m1", 0, "declare " + Files.writeString(folder.resolve("shop.yaml"), SHOP));
     vm("web1", hv1, 1, 11);
     vm("web2", hv2, 1, 12);
