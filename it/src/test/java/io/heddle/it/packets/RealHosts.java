@@ -163,7 +163,7 @@ final class RealHosts implements TestScene.Witness, AutoCloseable {
     var expected =
         Stream.concat(
                 trace.deliveries().stream().map(TestScene::text),
-                trace.handovers().stream().map(TestScene::text))
+                TrialCopies.and(trace).map(TestScene::text))
             .sorted()
             .toList();
     boolean controller =
