@@ -4,6 +4,7 @@ import static io.heddle.framework.flow.Action.load;
 import static io.heddle.framework.flow.Action.move;
 import static io.heddle.framework.flow.Action.resubmit;
 
+import com.google.common.collect.Maps;
 import io.heddle.framework.flow.Action;
 import io.heddle.framework.flow.Bits;
 import io.heddle.framework.flow.Field;
@@ -69,11 +70,24 @@ record FlowShape(
           .map(Register::of)
           .collect(Collectors.toSet());
 
+  private static final Step NOTHING = new Read(0);
+
   /** A read or write of registers by an action. */
   sealed interface Step {}
 
-  /** Reads a register, but does not copy it to another one. */
-  record Read(Register register) implements Step {}
+  /** Reads a set of registers, but does not copy them to other ones. */
+  record Read(long registers) implements Step {}
+
+  /** Writes constants to a set of registers. */
+  record Load(long registers, RegisterState values) implements Step {
+    static Load of(Map<Register, Long> values) {
+      return new Load(RegisterState.places(values.keySet()), RegisterState.of(values));
+    }
+
+    Load then(Load later) {
+      return new Load(registers | later.registers, values.with(later.registers, later.values));
+    }
+  }
 
   record Write(Register to, Source from) implements Step {}
 
@@ -104,7 +118,7 @@ record FlowShape(
         if (register.overlaps(masked.mask())) {
           long value = value(register, masked);
           match.put(register, value);
-          certain &= value >= 0;
+          certain &= value >= 0 || (value == SOME && register.flag());
         }
       }
     }
@@ -140,8 +154,10 @@ record FlowShape(
       var step = steps.get(i);
       if (step instanceof Write write) {
         reads = (reads & ~place(write.to())) | read(write.from());
+      } else if (step instanceof Load load) {
+        reads &= ~load.registers();
       } else if (step instanceof Read read) {
-        reads |= place(read.register());
+        reads |= read.registers();
       } else if (step instanceof LookUp lookUp) {
         reads |= later[lookUp.table().ordinal()];
       } else if (step instanceof Fork fork) {
@@ -170,19 +186,18 @@ record FlowShape(
     var steps = new ArrayList<Step>();
     for (var action : actions) {
       for (var step : action.accept(new Reader())) {
+        var last = steps.isEmpty() ? NOTHING : steps.get(steps.size() - 1);
         // A flow that floods packets has the same steps for each port, so one copy of them is
         // enough.
-        boolean repeated = step instanceof Fork && !steps.isEmpty() && last(steps).equals(step);
-        if (!repeated) {
+        boolean repeated = step instanceof Fork && last.equals(step);
+        if (last instanceof Load earlier && step instanceof Load load) {
+          steps.set(steps.size() - 1, earlier.then(load));
+        } else if (!repeated) {
           steps.add(step);
         }
       }
     }
     return List.copyOf(steps);
-  }
-
-  private static Step last(List<Step> steps) {
-    return steps.get(steps.size() - 1);
   }
 
   /** Whether {@link Liveness} keeps track of the register's values. */
@@ -210,9 +225,9 @@ record FlowShape(
    */
   private static boolean named(Register register, Bits value) {
     return switch (register.field()) {
-      case DATAPATH, PUNT, FLAGS -> true;
+      case DATAPATH, PUNT -> true;
       case OUTPORT -> value.low() >= ReservedPorts.SOMEWHERE;
-      default -> register.flag();
+      default -> false;
     };
   }
 
@@ -222,7 +237,8 @@ record FlowShape(
   }
 
   private static List<Step> reads(Field field, Bits bits) {
-    return registers(field, bits).stream().<Step>map(Read::new).toList();
+    var registers = registers(field, bits);
+    return registers.isEmpty() ? List.of() : List.of(new Read(RegisterState.places(registers)));
   }
 
   private static List<Step> reads(Iterable<Field> fields) {
@@ -232,15 +248,15 @@ record FlowShape(
   }
 
   private static List<Step> writes(Field field, Match.Masked part) {
-    return registers(field, part.mask()).stream()
-        .<Step>map(register -> new Write(register, new Constant(value(register, part))))
-        .toList();
+    return loads(Maps.toMap(registers(field, part.mask()), register -> value(register, part)));
   }
 
   private static List<Step> writesAnything(Field field, Bits bits) {
-    return registers(field, bits).stream()
-        .<Step>map(register -> new Write(register, new Constant(ANY)))
-        .toList();
+    return loads(Maps.toMap(registers(field, bits), register -> ANY));
+  }
+
+  private static List<Step> loads(Map<Register, Long> values) {
+    return values.isEmpty() ? List.of() : List.of(Load.of(values));
   }
 
   /** Returns the value of a whole field, to write it to another register. */

@@ -1,23 +1,26 @@
 package io.heddle.packets;
 
+import com.google.common.collect.ArrayListMultimap;
+import com.google.common.collect.Multimap;
 import io.heddle.framework.flow.Register;
 import io.heddle.framework.flow.Table;
 import io.heddle.packets.FlowShape.Step;
+import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 
 /**
  * Follows the packets of {@link Liveness} through the tables of one switch.
  *
  * <p>It processes each table once for each state of the registers that determine the path of
- * packets. The result contains the registers that this table and later ones read and write. It does
- * not depend on which tables wrote the registers before, so the number of states does not grow with
- * the combinations of writers.
+ * packets. The result contains the registers that this table and later ones write. It does not
+ * depend on which tables wrote the registers before, so the number of states does not grow with the
+ * combinations of writers. {@link RegisterPaths} finds their readers afterwards.
  */
 final class PacketWalk {
   /**
@@ -62,36 +65,8 @@ final class PacketWalk {
     }
   }
 
-  /** The effect of a table and of later ones on packets that come to the table. */
-  private static final class Result {
-    /** For each register, the tables that read the value that it had before. */
-    private final TableSets readers = new TableSets();
-
-    /** The registers that have such readers, with a bit for the place of each. */
-    private long read;
-
-    /** The states in which packets return; empty if they do not. */
-    private final Map<RegisterState, RegisterWriters> after = new HashMap<>();
-
-    /**
-     * Whether another round may have another result, because this one depends on learned flows or
-     * on the previous round.
-     */
-    private boolean preliminary;
-
-    static Result nothing() {
-      var result = new Result();
-      result.preliminary = true;
-      return result;
-    }
-
-    boolean differs(Result other) {
-      return !readers.equals(other.readers) || !after.equals(other.after);
-    }
-  }
-
   /** A flow that the switch may learn from packets in one state. */
-  private record LearnedFlow(RegisterMatch match, Map<Register, Long> loads) {}
+  private record LearnedFlow(RegisterMatch match, FlowShape.Load loads) {}
 
   private final RegisterUse use;
 
@@ -102,16 +77,17 @@ final class PacketWalk {
   private final FlowShape[][][] shapes;
 
   private final Map<Table, Set<LearnedFlow>> learned = new TreeMap<>();
-  private Map<Arrival, Result> done = new HashMap<>();
+  private final Map<Arrival, Visit> visits = new HashMap<>();
+  private final RegisterPaths paths = new RegisterPaths();
 
-  /** Results of the previous round, for packets that return to a table in the same state. */
-  private Map<Arrival, Result> earlier = Map.of();
+  /** The visits of each learned table. */
+  private final Multimap<Table, Visit> ofLearned = ArrayListMultimap.create();
 
-  /** Arrivals whose results are not complete yet. */
-  private final Set<Arrival> open = new HashSet<>();
-
-  /** Arrivals whose earlier result was used. */
-  private final Set<Arrival> repeated = new HashSet<>();
+  /**
+   * Visits to repeat. Packets may match flows that the switch learned from later packets, and may
+   * return to a table whose result is not complete if routers and switches form a loop.
+   */
+  private final Set<Visit> outdated = new LinkedHashSet<>();
 
   /**
    * @param use records which registers are written and read
@@ -135,47 +111,29 @@ final class PacketWalk {
    * @throws UnwrittenRegister if a flow may read a register that was not written
    */
   void all() {
-    boolean changed = true;
-    // Packets may match flows that the switch learned from earlier packets, and may return to a
-    // table if routers and switches form a loop.
-    while (changed) {
-      int before = learnedFlows();
-      earlier = done;
-      done = new HashMap<>(earlier);
-      done.values().removeIf(result -> result.preliminary);
-      repeated.clear();
-      lookUp(new Arrival(Table.all().get(0), RegisterState.ARRIVING, false));
-      changed =
-          learnedFlows() > before
-              || repeated.stream().anyMatch(a -> done.get(a).differs(earlier(a)));
+    visit(new Arrival(Table.all().get(0), RegisterState.ARRIVING, false));
+    while (!outdated.isEmpty()) {
+      var first = outdated.iterator().next();
+      outdated.remove(first);
+      first.run();
     }
+    paths.record(use);
   }
 
-  private Result earlier(Arrival arrival) {
-    return earlier.getOrDefault(arrival, Result.nothing());
-  }
-
-  private int learnedFlows() {
-    return learned.values().stream().mapToInt(Set::size).sum();
-  }
-
-  private Result lookUp(Arrival arrival) {
-    var result = done.get(arrival);
-    if (result != null) {
-      return result;
+  private Visit visit(Arrival arrival) {
+    var visit = visits.get(arrival);
+    if (visit == null) {
+      visit = new Visit(arrival);
+      visits.put(arrival, visit);
+      if (visits.size() > WAYS) {
+        throw new AssertionError("packets come to tables in more than " + WAYS + " ways");
+      }
+      if (arrival.table().learned()) {
+        ofLearned.put(arrival.table(), visit);
+      }
+      visit.run();
     }
-    if (!open.add(arrival)) {
-      repeated.add(arrival);
-      return earlier(arrival);
-    }
-    var visit = new Visit(arrival);
-    visit.all();
-    open.remove(arrival);
-    done.put(arrival, visit.result);
-    if (done.size() > WAYS) {
-      throw new AssertionError("packets come to tables in more than " + WAYS + " ways");
-    }
-    return visit.result;
+    return visit;
   }
 
   /** What happens in one table to packets in one state. */
@@ -183,20 +141,24 @@ final class PacketWalk {
     private final Table table;
     private final RegisterState arriving;
     private final boolean returning;
-    private final Result result = new Result();
+    private final RegisterPaths.Stop stop;
 
-    /** The registers that the matches so far have read. */
-    private long matched;
+    /** The states in which packets return. They only grow, so repetitions come to an end. */
+    private final Map<RegisterState, RegisterWriters> results;
+
+    /** The visits that have used the present results. */
+    private final List<Visit> callers = new ArrayList<>();
 
     Visit(Arrival arrival) {
       this.table = arrival.table();
       this.arriving = arrival.state();
       this.returning = arrival.returning();
+      this.stop = paths.stop(table);
+      this.results = returning ? new HashMap<>() : Map.of();
     }
 
-    void all() {
+    void run() {
       if (table.learned()) {
-        result.preliminary = true;
         learned.get(table).forEach(this::apply);
       } else {
         for (var priority : shapes[table.ordinal()]) {
@@ -211,15 +173,7 @@ final class PacketWalk {
 
     private void apply(LearnedFlow flow) {
       if (arriving.allows(flow.match())) {
-        var state = arriving;
-        var writers = RegisterWriters.NONE_YET;
-        for (var load : flow.loads().entrySet()) {
-          int place = RegisterState.place(load.getKey());
-          use.wrote(table, place);
-          state = state.written(place, load.getValue());
-          writers = writers.written(place, table);
-        }
-        leave(state, writers);
+        load(flow.loads(), Map.of(arriving, RegisterWriters.NONE_YET)).forEach(this::leave);
       }
     }
 
@@ -228,8 +182,7 @@ final class PacketWalk {
       boolean all = false;
       for (var shape : priority) {
         var match = shape.match();
-        read(shape, match.registers() & ~matched, arriving, RegisterWriters.NONE_YET);
-        matched |= match.registers();
+        read(shape, match.registers(), arriving, RegisterWriters.NONE_YET);
         if (arriving.allows(match)) {
           all |= shape.certain() && arriving.implies(match);
           var next = shape.next();
@@ -248,7 +201,11 @@ final class PacketWalk {
 
     private void leave(RegisterState state, RegisterWriters writers) {
       if (returning) {
-        result.after.merge(state, writers, RegisterWriters::or);
+        var before = results.get(state);
+        if (!results.merge(state, writers, RegisterWriters::or).equals(before)) {
+          outdated.addAll(callers);
+          callers.clear();
+        }
       }
     }
 
@@ -275,34 +232,53 @@ final class PacketWalk {
       } else if (step instanceof FlowShape.Fork fork) {
         perform(shape, fork.steps(), packets, false);
       } else if (step instanceof FlowShape.Read read) {
-        long register = 1L << RegisterState.place(read.register());
-        for (var packet : packets.entrySet()) {
-          read(shape, register, packet.getKey(), packet.getValue());
-        }
+        packets.forEach((state, writers) -> read(shape, read.registers(), state, writers));
       } else if (step instanceof FlowShape.Learn learn) {
         packets.forEach(
             (state, writers) -> {
               var match = values(shape, learn.match(), state, writers);
               var loads = values(shape, learn.loads(), state, writers);
-              learned.get(learn.table()).add(new LearnedFlow(RegisterMatch.of(match), loads));
+              var flow = new LearnedFlow(RegisterMatch.of(match), FlowShape.Load.of(loads));
+              if (learned.get(learn.table()).add(flow)) {
+                outdated.addAll(ofLearned.get(learn.table()));
+              }
             });
+      } else if (step instanceof FlowShape.Load load) {
+        return load(load, packets);
       } else if (step instanceof FlowShape.Write write) {
         int place = RegisterState.place(write.to());
-        use.wrote(table, place);
-        var after = new HashMap<RegisterState, RegisterWriters>();
-        for (var packet : packets.entrySet()) {
-          var state = packet.getKey();
-          var writers = packet.getValue();
-          var written = state.written(place, value(shape, write.from(), state, writers));
-          if (packets.size() == 1) {
-            // Saves the hash of a state that the next step replaces.
-            return Map.of(written, writers.written(place, table));
-          }
-          after.merge(written, writers.written(place, table), RegisterWriters::or);
-        }
-        return after;
+        return write(
+            1L << place,
+            packets,
+            (state, writers) -> state.written(place, value(shape, write.from(), state, writers)));
       }
       return packets;
+    }
+
+    private Map<RegisterState, RegisterWriters> load(
+        FlowShape.Load load, Map<RegisterState, RegisterWriters> packets) {
+      long registers = load.registers();
+      return registers == 0
+          ? packets
+          : write(registers, packets, (state, writers) -> state.with(registers, load.values()));
+    }
+
+    private Map<RegisterState, RegisterWriters> write(
+        long registers,
+        Map<RegisterState, RegisterWriters> packets,
+        BiFunction<RegisterState, RegisterWriters, RegisterState> change) {
+      use.wrote(table, registers);
+      var after = new HashMap<RegisterState, RegisterWriters>();
+      for (var packet : packets.entrySet()) {
+        var state = change.apply(packet.getKey(), packet.getValue());
+        var writers = packet.getValue().written(registers, table);
+        if (packets.size() == 1) {
+          // Saves the hash of a state that the next step replaces.
+          return Map.of(state, writers);
+        }
+        after.merge(state, writers, RegisterWriters::or);
+      }
+      return after;
     }
 
     private Map<Register, Long> values(
@@ -327,33 +303,15 @@ final class PacketWalk {
 
     private void read(
         FlowShape shape, long registers, RegisterState state, RegisterWriters writers) {
-      for (long rest = registers; rest != 0; rest &= rest - 1) {
-        int place = Long.numberOfTrailingZeros(rest);
-        long register = 1L << place;
-        if ((state.lacking(table) & register) != 0) {
-          throw new UnwrittenRegister(shape, RegisterState.ALL.get(place), state);
-        }
-        if ((writers.since() & register) != 0) {
-          use.read(table, place, writers);
-        } else if ((RegisterState.GIVEN & register) == 0) {
-          use.read(table, place);
-        }
-        if ((writers.before() & register) != 0) {
-          result.readers.add(place, table.ordinal());
-          result.read |= register;
-        }
+      long lacking = state.lacking(table) & registers;
+      if (lacking != 0) {
+        var first = RegisterState.ALL.get(Long.numberOfTrailingZeros(lacking));
+        throw new UnwrittenRegister(shape, first, state);
       }
-    }
-
-    /** Records that later tables read what these writers wrote. */
-    private void read(Result later, RegisterWriters writers) {
-      for (long rest = later.read & writers.since(); rest != 0; rest &= rest - 1) {
-        use.read(later.readers, Long.numberOfTrailingZeros(rest), writers);
-      }
-      for (long rest = later.read & writers.before(); rest != 0; rest &= rest - 1) {
-        result.readers.addAll(Long.numberOfTrailingZeros(rest), later.readers);
-      }
-      result.read |= later.read & writers.before();
+      use.read(table, registers);
+      use.useful(writers, registers);
+      use.founded(table, registers & writers.since());
+      stop.reads(registers & writers.before());
     }
 
     /**
@@ -370,10 +328,12 @@ final class PacketWalk {
         var writers = packet.getValue();
         long kept = entering ? carried(writers) : RegisterState.EVERY;
         var arrival = new Arrival(next, state.knowing(kept & needed[next.ordinal()]), returning);
-        var found = PacketWalk.this.lookUp(arrival);
-        result.preliminary |= found.preliminary;
-        read(found, writers.knowing(kept));
-        for (var end : found.after.entrySet()) {
+        var found = visit(arrival);
+        paths.add(stop, writers.knowing(kept), found.stop);
+        if (returning) {
+          found.callers.add(this);
+        }
+        for (var end : found.results.entrySet()) {
           var later = end.getValue();
           after.merge(
               state.with(later.changed(), end.getKey()), writers.then(later), RegisterWriters::or);

@@ -47,19 +47,21 @@ final class RegisterState {
   private static final long GUARANTEED =
       places(ALL.stream().filter(register -> register.lifetime().certain().isPresent()).toList());
 
+  private static final RegisterState UNKNOWN = new RegisterState(0, 0, 0, new long[0], 0);
+
   /** The state of a new packet: all registers are 0, except those that the switch writes. */
   static final RegisterState ARRIVING =
       new RegisterState(
-          ALL.stream()
-              .mapToLong(
-                  r -> (GIVEN & 1L << place(r)) != 0 || !FlowShape.follows(r) ? FlowShape.ANY : 0)
-              .toArray(),
-          0);
+          places(ALL.stream().filter(FlowShape::follows).toList()) & ~GIVEN, 0, 0, new long[0], 0);
 
-  private static final RegisterState UNKNOWN =
-      new RegisterState(ALL.stream().mapToLong(register -> FlowShape.ANY).toArray(), 0);
+  // Sets of registers, because PacketWalk copies and compares millions of states. Each contains
+  // the next: the value is not ANY, it is not 0 either, and it is not SOME either.
+  private final long known;
+  private final long nonZero;
+  private final long named;
 
-  private final long[] values;
+  /** The values of the registers in {@link #named}, in the order of their places. */
+  private final long[] names;
 
   /**
    * The written registers. Contains only registers that are guaranteed to be written from some
@@ -67,12 +69,21 @@ final class RegisterState {
    */
   private final long written;
 
-  /** Stored, because states are looked up often; 0 before the first time. */
-  private int hash;
-
-  private RegisterState(long[] values, long written) {
-    this.values = values;
+  private RegisterState(long known, long nonZero, long named, long[] names, long written) {
+    this.known = known;
+    this.nonZero = nonZero;
+    this.named = named;
+    this.names = names;
     this.written = written;
+  }
+
+  /** The state after these values were written, without knowledge of other registers. */
+  static RegisterState of(Map<Register, Long> values) {
+    var state = UNKNOWN;
+    for (var value : values.entrySet()) {
+      state = state.written(place(value.getKey()), value.getValue());
+    }
+    return state;
   }
 
   static int place(Register register) {
@@ -89,7 +100,15 @@ final class RegisterState {
   }
 
   long value(int register) {
-    return values[register];
+    long bit = 1L << register;
+    if ((named & bit) != 0) {
+      return name(bit);
+    }
+    return (known & bit) == 0 ? FlowShape.ANY : (nonZero & bit) == 0 ? 0 : FlowShape.SOME;
+  }
+
+  private long name(long register) {
+    return names[Long.bitCount(named & (register - 1))];
   }
 
   /** The registers that are not written, although flows of this table may rely on that. */
@@ -98,50 +117,43 @@ final class RegisterState {
   }
 
   RegisterState written(int register, long value) {
-    var after = copy();
-    after[register] = value;
-    return new RegisterState(after, written | (GUARANTEED & 1L << register));
+    long bit = 1L << register;
+    boolean any = value == FlowShape.ANY;
+    boolean exact = !any && value != 0 && value != FlowShape.SOME;
+    return with(
+        bit,
+        new RegisterState(
+            any ? 0 : bit,
+            any || value == 0 ? 0 : bit,
+            exact ? bit : 0,
+            exact ? new long[] {value} : UNKNOWN.names,
+            GUARANTEED & bit));
   }
 
   /** Returns whether packets in this state may have these values. */
   boolean allows(RegisterMatch match) {
-    long rest = match.registers();
-    for (long wanted : match.values()) {
-      long known = values[Long.numberOfTrailingZeros(rest)];
-      if (known != wanted && known != FlowShape.ANY && wanted != FlowShape.ANY) {
+    var wanted = match.values();
+    long both = known & wanted.known;
+    if ((((nonZero ^ wanted.nonZero) | (named ^ wanted.named)) & both) != 0) {
+      return false;
+    }
+    for (long rest = named & both; rest != 0; rest &= rest - 1) {
+      if (name(rest & -rest) != wanted.name(rest & -rest)) {
         return false;
       }
-      rest &= rest - 1;
     }
     return true;
   }
 
   /** Returns whether all packets in this state have these values. */
   boolean implies(RegisterMatch match) {
-    long rest = match.registers();
-    for (long wanted : match.values()) {
-      if (values[Long.numberOfTrailingZeros(rest)] != wanted) {
-        return false;
-      }
-      rest &= rest - 1;
-    }
-    return true;
+    return (match.values().known & ~known) == 0 && allows(match);
   }
 
-  /** The state of those packets that have these values. */
+  /** The state of those packets that have these values, which this state must allow. */
   RegisterState matching(RegisterMatch match) {
-    if (implies(match)) {
-      return this;
-    }
-    var known = copy();
-    long rest = match.registers();
-    for (long wanted : match.values()) {
-      if (wanted != FlowShape.ANY) {
-        known[Long.numberOfTrailingZeros(rest)] = wanted;
-      }
-      rest &= rest - 1;
-    }
-    return new RegisterState(known, written);
+    long further = match.values().known & ~known;
+    return further == 0 ? this : with(further, match.values(), written);
   }
 
   /**
@@ -149,49 +161,69 @@ final class RegisterState {
    * packets only once if they differ in nothing else.
    */
   RegisterState knowing(long some) {
-    return some == EVERY ? this : UNKNOWN.with(some, this);
+    return UNKNOWN.with(some, this);
   }
 
   /** Takes some registers from another state. */
   RegisterState with(long some, RegisterState other) {
-    if (some == 0) {
-      return this;
-    }
-    var known = copy();
-    long rest = some;
-    for (int i = 0; rest != 0; i++, rest >>>= 1) {
-      known[i] = (rest & 1) == 0 ? known[i] : other.values[i];
-    }
-    return new RegisterState(known, (written & ~some) | (other.written & some));
+    return some == 0 ? this : with(some, other, mixed(written, other.written, some));
   }
 
-  /** Without an optimizing compiler, {@code clone} is a slow call into the virtual machine. */
-  private long[] copy() {
-    return Arrays.copyOf(values, values.length);
+  private RegisterState with(long some, RegisterState other, long nowWritten) {
+    long nowNamed = mixed(named, other.named, some);
+    var nowNames = names;
+    if (((named | other.named) & some) != 0) {
+      nowNames = new long[Long.bitCount(nowNamed)];
+      int i = 0;
+      for (long rest = nowNamed; rest != 0; rest &= rest - 1) {
+        long register = rest & -rest;
+        nowNames[i++] = ((some & register) == 0 ? this : other).name(register);
+      }
+    }
+    return new RegisterState(
+        mixed(known, other.known, some),
+        mixed(nonZero, other.nonZero, some),
+        nowNamed,
+        nowNames,
+        nowWritten);
+  }
+
+  private static long mixed(long own, long other, long fromOther) {
+    return (own & ~fromOther) | (other & fromOther);
   }
 
   @Override
   public boolean equals(Object other) {
     return other instanceof RegisterState state
-        && Arrays.equals(values, state.values)
-        && written == state.written;
+        && known == state.known
+        && nonZero == state.nonZero
+        && named == state.named
+        && written == state.written
+        && Arrays.equals(names, state.names);
   }
 
   @Override
   public int hashCode() {
-    if (hash == 0) {
-      hash = 31 * Arrays.hashCode(values) + Long.hashCode(written);
+    long hash = spread(spread(spread(known) + nonZero) + written);
+    for (long name : names) {
+      hash = spread(hash + name);
     }
-    return hash;
+    return (int) hash;
+  }
+
+  /** Sums of sets would often be equal. */
+  private static long spread(long bits) {
+    long product = bits * 0x9e37_79b9_7f4a_7c15L;
+    return product ^ (product >>> Integer.SIZE);
   }
 
   @Override
   public String toString() {
     var text = new StringBuilder();
-    for (int i = 0; i < values.length; i++) {
-      if (values[i] != FlowShape.ANY) {
+    for (int i = 0; i < ALL.size(); i++) {
+      if (value(i) != FlowShape.ANY) {
         text.append(ALL.get(i)).append('=');
-        text.append(values[i] == FlowShape.SOME ? "some" : Long.toString(values[i])).append(' ');
+        text.append(value(i) == FlowShape.SOME ? "some" : Long.toString(value(i))).append(' ');
       }
     }
     return text.toString().strip();

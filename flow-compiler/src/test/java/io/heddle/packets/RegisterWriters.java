@@ -8,22 +8,23 @@ import java.util.Arrays;
  * in some table. Immutable. Sets of registers have a bit for the place of each.
  */
 final class RegisterWriters {
-  private static final int REGISTERS = RegisterState.ALL.size();
-
   /** No register has been written since the lookup. */
-  static final RegisterWriters NONE_YET =
-      new RegisterWriters(RegisterState.EVERY, 0, new long[REGISTERS][]);
+  static final RegisterWriters NONE_YET = new RegisterWriters(RegisterState.EVERY, new long[0]);
 
   private final long before;
   private final long since;
 
-  /** The writers of each register in {@link #since}. Objects share these sets. */
-  private final long[][] tables;
+  /** Pairs of a table's ordinal and the registers that it may have written, by ordinal. */
+  private final long[] pairs;
 
-  private RegisterWriters(long before, long since, long[][] tables) {
+  private RegisterWriters(long before, long[] pairs) {
+    long written = 0;
+    for (int i = 0; i < pairs.length; i += 2) {
+      written |= pairs[i + 1];
+    }
     this.before = before;
-    this.since = since;
-    this.tables = tables;
+    this.since = written;
+    this.pairs = pairs;
   }
 
   /** The registers that a table may have written since the lookup. */
@@ -36,9 +37,11 @@ final class RegisterWriters {
     return before;
   }
 
-  /** Adds the tables that may have written a register of {@link #since}. */
-  void addTo(TableSets sets, int register) {
-    sets.addAll(register, tables[register]);
+  /** Adds each of these registers to the sets of the tables that may have written it. */
+  void addTo(long[] byTable, long registers) {
+    for (int i = 0; i < pairs.length; i += 2) {
+      byTable[(int) pairs[i]] |= pairs[i + 1] & registers;
+    }
   }
 
   /** The registers that were written since the lookup in all cases or in some. */
@@ -46,77 +49,66 @@ final class RegisterWriters {
     return since | (RegisterState.EVERY & ~before);
   }
 
-  RegisterWriters written(int register, Table by) {
-    var after = copy();
-    after[register] = TableSets.only(by);
-    return new RegisterWriters(before & ~(1L << register), since | 1L << register, after);
+  RegisterWriters written(long registers, Table by) {
+    return with(~registers, new long[] {by.ordinal(), registers}, before & ~registers);
   }
 
   /** Makes all other registers undefined, as if no table had written them. */
   RegisterWriters knowing(long some) {
-    return some == RegisterState.EVERY
-        ? this
-        : new RegisterWriters(before & some, since & some, tables);
+    return some == RegisterState.EVERY ? this : with(some, NONE_YET.pairs, before & some);
   }
 
   /** The registers that no other table than this one can have written. */
   long by(Table table) {
-    long registers = 0;
-    for (long rest = since & ~before; rest != 0; rest &= rest - 1) {
-      if (Arrays.equals(tables[Long.numberOfTrailingZeros(rest)], TableSets.only(table))) {
-        registers |= Long.lowestOneBit(rest);
-      }
+    long registers = since & ~before;
+    for (int i = 0; i < pairs.length; i += 2) {
+      registers &= pairs[i] == table.ordinal() ? RegisterState.EVERY : ~pairs[i + 1];
     }
     return registers;
   }
 
   RegisterWriters or(RegisterWriters other) {
-    return equals(other) ? this : with(other, other.since, before | other.before);
+    return equals(other) ? this : with(RegisterState.EVERY, other.pairs, before | other.before);
   }
 
   /**
    * @param later the writers since another lookup, which happened in this state
    */
   RegisterWriters then(RegisterWriters later) {
-    return changed() == 0 ? later : later.with(this, since & later.before, before & later.before);
+    return changed() == 0 ? later : with(later.before, later.pairs, before & later.before);
   }
 
-  /** Adds the other's writers of some registers. */
-  private RegisterWriters with(RegisterWriters other, long some, long unchanged) {
-    var both = copy();
-    for (long rest = some; rest != 0; rest &= rest - 1) {
-      int i = Long.numberOfTrailingZeros(rest);
-      both[i] =
-          (since & 1L << i) == 0 ? other.tables[i] : TableSets.union(tables[i], other.tables[i]);
+  /** Keeps the writers of some registers, and adds other pairs. */
+  private RegisterWriters with(long kept, long[] others, long unchanged) {
+    if ((since & kept) == 0) {
+      return new RegisterWriters(unchanged, others);
     }
-    return new RegisterWriters(unchanged, since | some, both);
-  }
-
-  /** Faster than {@code clone}, as in {@link RegisterState}. */
-  private long[][] copy() {
-    var copy = new long[REGISTERS][];
-    System.arraycopy(tables, 0, copy, 0, REGISTERS);
-    return copy;
+    var both = new long[pairs.length + others.length];
+    int length = 0;
+    for (int i = 0, j = 0; i < pairs.length || j < others.length; ) {
+      long own = i < pairs.length ? pairs[i] : Long.MAX_VALUE;
+      long other = j < others.length ? others[j] : Long.MAX_VALUE;
+      long registers =
+          (own <= other ? pairs[i + 1] & kept : 0) | (other <= own ? others[j + 1] : 0);
+      i += own <= other ? 2 : 0;
+      j += other <= own ? 2 : 0;
+      if (registers != 0) {
+        both[length++] = Math.min(own, other);
+        both[length++] = registers;
+      }
+    }
+    return new RegisterWriters(unchanged, Arrays.copyOf(both, length));
   }
 
   @Override
   public boolean equals(Object other) {
-    if (!(other instanceof RegisterWriters writers)
-        || before != writers.before
-        || since != writers.since) {
-      return false;
-    }
-    for (long rest = since; rest != 0; rest &= rest - 1) {
-      int i = Long.numberOfTrailingZeros(rest);
-      if (!Arrays.equals(tables[i], writers.tables[i])) {
-        return false;
-      }
-    }
-    return true;
+    return other instanceof RegisterWriters writers
+        && before == writers.before
+        && Arrays.equals(pairs, writers.pairs);
   }
 
   @Override
   public int hashCode() {
-    return Long.hashCode(31 * before + since);
+    return 31 * Long.hashCode(before) + Arrays.hashCode(pairs);
   }
 }
