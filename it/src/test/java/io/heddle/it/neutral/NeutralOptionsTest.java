@@ -57,6 +57,7 @@ class NeutralOptionsTest {
       strings = {
         "moved-connections",
         "moved-connections-safety",
+        "recovery-floating",
         "recovery-gateways",
         "recovery-ports",
         "recovery-searches"
