@@ -19,7 +19,7 @@ final class RareBranchSeeds {
    * Together these reach each rare branch. A change to timers or threads gives a seed other events.
    * {@link SimulationIT} then prints a new list.
    */
-  static final List<Long> KEPT = List.of(6_894L, 7_166L, 18_364L, 49_113L, 49_809L);
+  static final List<Long> KEPT = List.of(3L, 11L, 31L, 251L);
 
   private final Map<Long, Set<RareBranch>> reached = new TreeMap<>();
 
