@@ -2,8 +2,6 @@ package io.heddle.it.bench;
 
 import static io.heddle.it.bench.BenchFigures.print;
 
-import io.heddle.it.LabMember;
-import io.heddle.it.LabMember.Ports;
 import io.heddle.it.lab.Host;
 import io.heddle.it.lab.Lab;
 import io.heddle.it.survival.Addresses;
@@ -11,26 +9,27 @@ import io.heddle.it.survival.Conversations;
 import io.heddle.it.survival.Event;
 import io.heddle.it.survival.SurvivalNetwork;
 import io.heddle.model.FreePort;
-import io.heddle.northbound.access.AccessControl;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.concurrent.Callable;
-import java.util.concurrent.Executors;
 import java.util.function.BiFunction;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Counts the connections that survive each {@link Event}, of 432, under Heddle and then under OVN.
- * The properties {@code heddle.bench.*} choose the {@code events}, the IP {@code versions} and the
- * {@code sides}, as lists with commas, and the number of Heddle's {@code members}.
+ * Counts the connections that survive each {@link Event}, of 432, under Heddle as distributed and
+ * then under OVN. The properties {@code heddle.bench.*} choose the {@code events}, the IP {@code
+ * versions} and the {@code sides}, as lists with commas, and the number of Heddle's {@code
+ * members}.
  */
 class SurvivalBench {
   private static final Duration LIMIT = Duration.ofSeconds(15);
@@ -71,45 +70,33 @@ class SurvivalBench {
   }
 
   private void underHeddle() throws Exception {
-    var ports = Stream.generate(Ports::free).limit(MEMBERS).toList();
-    var members = new ArrayList<LabMember>();
-    var threads = Executors.newCachedThreadPool();
-    try (var lab = Lab.up(ports.get(0).ovsdb())) {
-      // No member is ready before there is a majority.
-      for (var started : threads.invokeAll(starts(ports, lab.controllerAddress()))) {
-        members.add(started.get());
+    int manager = FreePort.next();
+    var members = new ArrayList<Distribution>();
+    try (var lab = Lab.up(manager)) {
+      var names = IntStream.rangeClosed(1, MEMBERS).mapToObj(n -> "m" + n).toList();
+      var all = names.stream().map(name -> name + "=127.0.0.1:" + FreePort.next()).toList();
+      for (var name : names) {
+        var settings = new HashMap<String, String>();
+        for (var setting : List.of("OPENFLOW", "OPENFLOW_ADVERTISED", "OVSDB")) {
+          settings.put("HEDDLE_" + setting + "_ADDRESS", lab.controllerAddress());
+        }
+        settings.put("HEDDLE_OVSDB_PORT", "" + (members.isEmpty() ? manager : FreePort.next()));
+        if (MEMBERS > 1) {
+          settings.put("HEDDLE_CLUSTER_MEMBER", name);
+          settings.put("HEDDLE_CLUSTER_MEMBERS", String.join(",", all));
+        }
+        members.add(new Distribution(Files.createDirectory(folder.resolve(name)), settings));
       }
+      members.forEach(Distribution::awaitReady);
       // ovn-nbctl searches the leader.
-      var all = ports.stream().map(one -> "tcp:127.0.0.1:" + one.northbound()).toList();
-      count("Heddle", lab, String.join(",", all), OptionalInt.of(ports.get(0).grpc()), lab::host);
+      var servers = members.stream().map(one -> "tcp:127.0.0.1:" + one.northbound).toList();
+      var api = OptionalInt.of(members.get(0).grpc);
+      count("Heddle", lab, String.join(",", servers), api, lab::host);
     } finally {
-      threads.shutdown();
       for (var member : members) {
         member.close();
       }
     }
-  }
-
-  private List<Callable<LabMember>> starts(List<Ports> ports, String address) {
-    var all = new ArrayList<String>();
-    ports.forEach(one -> all.add("m" + all.size() + "=" + FreePort.next()));
-    var starts = new ArrayList<Callable<LabMember>>();
-    for (var own : ports) {
-      var name = "m" + starts.size();
-      var member =
-          Optional.of(Stream.concat(Stream.of(name, address), all.stream()).toList())
-              .filter(arguments -> MEMBERS > 1)
-              .map(LabMember.Member::of);
-      starts.add(
-          () ->
-              new LabMember(
-                  folder.resolve(name),
-                  own,
-                  Optional.empty(),
-                  AccessControl.withoutFile(),
-                  member));
-    }
-    return starts;
   }
 
   private void count(

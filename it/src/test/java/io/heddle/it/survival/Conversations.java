@@ -111,6 +111,7 @@ public final class Conversations {
     var plan = plan();
     Files.write(round.resolve("plan"), plan.stream().map(Connection::line).toList());
     var ends = new ArrayList<RunningProgram>();
+    Result result;
     try {
       var program = network.lab().program("connections");
       network.machines().forEach((name, vm) -> ends.add(vm.start(program, "" + round, name)));
@@ -126,11 +127,12 @@ public final class Conversations {
       while (!enough.test(result(round, plan)) && System.nanoTime() - end < 0) {
         Thread.sleep(200);
       }
-      return result(round, plan);
+      result = result(round, plan);
     } finally {
       ends.forEach(RunningProgram::close);
-      event.undo(network);
     }
+    event.undo(network);
+    return result;
   }
 
   private static Result result(Path round, List<Connection> plan) {
