@@ -1,6 +1,7 @@
 package io.heddle.it.survival;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -15,11 +16,18 @@ import org.junit.jupiter.api.io.TempDir;
 @EnabledIf(value = "io.heddle.model.Depth#isComplete", disabledReason = "make kernel")
 @Timeout(1800)
 class KernelSurvivingGatewaysIT {
+  /**
+   * An emulated ovs-vswitchd needs seconds for the upcalls of a handover. If BFD expires meanwhile,
+   * the old gateway counts as failed, and nobody asks it.
+   */
+  private static final Duration BFD_INTERVAL = Duration.ofSeconds(3);
+
   @Test
   void connectionsSurvive(@TempDir Path folder) throws Exception {
     SurvivingGatewaysIT.assertSurvival(
         folder,
         List.of(Event.DRAIN),
+        BFD_INTERVAL,
         lab -> {
           var started =
               CompletableFuture.supplyAsync(() -> lab.host("hv1", "192.0.2.3", "--kernel"));

@@ -25,6 +25,7 @@ public final class SurvivalNetwork {
   static final int SNAT = 5;
   static final int FLOATING = 6;
   static final int SERVICES = 7;
+  static final Duration BFD_INTERVAL = Duration.ofMillis(600);
 
   /** The last part of the address of each VM. */
   static final Map<String, Integer> VMS = Map.of("a", 11, "b", 12, "c", 13, "f", 14, "p", 15);
@@ -63,6 +64,7 @@ public final class SurvivalNetwork {
     this.hosts = hosts;
     this.versions = versions;
     addRows();
+    setBfdInterval(BFD_INTERVAL);
     restrictEgress(false);
     addOutside();
     // An emulated host numbers its network cards one after the other.
@@ -105,6 +107,13 @@ public final class SurvivalNetwork {
   public void sync() {
     Command.run(
         List.of("ovn-nbctl", "--db=" + northbound, "--wait=hv", "sync"), Map.of(), PATIENCE);
+  }
+
+  /** A gateway counts as failed after three such intervals. */
+  void setBfdInterval(Duration interval) {
+    nbctl(
+        "set NB_Global . options:bfd-min-rx=%1$d options:bfd-min-tx=%1$d"
+            .formatted(interval.toMillis()));
   }
 
   /** Waits until new connections of the VMs reach the outside. */
@@ -175,7 +184,6 @@ public final class SurvivalNetwork {
             set Logical_Switch_Port pub-r type=router addresses=router options:router-port=r-pub options:nat-addresses=router
             lsp-add pub ln
             set Logical_Switch_Port ln type=localnet addresses=unknown options:network_name=phys
-            set NB_Global . options:bfd-min-rx=600 options:bfd-min-tx=600
             """
                 .formatted(
                     each(v -> v.withLength(v.inside(1)), " "),

@@ -35,6 +35,7 @@ class SurvivingGatewaysIT {
     assertSurvival(
         folder,
         Depth.isComplete() ? List.of(Event.DRAIN, Event.DRAIN_AND_OFF) : List.of(Event.DRAIN),
+        SurvivalNetwork.BFD_INTERVAL,
         lab -> {
           var gateways = List.of(lab.host("gw1", "192.0.2.1"), lab.host("gw2", "192.0.2.2"));
           var vms = lab.host("hv1", "192.0.2.3");
@@ -44,7 +45,7 @@ class SurvivingGatewaysIT {
 
   /** Plays the events, and then a failure without a controller. */
   static void assertSurvival(
-      Path folder, List<Event> events, Function<Lab, SurvivalNetwork.Hosts> hosts)
+      Path folder, List<Event> events, Duration bfd, Function<Lab, SurvivalNetwork.Hosts> hosts)
       throws Exception {
     var ports = Ports.free();
     try (var controller = new LabMember(folder.resolve("data"), ports);
@@ -52,6 +53,7 @@ class SurvivingGatewaysIT {
       var northbound = "tcp:127.0.0.1:" + ports.northbound();
       var network =
           new SurvivalNetwork(lab, northbound, hosts.apply(lab), List.of(Addresses.values()));
+      network.setBfdInterval(bfd);
       network.gateways().useApi(ports.grpc());
       var conversations = new Conversations(network, folder, EACH);
       for (var event : events) {
