@@ -84,10 +84,6 @@ class PacketsTest {
         List.of(
             // Flows then clear its upper half, which the check takes for a new value.
             "nobody reads what is written to CHASSIS in LIVE_GATEWAY",
-            // A message ends with the flags with which packets enter any router. Only a router on
-            // one chassis reads this one, and such a router has no messages.
-            "nobody reads what is written to STORED in RECOVERY",
-            "nobody reads what is written to STORED in RECOVERY_STREAM",
             // The controller writes the first into its question about a migrating VM, and that flow
             // the second. The check follows only packets from ports.
             "nobody writes what is read from PUNT in PHYSICAL_IN",

@@ -125,10 +125,13 @@ final class KeptSourcePorts {
             .and(Mark.SEARCHED_VM, true);
     var priority = SessionBands.KEPT_PORTS.plus(1);
     for (var transport : Transport.ALL) {
-      var unchecked = transport.whole(requests).and(bit(CHECKED, false));
-      out.flow(layer, marking(priority, unchecked, Mark.UNCHECKED_HERE));
+      boolean udp = transport.protocol() == HeaderOffsets.UDP;
+      // A late copy of a SYN and a repeated SYN-ACK put Linux's conntrack back into the handshake.
+      // If the server's data comes next, all further segments of the VM are invalid.
+      var copied = transport.whole(requests).and(udp ? Match.ALL : Tracked.NO_SYN);
+      out.flow(layer, marking(priority, copied.and(bit(CHECKED, false)), Mark.UNCHECKED_HERE));
       var changed = transport.of(requests).and(bit(KEPT, false));
-      if (transport.protocol() == HeaderOffsets.UDP) {
+      if (udp) {
         // A stream that this host has picked up may have had another port, too.
         var running = changed.and(Tracked.is(ConnectionState.ESTABLISHED, true));
         out.flow(layer, marking(priority.plus(1), running, Mark.PORT_CHANGED_HERE));

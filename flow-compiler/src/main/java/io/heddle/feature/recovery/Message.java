@@ -185,7 +185,6 @@ final class Message {
     actions.add(load(Field.ETH_DST, port.mac()));
     actions.add(clear(Flag.BALANCED));
     actions.add(clear(Flag.KEEPS_SOURCE));
-    actions.add(clear(Flag.STORED));
     actions.add(set(Mark.ASKED));
     return actions;
   }

@@ -328,7 +328,13 @@ public sealed interface FilterTables permits Table {
   Table SWITCH_IN_SESSION =
       Table.at(Stage.SESSIONS, 0)
           .matching(
-              FieldSets.STORED, RULE, Field.INPORT, Field.IPV4_SRC, Field.IPV6_SRC, Field.CT_MARK)
+              FieldSets.STORED,
+              RULE,
+              Field.INPORT,
+              Field.IPV4_SRC,
+              Field.IPV6_SRC,
+              Field.CT_MARK,
+              Field.TCP_FLAGS)
           .otherwise(Stage.HAIRPINS)
           .banded(EgressTables.SessionBands.class)
           .dropping(DropCause.NONE);
