@@ -119,7 +119,10 @@ public final class Conversations {
       Files.createFile(round.resolve("connect"));
       if (!awaitAll(round, "open", plan, PATIENCE)) {
         throw new AssertionError(
-            "these did not open: " + without(plan, noted(round, "open", plan)));
+            "these did not open: "
+                + without(plan, noted(round, "open", plan))
+                + "\nerrors: "
+                + lines(round, "error"));
       }
       event.happen(network);
       Files.createFile(round.resolve("go"));

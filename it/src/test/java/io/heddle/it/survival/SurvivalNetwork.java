@@ -37,6 +37,13 @@ public final class SurvivalNetwork {
   private static final String ALL_EGRESS = "inport == @g && ip";
 
   /**
+   * An emulated host may need longer for its upcalls than the three seconds after which Linux gives
+   * a neighbour up. That would end each connection that is about to open.
+   */
+  private static final String PATIENT_NEIGHBOURS =
+      "for file in /proc/sys/net/ipv?/neigh/*/mcast_solicit; do echo 120 >$file; done";
+
+  /**
    * The hosts of the network; one host may have several roles.
    *
    * @param gateways in the order of their priority
@@ -69,6 +76,7 @@ public final class SurvivalNetwork {
     addOutside();
     // An emulated host numbers its network cards one after the other.
     VMS.keySet().forEach(this::addVm);
+    machines.values().forEach(machine -> machine.run("sh", "-ec", PATIENT_NEIGHBOURS));
     awaitOutside();
   }
 
