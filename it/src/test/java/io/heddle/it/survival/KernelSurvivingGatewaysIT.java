@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 class KernelSurvivingGatewaysIT {
   /**
    * An emulated ovs-vswitchd needs seconds for the upcalls of a handover. If BFD expires meanwhile,
-   * the old gateway counts as failed, and nobody asks it.
+   * the new gateway takes the old one for failed, and does not ask it.
    */
   private static final Duration BFD_INTERVAL = Duration.ofSeconds(3);
 
