@@ -1,6 +1,7 @@
 package io.heddle.openflow;
 
 import io.heddle.framework.punt.PacketInReceiver;
+import io.heddle.model.cluster.Ownership;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.runtime.Timings;
@@ -8,6 +9,7 @@ import io.heddle.v1.Controller;
 import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /**
  * When members answer packet-ins in place of a switch's owner. Each member decides that from what
@@ -42,10 +44,9 @@ final class Deputies {
 
   /** Follows the rows; returns whether {@link #pulses} begin now. */
   boolean update(long now) {
-    var network = directory.network();
     exist =
-        network.rows(Controller.class).size() > 1
-            && FormatVersion.of(network) >= FormatVersion.DEPUTIES;
+        members(directory.ownership()).count() > 1
+            && FormatVersion.of(directory.network()) >= FormatVersion.DEPUTIES;
     var before = pulses;
     pulses =
         exist && receiver.sendsHeartbeats()
@@ -71,16 +72,17 @@ final class Deputies {
   Duration delay(UUID chassis) {
     var ownership = directory.ownership();
     var owner = ownership.owner(directory.name(chassis)).orElse("");
-    var members =
-        directory.network().rows(Controller.class).values().stream()
-            .map(Row::name)
-            .filter(name -> !name.equals(owner))
-            .sorted()
-            .toList();
+    var members = members(ownership).filter(name -> !name.equals(owner)).sorted().toList();
     int place = members.indexOf(ownership.self());
     return NEXT.multipliedBy(
         place < 0
             ? members.size()
             : Math.floorMod(place + (long) chassis.hashCode(), members.size()));
+  }
+
+  /** After a recovery, a member can own chassis before it has written its row. */
+  private Stream<String> members(Ownership ownership) {
+    var started = directory.network().rows(Controller.class).values().stream().map(Row::name);
+    return Stream.concat(started, ownership.shares().keySet().stream()).distinct();
   }
 }

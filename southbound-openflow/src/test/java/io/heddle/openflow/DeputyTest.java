@@ -220,6 +220,18 @@ class DeputyTest {
     assertEquals(flows, host.born().keySet());
   }
 
+  /** As after a recovery, when the owner fails before it has written its row. */
+  @Test
+  void aDeputyAnswersForAnOwnerThatOnlyTheDivisionNames() {
+    clocks(StoppableTime::resume);
+    for (var name : List.of("m1", "m3")) {
+      members.remove(name).close();
+      store.commit(Edit.observation(Edit.delete(Controller.class, name))).join();
+    }
+    assertEquals(List.of("m2"), ask());
+    eventually("the switch accepts the answer", () -> accepted() > 0);
+  }
+
   /** As after a divergence, which no commit announces. */
   @Test
   void anOwnerThatIsNoLongerCurrentGivesUpTheSwitchAndStillAnswers() {
