@@ -58,12 +58,12 @@
     <guava.version>33.8.0-jre</guava.version>
     <jackson.version>2.23.1</jackson.version>
     <!-- For fabric8. -->
-    <jackson3.version>3.2.4</jackson3.version>
+    <jackson3.version>3.3.1</jackson3.version>
     <karaf.version>4.4.10</karaf.version>
     <micrometer.version>1.18.1</micrometer.version>
     <!-- Micrometer's. -->
     <prometheus.version>1.10.0</prometheus.version>
-    <netty.version>4.2.21.Final</netty.version>
+    <netty.version>4.2.22.Final</netty.version>
     <openflowjava.version>0.16.3</openflowjava.version>
     <ovsdb.version>1.12.0</ovsdb.version>
     <protobuf.version>4.37.1</protobuf.version>
