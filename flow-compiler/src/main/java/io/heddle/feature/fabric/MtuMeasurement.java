@@ -56,6 +56,15 @@ record MtuMeasurement(UUID chassis, Map<UUID, Integer> paths, boolean complete) 
     return widest() - Collections.min(paths.values()) >= TunnelCheckLimits.LEAST_GAIN;
   }
 
+  /** Whether all paths were alike, and the rows have that result. */
+  boolean isSettled(Snapshot rows) {
+    return complete
+        && !isUneven()
+        && limiting(rows).isEmpty()
+        && !encaps(chassis, rows).isEmpty()
+        && edits(rows).isEmpty();
+  }
+
   /** The peer with the narrowest of the paths that carry less than the peer's MTU. */
   Optional<UUID> limiting(Snapshot rows) {
     return paths.keySet().stream()

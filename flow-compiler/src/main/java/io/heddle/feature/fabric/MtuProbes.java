@@ -93,9 +93,21 @@ final class MtuProbes {
     running.put(
         chassis,
         peers.stream()
-            .map(to -> new Path(to, new PathSearch(granted, largest, List.of(mtu, to.mtu, jumbo))))
+            .map(to -> new Path(to, new PathSearch(granted, largest, List.of(mtu, to.mtu), jumbo)))
             .toList());
     alarm.soon();
+  }
+
+  /** Sends one long probe to each peer, outside a measurement. */
+  void offer(UUID chassis, int size, List<Peer> peers) {
+    if (size + Mtu.ETHERNET <= TunnelCheckLimits.LENGTH) {
+      peers.forEach(peer -> send(chassis, peer, size + Mtu.ETHERNET, size));
+    }
+  }
+
+  /** Whether a returned probe stands for a packet of more than this size. */
+  static boolean exceeds(long source, int size) {
+    return (source & NUMBER) > Math.max(size, ROUNDS);
   }
 
   /**
@@ -139,15 +151,15 @@ final class MtuProbes {
       path.roundEnded = false;
       path.silentTicks = 0;
       path.round = (path.round + 1) % ROUNDS;
-      sizes.forEach(size -> send(from, path, size + Mtu.ETHERNET, size));
+      sizes.forEach(size -> send(from, path.peer, size + Mtu.ETHERNET, size));
     }
     // In silence the short probe is repeated, at growing intervals.
     if (!path.done && Integer.bitCount(path.silentTicks++) <= 1) {
-      send(from, path, TunnelProbes.SHORT, path.round);
+      send(from, path.peer, TunnelProbes.SHORT, path.round);
     }
   }
 
-  private void send(UUID from, Path path, int length, int number) {
-    services.switches().inject(from, TunnelProbes.to(path.peer.key(), length, SOURCE | number));
+  private void send(UUID from, Peer to, int length, int number) {
+    services.switches().inject(from, TunnelProbes.to(to.key(), length, SOURCE | number));
   }
 }

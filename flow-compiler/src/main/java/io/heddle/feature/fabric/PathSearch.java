@@ -16,6 +16,7 @@ final class PathSearch {
 
   private final int largest;
   private final Collection<Integer> likely;
+  private final int jumbo;
 
   /** The largest size that has returned, or is taken for granted. */
   private int passes;
@@ -28,12 +29,14 @@ final class PathSearch {
 
   /**
    * @param likely probable results, which one round confirms
+   * @param jumbo the probable result if the tunnel carries more than these
    */
-  PathSearch(int granted, int largest, Collection<Integer> likely) {
+  PathSearch(int granted, int largest, Collection<Integer> likely, int jumbo) {
     this.passes = granted;
     this.largest = largest;
     this.fails = largest + 1;
     this.likely = likely;
+    this.jumbo = jumbo;
   }
 
   void returned(int size) {
@@ -55,6 +58,8 @@ final class PathSearch {
     var sizes = new TreeSet<>(List.of(passes + 1));
     if (sent.isEmpty()) {
       likely.forEach(size -> sizes.addAll(List.of(size, size + 1)));
+    } else if (passes < jumbo && jumbo < fails) {
+      sizes.addAll(List.of(jumbo, jumbo + 1));
     } else {
       IntStream.range(1, PARTS).forEach(i -> sizes.add(passes + (fails - passes) * i / PARTS));
     }

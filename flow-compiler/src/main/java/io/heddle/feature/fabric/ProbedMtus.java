@@ -25,7 +25,9 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
-import java.util.function.Function;
+import java.util.function.BiPredicate;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -45,12 +47,13 @@ final class ProbedMtus {
           + " MTU 1500; set ovn-encap-mtu if it carries more";
 
   private final PacketInServices services;
-  private final Function<UUID, List<MtuProbes.Peer>> peersOf;
+  private final Supplier<List<MtuProbes.Peer>> candidates;
+  private final BiPredicate<UUID, UUID> measurable;
   private final MtuProbes probes;
   private final BatchWriter<UUID> writer;
   private final Random random;
 
-  /** The start of each chassis' last measurement, the oldest first. */
+  /** The start of each chassis' last measurement or check, the oldest first. */
   private final Map<UUID, Long> begun = new LinkedHashMap<>();
 
   /** Chassis that are measured as soon as there is room. */
@@ -68,15 +71,24 @@ final class ProbedMtus {
   /** Chassis that no peer can measure. */
   private final Set<UUID> alone = new HashSet<>();
 
+  /** Chassis whose results are uneven, or new since the last tick. */
+  private final Set<UUID> uneven = new HashSet<>();
+
   private final Map<UUID, Integer> probedPeers = new HashMap<>();
   private final Map<UUID, MtuMeasurement> results = new HashMap<>();
 
   /**
-   * @param peersOf the chassis that can return the probes of a chassis
+   * @param candidates the chassis that can return probes
+   * @param measurable whether probes can measure the tunnel from one chassis to another
    */
-  ProbedMtus(PacketInServices services, Loop loop, Function<UUID, List<MtuProbes.Peer>> peersOf) {
+  ProbedMtus(
+      PacketInServices services,
+      Loop loop,
+      Supplier<List<MtuProbes.Peer>> candidates,
+      BiPredicate<UUID, UUID> measurable) {
     this.services = services;
-    this.peersOf = peersOf;
+    this.candidates = candidates;
+    this.measurable = measurable;
     this.probes = new MtuProbes(services, loop, this::ended);
     this.random = new Random(services.scheduler().random().nextLong());
     // One at a time, so that of two ends of a narrow path only the first gives way.
@@ -92,7 +104,7 @@ final class ProbedMtus {
     doubted.keySet().retainAll(connected);
     var rows = services.store().snapshot();
     connected.stream()
-        .filter(chassis -> !begun.containsKey(chassis))
+        .filter(chassis -> !begun.containsKey(chassis) && !due.contains(chassis))
         .filter(chassis -> !MtuMeasurement.encaps(chassis, rows).isEmpty())
         .sorted()
         .forEach(due::add);
@@ -100,28 +112,50 @@ final class ProbedMtus {
   }
 
   /**
-   * Repeats the oldest measurement if it is old enough, and those in doubt. Reports the chassis
-   * whose MTU may be too small.
+   * Checks the oldest measurement if it is old enough, and repeats those in doubt. Reports the
+   * chassis whose MTU may be too small.
    */
   void tick() {
     long now = services.scheduler().nanos();
     begun.entrySet().stream()
         .findFirst()
         .filter(oldest -> now - oldest.getValue() >= TunnelCheckLimits.MTU_AGE.toNanos())
-        .ifPresent(oldest -> due.add(oldest.getKey()));
+        .ifPresent(oldest -> recheck(oldest.getKey(), now));
     doubted.keySet().stream()
         .filter(chassis -> now - doubted.get(chassis) >= 0 && !probes.isRunning(chassis))
         .sorted()
         .forEach(due::add);
     startDue();
     var rows = services.store().snapshot();
+    uneven.removeIf(chassis -> !results.containsKey(chassis) || !results.get(chassis).isUneven());
     var found =
         Stream.concat(
-            results.values().stream()
-                .filter(one -> one.isUneven() && !one.lowers(rows))
+            uneven.stream()
+                .map(results::get)
+                .filter(one -> !one.lowers(rows))
                 .flatMap(one -> problem(one, rows).stream()),
             alone.stream().flatMap(chassis -> assumed(chassis, rows).stream()));
     services.problems().replace(SOURCE, found.sorted(Problem.ORDER).toList());
+  }
+
+  /**
+   * If all paths had the chassis' MTU, only a wider one can go unnoticed: {@link LongProbes} finds
+   * narrower ones. So a measurement follows only if a longer probe returns.
+   */
+  private void recheck(UUID chassis, long now) {
+    var last = results.get(chassis);
+    var peers = choosePeers(chassis);
+    var rows = services.store().snapshot();
+    int mtu = MtuMeasurement.carried(chassis, rows);
+    // Long probes have the smaller MTU of both ends.
+    boolean watched = peers.stream().anyMatch(peer -> peer.mtu() >= mtu);
+    if (last != null && watched && last.isSettled(rows)) {
+      begun.remove(chassis);
+      begun.put(chassis, now);
+      probes.offer(chassis, last.widest() + 1, peers);
+    } else {
+      due.add(chassis);
+    }
   }
 
   /** Whether chassis wait until there is room for their measurements. */
@@ -134,10 +168,10 @@ final class ProbedMtus {
     begun.remove(chassis);
   }
 
-  /** Notes a tunnel that has returned a short probe. Its chassis may have met only silence. */
-  void works(ChassisPair pair) {
-    if (!results.containsKey(pair.from()) && !probes.isRunning(pair.from())) {
-      outdate(pair.from());
+  /** Notes a chassis whose probe has returned. Its measurement may have met only silence. */
+  void works(UUID chassis) {
+    if (!results.containsKey(chassis) && !probes.isRunning(chassis)) {
+      outdate(chassis);
     }
   }
 
@@ -154,7 +188,12 @@ final class ProbedMtus {
   }
 
   void answered(UUID to, int key, long source) {
-    probes.answered(to, key, source);
+    if (probes.isRunning(to)) {
+      probes.answered(to, key, source);
+    } else if (results.containsKey(to) && MtuProbes.exceeds(source, results.get(to).widest())) {
+      due.add(to);
+      startDue();
+    }
   }
 
   void close() {
@@ -198,15 +237,18 @@ final class ProbedMtus {
 
   /** Half of them have the largest MTUs, so that the result does not depend on chance. */
   private List<MtuProbes.Peer> choosePeers(UUID chassis) {
-    var all = new ArrayList<>(peersOf.apply(chassis));
+    var all = new ArrayList<>(candidates.get());
     Collections.shuffle(all, random);
     var chosen = new LinkedHashSet<MtuProbes.Peer>();
-    all.stream().filter(peer -> peer.chassis().equals(suspects.get(chassis))).forEach(chosen::add);
+    Predicate<MtuProbes.Peer> usable = peer -> measurable.test(chassis, peer.chassis());
+    var suspect = suspects.get(chassis);
+    all.stream().filter(peer -> peer.chassis().equals(suspect)).filter(usable).forEach(chosen::add);
     all.stream()
         .sorted(Comparator.comparingInt(MtuProbes.Peer::mtu).reversed())
+        .filter(usable)
         .limit(TunnelCheckLimits.MTU_PEERS / 2)
         .forEach(chosen::add);
-    all.stream().limit(TunnelCheckLimits.MTU_PEERS).forEach(chosen::add);
+    all.stream().filter(usable).limit(TunnelCheckLimits.MTU_PEERS).forEach(chosen::add);
     return chosen.stream().limit(TunnelCheckLimits.MTU_PEERS).toList();
   }
 
@@ -216,6 +258,7 @@ final class ProbedMtus {
     if (!paths.isEmpty()) {
       var result = new MtuMeasurement(chassis, paths, complete);
       results.put(chassis, result);
+      uneven.add(chassis);
       writer.putAll(
           chassis,
           rows -> {

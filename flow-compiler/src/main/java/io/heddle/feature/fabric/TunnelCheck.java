@@ -29,8 +29,10 @@ import io.heddle.v1.Chassis;
 import io.heddle.v1.Encap;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.BiPredicate;
@@ -86,6 +88,12 @@ final class TunnelCheck implements PacketInHandler {
   /** The chassis that can return probes. */
   private Set<UUID> targets = Set.of();
 
+  /** The chassis whose probes have returned since the last tick. */
+  private final Set<UUID> working = new HashSet<>();
+
+  /** The owners by which sources and targets were chosen; empty after a connection has changed. */
+  private Optional<Ownership> chosenBy = Optional.empty();
+
   TunnelCheck(PacketInServices services) {
     this.loop = services.loop(SOURCE);
     this.store = services.store();
@@ -95,7 +103,7 @@ final class TunnelCheck implements PacketInHandler {
     this.switches = services.switches();
     this.trials = new TrialProbes(services, loop);
     this.peers = services.peers();
-    this.probedMtus = new ProbedMtus(services, loop, this::measurablePeers);
+    this.probedMtus = new ProbedMtus(services, loop, this::candidates, this::isMeasurable);
     this.early =
         new Alarm(loop, services.scheduler()::nanos, TunnelCheckLimits.MTU_TICK, this::runEarly);
     this.probedEncaps =
@@ -122,7 +130,8 @@ final class TunnelCheck implements PacketInHandler {
     loop.execute(() -> measure(of));
   }
 
-  private void measure(UUID host) {
+  private synchronized void measure(UUID host) {
+    chosenBy = Optional.empty();
     if (switches.reaches(host) && !MtuMeasurement.encaps(host, store.snapshot()).isEmpty()) {
       probedMtus.outdate(host);
       early.soon();
@@ -138,19 +147,24 @@ final class TunnelCheck implements PacketInHandler {
     }
   }
 
-  /** A probe proves nothing if both hosts may send it in fragments. */
-  private synchronized List<MtuProbes.Peer> measurablePeers(UUID of) {
-    Predicate<UUID> sendsWhole =
-        host -> chassis.containsKey(host) && DatapathCapability.CHECK_PKT_LEN.of(chassis.get(host));
+  private synchronized List<MtuProbes.Peer> candidates() {
     return targets.stream()
-        .filter(to -> !to.equals(of) && exists(new ChassisPair(of, to)))
-        .filter(to -> sendsWhole.test(of) || sendsWhole.test(to))
         .map(to -> new MtuProbes.Peer(to, chassis.get(to).getChassisKey(), mtus.get(to)))
         .toList();
   }
 
+  /** A probe proves nothing if both hosts may send it in fragments. */
+  private synchronized boolean isMeasurable(UUID of, UUID to) {
+    Predicate<UUID> sendsWhole =
+        host -> chassis.containsKey(host) && DatapathCapability.CHECK_PKT_LEN.of(chassis.get(host));
+    return !to.equals(of)
+        && exists(new ChassisPair(of, to))
+        && (sendsWhole.test(of) || sendsWhole.test(to));
+  }
+
   @Override
   public synchronized void disconnected(UUID of, Injector back) {
+    chosenBy = Optional.empty();
     rounds.forget(of);
     longProbes.forget(of);
   }
@@ -165,7 +179,7 @@ final class TunnelCheck implements PacketInHandler {
       var pair = new ChassisPair(to, from);
       longProbes.answered(pair, source == LONG);
       rounds.answered(pair);
-      loop.execute(() -> probedMtus.works(pair));
+      working.add(to);
     } else if (MtuProbes.isOwn(source)) {
       loop.execute(() -> probedMtus.answered(to, key, source));
     }
@@ -176,6 +190,8 @@ final class TunnelCheck implements PacketInHandler {
     // Members of an older version install no flows that return probes.
     if (FormatVersion.of(snapshot) >= FormatVersion.TUNNEL_PROBES) {
       synchronized (this) {
+        working.forEach(probedMtus::works);
+        working.clear();
         follow(snapshot);
         longProbes.suspects().forEach(pair -> probe(pair, SHORT, 0));
         longProbes.next(this::exists).forEach(pair -> probe(pair, mtu(pair) + Mtu.ETHERNET, LONG));
@@ -190,6 +206,7 @@ final class TunnelCheck implements PacketInHandler {
   private void follow(Snapshot snapshot) {
     if (snapshot.revision() != revision) {
       revision = snapshot.revision();
+      chosenBy = Optional.empty();
       chassis = new HashMap<>();
       RemoteChassis.others(snapshot).forEach(row -> chassis.put(row.uuid(), row.as(Chassis.class)));
       var plan = TunnelPlan.of(snapshot);
@@ -202,6 +219,14 @@ final class TunnelCheck implements PacketInHandler {
               .collect(Collectors.toMap(c -> c.getValue().getChassisKey(), Map.Entry::getKey));
     }
     var owners = ownership.apply(snapshot);
+    if (chosenBy.filter(owners::isSame).isEmpty()) {
+      chosenBy = Optional.of(owners);
+      chooseEnds(owners);
+    }
+    probedMtus.follow(sources);
+  }
+
+  private void chooseEnds(Ownership owners) {
     var from = chassis.keySet().stream().filter(switches::reaches).collect(Collectors.toSet());
     // A chassis of this member that is not connected may be switched off, so it is not probed.
     var to =
@@ -215,7 +240,6 @@ final class TunnelCheck implements PacketInHandler {
       sources = from;
       targets = to;
     }
-    probedMtus.follow(from);
   }
 
   /**

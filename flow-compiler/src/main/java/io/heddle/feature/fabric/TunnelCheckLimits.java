@@ -64,7 +64,7 @@ final class TunnelCheckLimits {
   /** Peers that one measurement probes; the switch's meter passes their answers. */
   static final int MTU_PEERS = 6;
 
-  /** Age at which a measurement is repeated, for one chassis in each {@link #TICK}. */
+  /** Age at which a measurement is checked, for one chassis in each {@link #TICK}. */
   static final Duration MTU_AGE = Duration.ofSeconds(30);
 
   /** Time until a second measurement can confirm one that would lower the MTU of a chassis. */

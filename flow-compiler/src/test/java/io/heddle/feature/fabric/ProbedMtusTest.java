@@ -3,6 +3,7 @@ package io.heddle.feature.fabric;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.collect.Iterables;
 import io.heddle.framework.flow.Action;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Punt;
@@ -27,10 +28,12 @@ import io.heddle.v1.Encap;
 import io.heddle.v1.Operation;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntBinaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -69,6 +72,9 @@ class ProbedMtusTest {
   private Duration delay = Duration.ofMillis(1);
   private double loss;
 
+  /** The sizes of the sent probes in the underlay. */
+  private final List<Integer> sent = new ArrayList<>();
+
   @AfterEach
   void end() {
     member.close();
@@ -100,8 +106,9 @@ class ProbedMtusTest {
   private void carry(int from, Injection probe) {
     var key = probe.registers().get(Field.CHASSIS);
     int to = IntStream.range(0, hosts.size()).filter(i -> key(i) == key.low()).sum();
-    if (probe.packet().bytes().length + HEADERS <= underlay.applyAsInt(from, to)
-        && random.nextDouble() >= loss) {
+    int size = probe.packet().bytes().length + HEADERS;
+    sent.add(size);
+    if (size <= underlay.applyAsInt(from, to) && random.nextDouble() >= loss) {
       var back =
           new PuntedPacket(new Action.Punt(Punt.TUNNEL_PROBE), probe.packet(), probe.registers());
       scheduler.after(delay, () -> member.punted(hosts.get(from), back, reply -> {}));
@@ -134,6 +141,56 @@ class ProbedMtusTest {
     assertEquals(List.of(mtu, mtu), mtusAfter(mtu == 9000 ? SOON : SOON.multipliedBy(2)));
     assertQuiet();
     assertEquals(List.of(), problems.list());
+  }
+
+  @Test
+  void anUnchangedUnderlayLosesOneProbeForEachPathAndCheck() {
+    underlay = (one, other) -> 1500;
+    start(2);
+    time.runFor(CONFIRMED);
+    assertEquals(1501, Collections.max(sent));
+    sent.clear();
+    time.runFor(TunnelCheckLimits.MTU_AGE.plus(CONFIRMED));
+    assertEquals(List.of(1501, 1501), sent.stream().filter(size -> size > 1500).toList());
+  }
+
+  @Test
+  void aLostProbeDoesNotHideAWiderUnderlayUntilTheNextMeasurement() {
+    underlay = (one, other) -> one == 0 || other == 0 ? 1500 : 9000;
+    start(3);
+    assertEquals(List.of(1500, 9000, 9000), mtusAfter(CONFIRMED));
+    var firstLoss = new AtomicLong();
+    // The long probes of one round.
+    underlay =
+        (one, other) -> {
+          if (one != 0 || other != 1 || Iterables.getLast(sent) <= 1500) {
+            return 9000;
+          }
+          firstLoss.compareAndSet(0, scheduler.nanos());
+          return scheduler.nanos() - firstLoss.get() < TunnelCheckLimits.MTU_TICK.toNanos() / 2
+              ? 1500
+              : 9000;
+        };
+    assertEquals(List.of(9000, 9000, 9000), mtusAfter(TunnelCheckLimits.MTU_AGE.plus(CONFIRMED)));
+    assertEquals(List.of(), problems.list());
+  }
+
+  @Test
+  void theWidestHostNoticesANarrowerUnderlay() {
+    start(1);
+    join(Chassis.newBuilder(), Map.of(Mtu.OPTION, "1500"));
+    assertEquals(List.of(9000, 1500), mtusAfter(CONFIRMED));
+    underlay = (one, other) -> 1500;
+    assertEquals(List.of(1500, 1500), mtusAfter(RECHECKED));
+  }
+
+  @Test
+  void aHostRegainsTheFewBytesThatOnePathHasLacked() {
+    underlay = (one, other) -> one + other == 1 ? 8996 : 9000;
+    start(3);
+    assertEquals(8996, Collections.min(mtusAfter(RECHECKED)));
+    underlay = (one, other) -> 9000;
+    assertEquals(List.of(9000, 9000, 9000), mtusAfter(RECHECKED));
   }
 
   @Test
