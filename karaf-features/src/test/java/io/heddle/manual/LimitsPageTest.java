@@ -159,7 +159,9 @@ class LimitsPageTest {
     var value = constants.evaluate(placeholder.group(2));
     if (value instanceof Duration duration) {
       long millis = duration.toMillis();
-      if (millis % 60_000 == 0 && millis > 60_000) {
+      if (duration.toDays() > 1 && duration.equals(Duration.ofDays(duration.toDays()))) {
+        return number(duration.toDays()) + " days";
+      } else if (millis % 60_000 == 0 && millis > 60_000) {
         return number(millis / 60_000) + " min";
       }
       return millis % 1_000 == 0 ? number(millis / 1_000) + " s" : number(millis) + " ms";
