@@ -132,9 +132,13 @@ final class Graph implements Reads {
 
   /** Whether a query has read anything that the change touches. */
   boolean hasRead(Change change) {
+    var kind = change.kind();
+    if (!rows.containsKey(kind) && !indexesRead.containsKey(kind) && cells.find(kind).isEmpty()) {
+      return false;
+    }
     var touched = new ArrayList<Cell>(0);
     forEachRowCell(change, touched::add);
-    change.forEachMove(indexesRead(change.kind()), key -> cells.find(key).ifPresent(touched::add));
+    change.forEachMove(indexesRead(kind), key -> cells.find(key).ifPresent(touched::add));
     return !touched.isEmpty();
   }
 

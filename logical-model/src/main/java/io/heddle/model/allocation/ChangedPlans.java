@@ -5,6 +5,7 @@ import io.heddle.model.schema.Row;
 import io.heddle.model.schema.RowIdentity;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.NbGlobal;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -41,8 +42,8 @@ public record ChangedPlans(UsedAddresses used, Map<RowIdentity, Optional<Address
   /** Returns the switches whose plan changes because of another prefix in NB_Global. */
   private static ChangedPlans ofPrefix(PendingTransaction draft, UsedAddresses before) {
     var none = new ChangedPlans(before, Map.of());
-    var touched =
-        draft.places().stream().filter(p -> p.kind().equals(UsedAddresses.GLOBAL)).toList();
+    var touched = new ArrayList<>(draft.places());
+    touched.removeIf(place -> !place.kind().equals(UsedAddresses.GLOBAL));
     if (touched.isEmpty()) {
       return none;
     }

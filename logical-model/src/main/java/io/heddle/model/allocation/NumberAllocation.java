@@ -230,8 +230,10 @@ public final class NumberAllocation {
     int colon = needed.indexOf(':');
     if (colon >= 0) {
       var key = needed.substring(colon + 1);
-      return row.kind().column(needed.substring(0, colon)).elements(row.value()).stream()
-          .anyMatch(entry -> ((MapEntry<?, ?>) entry).getKey().equals(key));
+      var map = row.kind().column(needed.substring(0, colon));
+      return !map.isDefault(row.value())
+          && map.elements(row.value()).stream()
+              .anyMatch(entry -> ((MapEntry<?, ?>) entry).getKey().equals(key));
     }
     return needed.isEmpty() || !row.kind().column(needed).isDefault(row.value());
   }

@@ -79,10 +79,10 @@ public final class RequestedNumbers {
     var requests = new ArrayList<Request>();
     for (var place : places) {
       for (var column : place.kind().requestable()) {
-        rows.apply(place)
-            .filter(row -> number(column, row.value()) > 0)
-            .map(row -> request(place, column, row.value()))
-            .ifPresent(requests::add);
+        var row = rows.apply(place);
+        if (row.isPresent() && number(column, row.get().value()) > 0) {
+          requests.add(request(place, column, row.get().value()));
+        }
       }
     }
     return requests;
@@ -97,7 +97,11 @@ public final class RequestedNumbers {
    * Returns requests that were served and no longer exist, so another row may get their numbers.
    */
   private List<Request> returned() {
-    return requests(draft.places(), draft::old).stream()
+    var former = requests(draft.places(), draft::old);
+    if (former.isEmpty()) {
+      return former;
+    }
+    return former.stream()
         .filter(this::isHeld)
         .filter(
             old ->

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -258,9 +259,17 @@ public record PortClaims(List<Row> accepted, List<Row> refused) {
     } else if (type == LogicalSwitchPort.class) {
       return change.before().map(PortClaims::place).equals(change.after().map(PortClaims::place))
           ? Set.of()
-          : dependents(change.sides().map(Row::name).collect(Collectors.toSet()), after);
+          : dependents(namesOf(change), after);
     }
     return type == Chassis.class ? withDependents(renamed(after, change), after) : Set.of();
+  }
+
+  private static Set<String> namesOf(Change change) {
+    var names = new HashSet<String>();
+    Consumer<Row> add = row -> names.add(row.name());
+    change.before().ifPresent(add);
+    change.after().ifPresent(add);
+    return names;
   }
 
   /** What determines the location of a VM's port, besides claims. */
@@ -307,7 +316,7 @@ public record PortClaims(List<Row> accepted, List<Row> refused) {
     if (change.before().map(PortClaims::names).equals(change.after().map(PortClaims::names))) {
       return Set.of();
     }
-    var names = change.sides().map(Row::name).collect(Collectors.toSet());
+    var names = namesOf(change);
     var ports = new HashSet<String>();
     var namesakes =
         names.stream().flatMap(name -> after.index(Chassis.class, "hostname", name).stream());

@@ -60,7 +60,12 @@ public record ObservationOptions(boolean everywhere, int oneIn, int rate) {
 
   /** Whether any part of the network is observed. */
   public static boolean anywhere(Snapshot snapshot) {
-    return !switches(snapshot).isEmpty() || of(snapshot).everywhere();
+    for (var global : snapshot.rows(NbGlobal.class).values()) {
+      if ("true".equalsIgnoreCase(global.as(NbGlobal.class).getOptionsOrDefault(OBSERVE, ""))) {
+        return true;
+      }
+    }
+    return !switches(snapshot).isEmpty();
   }
 
   private enum Count {

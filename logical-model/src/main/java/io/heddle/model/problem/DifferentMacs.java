@@ -77,12 +77,12 @@ public final class DifferentMacs {
   }
 
   private static Optional<Problem> problem(Snapshot snapshot, LogicalSwitchPort port) {
-    var macs = macs(port);
+    var holder = PortClaims.of(port, snapshot).holder();
+    var macs = holder.isPresent() ? macs(port) : Set.<Long>of();
     if (macs.isEmpty() || PortAddresses.takesUnknown(port)) {
       return Optional.empty();
     }
-    return PortClaims.of(port, snapshot)
-        .holder()
+    return holder
         .map(row -> row.as(PortBinding.class))
         .flatMap(
             binding ->

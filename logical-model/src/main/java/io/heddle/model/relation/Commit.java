@@ -33,6 +33,10 @@ final class Commit {
     }
   }
 
+  private static final Comparator<Id> IDS = Comparator.comparing(Id::table).thenComparing(Id::uuid);
+  private static final Comparator<RowChange> CHANGES =
+      Comparator.comparing(RowChange::table).thenComparing(RowChange::uuid);
+
   private final DatabaseSchema schema;
   private final References references;
   private final Workspace work;
@@ -156,7 +160,7 @@ final class Commit {
             losers.add(row);
           }
         });
-    losers.sort(Comparator.comparing(Id::table).thenComparing(Id::uuid));
+    losers.sort(IDS);
     suspects.addAll(losers);
     while (!suspects.isEmpty()) {
       var suspect = suspects.remove();
@@ -208,7 +212,7 @@ final class Commit {
                 columns));
       }
     }
-    changes.sort(Comparator.comparing(RowChange::table).thenComparing(RowChange::uuid));
+    changes.sort(CHANGES);
     return changes;
   }
 

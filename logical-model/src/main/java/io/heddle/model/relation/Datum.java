@@ -46,6 +46,19 @@ public sealed interface Datum {
 
   record Atoms(SortedSet<Atom> atoms) implements Datum {
     public static final Atoms EMPTY = new Atoms(TreeSet.empty());
+
+    /** Most columns have one atom, and the library's comparison of sets is slow for these. */
+    @Override
+    public boolean equals(Object other) {
+      return other instanceof Atoms that
+          && atoms.size() == that.atoms.size()
+          && (atoms.size() == 1 ? that.atoms.contains(atoms.head()) : atoms.equals(that.atoms));
+    }
+
+    @Override
+    public int hashCode() {
+      return atoms.hashCode();
+    }
   }
 
   record Pairs(SortedMap<Atom, Atom> pairs) implements Datum {

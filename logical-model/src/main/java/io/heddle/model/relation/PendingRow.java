@@ -103,9 +103,9 @@ final class PendingRow implements OvsdbRow {
       case TableSchema.UUID -> Datum.of(Atom.of(uuid));
       case TableSchema.VERSION -> Datum.of(Atom.of(version()));
       default ->
-          before
-              .map(row -> row.get(column))
-              .orElseGet(() -> table.column(column).orElseThrow().type().initial());
+          before.isPresent()
+              ? before.get().get(column)
+              : table.column(column).orElseThrow().type().initial();
     };
   }
 
@@ -125,6 +125,11 @@ final class PendingRow implements OvsdbRow {
       change(entry.getKey()).ifPresent(changes::add);
     }
     return changes;
+  }
+
+  /** Whether the row existed before, and no key of the column is written. */
+  boolean keeps(String column) {
+    return before.isPresent() && !touched.containsKey(column);
   }
 
   /** Returns the written keys of a column, or all keys if the row is new. */

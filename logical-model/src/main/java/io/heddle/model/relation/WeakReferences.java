@@ -57,6 +57,9 @@ final class WeakReferences {
   }
 
   private void prune(PendingRow row, String column, List<Link> links) throws AbortedTransaction {
+    if (row.keeps(column)) {
+      return;
+    }
     var held = row.get(links.get(0).column());
     if (held.isEmpty()) {
       return;

@@ -41,7 +41,9 @@ final class Workspace {
   /** Returns a copy of all touched rows, because more may be added during the iteration. */
   List<PendingRow> all() {
     var rows = new ArrayList<PendingRow>();
-    pending.values().forEach(table -> rows.addAll(table.values()));
+    for (var table : pending.values()) {
+      rows.addAll(table.values());
+    }
     return rows;
   }
 

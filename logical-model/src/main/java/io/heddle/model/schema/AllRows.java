@@ -1,6 +1,7 @@
 package io.heddle.model.schema;
 
 import com.google.protobuf.Message;
+import io.heddle.v1.ClusterVersion;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -19,6 +20,12 @@ public interface AllRows extends RowSource {
   }
 
   Optional<Row> row(Kind kind, UUID uuid);
+
+  /** See {@link FormatVersion#of(AllRows)}. */
+  default int formatVersion() {
+    var rows = rows(ClusterVersion.class).values().iterator();
+    return rows.hasNext() ? rows.next().as(ClusterVersion.class).getVersion() : 1;
+  }
 
   /** Returns the rows with that name: at most one if names of the kind are unique. */
   default Set<UUID> named(Kind kind, String name) {

@@ -2,7 +2,6 @@ package io.heddle.model.schema;
 
 import io.heddle.model.net.PortAddresses;
 import io.heddle.runtime.Sha256;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.EffectProto;
 import io.heddle.v1.SnapshotProto;
 import io.heddle.v1.TransactionProto;
@@ -273,9 +272,7 @@ public record FormatVersion(int version, String schema) {
 
   /** Returns the format version of the cluster, which all members support. */
   public static int of(AllRows snapshot) {
-    // Each commit asks many times, so this avoids a stream.
-    var rows = snapshot.rows(ClusterVersion.class).values().iterator();
-    return rows.hasNext() ? rows.next().as(ClusterVersion.class).getVersion() : 1;
+    return snapshot.formatVersion();
   }
 
   /** Returns whether rows of a format version may contain a unicast MAC address (48 bits). */

@@ -106,8 +106,16 @@ public record Index(
     } else if (!same(before.get().value(), after.get().value())) {
       var was = keys(before.get().value());
       var is = keys(after.get().value());
-      was.stream().filter(key -> !is.contains(key)).forEach(left);
-      is.stream().filter(key -> !was.contains(key)).forEach(entered);
+      onlyIn(was, is, left);
+      onlyIn(is, was, entered);
+    }
+  }
+
+  private static void onlyIn(Set<IndexKey> keys, Set<IndexKey> others, Consumer<IndexKey> place) {
+    for (var key : keys) {
+      if (!others.contains(key)) {
+        place.accept(key);
+      }
     }
   }
 

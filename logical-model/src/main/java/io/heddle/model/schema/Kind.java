@@ -129,8 +129,11 @@ public final class Kind {
   }
 
   public Column column(String name) {
-    return Optional.ofNullable(byName.get(name))
-        .orElseThrow(() -> new IllegalArgumentException(this + " has no field " + name));
+    var column = byName.get(name);
+    if (column == null) {
+      throw new IllegalArgumentException(this + " has no field " + name);
+    }
+    return column;
   }
 
   /** Returns the columns that refer to other rows. */

@@ -39,7 +39,10 @@ public record Change(Kind kind, UUID uuid, Optional<Row> before, Optional<Row> a
 
   /** The row before and after the change, as far as it exists. */
   public Stream<Row> sides() {
-    return Stream.concat(before.stream(), after.stream());
+    if (before.isEmpty() || after.isEmpty()) {
+      return (before.isEmpty() ? after : before).stream();
+    }
+    return Stream.of(before.get(), after.get());
   }
 
   public <T extends Message> Stream<T> sides(Class<T> type) {

@@ -58,6 +58,8 @@ public final class Draft implements PendingTransaction {
   private final long revision;
   private final int formatVersion;
   private final Map<RowIdentity, Integer> touched = new LinkedHashMap<>();
+
+  private List<RowIdentity> places = List.of();
   private final Set<RowIdentity> restored = new HashSet<>();
   private final List<Violation> violations = new ArrayList<>();
   private final PendingRows rows;
@@ -148,7 +150,11 @@ public final class Draft implements PendingTransaction {
 
   @Override
   public List<RowIdentity> places() {
-    return List.copyOf(touched.keySet());
+    // Places are only added.
+    if (places.size() != touched.size()) {
+      places = List.copyOf(touched.keySet());
+    }
+    return places;
   }
 
   @Override

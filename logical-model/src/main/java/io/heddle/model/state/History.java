@@ -66,8 +66,9 @@ public final class History {
     long size = bytes + commit.size();
     long first = completeAfter;
     while (size > BYTES || kept.size() > COMMITS) {
-      size -= kept.head()._2.size();
-      first = kept.head()._1;
+      var oldest = kept.head();
+      size -= oldest._2.size();
+      first = oldest._1;
       kept = kept.remove(first);
     }
     return new History(first, commit.revision(), size, kept, held);

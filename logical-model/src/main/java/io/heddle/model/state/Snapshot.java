@@ -49,6 +49,9 @@ public final class Snapshot implements AllRows {
 
   private final Map<Function<Snapshot, ?>, Object> derived = new ConcurrentHashMap<>();
 
+  /** 0 until it is read. Each commit asks many times, and racing threads store the same. */
+  private int formatVersion;
+
   /** Creates a snapshot with an empty history; see {@link #with}. */
   Snapshot(
       long revision,
@@ -115,6 +118,16 @@ public final class Snapshot implements AllRows {
   @SuppressWarnings("unchecked") // Each value is the result of its key.
   public <T> T derived(Function<Snapshot, T> function) {
     return (T) derived.computeIfAbsent(function, first -> first.apply(this));
+  }
+
+  @Override
+  public int formatVersion() {
+    int known = formatVersion;
+    if (known == 0) {
+      known = AllRows.super.formatVersion();
+      formatVersion = known;
+    }
+    return known;
   }
 
   /** Returns the same rows with another revision. */

@@ -127,8 +127,12 @@ public record ConcernedHosts(Map<UUID, Outdated> parts, boolean all) {
     var gateways = new HashSet<String>();
     var switches = new HashSet<String>();
     var ports = new HashSet<String>();
-    for (var rows : List.of(before, after)) {
-      for (var change : changes) {
+    for (var change : changes) {
+      // The ports of switches need no other row.
+      for (var rows :
+          change.kind().type() == LogicalSwitchPort.class
+              ? List.of(after)
+              : List.of(before, after)) {
         if (Drain.isToggledBy(change)) {
           DesignatedWatch.switches(rows).forEach(switches::add);
         } else if (change.kind().type() == PortBinding.class) {
@@ -216,7 +220,9 @@ public record ConcernedHosts(Map<UUID, Outdated> parts, boolean all) {
   }
 
   private void addClaims(String port, Snapshot snapshot) {
-    snapshot.values(PortBinding.class, "logical_port", port).forEach(this::addInterface);
+    for (var claim : snapshot.rows(PortBinding.class, "logical_port", port)) {
+      addInterface(claim.as(PortBinding.class));
+    }
   }
 
   /**

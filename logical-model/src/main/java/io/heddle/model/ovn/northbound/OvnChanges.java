@@ -70,6 +70,9 @@ public final class OvnChanges {
 
   /** Returns the tables in which {@link #of} may find changes. */
   public static Set<String> tables(List<Change> changes) {
+    if (changes.size() == 1) {
+      return Set.copyOf(TABLES.get(changes.get(0).kind()));
+    }
     var tables = new HashSet<String>();
     for (var change : changes) {
       tables.addAll(TABLES.get(change.kind()));

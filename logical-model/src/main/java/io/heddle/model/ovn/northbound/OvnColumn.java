@@ -31,9 +31,12 @@ public sealed interface OvnColumn {
     /** Returns whether OVN requires at least one element, or did so in an older schema. */
     boolean everNeeded() {
       var options = column.options();
-      return options.getOvnMin() > 0
-          || (options.getWidenedCount() > 0
-              && options.getWidenedList().stream().anyMatch(older -> older.getOvnMin() > 0));
+      for (var older : options.getWidenedList()) {
+        if (older.getOvnMin() > 0) {
+          return true;
+        }
+      }
+      return options.getOvnMin() > 0;
     }
 
     /** Returns whether the column is equal in both rows. */

@@ -76,6 +76,13 @@ final class OvnData {
     if (!own.keyed().isEmpty()) {
       own.keyed().values().forEach(keyed -> row.clearField(keyed.field()));
     }
+    fill(row, own, datum);
+  }
+
+  /** Like {@link #set}, for a column that is still empty. */
+  static void fill(Message.Builder row, OvnColumn.Own own, Datum datum) {
+    var column = own.column();
+    var field = column.field();
     if (datum instanceof Datum.Pairs pairs) {
       for (var pair : pairs.pairs()) {
         var keyed = own.keyed().get(pair._1);

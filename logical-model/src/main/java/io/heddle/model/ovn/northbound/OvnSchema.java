@@ -87,8 +87,11 @@ public final class OvnSchema {
   }
 
   OvnTable named(String name) {
-    return Optional.ofNullable(tables.get(name))
-        .orElseThrow(() -> new IllegalArgumentException("no table " + name));
+    var table = tables.get(name);
+    if (table == null) {
+      throw new IllegalArgumentException("no table " + name);
+    }
+    return table;
   }
 
   public DatabaseSchema schema() {

@@ -7,7 +7,6 @@ import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /**
  * OVN_Northbound's view of a kind of row as a table.
@@ -44,7 +43,10 @@ public record OvnTable(
   }
 
   OvnColumn column(String name) {
-    return Optional.ofNullable(columns.get(name))
-        .orElseThrow(() -> new IllegalArgumentException("no column " + name + " in " + name()));
+    var column = columns.get(name);
+    if (column == null) {
+      throw new IllegalArgumentException("no column " + name + " in " + name());
+    }
+    return column;
   }
 }

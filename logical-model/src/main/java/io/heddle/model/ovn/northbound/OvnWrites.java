@@ -88,7 +88,7 @@ public final class OvnWrites {
   private static void write(Message.Builder row, OvnColumn.Own own, OvsdbRow from) {
     var datum = from.get(own.schema());
     if (!datum.isEmpty()) {
-      OvnData.set(row, own, datum);
+      OvnData.fill(row, own, datum);
     }
   }
 

@@ -21,10 +21,10 @@ import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.timeout.IdleStateEvent;
+import java.io.CharArrayReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.Reader;
-import java.io.StringReader;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.CodingErrorAction;
@@ -104,7 +104,8 @@ final class ClientConnection extends SimpleChannelInboundHandler<ByteBuf> implem
     if (request.readableBytes() > SMALL_REQUEST_BYTES) {
       return new InputStreamReader(new ByteBufInputStream(request), utf8);
     }
-    return new StringReader(utf8.decode(ByteBuffer.wrap(ByteBufUtil.getBytes(request))).toString());
+    var text = utf8.decode(ByteBuffer.wrap(ByteBufUtil.getBytes(request)));
+    return new CharArrayReader(text.array(), 0, text.limit());
   }
 
   @Override
