@@ -187,7 +187,8 @@ public final class ReadinessWatch {
   private void judge(Report withoutStore) {
     var report = withoutStore.and(storeCheck.check(service(Store.class)));
     boolean waits =
-        withoutStore.ready()
+        !started
+            && withoutStore.ready()
             && service(Membership.class).filter(members -> !members.isCurrent()).isPresent();
     if (!waits) {
       incompleteAt = System.nanoTime();

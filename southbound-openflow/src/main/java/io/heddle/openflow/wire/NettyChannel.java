@@ -135,8 +135,14 @@ final class NettyChannel extends ConnectionAdapterImpl implements OpenflowChanne
       fail("it does not read its messages");
       return;
     }
-    var buffer = channel.alloc().buffer(messages.stream().mapToInt(ByteSlice::length).sum());
-    messages.forEach(s -> buffer.writeBytes(s.bytes(), s.from(), s.length()));
+    int length = 0;
+    for (var message : messages) {
+      length += message.length();
+    }
+    var buffer = channel.alloc().buffer(length);
+    for (var message : messages) {
+      buffer.writeBytes(message.bytes(), message.from(), message.length());
+    }
     channel
         .writeAndFlush(buffer)
         .addListener(

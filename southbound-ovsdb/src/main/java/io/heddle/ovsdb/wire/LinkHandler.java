@@ -4,10 +4,12 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
@@ -26,7 +28,9 @@ final class LinkHandler extends ChannelInboundHandlerAdapter {
   /** The ID of Heddle's echo requests. They bypass the library, which keeps a timer for each. */
   private static final String PROBE = "probe";
 
-  private static final String ECHO = "{\"method\":\"echo\",\"params\":[],\"id\":\"" + PROBE + "\"}";
+  private static final byte[] ECHO =
+      ("{\"method\":\"echo\",\"params\":[],\"id\":\"" + PROBE + "\"}")
+          .getBytes(StandardCharsets.UTF_8);
 
   private final Channel channel;
   private final Consumer<ConnectionEnd> closed;
@@ -77,7 +81,7 @@ final class LinkHandler extends ChannelInboundHandlerAdapter {
 
   /** Sends an echo request. */
   void probe() {
-    var unused = channel.writeAndFlush(ECHO);
+    var unused = channel.writeAndFlush(Unpooled.wrappedBuffer(ECHO));
   }
 
   /** Counts a message that waits to be handled. */
@@ -136,6 +140,10 @@ final class LinkHandler extends ChannelInboundHandlerAdapter {
     }
     return reply;
   }
+
+  /** The library's handler would flush, which runs TLS although each write has been flushed. */
+  @Override
+  public void channelReadComplete(ChannelHandlerContext context) {}
 
   @Override
   public void channelWritabilityChanged(ChannelHandlerContext context) {

@@ -51,7 +51,7 @@ import java.util.function.Supplier;
  */
 public final class GrpcServer implements AutoCloseable {
   /** The interval at which the health service checks readiness. */
-  private static final long READINESS_MILLISECONDS = 200;
+  private static final long READINESS_MILLISECONDS = 500;
 
   private static final long CLOSE_SECONDS = 3;
   private static final int PARSERS = 2;

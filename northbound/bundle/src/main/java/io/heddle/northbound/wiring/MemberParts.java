@@ -69,7 +69,8 @@ public final class MemberParts implements AutoCloseable {
       parts.add(new HostingChassis(store, membership, problems, scheduler));
       parts.add(new ChassisSwitches(guarded, membership, problems, scheduler));
       parts.add(new ChassisDivider(store, membership, progress, messenger, pace, scheduler));
-      parts.add(new SilentMembers(log.cluster(), problems, scheduler));
+      var silent = parts.add(new SilentMembers(log.cluster(), problems, scheduler));
+      parts.add(membership.subscribe(view -> silent.viewChanged()));
       parts.add(new OverdueCommits(store, membership, problems, scheduler));
       parts.add(new StoreWatch(membership.view().self(), log.fault(), problems, scheduler));
       parts.add(new ClusterProblems(problems, membership, messenger, scheduler));

@@ -4,6 +4,7 @@ import io.heddle.model.cluster.Cluster;
 import io.heddle.model.problem.Impact;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
+import io.heddle.runtime.Alarm;
 import io.heddle.runtime.Loop;
 import io.heddle.runtime.Scheduler;
 import io.heddle.runtime.Timings;
@@ -30,6 +31,7 @@ public final class SilentMembers implements AutoCloseable {
   private final Problems problems;
 
   private final Loop thread;
+  private final Alarm alarm;
 
   /** When each member fell silent, as {@link Scheduler#nanos}. Used only by the thread. */
   private final Map<String, Long> silent = new TreeMap<>();
@@ -41,7 +43,14 @@ public final class SilentMembers implements AutoCloseable {
     this.thread = scheduler.loop("heddle-silent-members");
     this.cluster = cluster;
     this.problems = problems;
-    thread.repeat(Duration.ZERO, Timings.REPORT, () -> check(scheduler.nanos()));
+    this.alarm =
+        new Alarm(thread, scheduler::nanos, Timings.REPORT, () -> check(scheduler.nanos()));
+    alarm.soon();
+  }
+
+  /** Checks soon, because the live members may have changed. */
+  public void viewChanged() {
+    alarm.soon();
   }
 
   private void check(long now) {
@@ -51,6 +60,8 @@ public final class SilentMembers implements AutoCloseable {
     cluster.members().stream()
         .filter(m -> (!m.live() || diverged.contains(m.name())) && !m.name().equals(cluster.self()))
         .forEach(m -> members.put(m.name(), m));
+    // No view shows the members without a vote.
+    alarm.after(members.isEmpty() ? Timings.STEADY : Duration.ZERO);
     silent.keySet().retainAll(members.keySet());
     members.keySet().forEach(name -> silent.putIfAbsent(name, now));
     boolean changed = reported.keySet().removeIf(name -> hasRecovered(name, members));
@@ -103,6 +114,7 @@ public final class SilentMembers implements AutoCloseable {
 
   @Override
   public void close() {
+    alarm.end();
     thread.close();
     problems.replace(SOURCE, List.of());
   }

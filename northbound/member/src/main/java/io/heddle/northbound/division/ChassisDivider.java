@@ -101,7 +101,11 @@ public final class ChassisDivider implements AutoCloseable {
   private void report() {
     serving.update(membership.view(), store.snapshot(), scheduler.nanos());
     rush.update(serving.missing(), store.snapshot().revision(), scheduler.nanos());
-    look(membership.view());
+    var view = membership.view();
+    // A single member has nothing to divide, and at most the rows of former ones to delete.
+    if (view.members().size() > 1 || store.snapshot().rows(Controller.class).size() > 1) {
+      look(view);
+    }
   }
 
   private void look(Membership.View actual) {

@@ -150,7 +150,7 @@ final class ScheduledBackups implements AutoCloseable {
   }
 
   private boolean isOutgrown() {
-    return Configuration.size(store.snapshot()) > 2 * newest.map(Written::rows).orElse(0L);
+    return store.snapshot().derived(Configuration::size) > 2 * newest.map(Written::rows).orElse(0L);
   }
 
   private boolean isDue() {

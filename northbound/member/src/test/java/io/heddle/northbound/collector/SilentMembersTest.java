@@ -9,12 +9,14 @@ import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
 import io.heddle.runtime.VirtualTime;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -25,6 +27,21 @@ class SilentMembersTest {
     @Override
     public CompletableFuture<Void> remove(String name) {
       throw new UnsupportedOperationException();
+    }
+  }
+
+  @Test
+  void aChangedViewEndsTheLongPauseOfAHealthyCluster() {
+    var time = new VirtualTime(1);
+    var problems = new Problems();
+    var members = new ArrayList<Cluster.Member>();
+    var cluster = new Members(new UUID(1, 1), "m1", 1, members, Set.of());
+    try (var watch = new SilentMembers(cluster, problems, time.process())) {
+      time.runFor(Duration.ofSeconds(1));
+      members.add(new Cluster.Member("m2", Optional.empty(), true, false, false, Optional.empty()));
+      watch.viewChanged();
+      time.runFor(Duration.ofSeconds(4));
+      assertEquals(List.of("m2"), problems.list().stream().map(Problem::name).toList());
     }
   }
 

@@ -56,6 +56,7 @@ public final class ServerDatabase implements Database, AutoCloseable {
 
   private final Interpreter interpreter = new Interpreter(ServerSchema.DATABASE);
   private final Map<UUID, Served> databases;
+  private final List<Database> others;
   private final Membership membership;
   private final RecentCommits commits;
   private final Membership.Subscription subscription;
@@ -63,6 +64,11 @@ public final class ServerDatabase implements Database, AutoCloseable {
 
   /** When the cluster last had a leader. */
   private long led;
+
+  /** All that the rows depend on. */
+  private record Basis(UUID cluster, Membership.View view, boolean connected, List<Long> indexes) {}
+
+  private Optional<Basis> published = Optional.empty();
 
   public ServerDatabase(List<Database> others, Membership membership, OvsdbLimits limits) {
     this(others, membership, limits, System::nanoTime);
@@ -82,6 +88,7 @@ public final class ServerDatabase implements Database, AutoCloseable {
       served = served.put(UUID.randomUUID(), new Served(database, schema));
     }
     this.databases = served;
+    this.others = List.copyOf(others);
     this.membership = membership;
     var rows = databases.map((uuid, s) -> Tuple.of(uuid, row(uuid, s, membership.view())));
     this.commits = new RecentCommits(limits.commits(), new View(0, new Rows(rows)));
@@ -98,6 +105,18 @@ public final class ServerDatabase implements Database, AutoCloseable {
     if (seen.leader().isPresent()) {
       led = clock.getAsLong();
     }
+    var indexes = new ArrayList<Long>();
+    for (var database : others) {
+      indexes.add(database.view().revision());
+    }
+    var basis = Optional.of(new Basis(membership.cluster(), seen, isConnected(seen), indexes));
+    if (!basis.equals(published)) {
+      published = basis;
+      publish(seen);
+    }
+  }
+
+  private void publish(Membership.View seen) {
     var rows = ((Rows) commits.newest().tables()).all();
     var changes = new ArrayList<RowChange>();
     for (var entry : databases) {

@@ -129,8 +129,8 @@ final class LeaderRequests {
   }
 
   /**
-   * Runs after each election and at each heartbeat. A timer for each request would wake a thread
-   * for each.
+   * Runs after each election and periodically. A timer for each request would wake a thread for
+   * each.
    */
   void check() {
     long now = scheduler.nanos();

@@ -24,9 +24,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The members as this one sees them: voters and leader come from Raft, live members from the
- * failure detector. The view is updated after each Raft event and with each heartbeat, because
- * there is no event for a silent leader. If the leader is known to be gone, the election of the
- * next one starts at once.
+ * failure detector. The view is updated after each Raft event and periodically, because there is no
+ * event for a silent leader. If the leader is known to be gone, the election of the next one starts
+ * at once.
  */
 public final class MemberView implements Membership {
   private static final Logger LOG = LoggerFactory.getLogger(MemberView.class);

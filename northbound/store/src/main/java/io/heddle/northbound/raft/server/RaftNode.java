@@ -92,7 +92,14 @@ public final class RaftNode implements AutoCloseable {
 
   /** Begins the heartbeats and the periodic checks. */
   public void start() {
-    peers.thread().every(settings.heartbeat(), this::check);
+    // A single controller has no heartbeats to judge.
+    peers
+        .thread()
+        .every(
+            settings.address().isPresent()
+                ? settings.heartbeat()
+                : settings.heartbeat().multipliedBy(4),
+            this::check);
     peers.thread().every(ReopeningPauses.SHORTEST, this::reopenIfFailed);
     if (settings.address().isPresent()) {
       peers.heartbeats().repeat(Duration.ZERO, settings.heartbeat(), this::sendHeartbeats);
@@ -314,7 +321,7 @@ public final class RaftNode implements AutoCloseable {
       return;
     }
     raft().flatMap(DurableRaftContext::divergence).ifPresent(divergence::record);
-    if (active) {
+    if (active && settings.address().isPresent()) {
       var reports = failureDetector.reports();
       reports
           .values()
