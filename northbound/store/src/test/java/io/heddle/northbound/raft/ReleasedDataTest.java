@@ -29,7 +29,7 @@ class ReleasedDataTest {
   @TempDir Path data;
 
   @ParameterizedTest
-  @ValueSource(ints = {5, 6, 7, 8, 9})
+  @ValueSource(ints = {5, 6, 7, 8, 9, 10})
   void storeOfAReleaseOpensCompletely(int version) throws Exception {
     ReleasedStore.unpack(resource(version + ".zip"), data);
     try (var store = RaftStore.open(PatientSettings.alone(data))) {
@@ -39,7 +39,7 @@ class ReleasedDataTest {
 
   /** The logs are from {@link ReleasedStore}. Their releases have refused most of the commits. */
   @ParameterizedTest
-  @ValueSource(strings = {"0.3.0-odd", "0.4.0-odd", "0.4.0-odd-format-8"})
+  @ValueSource(strings = {"0.3.0-odd", "0.4.0-odd", "0.4.0-odd-format-8", "0.5.0-odd"})
   @Thorough
   void eachCommitKeepsTheOutcomeThatItsReleaseGaveIt(String name) throws Exception {
     ReleasedStore.unpack(resource(name + ".zip"), data);
