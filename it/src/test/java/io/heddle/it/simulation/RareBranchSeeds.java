@@ -19,7 +19,7 @@ final class RareBranchSeeds {
    * Together these reach each rare branch. A change to timers or threads gives a seed other events.
    * {@link SimulationIT} then prints a new list.
    */
-  static final List<Long> KEPT = List.of(3L, 11L, 31L, 251L);
+  static final List<Long> KEPT = List.of(3L, 11L, 31L, 251L, 701_005_448L);
 
   private final Map<Long, Set<RareBranch>> reached = new TreeMap<>();
 
