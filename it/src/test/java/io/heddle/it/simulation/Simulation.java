@@ -242,6 +242,11 @@ final class Simulation {
       if (member.wasBusyLately()) {
         lacking.add("switches cannot reach " + member.name() + " yet");
       }
+      // Only owners report a lost connection as a problem. A host may move when another returns.
+      var hosts = member.life().orElseThrow().boards.progress().hosts();
+      if (hosts.missing(cluster.log().newest()).filter(Set::isEmpty).isEmpty()) {
+        lacking.add(member.name() + " lacks a connection of a host");
+      }
       if (!member.replica().orElseThrow().isCalm()) {
         lacking.add(member.name() + " waits for a member or a commit");
       }
