@@ -1,6 +1,7 @@
 package io.heddle.it;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(300)
 class TlsIT {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final int OPENFLOW_1_3 = 4;
 
   @TempDir Path folder;
   private ControllerProcess controller;
@@ -167,6 +169,7 @@ class TlsIT {
           "half of it is told", () -> hasProblem("files", "does not belong to the certificate in"));
       replace("heddle-privkey.pem", "heddle2-privkey.pem");
       eventually("the new one is shown", () -> shown().is("heddle2"));
+      assertFalse(hasProblem("127.0.0.1", ""), () -> northbound.problems().toString());
       hv2.killOvsdb();
       hv2.startOvsdb();
       northbound.install(TwoHostsIT.port("p1", LabTest.mac(1) + " 10.0.0.1"));
@@ -239,7 +242,9 @@ class TlsIT {
                 tls.context()
                     .getSocketFactory()
                     .createSocket("127.0.0.1", controller.ports().openflow())) {
-      socket.startHandshake();
+      // A client's handshake ends before the server's. Closing before the server's hello would be
+      // reported as a problem for a minute.
+      assertEquals(OPENFLOW_1_3, socket.getInputStream().read());
       return TlsPeer.of(socket.getSession()).orElse(TlsPeer.ANONYMOUS);
     } catch (Exception e) {
       throw new IllegalStateException(e);
