@@ -3,10 +3,10 @@ package io.heddle.model.net;
 import inet.ipaddr.IPAddress;
 import inet.ipaddr.ipv4.IPv4Address;
 import inet.ipaddr.ipv6.IPv6Address;
-import inet.ipaddr.mac.MACAddress;
 import io.heddle.model.net.PortAddresses.Known;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.stream.Stream;
 
 /**
@@ -14,6 +14,7 @@ import java.util.stream.Stream;
  * bits.
  */
 public record Address(int bits, long high, long low) {
+  private static final HexFormat OCTETS = HexFormat.ofDelimiter(":");
   private static final int MAC = 48;
   private static final int IPV4 = 32;
   private static final int IPV6 = 128;
@@ -74,7 +75,8 @@ public record Address(int bits, long high, long low) {
   @Override
   public String toString() {
     return switch (bits) {
-      case MAC -> new MACAddress(low).toColonDelimitedString();
+      case MAC ->
+          OCTETS.formatHex(ByteBuffer.allocate(Long.BYTES).putLong(low).array(), 2, Long.BYTES);
       case IPV4 -> new IPv4Address((int) low).toCanonicalString();
       default -> new IPv6Address(high, low).toCanonicalString();
     };

@@ -29,12 +29,13 @@ public final class Managers {
       return edits;
     }
     var root = host.root().get();
+    var present = host.managersOf(root);
     members.managers().entrySet().stream()
         .filter(member -> !member.getKey().equals(self))
         .sorted(Map.Entry.comparingByKey())
-        .filter(member -> !has(host, root, member.getValue()))
+        .filter(member -> !has(present, member.getValue()))
         .forEach(member -> edits.add(addition(root, member.getValue())));
-    for (var manager : host.managersOf(root)) {
+    for (var manager : present) {
       if (!manager.externalIds().containsKey(HostConfiguration.MARK)) {
         continue;
       }
@@ -53,13 +54,13 @@ public final class Managers {
   public static List<HostEdit> owner(HostState host, MemberTargets members, String owner) {
     var target = members.managers().getOrDefault(owner, "");
     return host.root()
-        .filter(root -> !target.isEmpty() && !has(host, root, target))
+        .filter(root -> !target.isEmpty() && !has(host.managersOf(root), target))
         .map(root -> List.of(addition(root, target)))
         .orElse(List.of());
   }
 
-  private static boolean has(HostState host, OpenVSwitch root, String target) {
-    return host.managersOf(root).stream().anyMatch(manager -> same(manager.target(), target));
+  private static boolean has(List<ManagerRow> managers, String target) {
+    return managers.stream().anyMatch(manager -> same(manager.target(), target));
   }
 
   /** An IPv6 address has several spellings. */

@@ -1,6 +1,7 @@
 package io.heddle.ovsdb.wire;
 
 import inet.ipaddr.IPAddressString;
+import java.net.Inet4Address;
 import java.net.InetSocketAddress;
 
 /** Formats socket addresses as OVSDB does. */
@@ -13,6 +14,9 @@ public final class SocketAddresses {
    */
   public static String address(InetSocketAddress socket) {
     var text = socket.getAddress().getHostAddress();
+    if (socket.getAddress() instanceof Inet4Address) {
+      return text;
+    }
     int zone = text.indexOf('%');
     return new IPAddressString(zone < 0 ? text : text.substring(0, zone))
         .getAddress()
