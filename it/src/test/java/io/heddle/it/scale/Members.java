@@ -38,6 +38,9 @@ final class Members implements ControlPlane {
 
   private static final String CLIENT = "operator";
 
+  /** "leader" or "follower". Otherwise clients use the first member, whose role is by chance. */
+  private static final String VIA = System.getProperty("heddle.bench.via", "");
+
   private final Map<String, Distribution> running = new TreeMap<>();
   private final Map<String, Distribution> killed = new TreeMap<>();
 
@@ -148,8 +151,21 @@ final class Members implements ControlPlane {
   @Override
   public NorthboundClient client() throws IOException {
     return new NorthboundClient(
-        running.values().iterator().next().northbound,
+        running.get(memberOfClients()).northbound,
         callers.isEmpty() ? SocketFactory.getDefault() : contexts.get(CLIENT).getSocketFactory());
+  }
+
+  private String memberOfClients() {
+    if (VIA.isEmpty()) {
+      return running.keySet().iterator().next();
+    }
+    try (var api = api()) {
+      var leader = leader(api).orElseThrow();
+      return running.keySet().stream()
+          .filter(name -> VIA.equals(name.equals(leader) ? "leader" : "follower"))
+          .findFirst()
+          .orElseThrow(() -> new IllegalArgumentException("no member is a " + VIA));
+    }
   }
 
   /** What a client does; doing it twice must have the same result. */

@@ -32,8 +32,8 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>Properties: {@code heddle.bench.members}, which is also the number of servers of each of OVN's
  * databases, {@code heddle.bench.hosts}, {@code heddle.bench.tenants}, {@code heddle.bench.pods}
  * per host, {@code heddle.bench.repetitions} of each change, {@code heddle.bench.idle} for the
- * seconds of rest and then of measuring the quiet network, and {@code heddle.bench.only} for "OVN"
- * or "Heddle".
+ * seconds of rest and then of measuring the quiet network, {@code heddle.bench.via} for the member
+ * of the client ("leader" or "follower"), and {@code heddle.bench.only} for "OVN" or "Heddle".
  */
 class RaceBench {
   private static final int HOSTS = Integer.getInteger("heddle.bench.hosts", 20);
