@@ -2,6 +2,7 @@ package io.heddle.distribution;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -10,8 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The guides of the manual work as they are printed, with the Debian package and real hosts. */
 class GuidesIT {
-  private static final Path NEUTRON_CLIENT =
-      Path.of("src/test/resources/neutron-client").toAbsolutePath();
+  private static final Path NEUTRON_CLIENT = Path.of("src/test/resources/neutron-client");
 
   @TempDir Path folder;
   private Site site;
@@ -72,18 +72,20 @@ class GuidesIT {
 
     site.follow("openstack.md", "openstack ");
 
+    // The machines have a /srv of their own, which can hide the source tree.
+    var client = Files.copy(NEUTRON_CLIENT, folder.resolve("neutron-client"));
     assertEquals(
         """
         nb: reads, changes networks
         sb: reads, writes heartbeats
         """,
-        site.on("neutron").succeed(NEUTRON_CLIENT + " /etc/neutron/plugins/ml2/ml2_conf.ini"));
+        site.on("neutron").succeed(client + " /etc/neutron/plugins/ml2/ml2_conf.ini"));
     assertEquals(
         """
         nb: reads
         sb: reads, writes heartbeats
         """,
-        site.on("hv1").succeed(NEUTRON_CLIENT + " /etc/neutron/agent.conf.d/heddle.conf"));
+        site.on("hv1").succeed(client + " /etc/neutron/agent.conf.d/heddle.conf"));
   }
 
   /** Also checks the timers of the created member, which saves the start of another one. */
