@@ -38,7 +38,7 @@ final class Members implements ControlPlane {
 
   private static final String CLIENT = "operator";
 
-  /** "leader" or "follower". Otherwise clients use the first member, whose role is by chance. */
+  /** The role of the member that clients use: "leader", "follower", or empty for the first one. */
   private static final String VIA = System.getProperty("heddle.bench.via", "");
 
   private final Map<String, Distribution> running = new TreeMap<>();
