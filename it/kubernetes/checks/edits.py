@@ -8,7 +8,8 @@ import os
 import random
 import unittest
 
-from cluster import CONTROL, Refused, api, delete, get, kill_container, system_pod, until
+from cluster import CONTROL, Refused, api, delete, get, until
+from restarts import Container
 from tenants import API, SUBNETS, await_condition, cases, inside, network, networks
 from traffic import DROPPED, OUT, direct, expect
 from workloads import await_fault, start_pod
@@ -74,7 +75,7 @@ class Tenant:
 
 
 def restart_controller(_):
-    kill_container(CONTROL, system_pod("controller", CONTROL)["status"]["containerStatuses"][0])
+    Container("controller", CONTROL, "heddle").kill()
 
 
 class Edits(unittest.TestCase):
