@@ -90,7 +90,7 @@ public final class ReturningGateways implements Feature {
             Table.RETURN,
             10,
             FirstLive.none(Field.CHASSIS),
-            new Action.Learn(Table.RETURNED, 1, stretched(ANNOUNCED_SECONDS, network), 0, specs)));
+            new Action.Learn(Table.RETURNED, 2, stretched(ANNOUNCED_SECONDS, network), 0, specs)));
   }
 
   /**

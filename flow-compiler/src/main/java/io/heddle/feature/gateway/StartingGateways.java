@@ -39,7 +39,8 @@ final class StartingGateways {
   /**
    * The flow for the ticks of a gateway whose own session is down. It announces nothing, and lets
    * {@link Stage#RETURNED} replace each result by which the gateway would act for an earlier one:
-   * as the speaker, as the active gateway, or as the link of another gateway.
+   * as the speaker, as the active gateway, or as the link of another gateway. Nor does it {@link
+   * ReturningGateways#replace} a gateway that is cut off, because one that starts too says so.
    */
   static Flow atTick(UUID gateway, Reads network) {
     var results = new ArrayList<Integer>();
@@ -50,17 +51,22 @@ final class StartingGateways {
         .map(WatchPort::linkPackets)
         .sorted()
         .forEach(results::add);
-    var specs =
-        List.<Spec>of(
-            new Spec.MatchField(Field.CHASSIS, Field.CHASSIS, FirstLive.WIDTH),
-            new Spec.LoadValue(ActiveGateway.UNKNOWN, Field.CHASSIS));
+    Spec unknown = new Spec.LoadValue(ActiveGateway.UNKNOWN, Field.CHASSIS);
     int seconds = ReturningGateways.stretched(SECONDS, network);
     var actions = new ArrayList<Action>();
     for (int result : results) {
-      actions.add(load(Field.CHASSIS, 0, FirstLive.WIDTH, result));
-      actions.add(new Action.Learn(Table.RETURNED, 0, seconds, 0, specs));
+      actions.add(new Action.Learn(Table.RETURNED, 0, seconds, 0, List.of(is(result), unknown)));
     }
+    network.related(GatewayPeers.PARTNERS, gateway).stream()
+        .map(other -> WatchPort.linkSession(network.ask(new ChassisKey(other))))
+        .sorted()
+        .map(kept -> new Action.Learn(Table.RETURNED, 1, seconds, 0, List.of(is(kept))))
+        .forEach(actions::add);
     return Flow.of(Table.ANNOUNCE, 20, FirstLive.none(Field.CHASSIS), actions);
+  }
+
+  private static Spec is(int result) {
+    return new Spec.MatchValue(Bits.of(result), Field.CHASSIS, FirstLive.WIDTH);
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.heddle.feature.gateway;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.analysis.trace.LearnedState;
@@ -190,6 +191,35 @@ class SharedPortsTest {
 
     scene.perform("fail gw2 watches");
     assertEquals(0, replies("gw2", LearnedState.NOTHING), "before its own session is up");
+  }
+
+  /** Whether the packet of a VM on gw2 leaves there after gw1 has said that it is cut off. */
+  private boolean replacesCutOffGateway(LearnedState before) {
+    var cutOff =
+        Packet.parse(
+            "eth 0a:fe:84:00:40:03 > 0a:fe:88:00:60:02 ip 192.0.2.1 > 192.0.2.2 udp 3784 > 3784");
+    var learned = Tracer.trace(scene.fabric(), before, gw2(), 1, cutOff).learned();
+    var packet = Packet.parse("eth 0a:0a > 0e:01 ip 10.9.0.10 > 10.0.0.99 udp 1 > 2");
+    return Tracer.trace(scene.fabric(), learned, gw2(), 2, packet).deliveries().stream()
+        .map(TestScene::text)
+        .anyMatch(text -> text.startsWith("gw2 ln: "));
+  }
+
+  /** Gateways that start together are cut off until their first heartbeats return. */
+  @Test
+  void aStandbyReplacesACutOffGatewayOnlyAfterItsStart() {
+    ports(1);
+    Stream.of(
+            "switch s",
+            "port a on s at gw2 addresses \"0a:0a 10.9.0.10\"",
+            "row LogicalRouterPort name=r-s logical_router=r mac=0e:01 networks=10.9.0.1/24",
+            "row LogicalSwitchPort name=s-r logical_switch=s type=router options.router-port=r-s"
+                + " addresses=router",
+            "row StaticMacBinding logical_port=r-0 ip=10.0.0.99 mac=0c:99",
+            "fail gw1 tunnel gw2")
+        .forEach(scene::perform);
+    assertTrue(replacesCutOffGateway(LearnedState.NOTHING));
+    assertFalse(replacesCutOffGateway(started("gw2")));
   }
 
   /** The seconds for which gw1 claims its ports after an announcement of gw2. */
