@@ -212,9 +212,15 @@ final class SwitchSession {
   }
 
   private void statistics(OpenflowMessage message) {
-    if (!meterDrops.received(message, flows.meters())) {
+    if (meterDrops.received(message, flows.meters())) {
+      reportDroppedAnswers();
+    } else {
       counters.received(message);
-    } else if (switchProblems.dropsAnswers(
+    }
+  }
+
+  private void reportDroppedAnswers() {
+    if (switchProblems.dropsAnswers(
         meterDrops.isDropping(Meter.DNS) && !directory.network().rows(DomainSet.class).isEmpty())) {
       report();
     }
@@ -253,6 +259,7 @@ final class SwitchSession {
   void installed(long revision) {
     endTurn();
     countDrops();
+    reportDroppedAnswers();
     board.installed(this, channel, revision);
   }
 

@@ -40,6 +40,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -283,13 +284,20 @@ class SwitchPacketsTest {
           .join();
       controller.install(chassis, unit("1", entering(1, Action.punt(Punt.DNS_ANSWER))));
       host.appctl("time/stop");
-      eventually(
-          "a problem",
+      BooleanSupplier reported =
           () -> {
             host.flood("p1", PROBE.hex(), FEW);
             return controller.problems.list().toString().contains("drops DNS packets");
-          });
+          };
+      eventually("a problem", reported);
       becomes(List.of(), controller.problems::list);
+
+      // A meter passes packets again only when the clock of the switch advances.
+      host.appctl("time/warp", "1000");
+      eventually("the problem again", reported);
+      controller.store.commit(Edit.transaction(Edit.delete(DomainSet.class, "names"))).join();
+      controller.install(chassis, unit("1", entering(1, Action.output(1))));
+      assertEquals(List.of(), controller.problems.list(), "without a set");
     }
   }
 
