@@ -80,7 +80,7 @@ public record PortSecurity(long mac, List<MacPrefix> virtual, List<Prefix> ips) 
   }
 
   /** Splits an element at spaces and commas. */
-  static List<String> words(String text) {
+  public static List<String> words(String text) {
     var words = new ArrayList<String>();
     var tokens = new StringTokenizer(text, " \t\n\r\f,");
     while (tokens.hasMoreTokens()) {

@@ -265,6 +265,9 @@ public record FormatVersion(int version, String schema) {
   /** From this version on, log entries record refusals, or digests of their changes. */
   public static final int RECORDED_OUTCOMES = 10;
 
+  /** From this version on, a router port that waits gets the first address when it is released. */
+  public static final int WAITING_GATEWAYS = 10;
+
   /** The oldest cluster version that this build can join. */
   public static final int OLDEST = 1;
 

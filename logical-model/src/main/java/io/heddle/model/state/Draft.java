@@ -315,7 +315,7 @@ public final class Draft implements PendingTransaction {
     new TagAllocation(this, formatVersion).settle();
     if (formatVersion >= FormatVersion.SUBNET_POOLS) {
       new SubnetAllocation(this, before.addresses).settle();
-      new GatewayNetworks(this, before.addresses).settle();
+      new GatewayNetworks(this, before.addresses, formatVersion).settle();
     }
     touched.keySet().forEach(rowCheck::check);
     if (violations.isEmpty()) {

@@ -6,6 +6,7 @@ import static io.heddle.model.store.Edit.put;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.heddle.model.Rollbacks;
 import io.heddle.model.Seeds;
 import io.heddle.model.TestRows;
 import io.heddle.model.problem.RowProblems;
@@ -17,6 +18,7 @@ import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitch;
+import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Operation;
 import java.io.IOException;
 import java.util.HashMap;
@@ -174,6 +176,46 @@ class SubnetAllocationTest {
     assertEquals(List.of("10.244.0.9/24"), networks("r2"), "chosen by a client");
     rows.commit(delete(LogicalSwitch.class, "n1"));
     assertEquals(List.of(), networks("r1"));
+  }
+
+  private void twoRouterPorts() {
+    rows.commit(
+        put(LogicalRouter.newBuilder().setName("r").build()),
+        routerPort("r1"),
+        routerPort("r2"),
+        link("n1", "r1"),
+        link("n1", "r2"),
+        node("n1"));
+  }
+
+  @Test
+  void waitingRouterPortGetsTheAddressThatAnotherReleases() {
+    twoRouterPorts();
+    rows.commit(routerPort("r2"));
+    rows.commit(routerPort("r2"), routerPort("r1"));
+    assertEquals(List.of("10.244.0.1/24"), networks("r1"), "the same rows again");
+    assertEquals(List.of(), networks("r2"), "the same rows again");
+
+    var before = rows.snapshot;
+    rows.commit(routerPort("r1", "10.244.0.9/24"));
+    assertEquals(List.of("10.244.0.1/24"), networks("r2"));
+    Rollbacks.assertRestores(before, rows.snapshot);
+  }
+
+  @Test
+  void waitingRouterPortGetsTheAddressOfDeletedVm() {
+    var vm = put(TestRows.port("vm", "n1", "02:00:00:00:00:01 10.244.0.1"));
+    rows.commit(put(LogicalRouter.newBuilder().setName("r").build()), node("n1"), vm);
+    rows.commit(routerPort("r1"), link("n1", "r1"));
+    assertEquals(List.of(), networks("r1"));
+
+    var before = rows.snapshot;
+    rows.commit(delete(LogicalSwitchPort.class, "vm"));
+    assertEquals(List.of("10.244.0.1/24"), networks("r1"));
+    Rollbacks.assertRestores(before, rows.snapshot);
+
+    rows.commit(routerPort("r1"), vm);
+    assertEquals(List.of("10.244.0.1/24"), networks("r1"), "a VM cannot take it away");
   }
 
   @Test

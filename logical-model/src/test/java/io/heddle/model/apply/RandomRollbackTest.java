@@ -34,13 +34,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 
-/**
- * Rollbacks in random histories that compete for few names, keys, tags, subnets and addresses.
- *
- * <p>Only the complete form draws fresh seeds for the rollback of the last commit, because about
- * one in a hundred meets a known fault. A router port that waited for its network has one after the
- * rollback (seeds 880870107 and 40797707), since no port is woken when an address becomes free.
- */
+/** Rollbacks in random histories that compete for few names, keys, tags, subnets and addresses. */
 class RandomRollbackTest {
   private static final int COMMITS = 150;
   private static final Pattern NAMED = Pattern.compile("the later revision (\\d+) ");
@@ -50,10 +44,8 @@ class RandomRollbackTest {
 
   @ParameterizedTest
   @Seeds(
-      value = 0,
-      quick = 0,
-      seconds = 0,
-      kept = {1, 2, 3, 4, 5, 6})
+      value = 6,
+      kept = {1, 2, 3, 4, 5, 6, 880870107, 40797707, 203500606, 203500632})
   void rollbackOfTheLastCommitRestoresAllRows(long seed) throws IOException {
     random = new Random(seed);
     int commits = 0;
