@@ -106,6 +106,8 @@ enum KnownDifferences {
               && !d.succeedsInOvn()),
   BRIDGED_TO_VMS(
       d -> has(d, BRIDGED) && has(d, TO_PROVIDER_VM, FROM_PROVIDER_VM, BACK_END_OUTSIDE)),
+  BRIDGED_BY_ADDED_ROUTES(
+      d -> has(d, BRIDGED) && has(d, ADDED_ROUTE) && has(d, FROM_OTHER_TENANT) && !sameRequests(d)),
   REPLIES_INTO_VLANS(
       d ->
           has(d, CLIENT_VLAN)
