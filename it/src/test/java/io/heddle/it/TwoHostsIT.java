@@ -156,13 +156,18 @@ class TwoHostsIT extends LabTest {
     hv2.startVswitchd();
     vm1.awaitReaches(ip(2), PATIENCE);
 
+    // A new interface can cost the userspace datapath a packet, also without a controller. So it
+    // exists before the ping, and gets its port during it.
+    vm(3, hv2);
+    hv2.vsctl("remove", "Interface", "tap-vm3", "external_ids", "iface-id");
+
     // The userspace datapath forwards nothing until ovs-vswitchd has its database again. Its
     // socket holds some 200 packets meanwhile.
     try (var ping = vm1.startPing(ip(2), Duration.ofMillis(50))) {
       hv2.killOvsdb();
       hv2.startOvsdb();
       northbound.commit(port("p3", mac(3) + " " + ip(3)));
-      vm(3, hv2);
+      hv2.vsctl("set", "Interface", "tap-vm3", "external_ids:iface-id=p3");
       northbound.awaitUp("p3");
       var result = ping.stop();
       assertTrue(result.lossless(), () -> result + ", without " + result.missing());
