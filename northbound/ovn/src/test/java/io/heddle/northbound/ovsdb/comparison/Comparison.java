@@ -32,6 +32,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.UUID;
@@ -184,7 +185,35 @@ public final class Comparison {
       answer.add(json(result));
     }
     same.learn(theirs, answer);
+    if (theirs instanceof JsonArray results && emptiesColumn(results) && emptiesColumn(answer)) {
+      chooseTheirError(results.get(results.size() - 1), operations, answer);
+    }
     assertEquals(same.comparable(theirs), same.comparable(answer), () -> when + ": " + transaction);
+  }
+
+  private static boolean emptiesColumn(JsonArray results) {
+    return !results.isEmpty()
+        && results.get(results.size() - 1) instanceof JsonObject last
+        && last.has("details")
+        && last.get("details").getAsString().matches("(Weak|Deletion of \\d+ weak) reference.*");
+  }
+
+  /**
+   * A column that loses its last weak reference has two different errors, and ovsdb-server reports
+   * that of the row with the lowest hash. Theirs counts if Heddle gives it without one operation.
+   */
+  private void chooseTheirError(JsonElement theirs, List<Operation> operations, JsonArray answer) {
+    for (int omitted = 0; omitted < operations.size(); omitted++) {
+      var others = new ArrayList<>(operations);
+      others.remove(omitted);
+      var results = interpreter.execute(ours.tables(), others).results();
+      if (results.size() > others.size()) {
+        var error = json(results.get(others.size()));
+        if (same.comparable(error).equals(same.comparable(theirs))) {
+          answer.set(answer.size() - 1, error);
+        }
+      }
+    }
   }
 
   /** Parses the transaction as the server does, and passes it through the format of the log. */

@@ -17,7 +17,8 @@ import java.util.stream.Stream;
  *
  * <p>Weak references: it visits the rows of a transaction once each, in the order of their hashes.
  * If it visits a row with a weak reference before the deleted row that it refers to, the reference
- * stays. This cannot happen if nothing else in the transaction touches the referring row.
+ * stays. So something else in the transaction must touch the referring row. The deletion of another
+ * row that it refers to does so, if the server is visiting the referring row's table then.
  *
  * <p>Strong references: a row's reference to itself does not keep the row. ovsdb-server recognises
  * such references by the UUID alone, even if the reference is to another table.
@@ -53,17 +54,25 @@ final class OvsdbServerBugs {
   private boolean losesWeakReference(List<Operation> operations, Execution execution) {
     return execution.changes().stream()
         .filter(change -> change.before().isPresent() && change.after().isPresent())
-        .filter(this::losesWeakReference)
+        .filter(change -> lostWeakReferences(change) > 0)
         .anyMatch(
             change ->
-                isWritten(change.table(), operations) || isReferredToStrongly(change.table()));
+                isWritten(change.table(), operations)
+                    || isReferredToStrongly(change.table())
+                    || (lostWeakReferences(change) > 1 && losesRows(change.table(), execution)));
   }
 
-  private boolean losesWeakReference(RowChange change) {
+  private int lostWeakReferences(RowChange change) {
     var columns = schema.table(change.table()).orElseThrow().columns();
     return change.columns().stream()
-        .anyMatch(
-            c -> !c.removed().isEmpty() && refers(columns.get(c.column()).get(), Strength.WEAK));
+        .filter(c -> refers(columns.get(c.column()).get(), Strength.WEAK))
+        .mapToInt(c -> c.removed().size())
+        .sum();
+  }
+
+  private static boolean losesRows(String table, Execution execution) {
+    return execution.changes().stream()
+        .anyMatch(change -> change.table().equals(table) && change.after().isEmpty());
   }
 
   private static boolean isWritten(String table, List<Operation> operations) {
