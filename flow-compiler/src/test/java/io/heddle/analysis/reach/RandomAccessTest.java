@@ -51,6 +51,16 @@ class RandomAccessTest {
     trial.checkChange();
   }
 
+  /** The second change adds a service whose second back end is nearer than its first. */
+  @Test
+  @Thorough
+  void anExampleOfAServiceNamesTheBackEndThatATraceReaches() {
+    var trial = new AccessTrial(64_488_038);
+    trial.guards();
+    trial.checkChange();
+    trial.checkChange();
+  }
+
   /** Otherwise an analysis that decides nothing would pass. */
   @Test
   @Thorough

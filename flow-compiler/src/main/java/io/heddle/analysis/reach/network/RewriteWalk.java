@@ -115,7 +115,9 @@ final class RewriteWalk {
           each.get(0)
               .withSure(each.stream().map(Passage::sure).reduce(PacketSet::and).orElseThrow());
     } else {
-      result = any.withSure(each.get(0).sure());
+      var first = each.get(0);
+      var shown = walk.explains && scope.overlaps(first.sure()) ? first : any;
+      result = new Passage(first.sure(), any.onPath(), any.astray(), shown.trail());
     }
     return walk.explains
             && scope.overlaps(any.sure())
