@@ -76,6 +76,7 @@ class NbctlPacketsIT {
           "moved-connections.packets",
           "mirrors-links.packets",
           "mirrors-rules.packets",
+          "mirrors-same-mac.packets",
           "mirrors.packets",
           "multicast.packets",
           "nat-changes.packets",

@@ -43,14 +43,15 @@ final class SpecificCommands {
    *
    * @param said the columns in which the row has a value
    * @return empty if there is no such command, or if it leaves out a column that cannot be set
-   *     afterwards because the row has no name
+   *     afterwards: the row has no name, or a further parent needs its UUID
    */
   static Optional<Creation> creation(Kind kind, Message row, List<Column> said) {
     return creation(row)
         .filter(
             creation ->
-                kind.nameColumn().isPresent()
-                    || said.stream().allMatch(c -> creation.said().contains(c.name())));
+                said.stream()
+                    .filter(column -> !creation.said().contains(column.name()))
+                    .allMatch(column -> kind.nameColumn().isPresent() && column.owner().isEmpty()));
   }
 
   private static Optional<Creation> creation(Message row) {
