@@ -55,8 +55,9 @@ final class AccessPlan {
     this.six = seed % 2 == 0;
     this.ip = six ? "ip6" : "ip4";
     this.second = random.nextInt(3);
-    add("host hv1 geneve 192.0.2.1");
-    add("host hv2 geneve 192.0.2.2");
+    // Linux has no limit of connection look-ups, which the analysis only names as an assumption.
+    add("host hv1 geneve 192.0.2.1 without nd_ext");
+    add("host hv2 geneve 192.0.2.2 without nd_ext");
     add("row NbGlobal options.default_acl_drop=%s", random.nextInt(12) == 0);
     GROUPS.forEach(group -> add("row PortGroup name=%s", group));
     add("row AddressSet name=some addresses=%s addresses=%s", any(destinations()), any(sources()));
