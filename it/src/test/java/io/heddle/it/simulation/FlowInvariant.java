@@ -1,5 +1,6 @@
 package io.heddle.it.simulation;
 
+import io.heddle.model.cluster.Ownership;
 import io.heddle.runtime.BackgroundTasks;
 import java.time.Duration;
 import java.util.HashMap;
@@ -47,7 +48,7 @@ final class FlowInvariant {
           broken.put(way, now);
         }
         boolean owns = owner.equals(Optional.of(member));
-        if (!owns || member.life().isEmpty()) {
+        if (!(owns || awaits(way)) || member.life().isEmpty()) {
           unowned.put(way, now);
         }
         // The last report of a stopped owner counts until the next division.
@@ -59,9 +60,22 @@ final class FlowInvariant {
   }
 
   private boolean mayBeGone(Way way, Duration now) {
-    var owned = now.minus(unowned.getOrDefault(way, Duration.ZERO));
     return (broken.containsKey(way) && now.minus(broken.get(way)).compareTo(RETURNING) <= 0)
-        || (way.member().wasBusyLately() && owned.compareTo(AWAITED) > 0);
+        || hasGivenUp(way, now);
+  }
+
+  private boolean hasGivenUp(Way way, Duration now) {
+    var owned = now.minus(unowned.getOrDefault(way, Duration.ZERO));
+    return way.member().wasBusyLately() && owned.compareTo(AWAITED) > 0;
+  }
+
+  /** Whether a busy member takes itself for the owner. It may be cut off from later divisions. */
+  private static boolean awaits(Way way) {
+    return way.member().wasBusyLately()
+        && way.member()
+            .replica()
+            .flatMap(own -> Ownership.of(own.snapshot(), "", false).owner(way.host().name()))
+            .equals(Optional.of(way.member().name()));
   }
 
   /** The hosts among these that lack the flows of the newest revision, in words. */
@@ -90,7 +104,9 @@ final class FlowInvariant {
     cluster.story().tell(report);
     watch();
     for (var host : cluster.hosts()) {
+      var way = new Way(host, member);
       if (excused.getOrDefault(host, Duration.ZERO).compareTo(asked) < 0
+          && !(awaits(way) && hasGivenUp(way, cluster.time().elapsed()))
           && !expected.areOn(host, revision)) {
         cluster.story().fail(report + ", but " + host.name() + " lacks its flows");
       }
