@@ -51,7 +51,7 @@ class RandomAccessTest {
     trial.checkChange();
   }
 
-  /** The second change adds a service whose second back end is nearer than its first. */
+  /** The second change adds a service with two back ends. The first has the longer path. */
   @Test
   @Thorough
   void anExampleOfAServiceNamesTheBackEndThatATraceReaches() {

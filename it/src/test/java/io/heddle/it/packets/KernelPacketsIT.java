@@ -16,7 +16,7 @@ import org.junit.jupiter.api.TestFactory;
  */
 class KernelPacketsIT {
   private static final String FEW =
-      "port-security-ipv6,neighbour-discovery-kernel,encapsulation-gateways,gateway-mtu,balancer-errors,learning.,qos.,qos-solicitations,qos-answers,qos-slow-path";
+      "port-security-ipv6,neighbour-discovery-kernel,encapsulation-gateways,gateway-mtu,balancer-errors,learning.,qos.,qos-solicitations,qos-answers,qos-slow-path,nat-pings-of-inner-routers";
 
   /** One of so many other files is played too, and as many in their old formats. */
   private static final int SAMPLE = 128;
