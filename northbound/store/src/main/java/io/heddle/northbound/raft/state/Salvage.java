@@ -35,8 +35,14 @@ public final class Salvage {
   private long index;
   private String source;
 
-  /** The entry of the newest readable snapshot. Raft's own entries may follow its last commit. */
+  /**
+   * The entry of the newest readable snapshot. Entries without an effect may follow its last
+   * commit: Raft's own, and repeated commands.
+   */
   private long covered;
+
+  /** Those of that snapshot. A command may be repeated after its first entry was compacted. */
+  private SavedSessions sessions = SavedSessions.NONE;
 
   /**
    * @param replicas makes a replica that writes no file
@@ -78,9 +84,9 @@ public final class Salvage {
 
   private void consider(Path snapshot) throws AccessDeniedException {
     try {
+      var bytes = Files.readAllBytes(snapshot);
       var saved =
-          SavedState.find(Files.readAllBytes(snapshot))
-              .orElseThrow(() -> new IOException("it is damaged or incomplete"));
+          SavedState.find(bytes).orElseThrow(() -> new IOException("it is damaged or incomplete"));
       if (saved.index() > index) {
         var restored = replicas.apply(Checkpoint.NOTHING);
         restored.restore(saved);
@@ -92,7 +98,11 @@ public final class Salvage {
         source = "the snapshot and the log";
       }
       var number = snapshot.getFileName().toString().replaceAll("\\D", "");
-      covered = Math.max(covered, Objects.requireNonNullElse(Longs.tryParse(number), 0L));
+      long entry = Objects.requireNonNullElse(Longs.tryParse(number), 0L);
+      if (entry > covered) {
+        covered = entry;
+        sessions = SavedSessions.read(bytes, entry, saved.index()).orElse(sessions);
+      }
     } catch (AccessDeniedException e) {
       throw e;
     } catch (IOException e) {
@@ -101,11 +111,12 @@ public final class Salvage {
   }
 
   private void apply(NavigableMap<Long, RaftLogEntry> entries) {
-    long end = Math.max(index, covered);
+    long start = Math.max(index, covered);
+    long end = start;
     while (entries.containsKey(end + 1)) {
       end++;
     }
-    for (var command : executed(entries.headMap(end, true)).tailMap(index, false).entrySet()) {
+    for (var command : executed(entries.headMap(end, true)).tailMap(start, false).entrySet()) {
       try {
         replica.apply(command.getKey(), command.getValue());
       } catch (IllegalStateException e) {
@@ -121,7 +132,7 @@ public final class Salvage {
    * The commands that took effect. A member repeats a command in its session until it is applied,
    * and in a new session only if it has had no effect.
    */
-  private static NavigableMap<Long, byte[]> executed(NavigableMap<Long, RaftLogEntry> entries) {
+  private NavigableMap<Long, byte[]> executed(NavigableMap<Long, RaftLogEntry> entries) {
     var numbers = new HashMap<Long, Long>();
     var places = new HashMap<ByteString, Long>();
     entries.forEach(
@@ -129,7 +140,8 @@ public final class Salvage {
           if (entry instanceof CloseSessionEntry closed) {
             numbers.put(closed.session(), Long.MAX_VALUE);
           } else if (entry instanceof CommandEntry command
-              && command.sequenceNumber() > numbers.getOrDefault(command.session(), 0L)) {
+              && command.sequenceNumber()
+                  > numbers.computeIfAbsent(command.session(), sessions::done)) {
             numbers.put(command.session(), command.sequenceNumber());
             places.put(ByteString.copyFrom(command.operation().value()), place);
           }

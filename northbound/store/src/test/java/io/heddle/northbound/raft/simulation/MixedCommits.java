@@ -198,7 +198,7 @@ final class MixedCommits {
     }
   }
 
-  private static Snapshot salvage(MemberProcess member) {
+  static Snapshot salvage(MemberProcess member) {
     var folder = Path.of("/store/raft");
     var salvage =
         new Salvage(

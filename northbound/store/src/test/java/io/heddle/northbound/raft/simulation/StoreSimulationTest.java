@@ -29,7 +29,7 @@ class StoreSimulationTest {
   }
 
   @ParameterizedTest
-  @Seeds(value = 16, quick = 2, seconds = 8)
+  @Seeds(value = 16, quick = 2, seconds = 8, kept = 265374543)
   void allKindsOfCommitsGiveAllMembersTheSameRows(long seed) {
     new RandomFaults(seed, Optional.empty()).runMixed();
   }
