@@ -25,6 +25,11 @@ public interface Cluster {
   /** Returns all members of the cluster, sorted by name, as this member sees them. */
   List<Member> members();
 
+  /** Returns the names of the members, and of one whose removal an election may still undo. */
+  default List<String> known() {
+    return members().stream().map(Member::name).toList();
+  }
+
   /** Returns why TLS with a member fails, if that is why it is not live. */
   default Optional<String> refusal(String member) {
     return Optional.empty();

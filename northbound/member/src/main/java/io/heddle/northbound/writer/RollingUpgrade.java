@@ -14,6 +14,7 @@ import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.Transaction;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
@@ -78,8 +79,12 @@ public final class RollingUpgrade implements AutoCloseable {
 
   /** The highest version that all members support; 0 if one of them is not live. */
   private int supportedVersion() {
-    return cluster.members().stream()
-        .mapToInt(member -> member.told().map(Cluster.Reached::version).orElse(0))
+    var versions = new HashMap<String, Integer>();
+    for (var member : cluster.members()) {
+      member.told().ifPresent(told -> versions.put(member.name(), told.version()));
+    }
+    return cluster.known().stream()
+        .mapToInt(name -> versions.getOrDefault(name, 0))
         .min()
         .orElse(0);
   }

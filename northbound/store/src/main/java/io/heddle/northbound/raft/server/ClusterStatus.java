@@ -78,6 +78,11 @@ public final class ClusterStatus implements Cluster {
   }
 
   @Override
+  public List<String> known() {
+    return members.known();
+  }
+
+  @Override
   public Optional<String> refusal(String member) {
     return failureDetector.refusal(member);
   }

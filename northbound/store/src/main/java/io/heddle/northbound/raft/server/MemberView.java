@@ -201,6 +201,10 @@ public final class MemberView implements Membership {
     return Configurations.names(listed());
   }
 
+  List<String> known() {
+    return server.get().map(raft -> List.copyOf(raft.configurations().known())).orElse(List.of());
+  }
+
   public SortedSet<String> voters() {
     return Configurations.voters(listed());
   }

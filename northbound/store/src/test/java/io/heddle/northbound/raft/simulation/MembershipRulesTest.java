@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.atomix.protocols.raft.protocol.RaftResponse;
+import io.heddle.model.schema.FormatVersion;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -38,6 +39,33 @@ class MembershipRulesTest extends ThreeMembers {
     mend.run();
     cluster.time.becomes(3L, () -> voters(leader));
     assertEquals(3, voters(restart(leader)));
+  }
+
+  @Test
+  void anOldMemberPreventsTheUpgradeUntilItsRemovalIsCommitted() {
+    var old = new FormatVersion(FormatVersion.VERSION - 1, "old schema");
+    cluster = new SimulatedCluster(1, 3);
+    cluster.settings = usual -> usual.member().equals("m3") ? usual.withFormatVersion(old) : usual;
+    cluster.found(old.version());
+    leader = cluster.member("m1");
+    elect(leader);
+    cluster.commit(leader, 1);
+    var mend = cluster.network.isolate(leader.name);
+    var unused = leader.remove("m3");
+    cluster.pass(10);
+    assertEquals(2, voters(leader));
+    Releases.raiseThrough(leader);
+    elect(cluster.member("m2"));
+    mend.run();
+    cluster.pass(10_000);
+    assertEquals(3, voters(leader));
+    assertEquals(old.version(), FormatVersion.of(leader.store().snapshot()));
+
+    cluster.crash("m3", Disk.Crash.KEPT);
+    elect(leader);
+    cluster.commit(leader, 1);
+    assertEquals(RaftResponse.Status.OK, cluster.await(leader.remove("m3")).status());
+    cluster.time.becomes(FormatVersion.VERSION, () -> FormatVersion.of(leader.store().snapshot()));
   }
 
   /** 4.1 */

@@ -76,8 +76,12 @@ final class Releases {
   }
 
   private void follow(MemberProcess member) {
+    member.store().subscribe((after, changes) -> check(FormatVersion.of(after)));
+    raiseThrough(member);
+  }
+
+  static void raiseThrough(MemberProcess member) {
     var store = member.store();
-    store.subscribe((after, changes) -> check(FormatVersion.of(after)));
     var unused =
         store
             .opened()
