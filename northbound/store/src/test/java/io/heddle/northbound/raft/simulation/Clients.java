@@ -37,6 +37,13 @@ final class Clients {
 
   private final Map<Integer, Long> revisions = new HashMap<>();
   private final Set<Integer> untouched = new HashSet<>();
+
+  /**
+   * The processes that have given up a commit of several entries. A late one of these entries can
+   * displace those of a later commit, which is then refused.
+   */
+  private final Set<MemberProcess> withLateParts = new HashSet<>();
+
   private long newestAnswer;
   private int numbers;
   private int acknowledged;
@@ -71,7 +78,8 @@ final class Clients {
     int number = ++numbers;
     long before = newestAnswer;
     var row = LogicalSwitch.newBuilder().putExternalIds("n", String.valueOf(number));
-    if (number % 11 == 0) {
+    boolean hasParts = number % 11 == 0;
+    if (hasParts) {
       row.putExternalIds("a", "a".repeat(250)).putExternalIds("b", "b".repeat(250));
     }
     return member
@@ -90,7 +98,14 @@ final class Clients {
                   && failure.getCause() instanceof UnavailableException unavailable) {
                 if (unavailable.untouched()) {
                   untouched.add(number);
+                } else if (hasParts) {
+                  withLateParts.add(member);
                 }
+              } else if (outcome instanceof Outcome.Refused refused
+                  && refused.reason() == Outcome.Reason.LIMIT
+                  && hasParts
+                  && withLateParts.contains(member)) {
+                untouched.add(number);
               } else {
                 cluster.check(
                     false, RULE, () -> "commit " + number + " got " + outcome + ", " + failure);
