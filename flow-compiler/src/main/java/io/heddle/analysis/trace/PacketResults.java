@@ -1,5 +1,6 @@
 package io.heddle.analysis.trace;
 
+import io.heddle.analysis.trace.Trace.Clashed;
 import io.heddle.analysis.trace.Trace.Copied;
 import io.heddle.analysis.trace.Trace.Decided;
 import io.heddle.analysis.trace.Trace.Delivered;
@@ -182,6 +183,8 @@ final class PacketResults {
         ends(hop, inner.steps(), Optional.empty(), drops);
       } else if (step instanceof Exhausted) {
         drops.add(drop(hop, last, Exhausted.WHY));
+      } else if (step instanceof Clashed) {
+        drops.add(drop(hop, last, Clashed.WHY));
       } else if (step instanceof Suppressed) {
         drops.add(drop(hop, last, "it arrived from that port"));
       } else if (step instanceof Expired) {

@@ -1,6 +1,7 @@
 package io.heddle.analysis.trace;
 
 import io.heddle.analysis.trace.Trace.Changed;
+import io.heddle.analysis.trace.Trace.Clashed;
 import io.heddle.analysis.trace.Trace.Copied;
 import io.heddle.analysis.trace.Trace.Exhausted;
 import io.heddle.analysis.trace.Trace.Expired;
@@ -39,6 +40,9 @@ final class PipelineRun implements Action.Visitor<Boolean> {
   private List<Step> steps = new ArrayList<>();
   private LearnedState learned;
   private Optional<Hit> running = Optional.empty();
+
+  /** Whether the datapath has dropped the packet, which ends all flows of this pass. */
+  private boolean dropped;
 
   PipelineRun(
       TracedNetwork fabric, TracedNetwork.Host host, LearnedState known, PacketState state) {
@@ -108,7 +112,7 @@ final class PipelineRun implements Action.Visitor<Boolean> {
         recirculate(steps, () -> perform(rest, next));
         return;
       }
-      if (!actions.get(i).accept(this)) {
+      if (!actions.get(i).accept(this) || dropped) {
         return;
       }
     }
@@ -123,11 +127,13 @@ final class PipelineRun implements Action.Visitor<Boolean> {
     boolean larger = state.packet().length() > check.bytes();
     var before = state.copy();
     var by = running;
+    boolean lost = false;
     for (boolean way : List.of(true, false)) {
       state.set(check.to().field(), check.to().number(), 1, Bits.of(way ? 1 : 0));
       if (way == larger) {
         steps.add(new Changed(check));
         perform(rest, next);
+        lost = dropped;
       } else {
         var real = steps;
         var left = sent;
@@ -139,7 +145,9 @@ final class PipelineRun implements Action.Visitor<Boolean> {
       }
       state.become(before);
       running = by;
+      dropped = false;
     }
+    dropped = lost;
   }
 
   @Override
@@ -295,7 +303,14 @@ final class PipelineRun implements Action.Visitor<Boolean> {
 
   @Override
   public Boolean ct(Action.Ct ct) {
+    var before = learned;
     var found = track(ct);
+    if (fabric.tracking(host.chassis()).refuses(ct, found)) {
+      steps.add(new Clashed(ct));
+      learned = before;
+      dropped = true;
+      return false;
+    }
     var inner = new ArrayList<Step>();
     ct.next().ifPresent(table -> comeBack(table, found, inner));
     state.untracked();
@@ -353,6 +368,7 @@ final class PipelineRun implements Action.Visitor<Boolean> {
     var caller = running;
     steps = inner;
     counter.recirculated(rest);
+    dropped = false;
     running = caller;
     steps = outer;
   }

@@ -110,6 +110,11 @@ public record Trace(List<Hop> hops, LearnedState learned) {
             + " move the gateway to another host";
   }
 
+  /** Connection tracking could not store the packet's connection, and dropped the packet. */
+  public record Clashed(Action.Ct action) implements Step {
+    static final String WHY = "a translated connection has the same addresses and ports";
+  }
+
   public record LearnedFlow(LearnedState.Entry entry) implements Step {}
 
   public record Delivered(int ofport, TracedNetwork.Wire.Interface to, Packet packet)

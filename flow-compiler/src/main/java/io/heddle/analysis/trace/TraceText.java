@@ -1,6 +1,7 @@
 package io.heddle.analysis.trace;
 
 import io.heddle.analysis.trace.Trace.Changed;
+import io.heddle.analysis.trace.Trace.Clashed;
 import io.heddle.analysis.trace.Trace.Copied;
 import io.heddle.analysis.trace.Trace.Decided;
 import io.heddle.analysis.trace.Trace.Delivered;
@@ -171,6 +172,8 @@ public final class TraceText {
         steps(indent + INDENT + INDENT, tracked.steps(), hop);
       } else if (step instanceof Exhausted) {
         line(indent, "dropped: " + Exhausted.WHY);
+      } else if (step instanceof Clashed clashed) {
+        line(indent + INDENT, clashed.action() + " drops the packet: " + Clashed.WHY);
       } else if (step instanceof LearnedFlow learned) {
         line(indent + INDENT, "learn " + learned.entry());
       } else if (step instanceof Delivered delivered) {

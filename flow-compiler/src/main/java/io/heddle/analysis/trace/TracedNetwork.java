@@ -198,7 +198,7 @@ public final class TracedNetwork {
   /** The behaviour of a host's connection tracking. */
   TrackingDatapath tracking(UUID chassis) {
     return new TrackingDatapath(
-        is(chassis, UserspaceDatapath::isUsedBy), limitsRecirculations(chassis));
+        is(chassis, UserspaceDatapath::isUsedBy), !limitsRecirculations(chassis));
   }
 
   private boolean is(UUID chassis, Predicate<Chassis> condition) {

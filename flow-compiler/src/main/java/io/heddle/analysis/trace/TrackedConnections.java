@@ -79,6 +79,12 @@ public final class TrackedConnections {
     return new Found(Optional.empty(), false);
   }
 
+  /** Whether the replies of a connection could also belong to another one. */
+  boolean clashes(Connection connection) {
+    var others = new TrackedConnections(all.remove(connection));
+    return others.find(connection.zone(), connection.reply()).connection().isPresent();
+  }
+
   TrackedConnections replace(Optional<Connection> before, Connection now) {
     return new TrackedConnections(before.map(all::remove).orElse(all).prepend(now));
   }

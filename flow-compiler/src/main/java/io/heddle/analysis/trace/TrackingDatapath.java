@@ -12,9 +12,10 @@ import io.heddle.framework.packet.Packet;
  * datapath, the tracer translates only the packets that Linux translates.
  *
  * @param userspace whether the host has reported that it uses the userspace datapath
- * @param misplacesChecksums whether it may have the fault {@link MisplacedChecksum}
+ * @param linux whether it is known to use that of Linux. All others may have the fault {@link
+ *     MisplacedChecksum}
  */
-record TrackingDatapath(boolean userspace, boolean misplacesChecksums) {
+record TrackingDatapath(boolean userspace, boolean linux) {
   /**
    * Whether an action translates a packet of a connection. Before the first reply, Linux does so
    * only if the action names the translated end (nf_ct_nat in net/netfilter/nf_nat_ovs.c).
@@ -23,6 +24,16 @@ record TrackingDatapath(boolean userspace, boolean misplacesChecksums) {
     return ct.translation()
         .filter(how -> userspace || replied || how.kind() != Kind.EXISTING)
         .isPresent();
+  }
+
+  /**
+   * Whether an action drops the packet instead of storing its connection. Linux does so if another
+   * connection has the addresses and ports of the replies (__nf_conntrack_confirm).
+   */
+  boolean refuses(Action.Ct ct, TrackingResult result) {
+    return linux
+        && ct.commit()
+        && result.connection().filter(result.connections()::clashes).isPresent();
   }
 
   /** Returns the windows of a connection that begins with this packet. */
@@ -44,8 +55,8 @@ record TrackingDatapath(boolean userspace, boolean misplacesChecksums) {
    * @param protocol that of the connection
    */
   Packet translate(Packet error, Field address, IpAddress to, int protocol) {
-    return misplacesChecksums
-        ? MisplacedChecksum.translate(error, address, to.bits(), protocol)
-        : error.with(address, to.bits());
+    return linux
+        ? error.with(address, to.bits())
+        : MisplacedChecksum.translate(error, address, to.bits(), protocol);
   }
 }

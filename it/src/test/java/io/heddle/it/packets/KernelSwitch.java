@@ -31,6 +31,9 @@ final class KernelSwitch implements TestSwitch {
   private static final Pattern PURGED =
       Pattern.compile("(failed to flow_get|to unexpected flow) \\(No such file or directory\\)");
 
+  private static final Pattern CLASHED =
+      Pattern.compile("execute \\S*ct\\(commit,\\S* failed \\(Invalid argument\\)");
+
   private final EmulatedMachine machine;
   private final int number;
   private final SwitchFolder folder;
@@ -52,6 +55,7 @@ final class KernelSwitch implements TestSwitch {
 
   private final List<String> vsctl = new ArrayList<>();
   private List<String> addresses = List.of();
+  private int expectedClashes;
 
   KernelSwitch(EmulatedMachine machine, Path folder, int number) throws IOException {
     this.machine = machine;
@@ -117,6 +121,9 @@ final class KernelSwitch implements TestSwitch {
         .filter(line -> line.matches(".*\\|(dpif|odp|ofproto_dpif)[a-z_]*[(|].*"))
         .filter(PURGED.asPredicate().negate())
         .forEach(faults::add);
+    var clashes = faults.stream().filter(CLASHED.asPredicate()).limit(expectedClashes).toList();
+    clashes.forEach(faults::remove);
+    expectedClashes = 0;
     // A bridge that loses its last controller deletes its flows.
     vsctl.clear();
     folder.vsctl(words("del-controller br-int"));
@@ -259,6 +266,11 @@ final class KernelSwitch implements TestSwitch {
   @Override
   public void expectPacketOuts() {
     cache.expectPacketOuts();
+  }
+
+  @Override
+  public void expectClash() {
+    expectedClashes++;
   }
 
   @Override

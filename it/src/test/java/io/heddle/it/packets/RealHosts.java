@@ -160,6 +160,11 @@ final class RealHosts implements TestScene.Witness, AutoCloseable {
       Packet packet,
       Trace trace,
       List<String> delivered) {
+    for (var hop : trace.hops()) {
+      hop.allSteps()
+          .filter(Trace.Clashed.class::isInstance)
+          .forEach(any -> switches.at(hop.host().chassis()).expectClash());
+    }
     var expected =
         Stream.concat(
                 trace.deliveries().stream().map(TestScene::text),

@@ -53,6 +53,9 @@ public interface TestSwitch {
   /** Announces that the controller may send packets. Any thread may call this. */
   default void expectPacketOuts() {}
 
+  /** Announces that the datapath refuses to store one connection, about which it may warn. */
+  default void expectClash() {}
+
   /** Injects a packet into a port and waits until it is processed. */
   void receive(String port, Packet packet);
 
