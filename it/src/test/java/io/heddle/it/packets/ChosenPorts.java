@@ -34,6 +34,10 @@ final class ChosenPorts {
       return new Ends(source, destination, protocol, port, to);
     }
 
+    String ports() {
+      return protocol + " " + from + " > " + to;
+    }
+
     Ends reversed() {
       return new Ends(destination, source, protocol, to, from);
     }
@@ -65,6 +69,13 @@ final class ChosenPorts {
       if (is.isEmpty() || should.isEmpty() || is.equals(should)) {
         continue;
       }
+      var answered = new Choice(should.get().reversed(), is.get().to());
+      if (choices.contains(answered)
+          && answered.traced().from(answered.real()).equals(is.get().reversed())) {
+        // A mirror has copied the reply before its translation.
+        results.set(i, real.get(i).replace(is.get().ports(), should.get().ports()));
+        continue;
+      }
       int port = is.get().from();
       // The tracer may have given this port to an earlier connection, and the switch another one.
       boolean takenEarlier = choices.stream().anyMatch(c -> c.traced().equals(is.get()));
@@ -72,9 +83,7 @@ final class ChosenPorts {
           own.filter(p -> p != should.get().from() && (p != port || takenEarlier)).isPresent();
       if (chosen && should.get().from(port).equals(is.get())) {
         choices.add(0, new Choice(should.get(), port));
-        var protocol = is.get().protocol() + " ";
-        results.set(
-            i, real.get(i).replace(protocol + port + " >", protocol + should.get().from() + " >"));
+        results.set(i, real.get(i).replace(is.get().ports(), should.get().ports()));
       }
     }
     return results;
