@@ -34,9 +34,11 @@ import io.heddle.framework.plan.Feature;
 import io.heddle.framework.plan.Layer;
 import io.heddle.framework.punt.ErrorReplies;
 import io.heddle.framework.punt.PacketIns;
+import io.heddle.model.net.DatapathCapability;
 import io.heddle.v1.Qos;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 
 /**
@@ -56,6 +58,17 @@ public final class RouterPipeline implements Feature {
 
   /** The TTL of the router's own packets (RFC 1700); routing decrements it once. */
   private static final int OWN_TTL = 255;
+
+  private static final Layer KERNEL = new Layer.Lacking(DatapathCapability.ND_EXT);
+
+  /** Stores nothing. An {@link Action.Recirculate} would have no effect after a hash. */
+  private static final Action NEW_PASS =
+      new Action.Ct(
+          new Action.Zone.Number(0),
+          false,
+          Optional.of(Table.ROUTER_IN_ANSWERED),
+          Optional.empty(),
+          List.of());
 
   /** The QoS rules with a rate. Without any, hosts need no group to answer pings. */
   private static final Relation<Domain.Once, UUID> LIMITS =
@@ -90,8 +103,12 @@ public final class RouterPipeline implements Feature {
     // Other packets for a shared address go to the gateway, which tracks the connections.
     for (var echo : echoes()) {
       out.flow(layer, echo);
+      out.flow(KERNEL, onKernel(echo, RouterOwnBands.KERNEL_PINGS));
       out.flow(layer, Flow.of(Table.ROUTER_IN_SHARED, 10, echo.match()).then(Table.ROUTER_IN_OWN));
     }
+    out.flow(
+        KERNEL,
+        Flow.of(Table.ROUTER_IN_ANSWERED, 10, Match.ALL, Action.ctClear()).then(Stage.ROUTING));
     emitErrors(layer, IPV4_ERRORS, out);
     emitErrors(layer, IPV6_ERRORS, out);
     out.flow(layer, NextHops.withoutNextHop());
@@ -243,12 +260,21 @@ public final class RouterPipeline implements Feature {
     for (var echo : echoes()) {
       var actions = new ArrayList<Action>(List.of(new Action.Recirculate()));
       actions.addAll(echo.actions());
-      var metered = echo.match().and(Flag.METERED, true);
-      out.flow(
-          new Layer.Pipeline(),
-          Flow.of(Table.ROUTER_IN_OWN, RouterOwnBands.METERED_PINGS, metered, actions)
-              .then(Stage.ROUTING));
+      var pings = echo.match().and(Flag.METERED, true);
+      var metered = Flow.of(Table.ROUTER_IN_OWN, RouterOwnBands.METERED_PINGS, pings, actions);
+      out.flow(new Layer.Pipeline(), metered.then(Stage.ROUTING));
+      out.flow(KERNEL, onKernel(metered, RouterOwnBands.KERNEL_PINGS.top()));
     }
+  }
+
+  /**
+   * Ends the pass as soon as the reply is made. ovs-vswitchd gives each action of that pass to the
+   * kernel by itself (dpif_execute_helper_cb), so ACLs and NAT would lose the result of conntrack.
+   */
+  private static Flow onKernel(Flow echo, Priority priority) {
+    var actions = new ArrayList<>(echo.actions());
+    actions.add(NEW_PASS);
+    return Flow.of(Table.ROUTER_IN_OWN, priority, echo.match(), actions);
   }
 
   private static List<Flow> echoes() {

@@ -15,17 +15,14 @@ import io.heddle.framework.flow.DropCause;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flag;
 import io.heddle.framework.flow.Flow;
-import io.heddle.framework.flow.IpAddress.Family;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.RoutingTables.ToGatewayBands;
 import io.heddle.framework.flow.RoutingTables.TranslatedBands;
 import io.heddle.framework.flow.Stage;
 import io.heddle.framework.flow.Table;
-import io.heddle.framework.packet.HeaderOffsets;
 import io.heddle.framework.plan.Emission;
 import io.heddle.framework.plan.Layer;
 import io.heddle.v1.LogicalRouterPort;
-import java.util.List;
 import java.util.UUID;
 
 /**
@@ -59,23 +56,6 @@ final class LateErrors {
         layer,
         Flow.of(Table.TRANSLATED, TranslatedBands.LATE_ERRORS, inward, clear(Flag.TRANSLATES))
             .proceed());
-    emitRepliesOfRouters(untracked.and(Flag.BY_GATEWAY, true), out);
-  }
-
-  /**
-   * With the kernel datapath, ovs-vswitchd executes the pass in which a router answers a ping, and
-   * loses the result of conntrack. If a row selects the reply, only its type shows that it is no
-   * late error.
-   */
-  private static void emitRepliesOfRouters(Match untracked, Emission.Sink out) {
-    var ipv4 = Family.IPV4.of(untracked).and(Field.IP_PROTO, HeaderOffsets.ICMP);
-    var ipv6 = Family.IPV6.of(untracked).and(Field.IP_PROTO, HeaderOffsets.ICMPV6);
-    for (var replies : List.of(ipv4.and(Field.ICMPV4_TYPE, 0), ipv6.and(Field.ICMPV6_TYPE, 129))) {
-      out.flow(
-          new Layer.Pipeline(),
-          Flow.of(Table.TRANSLATED, TranslatedBands.PING_REPLIES, replies, clear(Flag.TRANSLATES))
-              .proceed());
-    }
   }
 
   /**

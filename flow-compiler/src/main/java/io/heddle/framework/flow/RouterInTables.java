@@ -423,12 +423,16 @@ public sealed interface RouterInTables permits Table {
               UDP_DST,
               FLAGS)
           .banded(RouterOwnBands.class)
+          .recirculating()
           .dropping(DropCause.NOT_ANSWERED);
 
   /** The priorities of {@link Table#ROUTER_IN_OWN}, from the highest. */
   interface RouterOwnBands {
     /** DHCP messages for a relay; above the refusal of UDP. */
     Band DHCP_RELAY = Band.of(110, 111);
+
+    /** Pings on the kernel datapath, first those that have passed a meter; above the others. */
+    Band KERNEL_PINGS = Band.of(102, 103);
 
     /** Pings that have passed a meter; above the other pings. */
     Band METERED_PINGS = Band.at(101);
@@ -451,4 +455,7 @@ public sealed interface RouterInTables permits Table {
     /** All other packets, which get an ICMP error. */
     Band OTHER_PROTOCOLS = Band.at(0);
   }
+
+  /** Begins a new pass for the reply to a ping, with the kernel datapath. */
+  Table ROUTER_IN_ANSWERED = Table.at(Stage.ROUTER_ADMISSION, 19).branch().dropping(DropCause.NONE);
 }

@@ -431,9 +431,6 @@ public sealed interface RoutingTables permits Table {
     /** Fragments that connection tracking has given up; above all packets that leave. */
     Band RELEASED = Band.at(110);
 
-    /** Routers' replies to pings that have lost their state; above the untracked errors. */
-    Band PING_REPLIES = Band.at(107);
-
     /** Untracked errors that needed a translation; above the other untracked packets. */
     Band LATE_ERRORS = Band.at(106);
 

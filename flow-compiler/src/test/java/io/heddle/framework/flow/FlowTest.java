@@ -298,6 +298,8 @@ class FlowTest {
     known.add(Table.TUNNEL_OUT);
     // This one tracks in place of SWITCH_IN_TRACK.
     known.add(Table.SWITCH_IN_TRANSLATE);
+    // Only the kernel datapath tracks here, in a pass that ovs-vswitchd executes.
+    known.add(Table.ROUTER_IN_OWN);
     // Packets that SWITCH_OUT_TRACK has not tracked come here.
     known.add(Table.SWITCH_OUT_UNTRACKED);
     for (var way : WAYS) {
