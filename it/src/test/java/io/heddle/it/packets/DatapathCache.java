@@ -21,6 +21,10 @@ final class DatapathCache {
   /** Open vSwitch makes all replies to ARP, neighbour discovery and pings in ovs-vswitchd. */
   private static final Pattern ANSWERED = Pattern.compile("[,(](arp|nd|icmp|icmpv6)\\(");
 
+  /** A look-up for the next pass. Those without a zone only serve to begin that pass. */
+  private static final Pattern LOOKED_UP =
+      Pattern.compile("ct\\([^()]*zone=(?:[^()]|\\([^()]*\\))*\\),recirc\\(");
+
   private final Unixctl control;
   private final List<String> faults = new ArrayList<>();
   private final AtomicBoolean packetOuts = new AtomicBoolean();
@@ -46,7 +50,11 @@ final class DatapathCache {
     }
     for (var line : DatapathFlow.dump(control, DATAPATH)) {
       if (watched.add(line.substring(0, line.indexOf(',')))) {
-        watcher.accept(DatapathFlow.read(line, control));
+        var flow = DatapathFlow.read(line, control);
+        if (flow.slow() && LOOKED_UP.matcher(flow.actions().text()).find()) {
+          faults.add("ovs-vswitchd loses the result of conntrack: " + flow);
+        }
+        watcher.accept(flow);
       }
     }
   }
