@@ -157,6 +157,10 @@ final class Handover {
         } else if (!wanted || (!host.disconnect().isEmpty() && host.guard().isPresent())) {
           problems.add(Impact.DEGRADED, wanted ? List.of(REMOTE_IS_BACK) : List.of());
           watchGuard(host, problems);
+          if (host.isMarked() && !wanted) {
+            // On the way back, ovn-controller may start before Heddle can act.
+            configure(host.shareZones(chassis, snapshot));
+          }
           return true;
         }
         // ovn-controller runs, so this must not wait for a majority.

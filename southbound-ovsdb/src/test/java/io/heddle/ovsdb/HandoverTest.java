@@ -14,6 +14,7 @@ import io.heddle.v1.KeptNumbers;
 import io.heddle.v1.Migration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** The steps of a move, in both directions. */
@@ -56,6 +57,17 @@ class HandoverTest extends HandoverTestBase {
     assertEquals("[]", hv1.get("Port", PATCH, "tag"));
     assertEquals(tunnel, tunnel());
     assertEquals(Map.of(), keptZones());
+  }
+
+  @Test
+  void theHostHasTheZoneOfANewPortBeforeAReturnIsPlanned() {
+    move();
+    hv1.plug("tap2", "p2");
+    eventually("the new port is bound", () -> control.bindings("hv1").contains("p2 tap2"));
+    var keys = Set.of("ct-zone-p1=\"7\"", "ct-zone-p2=\"" + zone("p2") + "\"");
+    eventually(
+        "the bridge has " + keys,
+        () -> keys.stream().allMatch(hv1.get("Bridge", "br-int", "external_ids")::contains));
   }
 
   @Test
