@@ -21,9 +21,9 @@ final class DatapathCache {
   /** Open vSwitch makes all replies to ARP, neighbour discovery and pings in ovs-vswitchd. */
   private static final Pattern ANSWERED = Pattern.compile("[,(](arp|nd|icmp|icmpv6)\\(");
 
-  /** A look-up for the next pass. Those without a zone only serve to begin that pass. */
+  /** A look-up for the next pass. Those in the zones 0 and 40959 only begin that pass. */
   private static final Pattern LOOKED_UP =
-      Pattern.compile("ct\\([^()]*zone=(?:[^()]|\\([^()]*\\))*\\),recirc\\(");
+      Pattern.compile("ct\\([^()]*zone=(?!40959\\))(?:[^()]|\\([^()]*\\))*\\),recirc\\(");
 
   private final Unixctl control;
   private final List<String> faults = new ArrayList<>();
