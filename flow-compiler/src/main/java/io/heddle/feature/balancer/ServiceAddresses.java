@@ -177,7 +177,7 @@ final class ServiceAddresses {
 
   /**
    * The ports that have an address: in each router the one whose network contains it. The addresses
-   * of ports themselves are reachable anyway.
+   * of ports themselves need at most a route.
    *
    * @param anywhere all gateway ports, if no network contains it
    * @param everywhere all gateway ports in any case
@@ -193,6 +193,7 @@ final class ServiceAddresses {
       }
       var ofRouter = places.subList(i, next);
       if (ofRouter.stream().anyMatch(place -> place.own().equals(ip))) {
+        ofRouter.stream().filter(place -> everywhere && place.own().equals(ip)).forEach(found::add);
         continue;
       }
       var nearest =
@@ -208,6 +209,14 @@ final class ServiceAddresses {
     return found;
   }
 
+  private static boolean isOwn(Held held, Reads network) {
+    return network
+        .ask(new RouterPortOf(held.port()))
+        .filter(
+            port -> port.addresses().ips().stream().map(Addressing::ip).anyMatch(held.ip()::equals))
+        .isPresent();
+  }
+
   /** The router ports that have an address in a switch, normally one. */
   private static final Relation<Address, UUID> HOLDERS =
       new Relation<>(
@@ -216,6 +225,7 @@ final class ServiceAddresses {
           (held, network) ->
               network
                   .ask(new RouterPortOf(held.port()))
+                  .filter(port -> !isOwn(held, network))
                   .flatMap(port -> Routing.attached(port.name(), network))
                   .map(at -> new Pair<>(new Address(at.logicalSwitch(), held.ip()), held.port()))
                   .stream()
@@ -291,7 +301,7 @@ final class ServiceAddresses {
   private static void emitGates(Held held, Reads network, Emission.Sink out) {
     var ip = held.ip();
     var place = network.ask(new PlaceOf(held.port()));
-    if (!place.isGateway()) {
+    if (!place.isGateway() || isOwn(held, network)) {
       return;
     }
     for (var chassis : place.chassis(network)) {
