@@ -62,6 +62,7 @@ final class OvnDifferences {
         .filter(line -> !line.startsWith("#"))
         .forEach(line -> page.row(line.split(" \\| ", -1)));
     if (places.keySet().stream().anyMatch(reason -> reason.kind() == OvnReason.Kind.OPEN)) {
+      page.subheading("Faults that tests show");
       page.paragraph("In these cases OVN is right, and Heddle is not repaired yet.");
       table(page, OvnReason.Kind.OPEN);
     }
