@@ -46,7 +46,8 @@ final class DatapathCache {
     long before = uncached();
     processing.run();
     if (uncached() > before && !disturbed && !packetOuts.get()) {
-      faults.add("an upcall left no flow: " + packet + "\n" + control.call("dpctl/dump-flows"));
+      var datapath = control.call("dpctl/show") + control.call("dpctl/dump-flows");
+      faults.add("an upcall left no flow: " + packet + "\n" + datapath);
     }
     for (var line : DatapathFlow.dump(control, DATAPATH)) {
       if (watched.add(line.substring(0, line.indexOf(',')))) {

@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import jdk.net.ExtendedSocketOptions;
@@ -35,7 +36,9 @@ final class EmulatedMachine implements AutoCloseable {
   private static final int ECHO = 1;
   private static final int ADDRESSES = 12;
   private static final int TAG = 4;
-  private static final Packet MARK = Packet.parse("hex ffffffffffff02000000000188b50000");
+
+  /** A header without zeros or line ends, because a shell reads it. */
+  private static final String MARK = "hex ffffffffffff02010101010188b5";
 
   private final Path image;
   private final Process emulator;
@@ -122,15 +125,11 @@ final class EmulatedMachine implements AutoCloseable {
     return ++interfaces;
   }
 
-  /** Lets a frame arrive on an interface, and waits until the machine has finished it. */
-  void receive(int vlan, Packet packet) {
+  /** Lets a frame arrive on an interface, and waits until its switch has finished it. */
+  void receive(int switchNumber, int vlan, Packet packet) {
     write(vlan, packet);
-    awaitIdle();
-  }
-
-  /** Waits until the machine has no packet left to process. */
-  void awaitIdle() {
-    write(ECHO, MARK);
+    var line = (switchNumber + "\n").getBytes(StandardCharsets.US_ASCII);
+    write(ECHO, Packet.parse(MARK + HexFormat.of().formatHex(line)));
     try {
       while (sent.remove(ECHO) == null) {
         read();

@@ -84,6 +84,8 @@ final class KernelSwitch implements TestSwitch {
             "add-br br-int -- set Bridge br-int fail_mode=secure protocols=OpenFlow13,OpenFlow15 other-config:disable-in-band=true"));
     // Learned flows never expire in the tracer, and emulation is slow enough for them to do so.
     control.call("time/stop");
+    // Without time, the rate limit would hide all warnings after the first five.
+    control.call("vlog/disable-rate-limit", "dpif");
     this.cache = new DatapathCache(control);
     log();
   }
@@ -275,7 +277,7 @@ final class KernelSwitch implements TestSwitch {
 
   @Override
   public void receive(String port, Packet packet) {
-    cache.during(packet, () -> machine.receive(vlans.get(names.get(port)), packet));
+    cache.during(packet, () -> machine.receive(number, vlans.get(names.get(port)), packet));
   }
 
   @Override
