@@ -23,7 +23,8 @@ connect_card() { # HOST DEVICE NAME OTHER_DEVICE: from DEVICE in the emulated ho
 }
 
 ask() ( # HOST COMMAND…: runs it on an emulated host, with its output and exit status
-  exec 3<>"/dev/tcp/$(cat "$state/hosts/$1/management")/22"
+  exec 3<>"/dev/tcp/$(cat "$state/hosts/$1/management")/22" ||
+    fail "the emulated host $1 does not answer: $(tail -n 100 "$state/hosts/$1/log/"{console,emulator})"
   shift
   printf '%s\n' "${*@Q}" >&3
   while IFS= read -r line <&3; do printf '%s\n' "$line"; done
