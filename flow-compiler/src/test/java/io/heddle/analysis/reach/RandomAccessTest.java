@@ -8,6 +8,7 @@ import io.heddle.analysis.reach.network.AccessModel.Purpose;
 import io.heddle.model.Depth;
 import io.heddle.model.Seeds;
 import io.heddle.model.Thorough;
+import io.heddle.v1.ExamplePacket;
 import io.heddle.v1.GuardResult.Verdict;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -59,6 +60,22 @@ class RandomAccessTest {
     trial.guards();
     trial.checkChange();
     trial.checkChange();
+  }
+
+  /** A known fault. Once it is repaired, {@link TracedAccess#reflects} can go. */
+  @Test
+  @Thorough
+  void aClientWithThePortOfARoutersVipNeedsTheLoadBalancerInItsSwitch() {
+    var trial = new AccessTrial(787_681_422);
+    var example =
+        ExamplePacket.newBuilder()
+            .setPort("v23")
+            .setReceiver("v12")
+            .setPacket("eth 0a:23 > 0e:12 ip6 fd00:2::3 > fd00:9::10 tcp 80 > 80")
+            .build();
+    assertTrue(new TracedAccess(trial.scene).reflects(example));
+    trial.scene.perform("set LogicalSwitch s2 load_balancer=l4");
+    assertTrue(new TracedAccess(trial.scene).delivers(example));
   }
 
   /** Otherwise an analysis that decides nothing would pass. */
