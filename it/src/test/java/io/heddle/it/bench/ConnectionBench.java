@@ -20,12 +20,15 @@ import org.junit.jupiter.api.io.TempDir;
  * Small packets per second, and new TCP connections per second from 10,000 addresses, to a server
  * on another host: as a pod, behind a service and behind a floating IP. OVN and Heddle control the
  * same kind of hosts, with the same ovn-nbctl commands. Measurements alternate between them, so
- * that other load affects both alike.
+ * that other load affects both alike. {@code heddle.bench.only} is a regular expression for the
+ * whole names of the ways to measure.
  */
 class ConnectionBench {
   private static final int ROUNDS = Integer.getInteger("heddle.bench.repetitions", 3);
 
   private static final int SECONDS = Integer.getInteger("heddle.bench.seconds", 1);
+
+  private static final String ONLY = System.getProperty("heddle.bench.only", ".*");
 
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 
@@ -209,9 +212,11 @@ print(count)
       for (var way : WAYS) {
         var both = List.of(heddle, ovn);
         both.forEach(client -> client.change(way.change));
-        both.forEach(client -> client.rate(CONNECTING, way));
-        compare("small packets", SENDING, way, both);
-        compare("new connections", CONNECTING, way, both);
+        if (way.name.matches(ONLY)) {
+          both.forEach(client -> client.rate(CONNECTING, way));
+          compare("small packets", SENDING, way, both);
+          compare("new connections", CONNECTING, way, both);
+        }
       }
     }
   }
