@@ -28,7 +28,7 @@
 
   <properties>
     <!-- Heddle's version, with -dev between releases. Change it with it/release/set-version. -->
-    <revision>0.5.0</revision>
+    <revision>0.6.0-dev</revision>
     <!-- The argument files with Java's options for tests. it/tools/junit reads the same. -->
     <test.options>${maven.multiModuleProjectDirectory}/it/tools/jvm</test.options>
     <!-- The tags of the unit tests to leave out; DEPTH=quick sets it. -->

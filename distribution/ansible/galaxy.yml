@@ -1,6 +1,6 @@
 namespace: heddle
 name: cluster
-version: 0.5.0
+version: 0.6.0-dev
 readme: README.md
 authors: [The Heddle authors]
 description: Installs and upgrades Heddle, joins hosts, and declares networks

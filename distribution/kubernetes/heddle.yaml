@@ -625,7 +625,7 @@ spec:
                   - {key: node-role.kubernetes.io/control-plane, operator: Exists}
       initContainers:
         - name: prepare
-          image: heddle:0.5.0
+          image: heddle:0.6.0-dev
           imagePullPolicy: IfNotPresent
           command: [/opt/heddle/bin/heddle-bootstrap, prepare]
           args:
@@ -644,7 +644,7 @@ spec:
             - {name: rancher, mountPath: /host/var/lib/rancher, readOnly: true}
       containers:
         - name: bootstrap
-          image: heddle:0.5.0
+          image: heddle:0.6.0-dev
           imagePullPolicy: IfNotPresent
           command: [/opt/heddle/bin/heddle-bootstrap, controller]
           args:
@@ -670,7 +670,7 @@ spec:
           volumeMounts:
             - {name: state, mountPath: /var/lib/heddle}
         - name: heddle
-          image: heddle:0.5.0
+          image: heddle:0.6.0-dev
           imagePullPolicy: IfNotPresent
           command: [/opt/heddle/bin/heddle-bootstrap, run, --folder=/var/lib/heddle, --ready-file=/tmp/ready]
           args: [/opt/heddle/bin/heddle, run]
@@ -751,7 +751,7 @@ spec:
                   - {key: kubernetes.io/os, operator: In, values: [linux]}
       initContainers:
         - name: prepare
-          image: heddle:0.5.0
+          image: heddle:0.6.0-dev
           imagePullPolicy: IfNotPresent
           command: [/opt/heddle/bin/heddle-bootstrap, prepare]
           args:
@@ -769,7 +769,7 @@ spec:
             - {name: rancher, mountPath: /host/var/lib/rancher, readOnly: true}
       containers:
         - name: bootstrap
-          image: heddle:0.5.0
+          image: heddle:0.6.0-dev
           imagePullPolicy: IfNotPresent
           command: [/opt/heddle/bin/heddle-bootstrap, node]
           args:
@@ -792,7 +792,7 @@ spec:
             - {name: state, mountPath: /var/lib/heddle-kubernetes/node}
             - {name: sockets, mountPath: /run/openvswitch, readOnly: true}
         - name: node
-          image: heddle:0.5.0
+          image: heddle:0.6.0-dev
           imagePullPolicy: IfNotPresent
           command: [/opt/heddle/bin/heddle-node]
           args:
@@ -881,7 +881,7 @@ spec:
                   - {key: kubernetes.io/os, operator: In, values: [linux]}
       containers:
         - name: openvswitch
-          image: heddle:0.5.0
+          image: heddle:0.6.0-dev
           imagePullPolicy: IfNotPresent
           command: [/opt/heddle/bin/heddle-openvswitch, /var/lib/openvswitch]
           readinessProbe:
