@@ -70,8 +70,9 @@ class KillTest {
       if (afterAcknowledgements == 0) {
         Thread.sleep(300 + random.nextInt(700));
       }
-      for (int i = 0; i < afterAcknowledgements; i++) {
-        take(lines);
+      int enough = acknowledged.size() + afterAcknowledgements;
+      while (acknowledged.size() < enough) {
+        assertTrue(take(lines), "it ended by itself");
       }
       // Killed through its handle, which keeps the output readable: acknowledgements printed before
       // the kill count too.
