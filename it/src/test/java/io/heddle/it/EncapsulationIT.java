@@ -191,6 +191,7 @@ class EncapsulationIT extends LabTest {
     northbound.awaitUp("p1", "p3");
     vm1.assertReaches("10.0.2.3");
     int number = TunnelProtocol.GRE.ofport();
+    // Not an interface of the kernel: the userspace datapath can lose packets when one is deleted.
     hv3.vsctl(
         "add-port",
         "br-int",
@@ -199,7 +200,8 @@ class EncapsulationIT extends LabTest {
         "set",
         "Interface",
         "taken",
-        "type=internal",
+        "type=patch",
+        "options:peer=none",
         "ofport_request=" + number);
     try (var ping = vm1.startPing("10.0.2.3", OFTEN)) {
       change("gre");
