@@ -65,11 +65,14 @@ final class MissedPackets {
       var port = port(leaving);
       // Learning reads only the lowest bits of a field. The rule's register is still free.
       var zone = Tables.rule(leaving);
+      // Equal priorities would make the two flows replace each other's learned flows. Open vSwitch
+      // then discards their megaflows at each revalidation (avoid_caching in xlate_learn_action).
+      int priority = leaving ? 2 : 1;
       var learning =
           List.of(
               new Action.Move(Field.FLAGS, Action.Zone.In.REGISTER.offset(), zone, 0, Short.SIZE),
-              learn(port, zone, false),
-              learn(port, zone, true));
+              learn(port, zone, priority, false),
+              learn(port, zone, priority, true));
       out.flow(layer, Tables.untracked(Flow.of(table, 1, Match.ALL), leaving));
       // Each upcall that learns starts a revalidation, so only the hosts that need it learn.
       var untracked = Tables.untracked(Flow.of(table, 2, Match.ALL), leaving);
@@ -89,14 +92,14 @@ final class MissedPackets {
   }
 
   /** Learns the port and its zone from two fields, for the packets of one direction. */
-  private static Action learn(Field port, Field zone, boolean leaving) {
+  private static Action learn(Field port, Field zone, int priority, boolean leaving) {
     var specs =
         List.<Spec>of(
             new Spec.MatchField(Field.DATAPATH, Field.DATAPATH),
             new Spec.MatchField(port, port(leaving)),
             new Spec.MatchField(zone, Field.CT_ZONE, Short.SIZE),
             new Spec.LoadValue(Bits.of(Tables.NO_RULE), Tables.rule(leaving)));
-    return new Action.Learn(missed(leaving), 1, AGE, PORTS, specs);
+    return new Action.Learn(missed(leaving), priority, AGE, PORTS, specs);
   }
 
   private static Field port(boolean leaving) {

@@ -253,6 +253,12 @@ public final class DummySwitch implements TestSwitch, AutoCloseable {
         words("set Open_vSwitch . other_config:max-idle=600000 other_config:min-revalidate-pps=0"));
   }
 
+  /** Waits for a whole round of revalidation; the first round may have begun earlier. */
+  void revalidate() {
+    control.call("revalidator/wait");
+    control.call("revalidator/wait");
+  }
+
   List<Megaflow> megaflows() {
     return Megaflow.ofTransport(control.call("dpctl/dump-flows", "-m", DATAPATH));
   }

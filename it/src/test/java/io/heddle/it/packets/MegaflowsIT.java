@@ -91,6 +91,13 @@ class MegaflowsIT {
             calls(request) + "+" + calls(reply),
             obstacles.collect(Collectors.joining(" "))),
         () -> Joiner.on('\n').join(established));
+    var kept =
+        cached(
+            () -> {
+              both.forEach(packet -> send(packet, 0x10));
+              switches.all().forEach(DummySwitch::revalidate);
+            });
+    assertEquals(established.size(), kept.size(), "megaflows that outlast a revalidation");
     var many =
         cached(() -> IntStream.range(0, CONNECTIONS).forEach(any -> connect(columns.get(1))));
     assertTrue(
