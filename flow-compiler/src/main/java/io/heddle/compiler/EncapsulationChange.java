@@ -10,9 +10,10 @@ import io.heddle.model.progress.Progress;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
+import io.heddle.model.store.Chore;
 import io.heddle.model.store.Edit;
 import io.heddle.model.store.Store;
-import io.heddle.runtime.PeriodicWriter;
+import io.heddle.runtime.Loop;
 import io.heddle.runtime.Scheduler;
 import io.heddle.runtime.Timings;
 import io.heddle.v1.Chassis;
@@ -28,6 +29,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,19 +60,19 @@ public final class EncapsulationChange implements AutoCloseable {
   private final Function<Snapshot, Ownership> ownership;
   private final Function<Trial, CompletableFuture<Void>> start;
   private final Scheduler scheduler;
-  private final PeriodicWriter writer;
-  private final Store.Subscription commits;
+  private final Loop loop;
+  private final Chore writer;
 
   /** When all switches were first seen to have the flows for a use. Used only by the writer. */
   private final Map<Begun, Long> installed = new HashMap<>();
 
-  /** The trials that the present uses wait for. Used only by the writer. */
-  private final Map<Trial, CompletableFuture<Void>> trials = new HashMap<>();
+  /** The trials that the present uses wait for. Changed only by the writer. */
+  private final Map<Trial, CompletableFuture<Void>> trials = new ConcurrentHashMap<>();
 
   private final Set<Trial> needed = new HashSet<>();
 
   /** The newest revision in which no tunnel waits for switches; 0 if there is none. */
-  private long idle;
+  private volatile long idle;
 
   private boolean waits;
 
@@ -88,14 +90,16 @@ public final class EncapsulationChange implements AutoCloseable {
     this.store = store;
     this.progress = progress;
     this.ownership = ownership;
+    this.loop = scheduler.loop("heddle-encapsulation");
     this.writer =
-        new PeriodicWriter(
-            scheduler.loop("heddle-encapsulation"),
+        Chore.committing(
+            store,
+            scheduler,
+            loop,
             TURN,
+            snapshot -> !isIdle(snapshot),
             () -> write(store.snapshot()),
             fault -> LOG.warn("Cannot write the use of tunnels yet", fault));
-    this.commits = store.listen((after, changes) -> writer.wake());
-    writer.onlyWhile(() -> !isIdle(store.snapshot()));
   }
 
   private CompletableFuture<?> write(Snapshot snapshot) {
@@ -212,7 +216,7 @@ public final class EncapsulationChange implements AutoCloseable {
 
   @Override
   public void close() {
-    commits.close();
     writer.close();
+    loop.close();
   }
 }

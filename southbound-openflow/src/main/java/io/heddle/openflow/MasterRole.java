@@ -4,6 +4,7 @@ import io.heddle.openflow.message.Protocol;
 import io.heddle.openflow.message.Requests;
 import io.heddle.openflow.message.SwitchError;
 import io.heddle.openflow.wire.OpenflowMessage;
+import io.heddle.runtime.Backoff;
 import io.heddle.runtime.Scheduler;
 import java.time.Duration;
 import java.util.function.IntSupplier;
@@ -45,8 +46,8 @@ final class MasterRole {
   /** Consecutive refused requests. */
   private int refusals;
 
-  /** How often another controller took the role away within a short time. */
-  private int losses;
+  /** Grows while another controller keeps taking the role away. */
+  private final Backoff losses;
 
   private long lostAt;
 
@@ -65,6 +66,7 @@ final class MasterRole {
     this.session = session;
     this.outbox = outbox;
     this.retry = retry;
+    this.losses = new Backoff(retry, retry.multipliedBy(1L << DOUBLINGS));
     this.xids = xids;
     this.generation = generation;
   }
@@ -144,9 +146,11 @@ final class MasterRole {
     if (granted() && !claimedAnew()) {
       long now = scheduler.nanos();
       long longest = retry.toNanos() << DOUBLINGS;
-      losses = losses > 0 && now - lostAt > 2 * longest ? 0 : losses;
+      if (now - lostAt > 2 * longest) {
+        losses.reset();
+      }
       lostAt = now;
-      pause(retry.multipliedBy(1L << Math.min(losses++, DOUBLINGS)));
+      pause(losses.next());
     }
   }
 

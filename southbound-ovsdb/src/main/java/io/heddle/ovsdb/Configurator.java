@@ -9,6 +9,7 @@ import io.heddle.ovsdb.wire.OvsdbConnection;
 import io.heddle.ovsdb.wire.RowEdits;
 import io.heddle.ovsdb.wire.TransactionRefusedException;
 import io.heddle.runtime.BackgroundTasks;
+import io.heddle.runtime.Backoff;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,7 +58,7 @@ final class Configurator {
   private final TokenBucket pace;
   private final TokenBucket following;
   private Optional<String> failure = Optional.empty();
-  private Duration retry = RETRY_MIN;
+  private final Backoff backoff = new Backoff(RETRY_MIN, RETRY_MAX);
   private Optional<OpenVSwitch> root = Optional.empty();
 
   /** The next_cfg that ovs-vswitchd must reach; the largest number while it is not known yet. */
@@ -157,7 +158,7 @@ final class Configurator {
 
   private void succeeded() {
     failure = Optional.empty();
-    retry = RETRY_MIN;
+    backoff.reset();
     reevaluate.run();
   }
 
@@ -172,8 +173,7 @@ final class Configurator {
             "its database refuses the configuration: "
                 + cause.getMessage()
                 + "; update Open vSwitch, or report this");
-    resume(retry);
-    retry = retry.multipliedBy(2).compareTo(RETRY_MAX) < 0 ? retry.multipliedBy(2) : RETRY_MAX;
+    resume(backoff.next());
     reevaluate.run();
   }
 

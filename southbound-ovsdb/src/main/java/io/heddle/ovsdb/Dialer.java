@@ -2,6 +2,7 @@ package io.heddle.ovsdb;
 
 import io.heddle.ovsdb.wire.OvsdbConnection;
 import io.heddle.runtime.BackgroundTasks;
+import io.heddle.runtime.Backoff;
 import io.heddle.v1.Chassis;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -32,7 +33,9 @@ final class Dialer {
   private final class Call {
     private final UUID chassis;
     private final String target;
-    private Duration pause = context.settings().timing().reconnectMin();
+    private final Backoff backoff =
+        new Backoff(
+            context.settings().timing().reconnectMin(), context.settings().timing().reconnectMax());
     private Optional<HostSession> session = Optional.empty();
     private String failure = "";
     private boolean wanted = true;
@@ -72,7 +75,7 @@ final class Dialer {
       synchronized (Dialer.this) {
         boolean lived = session.filter(s -> s.shown().state().known()).isPresent();
         if (lived) {
-          pause = context.settings().timing().reconnectMin();
+          backoff.reset();
         }
         session = Optional.empty();
         failure = "the connection ended";
@@ -82,9 +85,7 @@ final class Dialer {
 
     private void retry() {
       if (wanted) {
-        context.later(pause, this::dial);
-        var max = context.settings().timing().reconnectMax();
-        pause = pause.multipliedBy(2).compareTo(max) < 0 ? pause.multipliedBy(2) : max;
+        context.later(backoff.next(), this::dial);
       }
     }
 

@@ -1,6 +1,6 @@
 package io.heddle.feature.bfd;
 
-import java.time.Duration;
+import io.heddle.runtime.Backoff;
 import java.util.Optional;
 
 /**
@@ -10,9 +10,9 @@ import java.util.Optional;
  * Times are nanoseconds of one clock. For one thread at a time.
  */
 final class FlapDamping {
+  private final Backoff penalty = new Backoff(BfdLimits.FIRST_PENALTY, BfdLimits.LONGEST_PENALTY);
   private BfdState state;
   private long since;
-  private Duration penalty = Duration.ZERO;
   private Optional<Long> lastDown = Optional.empty();
 
   /** Whether the present failure has been counted. */
@@ -40,7 +40,7 @@ final class FlapDamping {
       return false;
     }
     if (state == BfdState.UP) {
-      return now - since >= penalty.toNanos();
+      return now - since >= penalty.current().toNanos();
     }
     boolean wasDown =
         written.equals(BfdState.DOWN.status()) || written.equals(BfdState.INIT.status());
@@ -54,15 +54,11 @@ final class FlapDamping {
     }
     counted = true;
     boolean again = lastDown.filter(at -> now - at < BfdLimits.MEMORY.toNanos()).isPresent();
-    penalty = again ? next(penalty) : Duration.ZERO;
-    lastDown = Optional.of(now);
-  }
-
-  private static Duration next(Duration penalty) {
-    if (penalty.isZero()) {
-      return BfdLimits.FIRST_PENALTY;
+    if (again) {
+      penalty.next();
+    } else {
+      penalty.reset();
     }
-    var twice = penalty.multipliedBy(2);
-    return twice.compareTo(BfdLimits.LONGEST_PENALTY) < 0 ? twice : BfdLimits.LONGEST_PENALTY;
+    lastDown = Optional.of(now);
   }
 }

@@ -4,13 +4,13 @@ import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
 import io.heddle.runtime.Alarm;
 import io.heddle.runtime.BackgroundTasks;
+import io.heddle.runtime.Backoff;
 import io.heddle.runtime.Loop;
 import io.heddle.runtime.RareBranch;
 import io.heddle.runtime.Scheduler;
 import io.heddle.runtime.Threshold;
 import io.heddle.v1.Operation;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -71,7 +71,7 @@ public final class BatchWriter<K> {
 
   // Used only on the loop.
   private boolean busy;
-  private Duration backoff = FIRST_BACKOFF;
+  private final Backoff backoff = new Backoff(FIRST_BACKOFF, LAST_BACKOFF);
 
   /**
    * @param subject names the rows in the log
@@ -188,24 +188,23 @@ public final class BatchWriter<K> {
 
   private synchronized void ended(List<Write<K>> batch, Throwable failure) {
     if (failure == null) {
-      backoff = FIRST_BACKOFF;
+      backoff.reset();
       resume();
       return;
     }
-    if (backoff.equals(FIRST_BACKOFF)) {
+    if (backoff.current().isZero()) {
       LOG.warn("Cannot write {} yet: {}", subject, failure.getMessage());
     }
     RareBranch.BATCH_WITHOUT_OUTCOME.reach();
     batch.forEach(write -> waiting.restore(write.key(), write.edits()));
-    loop.after(backoff, this::resume);
-    backoff = Collections.min(List.of(backoff.multipliedBy(2), LAST_BACKOFF));
+    loop.after(backoff.next(), this::resume);
   }
 
   private synchronized void resume() {
     busy = false;
     pending = Set.of();
     if (waiting.isEmpty()) {
-      backoff = FIRST_BACKOFF;
+      backoff.reset();
     } else {
       alarm.soon();
     }

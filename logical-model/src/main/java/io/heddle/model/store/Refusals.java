@@ -1,10 +1,9 @@
 package io.heddle.model.store;
 
 import io.heddle.model.state.Outcome;
+import io.heddle.runtime.Backoff;
 import io.heddle.runtime.Timings;
 import java.time.Duration;
-import java.util.Collections;
-import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
@@ -21,8 +20,8 @@ public final class Refusals {
 
   private static final int QUOTED_VIOLATIONS = 3;
 
+  private final Backoff backoff = new Backoff(Timings.RETRY, LONGEST_PAUSE);
   private int count;
-  private Duration pause = Timings.RETRY;
   private String cause = "";
 
   /** Counts a refusal, and returns the pause before the next attempt. */
@@ -36,17 +35,15 @@ public final class Refusals {
 
   /** The same for an attempt that has failed in another way. */
   public Duration add(String why) {
-    var due = pause;
     count = Math.min(count + 1, LASTING);
-    pause = Collections.min(List.of(pause.multipliedBy(2), LONGEST_PAUSE));
     cause = why;
-    return due;
+    return backoff.next();
   }
 
   /** Forgets all refusals, because the commit has succeeded or is no longer needed. */
   public void clear() {
     count = 0;
-    pause = Timings.RETRY;
+    backoff.reset();
   }
 
   /** The cause of the last refusal, if users should know it. */

@@ -7,9 +7,9 @@ import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
+import io.heddle.model.store.Chore;
 import io.heddle.model.store.Store;
 import io.heddle.runtime.Loop;
-import io.heddle.runtime.PeriodicWriter;
 import io.heddle.runtime.Scheduler;
 import io.heddle.v1.GuardCheck;
 import io.heddle.v1.Origin;
@@ -18,9 +18,9 @@ import io.heddle.v1.UnconfirmedCommit;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,9 +44,8 @@ public final class OverdueCommits implements AutoCloseable {
   private final Problems problems;
   private final Clock clock;
   private final Loop thread;
-  private final PeriodicWriter writer;
-  private final Store.Subscription commits;
-  private final Map<Long, Blocked> blocked = new HashMap<>();
+  private final Chore writer;
+  private final Map<Long, Blocked> blocked = new ConcurrentHashMap<>();
 
   public OverdueCommits(
       Store store, Membership membership, Problems problems, Scheduler scheduler) {
@@ -56,23 +55,24 @@ public final class OverdueCommits implements AutoCloseable {
     this.clock = scheduler.clock();
     this.thread = scheduler.loop("heddle-overdue-commits");
     this.writer =
-        new PeriodicWriter(
+        Chore.committing(
+            store,
+            scheduler,
             thread,
             TICK,
+            snapshot -> !isIdle(snapshot),
             this::check,
             fault -> LOG.error("Cannot roll overdue commits back", fault));
-    this.commits = store.listen((after, changes) -> writer.wake());
-    writer.onlyWhile(() -> !isIdle());
   }
 
-  private boolean isIdle() {
-    return store.snapshot().rows(UnconfirmedCommit.class).isEmpty() && blocked.isEmpty();
+  private boolean isIdle(Snapshot snapshot) {
+    return snapshot.rows(UnconfirmedCommit.class).isEmpty() && blocked.isEmpty();
   }
 
   private CompletableFuture<Void> check() {
     var done = CompletableFuture.<Void>completedFuture(null);
     var waiting = store.snapshot().rows(UnconfirmedCommit.class).values();
-    if (isIdle()) {
+    if (isIdle(store.snapshot())) {
       return done;
     }
     // Newest first, because an earlier commit may be in conflict with a later one.
@@ -148,7 +148,7 @@ public final class OverdueCommits implements AutoCloseable {
 
   @Override
   public void close() {
-    commits.close();
     writer.close();
+    thread.close();
   }
 }

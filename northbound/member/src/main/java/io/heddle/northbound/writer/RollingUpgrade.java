@@ -5,9 +5,10 @@ import io.heddle.model.cluster.Membership;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
+import io.heddle.model.store.Chore;
 import io.heddle.model.store.Edit;
 import io.heddle.model.store.Store;
-import io.heddle.runtime.PeriodicWriter;
+import io.heddle.runtime.Loop;
 import io.heddle.runtime.Scheduler;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalSwitch;
@@ -36,7 +37,11 @@ public final class RollingUpgrade implements AutoCloseable {
   private final Store store;
   private final Membership membership;
   private final Cluster cluster;
-  private final PeriodicWriter writer;
+  private final Loop loop;
+  private final Chore writer;
+
+  /** The last result of {@link #ownVersion}, which is too slow to call after each commit. */
+  private volatile int own;
 
   /** Checks at once, so that the first client of a new cluster can use everything. */
   public RollingUpgrade(Store store, Membership membership, Cluster cluster, Scheduler scheduler) {
@@ -44,15 +49,18 @@ public final class RollingUpgrade implements AutoCloseable {
     this.membership = membership;
     this.cluster = cluster;
     scheduler.await(check(), TICK);
+    this.loop = scheduler.loop("heddle-upgrade");
     this.writer =
-        new PeriodicWriter(
-            scheduler.loop("heddle-upgrade"),
+        Chore.committing(
+            store,
+            scheduler,
+            loop,
             TICK,
+            snapshot -> FormatVersion.of(snapshot) < own,
             this::check,
             fault ->
                 LOG.info(
                     "Cannot raise the format version of the cluster yet: {}", fault.toString()));
-    writer.onlyWhile(() -> FormatVersion.of(store.snapshot()) < ownVersion());
   }
 
   /**
@@ -68,6 +76,7 @@ public final class RollingUpgrade implements AutoCloseable {
   }
 
   private CompletableFuture<?> check() {
+    own = ownVersion();
     var snapshot = store.snapshot();
     int all = membership.view().leads() ? supportedVersion() : 0;
     if (all <= FormatVersion.of(snapshot)) {
@@ -112,5 +121,6 @@ public final class RollingUpgrade implements AutoCloseable {
   @Override
   public void close() {
     writer.close();
+    loop.close();
   }
 }

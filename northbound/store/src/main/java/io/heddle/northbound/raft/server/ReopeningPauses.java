@@ -1,5 +1,6 @@
 package io.heddle.northbound.raft.server;
 
+import io.heddle.runtime.Backoff;
 import java.time.Duration;
 
 /**
@@ -10,21 +11,23 @@ final class ReopeningPauses {
   static final Duration SHORTEST = Duration.ofSeconds(2);
   private static final Duration LONGEST = Duration.ofMinutes(1);
 
-  private long pause;
+  private final Backoff backoff = new Backoff(SHORTEST, LONGEST);
   private long triedAt;
 
   boolean isDue(long now) {
-    return pause == 0 || now - triedAt >= pause;
+    return backoff.current().isZero() || now - triedAt >= backoff.current().toNanos();
   }
 
   void tried(long now) {
-    boolean again = pause > 0 && now - triedAt < 2 * LONGEST.toNanos();
-    pause = again ? Math.min(2 * pause, LONGEST.toNanos()) : SHORTEST.toNanos();
+    if (now - triedAt >= 2 * LONGEST.toNanos()) {
+      backoff.reset();
+    }
+    backoff.next();
     triedAt = now;
   }
 
   /** A full disk explains the failure, so the next attempt comes as soon as it has room. */
   void reset() {
-    pause = 0;
+    backoff.reset();
   }
 }

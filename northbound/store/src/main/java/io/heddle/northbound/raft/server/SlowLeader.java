@@ -1,6 +1,7 @@
 package io.heddle.northbound.raft.server;
 
 import io.heddle.northbound.raft.message.MemberReport;
+import io.heddle.runtime.Backoff;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Collection;
@@ -34,10 +35,10 @@ final class SlowLeader {
   private static final Duration LONGEST_PAUSE = Duration.ofMinutes(16);
 
   private final Deque<Long> delays = new ArrayDeque<>();
+  private final Backoff backoff = new Backoff(PAUSE, LONGEST_PAUSE);
   private volatile long lagMillis;
   private long lastTick;
   private long handedOver;
-  private long pause;
 
   SlowLeader(long now) {
     this.lastTick = now;
@@ -65,6 +66,7 @@ final class SlowLeader {
    * @param voters the reports of the other live voters
    */
   Set<String> successors(Collection<MemberReport> voters, long now) {
+    long pause = backoff.current().toNanos();
     if (delays.size() < SAMPLES || lagMillis < LAG_MILLIS || now - handedOver < pause) {
       return Set.of();
     }
@@ -74,8 +76,10 @@ final class SlowLeader {
             .map(MemberReport::getMember)
             .collect(Collectors.toSet());
     if (!faster.isEmpty()) {
-      boolean again = now - handedOver < 2 * pause;
-      pause = again ? Math.min(2 * pause, LONGEST_PAUSE.toNanos()) : PAUSE.toNanos();
+      if (now - handedOver >= 2 * pause) {
+        backoff.reset();
+      }
+      backoff.next();
       handedOver = now;
     }
     return faster;
