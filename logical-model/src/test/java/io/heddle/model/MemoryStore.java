@@ -12,7 +12,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 /** A store for tests: the real state machine without a Raft log. */
 public final class MemoryStore implements Store {
   private final List<Listener> listeners = new CopyOnWriteArrayList<>();
-  private volatile Snapshot snapshot = Snapshot.empty();
+  private volatile Snapshot snapshot = FirstRows.NEW_STORE;
   private volatile boolean available = true;
 
   @Override

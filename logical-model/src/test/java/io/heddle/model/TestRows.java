@@ -29,8 +29,15 @@ import java.util.UUID;
 
 /** A state for tests, with short methods to change and to read it. */
 public final class TestRows {
-  public Snapshot snapshot = Snapshot.empty();
+  public Snapshot snapshot = FirstRows.NEW_STORE;
   public List<Change> changes = List.of();
+
+  /** The rows of an earlier release, for tests of its log entries. */
+  public static TestRows ofFormat(int version) {
+    var rows = new TestRows();
+    rows.snapshot = FirstRows.ofFormat(version);
+    return rows;
+  }
 
   public static LogicalSwitch sw(String name) {
     return LogicalSwitch.newBuilder().setName(name).build();

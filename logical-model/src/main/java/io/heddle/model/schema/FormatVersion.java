@@ -5,9 +5,11 @@ import io.heddle.runtime.Sha256;
 import io.heddle.v1.EffectProto;
 import io.heddle.v1.SnapshotProto;
 import io.heddle.v1.TransactionProto;
+import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.Optional;
+import java.util.UUID;
 
 /**
  * The format version that a build of Heddle supports. It allows rolling updates: members of two
@@ -21,7 +23,11 @@ import java.util.Optional;
  */
 public record FormatVersion(int version, String schema) {
   /** The format version of this build. */
-  public static final int VERSION = 10;
+  public static final int VERSION = 11;
+
+  /** The UUID of the {@link io.heddle.v1.ClusterVersion} row in a new store. */
+  public static final UUID ROW =
+      UUID.nameUUIDFromBytes("ClusterVersion".getBytes(StandardCharsets.UTF_8));
 
   /** From this version on, {@code starts_false} fields of new rows are explicitly false. */
   static final int STARTING_FALSE = 2;

@@ -9,12 +9,10 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.model.Depth;
+import io.heddle.model.FirstRows;
 import io.heddle.model.TestRows;
 import io.heddle.model.Work;
-import io.heddle.model.schema.FormatVersion;
-import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Edit;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitch;
@@ -72,7 +70,7 @@ class AddressAllocationTest {
    */
   @Test
   void skipsStaticMacsOfOtherSwitches() throws IOException {
-    rows.observe(put(ClusterVersion.newBuilder().setVersion(FormatVersion.OVN_SPELLING).build()));
+
     rows.commit(put(LogicalSwitch.newBuilder().setName("other").build()));
     rows.commit(elsewhere("e1", "0a:00:00:00:00:02 192.168.0.1"));
     rows.commit(giving("s", "subnet", "10.0.0.0/24"), port("p1", "dynamic"));
@@ -126,7 +124,7 @@ class AddressAllocationTest {
         List.of(
             new Operation[] {router, network, end, link()},
             new Operation[] {network, link(), router, end})) {
-      rows.snapshot = Snapshot.empty();
+      rows.snapshot = FirstRows.NEW_STORE;
       for (var operation : first) {
         rows.commit(operation);
       }
@@ -134,7 +132,7 @@ class AddressAllocationTest {
       assertEquals("0a:00:00:00:00:03 10.0.0.3", rows.given("p1"));
       assertEquals("0a:00:00:00:00:05 10.0.0.4", rows.given("p2"));
     }
-    rows.snapshot = Snapshot.empty();
+    rows.snapshot = FirstRows.NEW_STORE;
     rows.commit(port("p1", "dynamic"), link(), end, router, network);
     assertEquals("0a:00:00:00:00:03 10.0.0.3", rows.given("p1"));
 
@@ -201,7 +199,7 @@ class AddressAllocationTest {
     var uuid = rows.uuid(LogicalSwitchPort.class, "p2");
 
     rows.commit(port("p2", "dynamic"));
-    rows.observe(port("p2", "dynamic"));
+    rows.observe(put(TestRows.port("p2", "s", "dynamic").toBuilder().setUp(false).build()));
     var other = LogicalSwitchPort.newBuilder().setDynamicAddresses("0a:00:00:00:00:77 10.0.0.77");
     rows.commit(update(uuid, other.build(), "dynamic_addresses"));
     rows.commit(
@@ -243,7 +241,7 @@ class AddressAllocationTest {
     rows.commit(port("p1", "unknown"), port("p2", "dynamic"));
     assertEquals("0a:00:00:00:00:02 10.0.0.2", rows.given("p2"));
     rows.commit(delete(LogicalSwitch.class, "s"));
-    assertEquals(UsedAddresses.EMPTY, rows.snapshot.addresses);
+    assertEquals(FirstRows.NEW_STORE.addresses, rows.snapshot.addresses);
   }
 
   @Test

@@ -51,14 +51,10 @@ class AddressPlanTest {
     "exclude_ips,10.0.0.9..10.0.0.4",
     "exclude_ips,10.0.0.4-10.0.0.9",
     "exclude_ips,10.0.0.4 10.0.1.4",
-    "exclude_ips,9.255.255.255..10.0.0.3",
     "ipv6_prefix,fd00::/48",
-    "ipv6_prefix,fd00::1",
     "ipv6_prefix,10.0.0.0",
     "mac_prefix,0a:00",
     "mac_prefix,01:00:00",
-    "mac_prefix,0a:fe:00",
-    "mac_prefix,0a:ff:17",
     "mac_prefix,0a:00:00:00",
     "mac_only,yes"
   })
@@ -73,7 +69,7 @@ class AddressPlanTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"0a:00", "01:00:00", "0a:fe:00", "nonsense"})
+  @ValueSource(strings = {"0a:00", "01:00:00", "nonsense"})
   void aWrongPrefixOfAllSwitchesIsRefused(String prefix) {
     var global = NbGlobal.newBuilder().putOptions("mac_prefix", prefix).build();
     assertEquals("options[mac_prefix]", rows.refuseOnce(Edit.put(global)).field());

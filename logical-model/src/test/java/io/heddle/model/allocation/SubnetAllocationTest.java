@@ -6,6 +6,7 @@ import static io.heddle.model.store.Edit.put;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.heddle.model.FirstRows;
 import io.heddle.model.Rollbacks;
 import io.heddle.model.Seeds;
 import io.heddle.model.TestRows;
@@ -219,12 +220,12 @@ class SubnetAllocationTest {
   }
 
   @Test
-  void nothingIsGivenBeforeAllMembersSupportIt() {
-    var old = new TestRows();
+  void switchesOfFormat5GetTheirSubnetsWithTheRaise() {
+    var old = TestRows.ofFormat(5);
     old.commit(node("n1"));
     old.commit(node("n2"));
     assertEquals(Map.of("subnet_pool", POOL), old.network("n1").getOtherConfigMap());
-    old.observe(put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build()));
+    old.observe(FirstRows.format(FormatVersion.VERSION));
     assertEquals("10.244.1.0/24", old.network("n2").getOtherConfigOrThrow("subnet"));
   }
 

@@ -9,8 +9,10 @@ import static io.heddle.model.store.Edit.update;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.heddle.model.FirstRows;
 import io.heddle.model.TestRows;
-import io.heddle.v1.ClusterVersion;
+import io.heddle.model.schema.FormatVersion;
+import io.heddle.model.state.Snapshot;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.PortBinding;
 import org.junit.jupiter.api.Test;
@@ -19,12 +21,12 @@ import org.junit.jupiter.api.Test;
 class HostFactsTest {
   private final TestRows rows = new TestRows();
 
-  /** While a member of version 1 exists, all members must derive the same rows as that member. */
   @Test
-  void newPortsAreDownOnceAllMembersAreUpdated() {
+  void newPortsAreDownExceptInEntriesOfFormat1() {
+    rows.snapshot = Snapshot.empty();
     rows.commit(put(sw("s1")), put(port("p1", "s1")));
     assertFalse(rows.port("p1").hasUp());
-    rows.observe(put(ClusterVersion.newBuilder().setVersion(2).build()));
+    rows.observe(FirstRows.format(FormatVersion.VERSION));
     rows.commit(
         put(port("p1", "s1", "unknown")), put(port("p2", "s1").toBuilder().setUp(true).build()));
     assertFalse(rows.port("p1").hasUp(), "it is not new");
@@ -46,7 +48,7 @@ class HostFactsTest {
         rows.refuseOnce(delete(PortBinding.class, uuid)).message().contains("only Heddle writes"));
 
     rows.commit(put(port("p1", "s1").toBuilder().setUp(true).build()));
-    assertFalse(rows.port("p1").hasUp(), "a client made a port up");
+    assertFalse(rows.port("p1").getUp(), "a client made a port up");
     var port = rows.uuid(LogicalSwitchPort.class, "p1");
     rows.observe(update(port, LogicalSwitchPort.newBuilder().setUp(true).build(), "up"));
     assertTrue(rows.port("p1").getUp());

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.heddle.model.FirstRows;
 import io.heddle.model.TestRows;
 import io.heddle.model.problem.RowProblems;
 import io.heddle.model.relation.Atom;
@@ -19,7 +20,6 @@ import io.heddle.model.schema.Row;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.SnapshotFile;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitch;
@@ -35,16 +35,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Addresses are parsed and allocated as in OVN once all members support that. */
+/** Addresses are parsed and allocated as in OVN . */
 class OvnAddressesTest {
   private final TestRows rows = new TestRows();
   private final RowProblems problems = new RowProblems();
   private List<String> told = List.of();
-
-  private void version(int version) {
-    rows.observe(put(ClusterVersion.newBuilder().setVersion(version).build()));
-    follow();
-  }
 
   private void follow() {
     problems
@@ -92,7 +87,7 @@ class OvnAddressesTest {
 
   @Test
   void acceptsAddressesWithPrefixLengths() throws IOException {
-    version(FormatVersion.OVN_SPELLING);
+
     rows.commit(giving("s"), put(TestRows.port("p", "s", "0a:00:00:00:00:01 10.0.0.2/24")));
     assertEquals(List.of("0a:00:00:00:00:01 10.0.0.2"), read("p"));
     assertEquals("0a:00:00:00:00:01 10.0.0.2/24", rows.port("p").getAddresses(0));
@@ -111,7 +106,7 @@ class OvnAddressesTest {
 
   @Test
   void aFreedAddressGoesToTheOldestWaitingPort() throws IOException {
-    version(FormatVersion.OVN_SPELLING);
+
     rows.commit(giving("s", "subnet", "10.9.1.0/30"));
     for (var name : List.of("p1", "p2", "p3")) {
       rows.commit(put(TestRows.port(name, "s")));
@@ -133,7 +128,7 @@ class OvnAddressesTest {
 
   @Test
   void aPortGetsItsRequestedAddressOnceItIsFree() {
-    version(FormatVersion.OVN_SPELLING);
+
     rows.commit(giving("s", "subnet", "10.0.0.0/24"));
     rows.commit(put(TestRows.port("fixed", "s", "0a:00:00:00:00:aa 10.0.0.7")));
     rows.commit(put(TestRows.port("p", "s", "dynamic")));
@@ -148,7 +143,7 @@ class OvnAddressesTest {
 
   @Test
   void staticAddressesDisplaceAllocatedOnes() throws IOException {
-    version(FormatVersion.OVN_SPELLING);
+
     rows.commit(giving("s", "subnet", "10.0.0.0/24"));
     rows.commit(put(TestRows.port("p", "s", "dynamic")), put(TestRows.port("q", "s", "unknown")));
     addresses("q", "0a:00:00:00:00:aa 10.0.0.2");
@@ -161,7 +156,7 @@ class OvnAddressesTest {
   @CsvSource({
     "subnet,10.0.0.0/255.255.255.0,0a:00:00:00:00:02 10.0.0.2",
     "mac_prefix,0a:11:22:33:44:55,0a:11:22:00:00:02 10.0.0.2",
-    "mac_prefix,0a:fe:00,0a:00:00:00:00:02 10.0.0.2",
+    "mac_prefix,0a:fe:00,0a:fe:00:00:00:02 10.0.0.2",
     "exclude_ips,9.0.0.0..10.0.0.5,0a:00:00:00:00:06 10.0.0.6",
     "exclude_ips,10.0.0.2 .. 10.0.0.5,0a:00:00:00:00:06 10.0.0.6",
     "exclude_ips,10.0.0.3 10.0.0.2;10.0.0.4,0a:00:00:00:00:04 10.0.0.4",
@@ -173,7 +168,7 @@ class OvnAddressesTest {
     "ipv6_prefix,aef0::/32,0a:00:00:00:00:02 10.0.0.2"
   })
   void allocatesByTheConfigurationOfTheSwitch(String key, String value, String given) {
-    version(FormatVersion.OVN_SPELLING);
+
     rows.commit(giving("s", "subnet", "10.0.0.0/24"), put(TestRows.port("p", "s", "dynamic")));
     if (key.equals("subnet")) {
       config("s", key, value);
@@ -190,7 +185,7 @@ class OvnAddressesTest {
 
   @Test
   void macOnlyIgnoresLetterCase() {
-    version(FormatVersion.OVN_SPELLING);
+
     rows.commit(giving("s", "mac_only", "True"), put(TestRows.port("p", "s", "dynamic")));
     assertEquals("0a:00:00:00:00:01", rows.given("p"));
   }
@@ -200,6 +195,7 @@ class OvnAddressesTest {
    */
   @Test
   void parsesOldRowsAgainAfterTheUpdate() throws IOException {
+    rows.snapshot = FirstRows.ofFormat(5);
     rows.commit(
         giving("s", "subnet", "10.0.0.0/29"),
         giving("t"),
@@ -225,7 +221,8 @@ class OvnAddressesTest {
 
     var before = rows.snapshot;
     var valid = before.valid();
-    version(FormatVersion.OVN_SPELLING);
+    rows.observe(FirstRows.format(FormatVersion.VERSION));
+    follow();
     assertEquals(before.revision() + 1, rows.snapshot.revision());
     assertEquals(List.of("0a:00:00:00:00:aa 10.0.0.2"), read("p1"));
     assertEquals("0a:00:00:00:00:02 10.0.0.3", rows.given("p2"));

@@ -8,7 +8,6 @@ import com.google.protobuf.Message;
 import io.heddle.model.TestRows;
 import io.heddle.model.store.Edit;
 import io.heddle.v1.Acl;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.DhcpOptions;
 import io.heddle.v1.LoadBalancer;
 import io.heddle.v1.LoadBalancerGroup;
@@ -133,7 +132,7 @@ class ReferencesTest {
   /** The sample goes with its rule, which goes with its switch. */
   @Test
   void aRowCanBeDeletedWithAllRowsThatNeedIt() {
-    rows.observe(Edit.put(ClusterVersion.newBuilder().setVersion(6).build()));
+
     rows.commit(
         Edit.put(TestRows.sw("a")),
         Edit.put(acl("a")),
@@ -162,10 +161,10 @@ class ReferencesTest {
     assertEquals("0 is less than 1", rows.refuseOnce(Edit.put(band.build())).message());
     var qos = Qos.newBuilder().addSwitches("a").setDirection("to-lport").setMatch("ip");
     assertEquals(
-        "\"dcsp\" is not one of [dscp]",
+        "\"dcsp\" is not one of [dscp, mark]",
         rows.refuseOnce(Edit.put(qos.putAction("dcsp", 1).build())).message());
-    qos.clearAction().putAction("dscp", 64);
-    assertEquals("64 is more than 63", rows.refuseOnce(Edit.put(qos.build())).message());
+    qos.clearAction().setPriority(32768);
+    assertEquals("32768 is more than 32767", rows.refuseOnce(Edit.put(qos.build())).message());
   }
 
   @Test

@@ -11,14 +11,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Any;
 import com.google.protobuf.UnknownFieldSet;
+import io.heddle.model.FirstRows;
 import io.heddle.model.TestRows;
 import io.heddle.model.Thorough;
 import io.heddle.model.schema.ModelLimits;
 import io.heddle.model.schema.Violation;
 import io.heddle.model.state.Outcome;
+import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Edit;
 import io.heddle.v1.Chassis;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Encap;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPolicy;
@@ -67,20 +68,27 @@ class RejectedTransactionTest {
     var longer = rows.refuseOnce(put(sw("x".repeat(256))));
     assertEquals("name", longer.field());
     assertTrue(longer.message().contains("256"), longer.message());
-    var key = sw("s").toBuilder().putExternalIds("k".repeat(256), "").build();
+    var key =
+        sw("s").toBuilder()
+            .putExternalIds("k".repeat(ModelLimits.EXTERNAL_ID_LENGTH + 1), "")
+            .build();
     assertEquals("external_ids[0]", rows.refuseOnce(put(key)).field());
-    var value = sw("s").toBuilder().putExternalIds("a", "").putExternalIds("b", "v".repeat(256));
+    var value =
+        sw("s").toBuilder()
+            .putExternalIds("a", "")
+            .putExternalIds("b", "v".repeat(ModelLimits.EXTERNAL_ID_LENGTH + 1));
     assertEquals("external_ids[1]", rows.refuseOnce(put(value.build())).field());
   }
 
   @Test
-  void textThatIsTooLongForOlderMembers() {
+  void textThatIsTooLongInFormat5() {
+    rows.snapshot = FirstRows.ofFormat(5);
     rows.commit(put(sw("s1")));
     var port = port("p1", "s1").toBuilder().putOptions("arp_proxy", "10.0.0.1 ".repeat(400));
     var refused = rows.refuseOnce(put(port.build()));
     assertEquals(
         "options[0]: 3600 characters, more than 255", refused.field() + ": " + refused.message());
-    rows.observe(put(ClusterVersion.newBuilder().setVersion(6).build()));
+    rows.observe(FirstRows.format(6));
     rows.commit(put(port.build()));
   }
 
@@ -88,10 +96,10 @@ class RejectedTransactionTest {
   void tooManyElements() {
     var row = sw("s").toBuilder();
     IntStream.range(0, ModelLimits.ELEMENTS_PER_FIELD)
-        .forEach(i -> row.putExternalIds("k" + i, ""));
+        .forEach(i -> row.putOtherConfig("k" + i, ""));
     rows.commit(put(row.build()));
-    row.putExternalIds("one more", "");
-    assertEquals("external_ids", rows.refuseOnce(put(row.build())).field());
+    row.putOtherConfig("one more", "");
+    assertEquals("other_config", rows.refuseOnce(put(row.build())).field());
   }
 
   @Test
@@ -134,7 +142,6 @@ class RejectedTransactionTest {
             "tcp:host:6640",
             "tcp:192.0.2.0/24:6640",
             "tcp:2001:db8::1",
-            "ssl:192.0.2.1:6640",
             "tcp:",
             "tcp:[2001:db8::1]")) {
       assertEquals(
@@ -144,15 +151,12 @@ class RejectedTransactionTest {
     }
   }
 
-  /** A member of an older version would refuse such a target, and its rows would differ. */
   @Test
-  void targetsThatOlderMembersDoNotSupport() {
+  void format1RefusesTargetsWithTls() {
     var target = put(chassis("c1").toBuilder().setTarget("ssl:192.0.2.1:6640").build());
-    rows.observe(put(ClusterVersion.newBuilder().setVersion(3).build()));
+    rows.snapshot = Snapshot.empty();
     assertEquals("target", rows.refuseOnce(target).field());
-    var version = rows.snapshot.rows(ClusterVersion.class).keySet().iterator().next();
-    rows.observe(
-        Edit.update(version, ClusterVersion.newBuilder().setVersion(4).build(), "version"));
+    rows.observe(FirstRows.format(5));
     rows.commit(target);
   }
 
@@ -250,7 +254,7 @@ class RejectedTransactionTest {
     var refused = rows.refuse(on(Precondition.newBuilder().setRevision(0)));
     assertEquals(Outcome.Reason.CONFLICT, refused.reason());
     assertEquals("preconditions[0]", refused.violations().get(0).field());
-    rows.commit(on(Precondition.newBuilder().setRevision(1)));
+    rows.commit(on(Precondition.newBuilder().setRevision(2)));
   }
 
   @Test
@@ -258,10 +262,10 @@ class RejectedTransactionTest {
     rows.commit(put(sw("s1")));
     var uuid = rows.uuid(LogicalSwitch.class, "s1").toString();
     assertEquals(Outcome.Reason.CONFLICT, rows.refuse(on(version(named("s1"), 0))).reason());
-    assertEquals(Outcome.Reason.CONFLICT, rows.refuse(on(version(named("s1"), 2))).reason());
+    assertEquals(Outcome.Reason.CONFLICT, rows.refuse(on(version(named("s1"), 3))).reason());
     assertEquals(Outcome.Reason.CONFLICT, rows.refuse(on(version(named("s2"), 1))).reason());
-    rows.commit(on(version(named("s1"), 1)));
-    rows.commit(on(version(named("").setUuid(uuid), 1)));
+    rows.commit(on(version(named("s1"), 2)));
+    rows.commit(on(version(named("").setUuid(uuid), 2)));
     rows.commit(on(version(named("s2"), 0)));
   }
 
@@ -284,7 +288,7 @@ class RejectedTransactionTest {
     rows.commit(put(sw("s1")));
     var transaction =
         on(Precondition.newBuilder().setRevision(7)).toBuilder()
-            .addPreconditions(version(named("s1"), 1))
+            .addPreconditions(version(named("s1"), 2))
             .addPreconditions(version(named("s1"), 9))
             .build();
     assertEquals(
@@ -302,9 +306,9 @@ class RejectedTransactionTest {
     rows.commit(put(sw("between")));
     assertEquals(first, rows.commit(request("r1", put(sw("")))));
     assertEquals(List.of(), rows.changes);
-    assertEquals(2, rows.snapshot.revision());
+    assertEquals(3, rows.snapshot.revision());
     var nothing = rows.commit(request("r2", put(sw("between"))));
-    assertEquals(2, nothing.getRevision());
+    assertEquals(3, nothing.getRevision());
     rows.commit(delete(LogicalSwitch.class, "between"));
     assertEquals(nothing, rows.commit(request("r2", put(sw("between")))), "it changed nothing");
   }
@@ -313,7 +317,7 @@ class RejectedTransactionTest {
   void aRefusedRequestCanBeRepeated() {
     rows.refuse(request("r1", put(port("p1", "s1"))));
     rows.commit(put(sw("s1")));
-    assertEquals(2, rows.commit(request("r1", put(port("p1", "s1")))).getRevision());
+    assertEquals(3, rows.commit(request("r1", put(port("p1", "s1")))).getRevision());
   }
 
   @Test
@@ -322,8 +326,8 @@ class RejectedTransactionTest {
       rows.commit(request("r" + i));
     }
     rows.commit(put(sw("s1")));
-    assertEquals(0, rows.commit(request("r1")).getRevision());
-    assertEquals(1, rows.commit(request("r0")).getRevision(), "r0 was to be forgotten");
+    assertEquals(1, rows.commit(request("r1")).getRevision());
+    assertEquals(2, rows.commit(request("r0")).getRevision(), "r0 was to be forgotten");
   }
 
   @Test

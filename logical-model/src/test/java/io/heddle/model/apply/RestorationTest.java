@@ -112,7 +112,7 @@ class RestorationTest {
 
     var restored = running.snapshot;
     assertEquals(here, running.commit(once("here", "gone too")));
-    assertEquals(1, running.commit(once("both", "gone")).getRevision());
+    assertEquals(2, running.commit(once("both", "gone")).getRevision());
     assertSame(restored, running.snapshot, "nothing was done twice");
     long next = restored.revision() + 1;
     assertEquals(next, running.commit(once("elsewhere", "new")).getRevision());

@@ -30,6 +30,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -40,17 +41,17 @@ class StateMachineTest {
   @Test
   void aPutCreatesOrReplacesARowByName() {
     var receipt = rows.commit(put(sw("s1")));
-    assertEquals(1, receipt.getRevision());
+    assertEquals(2, receipt.getRevision());
     var row = rows.row(LogicalSwitch.class, "s1");
     assertEquals(row.uuid().toString(), receipt.getRows(0).getUuid());
     assertEquals("LogicalSwitch", receipt.getRows(0).getKind());
-    assertEquals(1, receipt.getRows(0).getVersion());
+    assertEquals(2, receipt.getRows(0).getVersion());
 
     rows.commit(put(sw("s1").toBuilder().putExternalIds("a", "b").build()));
     var replaced = rows.row(LogicalSwitch.class, "s1");
     assertEquals(row.uuid(), replaced.uuid());
-    assertEquals(1, replaced.created());
-    assertEquals(2, replaced.version());
+    assertEquals(2, replaced.created());
+    assertEquals(3, replaced.version());
     assertEquals(
         List.of(new Change(replaced.kind(), row.uuid(), Optional.of(row), Optional.of(replaced))),
         rows.changes);
@@ -59,7 +60,7 @@ class StateMachineTest {
   @Test
   void aTransactionIsOneRevisionWithRowsInAnyOrder() {
     rows.commit(put(port("p1", "s1")), put(port("p2", "s1")), put(sw("s1")));
-    assertEquals(1, rows.snapshot.revision());
+    assertEquals(2, rows.snapshot.revision());
     assertEquals(3, rows.changes.size());
     assertEquals(
         rows.uuid(LogicalSwitch.class, "s1").toString(), rows.port("p1").getLogicalSwitch());
@@ -70,22 +71,22 @@ class StateMachineTest {
     rows.commit(put(sw("s1")));
     var row = rows.row(LogicalSwitch.class, "s1");
     var receipt = rows.commit(put(sw("s1")));
-    assertEquals(1, receipt.getRevision());
-    assertEquals(1, receipt.getRows(0).getVersion());
+    assertEquals(2, receipt.getRevision());
+    assertEquals(2, receipt.getRows(0).getVersion());
     assertEquals(List.of(), rows.changes);
     assertEquals(row, rows.row(LogicalSwitch.class, "s1"));
 
     rows.commit(
         put(sw("s1").toBuilder().putExternalIds("a", "b").build()), put(row.uuid(), sw("s1")));
-    assertEquals(1, rows.snapshot.revision(), "there and back again is no change");
+    assertEquals(2, rows.snapshot.revision(), "there and back again is no change");
     rows.commit(transaction());
-    assertEquals(1, rows.snapshot.revision());
+    assertEquals(2, rows.snapshot.revision());
   }
 
   @Test
   void aRowCreatedAndDeletedInOneTransactionLeavesNoTrace() {
     rows.commit(put(sw("s1")), delete(LogicalSwitch.class, "s1"));
-    assertEquals(0, rows.snapshot.revision());
+    assertEquals(1, rows.snapshot.revision());
     assertTrue(rows.snapshot.rows(LogicalSwitch.class).isEmpty());
   }
 
@@ -254,7 +255,7 @@ class StateMachineTest {
         rows.observe(
             update(UUID.randomUUID(), chassis("c1"), "hostname"),
             delete(Encap.class, UUID.randomUUID()));
-    assertEquals(0, receipt.getRevision());
+    assertEquals(1, receipt.getRevision());
     assertEquals(2, receipt.getRowsCount());
     assertEquals("", receipt.getRows(0).getUuid());
   }
@@ -344,7 +345,7 @@ class StateMachineTest {
       rows.commit(put(sw("s")), put(port("p", "s")));
       rows.commit(delete(LogicalSwitch.class, "s"));
     }
-    assertEquals(1, rows.snapshot.pools.size(), rows.snapshot.pools.keySet().toString());
+    assertEquals(Set.of("datapath", "sender"), rows.snapshot.pools.keySet());
   }
 
   @Test

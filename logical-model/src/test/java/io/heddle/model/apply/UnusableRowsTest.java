@@ -116,7 +116,8 @@ class UnusableRowsTest {
     assertTrue(valid.index(LogicalSwitchPort.class, "logical_switch", "" + SWITCH).isEmpty());
     assertEquals(1, told.size(), told.toString());
     assertEquals(
-        "p type: \"vtep\" is not one of the supported values (router, switch or empty): Heddle does"
+        "p type: \"vtep\" is not one of the supported values (router, switch, localnet, l2gateway,"
+            + " localport, virtual, external, remote or empty): Heddle does"
             + " not connect VTEP gateways yet: the row has no effect; correct it",
         told.get(0));
 
@@ -331,7 +332,7 @@ class UnusableRowsTest {
                 new Operation.Insert(
                     "Logical_Switch_Port",
                     PORT,
-                    HashMap.of("name", texts("p"), "type", texts("localnet")))));
+                    HashMap.of("name", texts("p"), "type", texts("vtep")))));
     store.commit(Transaction.newBuilder().setOvsdb(ovsdb).build()).join();
     assertEquals(1, seen.size());
     assertEquals(LogicalSwitch.class, seen.get(0).kind().type());

@@ -17,7 +17,7 @@ class GenerationTest {
     var scheduler = new VirtualTime(1).process();
     scheduler.after(Duration.ofSeconds(30), () -> store.available(true));
     assertEquals(
-        1, Generation.begin(store, Controller.newBuilder().setName("m1").build(), scheduler));
+        2, Generation.begin(store, Controller.newBuilder().setName("m1").build(), scheduler));
     assertEquals(1, store.snapshot().rows(Controller.class).size());
   }
 }
