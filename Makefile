@@ -2,7 +2,7 @@
 
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
-.PHONY: help demo demo-down run build package image lint format check test coverage test-hosts kernel kubernetes kubernetes-down migration simulate storm upgrade fabric oracle compare judge neutron openstack incus bench soak fuzz setup production
+.PHONY: help demo demo-down run build package image lint format check test search repeat coverage test-hosts kernel kubernetes kubernetes-down migration simulate storm upgrade fabric oracle compare judge neutron openstack incus bench soak fuzz setup production
 
 # Java's optimising compiler pays off in long runs.
 optimised = -XX:TieredStopAtLevel=4
@@ -111,10 +111,18 @@ check: lint ## make lint and the unit tests; ARGS are for Java
 	@$(set_up_unit_tests)
 	@it/tools/test --check $(ARGS)
 
-test: ## the quick form of the unit tests, and a ping between two real hosts; DEPTH=thorough as in CI, ONLY=CLASS runs one, ALL=1 adds make test-hosts, ROTATION=N repeats the samples and seeds of another run
+test: ## the quick form of the unit tests, and a ping between two real hosts; DEPTH=thorough as in CI, ONLY=CLASS runs one, ALL=1 adds make test-hosts, ROTATION=N chooses other samples and seeds
 	@$(set_up_unit_tests)
 	@it/tools/test $(if $(ONLY),--only '$(ONLY)',--unit) $(ARGS)
 	$(if $(filter-out 0,$(ALL)),@$(MAKE) --no-print-directory test-hosts ONLY= ARGS=)
+
+search: ## look for new faults with fresh seeds in all random tests; MINUTES=30, ONLY=REGEX selects steps, LIST=1 lists them
+	@$(if $(LIST),,it/setup test storm)
+	@it/tools/search $(if $(LIST),--steps,'$(or $(MINUTES),30)')
+
+repeat: ## run the test ONLY=CLASS or CLASS#METHOD beside busy loops; TIMES=20
+	@it/setup test || echo 'Tests that need the missing packages fail.'
+	@it/tools/repeat '$(ONLY)' '$(or $(TIMES),20)' $(ARGS)
 
 coverage: ## the lines and branches that the unit tests reach, in .run/coverage; ONLY=CLASS runs one
 	@$(set_up_unit_tests)
@@ -142,13 +150,13 @@ compare: ## random networks in Heddle and in OVN; NETWORKS=500 sets their number
 	@it/setup test
 	@seed=$(or $(SEED),$$((RANDOM * 32768 + RANDOM))); echo "The first seed is $$seed."; \
 	  it/tools/test --only CompareIT $(optimised) -Dcompare.shrinks=true \
-	  -Dcompare.seed="$$seed" -Dcompare.networks=$(or $(NETWORKS),100) $(ARGS)
+	  -Dheddle.random.seed="$$seed" -Dheddle.random.seeds=$(or $(NETWORKS),100) $(ARGS)
 
 judge: ## guards, traces and plans against real Linux machines in random networks; NETWORKS=200 sets their number, SEED the first one
 	@it/setup test
 	@seed=$(or $(SEED),$$((RANDOM * 32768 + RANDOM))); echo "The first seed is $$seed."; \
 	  it/tools/test --only JudgeIT $(optimised) \
-	  -Djudge.seed="$$seed" -Djudge.networks=$(or $(NETWORKS),50) $(ARGS)
+	  -Dheddle.random.seed="$$seed" -Dheddle.random.seeds=$(or $(NETWORKS),50) $(ARGS)
 
 neutron: build ## OpenStack's Neutron with ML2/OVN on Heddle: networks, VMs, agents; PEER=ovn puts OVN in Heddle's place, MOVE=1 moves from OVN to three members
 	@it/setup neutron

@@ -71,7 +71,7 @@ choose_depth() { # DEFAULT: exports DEPTH, the one switch for how much tests che
   [[ $DEPTH =~ ^(quick|thorough|complete)$ ]] || fail "DEPTH is quick, thorough or complete, not '$DEPTH'"
 }
 
-choose_rotation() { # exports ROTATION, from which tests choose their samples and seeds; a fresh number unless it is set
+choose_rotation() { # exports a fresh ROTATION unless it is set. Tests then take other samples and seeds than in CI
   ROTATION=${ROTATION:-$((SRANDOM % 1000000000))}
   [[ $ROTATION =~ ^[0-9]{1,9}$ ]] || fail "ROTATION must be a number of at most nine digits, not '$ROTATION'"
   export ROTATION=$((10#$ROTATION))

@@ -4,16 +4,20 @@ on:
   push:
     branches: [main]
   pull_request:
+  schedule:
+    - cron: "17 3 * * *"
 
 permissions:
   contents: read
 
 concurrency:
-  group: ${{ github.ref }}
+  group: ${{ github.event_name }}-${{ github.ref }}
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
   run:
+    # A change must pass fixed cases. Only the daily run has fresh seeds.
+    name: ${{ github.event_name == 'schedule' && 'search' || 'run' }}
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     container:
@@ -37,6 +41,9 @@ jobs:
           path: /root/.m2/repository
           key: maven-${{ hashFiles('pom.xml', '*/pom.xml', 'northbound/*/pom.xml') }}
       - run: .ci/run
+        if: github.event_name != 'schedule'
+      - run: make search MINUTES=30
+        if: github.event_name == 'schedule'
       - uses: actions/upload-artifact@v4
         if: failure()
         with:
@@ -45,6 +52,8 @@ jobs:
           path: |
             .run/*.log
             .run/ci
+            .run/search
             .run/tests
             .run/kubernetes-logs
             .run/storm/*/story
+            it/release/findings.txt

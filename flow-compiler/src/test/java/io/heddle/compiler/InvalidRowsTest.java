@@ -73,7 +73,7 @@ class InvalidRowsTest {
   private static final List<String> MATCHES =
       List.of("ip4", "ip4.src == 10.0.0.0/8", "ip4 &&", "", "inport == \"r0\"", "1 == 1 ||");
 
-  private Random random = new Random();
+  private Random random = new Random(0);
   private Snapshot snapshot = Snapshot.empty();
   private final Network network = new Network(Features.ALL);
   private final RowProblems problems = new RowProblems();

@@ -62,7 +62,7 @@ class GatewayRepliesTest {
 
   private final TestScene scene = new TestScene(new MemoryStore(), Witness.NOBODY);
   private final List<String> history = new ArrayList<>();
-  private final Random random = new Random();
+  private final Random random = new Random(0);
 
   private <T> T any(List<T> all) {
     return all.get(random.nextInt(all.size()));

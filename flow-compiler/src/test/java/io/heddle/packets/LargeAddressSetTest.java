@@ -8,6 +8,7 @@ import io.heddle.framework.flow.Bits;
 import io.heddle.framework.flow.IpAddress;
 import io.heddle.model.Depth;
 import io.heddle.model.MemoryStore;
+import io.heddle.model.Rotation;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
 import io.heddle.packets.TestScene.Witness;
@@ -43,7 +44,7 @@ class LargeAddressSetTest {
 
   private final Steps steps = new Steps();
   private final TestScene scene = new TestScene(new MemoryStore(), steps);
-  private final Random random = new Random(1);
+  private final Random random = Rotation.random(1);
 
   /** A prefix, which may have host bits. */
   private record Prefix(IpAddress address, int length) {

@@ -17,6 +17,7 @@ import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
 /**
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.TestFactory;
  * the difference before you keep it.
  */
 @Order(1)
+@Tag("random")
 class PacketsTest {
   private static final boolean REWRITE = Boolean.getBoolean("packets.rewrite");
 

@@ -5,18 +5,20 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.heddle.model.SourceTree;
 import io.heddle.model.Thorough;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code make release-check} continues where it has stopped, and repeats only what it must. */
+/** {@code make release-check} and {@code make search} continue where they have stopped. */
 @Thorough
 class ReleaseCheckTest {
   private static final String FIRST = "a printf a >>ran";
@@ -82,11 +84,51 @@ class ReleaseCheckTest {
   @Test
   void onlyAFailedStepGetsItsSeedAgain() throws Exception {
     var steps = List.of("a echo $ROTATION >>ran; [ -z \"$BROKEN\" ]");
-    run(1, steps, "BROKEN=1 steps results");
-    run(0, steps, "steps --minutes 0 results && steps --minutes 0 results <input");
+    run(1, steps, "BROKEN=1 steps --fresh results");
+    run(0, steps, "for run in 1 2; do steps --fresh --minutes 0 results <input || exit; done");
     var seeds = ran().lines().toList();
     assertEquals(seeds.get(0), seeds.get(1));
     assertNotEquals(seeds.get(1), seeds.get(2));
+  }
+
+  @Test
+  void aStepGetsNoSeedUnlessItIsAskedFor() throws Exception {
+    run(0, List.of("a [ -z \"$ROTATION\" ]"), "steps results");
+  }
+
+  /** The search ends when each step has failed, which b does in its third run. */
+  @Test
+  void aSearchContinuesAfterAFailureAndItsCommandRepeatsTheSeed() throws Exception {
+    var steps =
+        List.of(
+            "a bash -c 'echo $ROTATION >>a; false'",
+            "b echo $ROTATION >>ran; [ $(wc -l <ran) -lt 3 ]",
+            "c [minutes=61] echo long >>ran");
+    var output = run(1, steps, "steps --search findings --minutes 60 results");
+    assertEquals(3, Set.copyOf(ran().lines().toList()).size(), output);
+    var findings = Files.readAllLines(folder.resolve("findings"));
+    assertEquals(2, findings.size());
+    assertTrue(output.lines().toList().containsAll(findings), output);
+    run(1, steps, findings.get(0));
+    var seeds = Files.readAllLines(folder.resolve("a"));
+    assertEquals(List.of(seeds.get(0), seeds.get(0)), seeds);
+  }
+
+  @Test
+  void aSearchBeginsWithTheStepsThatEarlierOnesLeftOut() throws Exception {
+    var steps = List.of(FIRST, "b printf b >>ran; false", LAST);
+    run(0, steps, "for run in 1 2 3; do steps --search found --minutes 0 results <input; done; :");
+    assertEquals("abc", Stream.of(ran().split("", 0)).sorted().collect(joining()));
+  }
+
+  @Test
+  void anOpenFindingBlocksTheRelease() throws Exception {
+    var finding = "ROTATION=7 make storm";
+    Files.writeString(folder.resolve("found"), "# A comment\n" + finding + "\n");
+    var output = run(1, List.of(), "FINDINGS=$PWD/found release-check --list");
+    assertTrue(output.contains(finding), output);
+    run(1, List.of(), "FINDINGS=$PWD/found search --findings");
+    run(0, List.of(), "sed -i 2d found; FINDINGS=$PWD/found search --findings");
   }
 
   /** The limit ends the daemon after a second of CPU time, and the pipe stays open until then. */
@@ -152,6 +194,39 @@ class ReleaseCheckTest {
       for (var word : topic.split("\\|(?![^(]*\\))", -1)) {
         assertTrue(sources.stream().anyMatch(Pattern.compile(word).asPredicate()), word);
       }
+    }
+  }
+
+  /** A Soak is the longer form of the IT with its name. */
+  @Test
+  void whatCiLeavesOutRunsInTheSearchOrTheReleaseCheck() throws Exception {
+    var steps = run(0, List.of(), "search --steps && release-check --steps");
+    var find =
+        "cd '%s' && grep -rlE '^ *@(Tag\\(\"long\"|EnabledIf.*Depth)' */src/test northbound/*/src/test";
+    for (var file : run(0, List.of(), find.formatted(SourceTree.path(""))).lines().toList()) {
+      var module = file.replaceFirst("/src/.*", "");
+      var name = file.replaceAll(".*/|\\.java", "");
+      var all = "'" + module + ":\\*" + (name.endsWith("IT") ? "IT'" : "Test'");
+      var step =
+          "junit '?(%s:)?%s(%s|Soak)\\b|"
+              .formatted(module, name.replaceFirst("IT$", ""), name.endsWith("IT") ? "IT" : "");
+      assertTrue(Pattern.compile(step + all).matcher(steps).find(), file);
+    }
+    for (var lab : List.of("make storm\n", "make migration ONCE=1\n", "ALL=1 it/kubernetes/")) {
+      assertTrue(steps.contains(lab), lab);
+    }
+  }
+
+  @Test
+  void theSearchFindsTestsByTheirAnnotationsAndCalls() throws Exception {
+    var steps = run(0, List.of(), "search --steps");
+    for (var test :
+        List.of(
+            "flow-compiler:IncrementalTest --tags=random",
+            "it:PacketsIT",
+            "it:SimulationTest",
+            "northbound/api:InterruptedHostTest")) {
+      assertTrue(steps.contains("junit " + test), test);
     }
   }
 

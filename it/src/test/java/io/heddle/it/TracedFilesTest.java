@@ -33,7 +33,7 @@ class TracedFilesTest {
   private int sourcePort = 10_000;
 
   @ParameterizedTest
-  @Seeds(value = 5, quick = 1, seconds = 5)
+  @Seeds(5)
   void theFlowsGiveTheAccessOfTheFile(long seed) {
     RandomFilesTest.play(seed, this::judge);
   }

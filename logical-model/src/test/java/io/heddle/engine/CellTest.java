@@ -2,15 +2,15 @@ package io.heddle.engine;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.heddle.model.Rotation;
 import java.util.HashSet;
-import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class CellTest {
   @Test
   void aChangeReachesExactlyTheReadersWhileManyComeAndGo() {
-    var random = new Random(1);
+    var random = Rotation.random(1);
     var memos = IntStream.range(0, 300).mapToObj(n -> new Memo(reads -> n)).toList();
     var cell = new Cell("row");
     var readers = new HashSet<Memo>();

@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertSame;
 
+import io.heddle.model.Rotation;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class CellsTest {
@@ -25,7 +25,7 @@ class CellsTest {
 
   @Test
   void findsCellsAfterInsertionsAndRemovals() {
-    var random = new Random(1);
+    var random = Rotation.random(1);
     var cells = new Cells();
     Map<Object, Cell> model = new HashMap<>();
     for (int i = 0; i < 20_000; i++) {

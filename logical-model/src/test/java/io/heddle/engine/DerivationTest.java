@@ -3,6 +3,7 @@ package io.heddle.engine;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.heddle.engine.Relation.Pair;
+import io.heddle.model.Rotation;
 import io.heddle.model.apply.StateMachine;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Edit;
@@ -25,7 +26,7 @@ class DerivationTest {
               Derivation.join(LEFT, RIGHT, (one, other) -> new Pair<>("" + one + other, true)),
               Derivation.each(LEFT, (key, value) -> List.of(new Pair<>("" + key + value, true)))));
 
-  private final Random random = new Random(1);
+  private final Random random = Rotation.random(1);
 
   private record Key(String text) implements Query<String> {
     @Override

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.heddle.model.MemoryStore;
+import io.heddle.model.Rotation;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.schema.AllRows;
 import io.heddle.model.schema.Row;
@@ -19,7 +20,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
-import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -192,7 +192,7 @@ class LiveQueryTest {
                                 rows.rows(LogicalSwitchPort.class, "logical_switch", key)))));
     var followed = queries.stream().map(Supplier::get).toList();
     followed.forEach(query -> query.subscribe(store, problems, loop::add, (rows, changes) -> {}));
-    var random = new Random(1);
+    var random = Rotation.random(1);
     for (int step = 0; step < 200; step++) {
       var network = "n" + random.nextInt(3);
       var port = "p" + random.nextInt(4);

@@ -1,13 +1,10 @@
 package io.heddle.model;
 
-import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.OptionalLong;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -23,17 +20,10 @@ class RotationTest {
   }
 
   @Test
-  void theNumberIsFreshUnlessItIsGiven() {
-    assertTrue(LongStream.generate(() -> Rotation.parse("")).limit(5).distinct().count() > 1);
-    assertEquals(17, Rotation.parse("017"));
+  void onlyAGivenNumberChoosesOtherCases() {
+    assertEquals(OptionalLong.empty(), Rotation.parse(""));
+    assertEquals(OptionalLong.of(17), Rotation.parse("017"));
     assertThrows(IllegalArgumentException.class, () -> Rotation.parse("-1"));
-  }
-
-  @Test
-  void aSlowMachineRunsFewerSeedsButTheMinimum() {
-    var budget = new SeedBudget(2, Duration.ofNanos(100));
-    assertArrayEquals(new long[] {7, 8, 9, 10}, run(budget, 30));
-    assertArrayEquals(new long[] {7, 8}, run(budget, 500));
   }
 
   @Test
@@ -41,10 +31,5 @@ class RotationTest {
     assertEquals(Depth.QUICK, Depth.parse("Quick "));
     assertEquals(Depth.THOROUGH, Depth.parse(""));
     assertThrows(IllegalArgumentException.class, () -> Depth.parse("fast"));
-  }
-
-  private static long[] run(SeedBudget budget, long nanosPerSeed) {
-    var clock = new AtomicLong(1_000);
-    return budget.fresh(7, clock::get).peek(seed -> clock.addAndGet(nanosPerSeed)).toArray();
   }
 }

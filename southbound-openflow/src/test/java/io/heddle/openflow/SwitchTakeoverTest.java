@@ -19,6 +19,7 @@ import io.heddle.framework.plan.Unit;
 import io.heddle.model.Depth;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.Needs;
+import io.heddle.model.Rotation;
 import io.heddle.model.cluster.Ownership;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.store.Edit;
@@ -32,7 +33,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -361,7 +361,7 @@ class SwitchTakeoverTest {
 
   @Test
   void manyTakeoversDuringChangesConverge() {
-    var random = new Random(11);
+    var random = Rotation.random(11);
     var names = List.copyOf(members.keySet());
     List<Unit> last = units(0, FLOWS);
     var constant = keys(units(0, FLOWS / 2));

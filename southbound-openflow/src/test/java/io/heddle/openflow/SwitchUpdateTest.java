@@ -18,12 +18,12 @@ import io.heddle.framework.flow.Stage;
 import io.heddle.framework.flow.Table;
 import io.heddle.framework.plan.Unit;
 import io.heddle.model.Needs;
+import io.heddle.model.Rotation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
-import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -271,7 +271,7 @@ class SwitchUpdateTest {
 
   @Test
   void manyChangesConverge() {
-    var random = new Random(7);
+    var random = Rotation.random(7);
     var now = new ArrayList<Unit>();
     for (int i = 0; i < 300; i++) {
       var subject = random.nextInt(40);

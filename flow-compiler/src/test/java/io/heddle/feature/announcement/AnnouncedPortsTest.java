@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.compiler.Tenants;
 import io.heddle.compiler.TestNetwork;
+import io.heddle.model.Rotation;
 import io.heddle.model.Work;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.store.Edit;
@@ -15,7 +16,6 @@ import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Operation;
 import io.heddle.v1.PortBinding;
 import java.util.List;
-import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -94,7 +94,7 @@ class AnnouncedPortsTest {
         host ->
             assertTrue(
                 cloud.ports.of(cloud.world.uuid(Chassis.class, host)).findAny().isPresent(), host));
-    var random = new Random(1);
+    var random = Rotation.random(1);
     for (int step = 0; step < 60; step++) {
       cloud.toggleUplink(hosts.get(random.nextInt(hosts.size())));
       var fresh = new AnnouncedPorts();

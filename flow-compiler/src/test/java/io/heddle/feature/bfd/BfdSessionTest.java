@@ -264,7 +264,7 @@ class BfdSessionTest {
    * falls silent, the other detects it.
    */
   @ParameterizedTest
-  @Seeds(value = 6, seconds = 1)
+  @Seeds(6)
   void bothEndsAgreeAfterRandomFaults(long seed) {
     var random = new SplittableRandom(seed);
     for (int round = 0; round < 50; round++) {

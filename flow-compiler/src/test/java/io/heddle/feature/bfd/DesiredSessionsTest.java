@@ -9,6 +9,7 @@ import com.google.protobuf.Message;
 import io.heddle.engine.LiveQuery;
 import io.heddle.framework.punt.RoutedHost;
 import io.heddle.model.Depth;
+import io.heddle.model.Rotation;
 import io.heddle.model.Work;
 import io.heddle.model.gateway.Drain;
 import io.heddle.model.schema.FormatVersion;
@@ -45,7 +46,7 @@ class DesiredSessionsTest {
   private final Store store = host.store().valid();
   private final LiveQuery<UUID, DesiredSessions.Desired> desiredSessions = DesiredSessions.query();
   private final List<Change> pending = new ArrayList<>();
-  private final Random random = new Random(7);
+  private final Random random = Rotation.random(7);
   private Snapshot snapshot;
   private final Store.Subscription subscription = store.subscribe(this::follow);
 

@@ -3,13 +3,13 @@ package io.heddle.feature.bfd;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.heddle.model.MemoryStore;
+import io.heddle.model.Rotation;
 import io.heddle.model.schema.Row;
 import io.heddle.model.store.Edit;
 import io.heddle.v1.Chassis;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
@@ -34,7 +34,7 @@ class SessionLimitTest {
 
   @Test
   void theOldestRowsHaveSessions() {
-    var random = new Random(1);
+    var random = Rotation.random(1);
     var seats = new SessionLimit(SEATS);
     var wanting = new HashSet<UUID>();
     Set<UUID> seated = Set.of();

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.feature.dhcp.Answers4.Answer;
 import io.heddle.framework.packet.Datagram;
+import io.heddle.model.Rotation;
 import io.heddle.v1.DhcpOptions;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
@@ -15,7 +16,6 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -190,7 +190,7 @@ class Answers4Test {
   /** Changes valid questions at random: the answer is one, or silence, never a fault. */
   @Test
   void malformedQuestionsDoNoHarm() {
-    var random = new Random(7);
+    var random = Rotation.random(7);
     var settings = read("router", "10.0.0.1").settings().orElseThrow();
     int answered = 0;
     for (int i = 0; i < 20_000; i++) {

@@ -4,13 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.framework.packet.Datagram;
+import io.heddle.model.Rotation;
 import io.heddle.v1.DhcpOptions;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
-import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class Answers6Test {
@@ -140,7 +140,7 @@ class Answers6Test {
 
   @Test
   void malformedQuestionsDoNoHarm() {
-    var random = new Random(7);
+    var random = Rotation.random(7);
     var settings = settings("fqdn", "vm.a.org", "bootfile_name", "http://x/y");
     int answered = 0;
     for (int i = 0; i < 20_000; i++) {

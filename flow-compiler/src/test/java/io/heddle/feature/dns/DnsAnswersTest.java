@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.heddle.model.Rotation;
 import io.heddle.v1.Dns;
 import java.io.IOException;
 import java.util.Arrays;
@@ -150,7 +151,7 @@ class DnsAnswersTest {
 
   @Test
   void malformedQuestionsDoNoHarm() throws IOException {
-    var random = new Random(7);
+    var random = Rotation.random(7);
     var rows = List.of(DnsNames.of(ROW));
     int answered = 0;
     for (int i = 0; i < 20_000; i++) {

@@ -18,6 +18,7 @@ import io.heddle.framework.punt.Injector;
 import io.heddle.framework.punt.PacketInDispatcher;
 import io.heddle.framework.punt.PuntedPacket;
 import io.heddle.model.MemoryStore;
+import io.heddle.model.Rotation;
 import io.heddle.model.SourceTree;
 import io.heddle.model.Thorough;
 import io.heddle.model.activity.LossyTunnels;
@@ -43,7 +44,6 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.IntStream;
@@ -298,7 +298,7 @@ class DomainAnswersTest {
 
   @Test
   void aDamagedMessageDoesNotDisturbTheNextOne() throws IOException {
-    var random = new Random(1);
+    var random = Rotation.random(1);
     var valid = framed(answer("exact.test", WEB));
     var question = answer("other.test").toWire();
     for (int i = 0; i < 20_000; i++) {

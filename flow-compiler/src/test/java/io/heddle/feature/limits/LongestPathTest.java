@@ -119,7 +119,7 @@ class LongestPathTest {
   }
 
   @ParameterizedTest
-  @Seeds(value = 10, seconds = 1)
+  @Seeds(10)
   void neverUnderestimatesAndIsExactInTrees(long seed) {
     var random = new Random(seed);
     for (int round = 0; round < 200; round++) {

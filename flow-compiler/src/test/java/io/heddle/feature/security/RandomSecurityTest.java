@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.model.Depth;
 import io.heddle.model.MemoryStore;
+import io.heddle.model.Rotation;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
 import io.heddle.model.net.Prefix;
@@ -98,7 +99,7 @@ class RandomSecurityTest {
         : prefix.address().equals(address);
   }
 
-  private final Random random = new Random(7);
+  private final Random random = Rotation.random(7);
   private final TestScene scene = new TestScene(new MemoryStore(), TestScene.Witness.NOBODY);
   private int accepted;
   private int refused;

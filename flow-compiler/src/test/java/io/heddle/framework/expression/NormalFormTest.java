@@ -9,6 +9,7 @@ import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.Prerequisites;
 import io.heddle.framework.packet.Packet;
 import io.heddle.model.Depth;
+import io.heddle.model.Rotation;
 import io.heddle.model.Seeds;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -76,7 +77,7 @@ class NormalFormTest {
   @ValueSource(booleans = {true, false})
   void productsMeanTheSamePackets(boolean open) throws BadExpression {
     var names = new TestNames(open);
-    var text = new RandomText(new Random(6));
+    var text = new RandomText(Rotation.random(6));
     int sets = 0;
     for (int i = 0; i < EXPRESSIONS; i++) {
       var written =
@@ -148,7 +149,7 @@ class NormalFormTest {
   /** Any text is parsed or refused with a one-line message. */
   @Test
   void parsesOrRefusesAnyText() {
-    var text = new RandomText(new Random(4));
+    var text = new RandomText(Rotation.random(4));
     var scraps =
         List.of("(", ")", "!", "&&", "||", "{", "}", "..", "\"", "/", "$", "@", "\\", "é", "0x");
     for (int i = 0; i < Depth.choose(1_000, 5_000); i++) {
@@ -168,7 +169,7 @@ class NormalFormTest {
 
   @Test
   void rangesTakeTheFewestPrefixes() throws BadExpression {
-    var random = new Random(5);
+    var random = Rotation.random(5);
     for (int i = 0; i < 300; i++) {
       int from = random.nextInt(1 << 16);
       int to = from + random.nextInt((1 << 16) - from);

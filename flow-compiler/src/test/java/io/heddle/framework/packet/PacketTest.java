@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.heddle.framework.flow.Bits;
 import io.heddle.framework.flow.Field;
 import io.heddle.model.Depth;
+import io.heddle.model.Rotation;
 import java.util.HexFormat;
 import java.util.Optional;
-import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -191,7 +191,7 @@ class PacketTest {
 
   @Test
   void anyPacketParsesBackFromItsText() {
-    var random = new Random(1);
+    var random = Rotation.random(1);
     var heads = new String[] {"0806", "0800" + "45", "86dd" + "6", "8100", "88b5", "0010"};
     for (int i = 0; i < Depth.choose(4_000, 20_000); i++) {
       var tail = new byte[random.nextInt(90)];

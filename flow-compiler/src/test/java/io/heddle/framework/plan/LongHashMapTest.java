@@ -2,15 +2,15 @@ package io.heddle.framework.plan;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.heddle.model.Rotation;
 import java.util.HashMap;
-import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /** The table behaves like a map, also for cookie 0 and for colliding cookies. */
 class LongHashMapTest {
   @Test
   void countsLikeAMap() {
-    var random = new Random(3);
+    var random = Rotation.random(3);
     var table = new LongHashMap();
     var map = new HashMap<Long, Integer>();
     for (int i = 0; i < 200_000; i++) {

@@ -10,11 +10,11 @@ import io.heddle.framework.flow.Action;
 import io.heddle.framework.flow.Flow;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.Table;
+import io.heddle.model.Rotation;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 class UnitsTest {
   @Test
   void versionsBehaveLikeCopiesOfAMap() {
-    var random = new Random(7);
+    var random = Rotation.random(7);
     var map = new HashMap<UnitKey, Unit>();
     var versions = new ArrayList<>(List.of(Units.NONE));
     var copies = new ArrayList<>(List.of(Set.<Unit>of()));

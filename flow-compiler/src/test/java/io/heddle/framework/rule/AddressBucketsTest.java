@@ -74,7 +74,7 @@ class AddressBucketsTest {
   }
 
   @ParameterizedTest
-  @Seeds(value = 3, seconds = 1)
+  @Seeds(3)
   void followsEditsAndKeepsUnchangedBuckets(long seed) {
     var random = new Random(seed);
     var row = new ArrayList<String>();

@@ -49,7 +49,7 @@ class SpanningTreeTest {
   }
 
   @ParameterizedTest
-  @Seeds(value = 2, seconds = 1)
+  @Seeds(2)
   void anyLinksFormATree(long seed) {
     var random = new Random(seed);
     for (int round = 0; round < 100; round++) {

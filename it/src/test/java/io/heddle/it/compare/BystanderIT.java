@@ -2,10 +2,9 @@ package io.heddle.it.compare;
 
 import io.heddle.it.packets.PacketPlayer;
 import io.heddle.model.Depth;
-import io.heddle.model.SeedBudget;
+import io.heddle.model.Rotation;
 import io.heddle.openflow.wire.ListenException;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -27,7 +26,7 @@ class BystanderIT {
   }
 
   static LongStream seeds() {
-    return new SeedBudget(Depth.isComplete() ? 20 : 1, Duration.ZERO).seeds("BystanderIT");
+    return Rotation.seeds("BystanderIT", Depth.choose(1, 1, 20));
   }
 
   @ParameterizedTest

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** No row and no packet of one tenant harms another. {@link Neighbourhood} is the judge. */
 class BystanderTest {
   @ParameterizedTest
-  @Seeds(value = 15, seconds = 10)
+  @Seeds(15)
   void bystandersNoticeNothing(long seed) throws IOException {
     var story = Neighbourhood.of(seed, /* lowerable= */ true);
     if (story.judge().fault().isPresent()) {

@@ -13,7 +13,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -22,18 +21,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
 /**
- * Random networks behave as in OVN, whatever the order of their rows. {@code make compare} sets the
- * properties for more networks.
+ * Random networks behave as in OVN, whatever the order of their rows. {@code make compare} runs
+ * more networks.
  */
 class CompareIT {
-  /**
-   * Without the properties, the test takes one of these networks, whose differences all have
-   * reasons. An untried network may show a new difference that the change under test has not
-   * caused.
-   */
-  private static final List<Long> TRIED = LongStream.rangeClosed(1035, 1038).boxed().toList();
-
-  private static final int NETWORKS = Integer.getInteger("compare.networks", 1);
+  /** A network whose differences all have reasons. */
+  private static final long KEPT = 1035;
 
   /** Shrinking takes minutes for each difference. */
   private static final boolean SHRINKS = Boolean.getBoolean("compare.shrinks");
@@ -54,9 +47,7 @@ class CompareIT {
 
   @TestFactory
   Stream<DynamicTest> networks() {
-    var given = Long.getLong("compare.seed");
-    long first = given != null ? given : Rotation.share("CompareIT", TRIED, TRIED.size()).get(0);
-    return LongStream.range(first, first + NETWORKS)
+    return Rotation.seeds("CompareIT", 0, KEPT)
         .mapToObj(seed -> DynamicTest.dynamicTest("seed " + seed, () -> compare(seed)));
   }
 

@@ -3,10 +3,10 @@ package io.heddle.it.compare;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import io.heddle.model.Rotation;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -16,18 +16,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Guards, traces and plans agree with the connections of real Linux machines, in random networks on
- * real switches. {@code make judge} sets the properties for more networks.
+ * real switches. {@code make judge} runs more networks.
  */
 class JudgeIT {
-  /**
-   * The networks without the properties. They do not rotate, because an untried one may show a
-   * disagreement that the change under test has not caused.
-   */
-  private static final long[] TRIED = {
+  private static final long[] KEPT = {
     2006, 4024, 4030, 4133, 212031, 330050, 330096, 340028, 341080
   };
 
-  private static final int NETWORKS = Integer.getInteger("judge.networks", 1);
   private static final Path FILES = Path.of("target", "judge").toAbsolutePath();
 
   private static GuestLab lab;
@@ -44,9 +39,8 @@ class JudgeIT {
 
   @TestFactory
   Stream<DynamicTest> networks() {
-    var first = Long.getLong("judge.seed");
-    var seeds = first == null ? LongStream.of(TRIED) : LongStream.range(first, first + NETWORKS);
-    return seeds.mapToObj(seed -> DynamicTest.dynamicTest("seed " + seed, () -> judge(seed)));
+    return Rotation.seeds("JudgeIT", 0, KEPT)
+        .mapToObj(seed -> DynamicTest.dynamicTest("seed " + seed, () -> judge(seed)));
   }
 
   private static void judge(long seed) throws Exception {

@@ -1,10 +1,10 @@
 package io.heddle.it.compare;
 
 import io.heddle.it.packets.PacketPlayer;
-import io.heddle.model.SeedBudget;
+import io.heddle.model.Depth;
+import io.heddle.model.Rotation;
 import io.heddle.openflow.wire.ListenException;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -28,7 +28,7 @@ class KernelBystanderIT {
   }
 
   static LongStream seeds() {
-    return new SeedBudget(20, Duration.ZERO).seeds("KernelBystanderIT");
+    return Rotation.seeds("KernelBystanderIT", Depth.choose(2, 2, 20));
   }
 
   @ParameterizedTest

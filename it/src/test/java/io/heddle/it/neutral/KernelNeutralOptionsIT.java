@@ -1,22 +1,20 @@
 package io.heddle.it.neutral;
 
 import io.heddle.it.packets.PacketPlayer;
-import io.heddle.model.SeedBudget;
+import io.heddle.model.Depth;
+import io.heddle.model.Rotation;
 import io.heddle.packets.Script;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Neutral options change no packet's fate on the datapath of a real Linux kernel. */
-@EnabledIf(value = "io.heddle.model.Depth#isComplete", disabledReason = "make kernel")
+@Tag("long")
 class KernelNeutralOptionsIT {
-  private static final int SEEDS = 20;
-
   private static PacketPlayer player;
 
   @BeforeAll
@@ -30,7 +28,7 @@ class KernelNeutralOptionsIT {
   }
 
   static LongStream seeds() {
-    return new SeedBudget(SEEDS, Duration.ZERO).seeds("KernelNeutralOptionsIT");
+    return Rotation.seeds("KernelNeutralOptionsIT", Depth.choose(2, 2, 20));
   }
 
   @ParameterizedTest

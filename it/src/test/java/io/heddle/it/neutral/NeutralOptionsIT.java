@@ -2,10 +2,9 @@ package io.heddle.it.neutral;
 
 import io.heddle.it.packets.PacketPlayer;
 import io.heddle.model.Depth;
-import io.heddle.model.SeedBudget;
+import io.heddle.model.Rotation;
 import io.heddle.packets.Script;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -26,9 +25,8 @@ class NeutralOptionsIT {
     player.close();
   }
 
-  /** Only the complete form takes fresh seeds. */
   static LongStream seeds() {
-    return new SeedBudget(Depth.choose(0, 0, 20), Duration.ZERO).seeds("NeutralOptionsIT", 1, 2);
+    return Rotation.seeds("NeutralOptionsIT", Depth.choose(2, 2, 20));
   }
 
   @ParameterizedTest

@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
 /**
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.TestFactory;
  * {@link GeneralRule} gives a reason. A deliberate difference must have its {@link
  * RecordedResults}.
  */
+@Tag("random")
 class OraclePacketsIT {
   /**
    * One of so many unchanged files is played. What OVN does with a file does not depend on Heddle's

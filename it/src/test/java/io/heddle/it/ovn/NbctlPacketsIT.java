@@ -33,6 +33,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
 /**
@@ -40,6 +41,7 @@ import org.junit.jupiter.api.TestFactory;
  * hosts have the same flows as if the rows had been written as they are in the file, and packets
  * are delivered as it says.
  */
+@Tag("random")
 class NbctlPacketsIT {
   /**
    * These use columns, values or tables that ovn-nbctl of OVN 23.03 does not have, a meter without

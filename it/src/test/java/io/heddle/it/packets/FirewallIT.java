@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.firewall.FirewallTrial;
 import io.heddle.firewall.FirewallTrial.Tally;
+import io.heddle.model.Rotation;
 import io.heddle.openflow.wire.ListenException;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
@@ -32,7 +33,7 @@ class FirewallIT {
 
   @Test
   void switchesAgreeWithTheTracer() throws IOException, ListenException {
-    var tally = play(0, NETWORKS * PACKETS, PACKETS);
+    var tally = play(Rotation.seed("FirewallIT"), NETWORKS * PACKETS, PACKETS);
     assertTrue(tally.continued() > tally.packets() / 10, "few answers passed: " + tally);
   }
 }

@@ -6,6 +6,7 @@ import io.heddle.firewall.FirewallTrial;
 import io.heddle.firewall.FirewallTrial.Tally;
 import io.heddle.firewall.PlacesTrial;
 import io.heddle.model.MemoryStore;
+import io.heddle.model.Rotation;
 import io.heddle.openflow.wire.ListenException;
 import io.heddle.packets.TestScene;
 import java.io.IOException;
@@ -19,8 +20,7 @@ class FirewallSoak {
   private static final int PACKETS_PER_NETWORK = 200;
   private static final int SCATTERED_NETWORKS = 1_000;
 
-  /** Far from the seeds of the regular tests. */
-  private static final long FIRST_SEED = Long.getLong("heddle.random.seed", 1_000_000);
+  private static final long FIRST_SEED = Rotation.seed("FirewallSoak");
 
   @Test
   void packetsPassAsInTheModel() {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.gateway.GatewayTrial;
 import io.heddle.gateway.GatewayTrial.Tally;
+import io.heddle.model.Rotation;
 import io.heddle.openflow.wire.ListenException;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
@@ -32,7 +33,7 @@ class GatewayTrafficIT {
 
   @Test
   void switchesAgreeWithTheTracer() throws IOException, ListenException {
-    var tally = play(0, NETWORKS * PACKETS, PACKETS);
+    var tally = play(Rotation.seed("GatewayTrafficIT"), NETWORKS * PACKETS, PACKETS);
     assertTrue(tally.continued() > tally.packets() / 4, "few replies arrived: " + tally);
   }
 }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.heddle.gateway.GatewayTrial;
 import io.heddle.gateway.GatewayTrial.Tally;
 import io.heddle.model.MemoryStore;
+import io.heddle.model.Rotation;
 import io.heddle.openflow.wire.ListenException;
 import io.heddle.packets.TestScene;
 import java.io.IOException;
@@ -16,8 +17,7 @@ class GatewayTrafficSoak {
   private static final int PACKETS_ON_SWITCHES = 5_000;
   private static final int PACKETS_PER_NETWORK = 200;
 
-  /** Far from the seeds of the regular tests. */
-  private static final long FIRST_SEED = Long.getLong("heddle.random.seed", 1_000_000);
+  private static final long FIRST_SEED = Rotation.seed("GatewayTrafficSoak");
 
   @Test
   void packetsArriveAsInTheModel() {

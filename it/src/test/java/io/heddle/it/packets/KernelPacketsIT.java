@@ -8,12 +8,14 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
 /**
  * Runs the data files of the packet tests on the datapath of a real Linux kernel. The complete
  * {@link Depth} plays all files, in a new installation and in their old formats. Others play a few.
  */
+@Tag("random")
 class KernelPacketsIT {
   private static final String FEW =
       "port-security-ipv6,neighbour-discovery-kernel,encapsulation-gateways,gateway-mtu,balancer-errors,learning.,qos.,qos-solicitations,qos-answers,qos-slow-path,nat-pings-of-inner-routers";

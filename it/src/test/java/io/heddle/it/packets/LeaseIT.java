@@ -21,6 +21,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.Timeout;
  * {@code LeaseBench} does the same with 2,000 VMs.
  */
 @Timeout(300)
+@Tag("long")
 class LeaseIT {
   private static final long SEED = Rotation.seed("LeaseIT");
   private static final int VMS = 20;

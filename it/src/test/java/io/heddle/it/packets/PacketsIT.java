@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
 /**
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.TestFactory;
  * -Dpackets.files} names. It also runs a sample in old formats. {@link PacketsSoak} runs all in
  * both.
  */
+@Tag("random")
 class PacketsIT {
   /** One of so many files is run. They are sorted by name, so each topic gets its share. */
   private static final int SAMPLE = 8;

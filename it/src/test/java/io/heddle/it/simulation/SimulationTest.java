@@ -6,9 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import com.google.common.collect.Maps;
 import io.heddle.model.Depth;
-import io.heddle.model.SeedBudget;
+import io.heddle.model.Rotation;
 import io.heddle.model.Thorough;
-import java.time.Duration;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Order;
@@ -17,28 +16,24 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Runs fresh seeds; {@link SimulationIT} runs the kept ones. {@code -Dheddle.random.seed=N} repeats
- * one run, and {@code -Dsimulation.lines=N} prints more of a failed one.
+ * Runs consecutive seeds; {@link SimulationIT} runs the kept ones. {@code -Dheddle.random.seed=N}
+ * repeats one run, and {@code -Dsimulation.lines=N} prints more of a failed one.
  */
 @Order(1)
 class SimulationTest {
-  private static final SeedBudget BUDGET =
-      Depth.choose(
-          new SeedBudget(3, Duration.ZERO),
-          new SeedBudget(60, Duration.ofMinutes(3)),
-          new SeedBudget(1_000, Duration.ZERO));
-
   /** Together these have all kinds of {@link Setup.Event}. */
   private static final long[] EVENTFUL = {1_003, 1_011};
 
-  /** Lives with events are long, so only the complete form has fresh ones. */
+  /** Lives with events are long, so CI has only the kept ones. */
   static LongStream seeds() {
-    if (Depth.isComplete() || Long.getLong("heddle.random.seed") != null) {
-      return BUDGET.seeds("SimulationTest");
+    var seeds =
+        Rotation.seeds("SimulationTest", Depth.choose(3, Rotation.isSearch() ? 40 : 20, 1_000));
+    if (Depth.isComplete() || Rotation.isSearch() || Long.getLong("heddle.random.seed") != null) {
+      return seeds;
     }
     return LongStream.concat(
         Depth.isQuick() ? LongStream.empty() : LongStream.of(EVENTFUL),
-        BUDGET.seeds("SimulationTest").filter(seed -> Setup.of(seed).events().isEmpty()));
+        seeds.filter(seed -> Setup.of(seed).events().isEmpty()));
   }
 
   @ParameterizedTest

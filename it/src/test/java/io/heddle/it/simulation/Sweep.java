@@ -1,7 +1,6 @@
 package io.heddle.it.simulation;
 
 import com.google.common.collect.Maps;
-import io.heddle.model.Rotation;
 import io.heddle.runtime.RareBranch;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -39,11 +38,10 @@ final class Sweep {
   }
 
   /**
-   * Takes the first seed or "fresh", the number of seeds, the number of threads and the directory
-   * for stories.
+   * Takes the first seed, the number of seeds, the number of threads and the directory for stories.
    */
   public static void main(String[] arguments) {
-    long first = Rotation.seed("Sweep", arguments[0]);
+    long first = Long.parseLong(arguments[0]);
     long count = Long.parseLong(arguments[1]);
     var failed =
         new Sweep(Simulation::run, Path.of(arguments[3]), System.out::println)

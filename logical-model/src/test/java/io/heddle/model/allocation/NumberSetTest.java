@@ -20,7 +20,7 @@ class NumberSetTest {
 
   /** After the same operations, the set has the same content as a plain set. */
   @ParameterizedTest
-  @Seeds(value = 300, quick = 30, seconds = 0)
+  @Seeds(value = 300, quick = 30)
   void behavesLikeAPlainSet(long seed) {
     var random = new Random(seed);
     var plain = new TreeSet<Long>();

@@ -40,7 +40,7 @@ class RandomRollbackTest {
   private static final Pattern NAMED = Pattern.compile("the later revision (\\d+) ");
 
   private final TestRows rows = Rollbacks.current();
-  private Random random = new Random();
+  private Random random = new Random(0);
 
   @ParameterizedTest
   @Seeds(

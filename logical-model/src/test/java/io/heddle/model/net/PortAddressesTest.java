@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.heddle.model.Rotation;
 import io.heddle.model.net.PortAddresses.Dynamic;
 import io.heddle.model.net.PortAddresses.Known;
 import io.heddle.model.net.PortAddresses.Unknown;
@@ -140,7 +141,7 @@ class PortAddressesTest {
 
   @Test
   void parsesFormattedAddresses() {
-    var random = new Random(1);
+    var random = Rotation.random(1);
     for (int i = 0; i < 1_000; i++) {
       var bits = i < 48 ? 1L << i : random.nextLong();
       parsesFormattedAddresses(
@@ -168,7 +169,7 @@ class PortAddressesTest {
   void acceptedTextCanBeParsed() {
     var pieces =
         List.of("dynamic", "unknown", "router", "0a:00:00:00:00:01", "10.0.0.1", "fd00::1", " ");
-    var random = new Random(2);
+    var random = Rotation.random(2);
     int right = 0;
     for (int i = 0; i < 3_000; i++) {
       var text = new StringBuilder();

@@ -83,7 +83,7 @@ class OvsdbHistoryTest {
   private Snapshot snapshot = Snapshot.empty();
   private LastCommits last = LastCommits.none(0);
   private final List<Snapshot> history = new ArrayList<>();
-  private Random random = new Random();
+  private Random random = new Random(0);
 
   @ParameterizedTest
   @Seeds(6)

@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.heddle.model.Rotation;
 import io.heddle.model.progress.Progress.Report;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.OptionalLong;
-import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -201,7 +201,7 @@ class ProgressReportTest {
 
   @Test
   void aRevisionIsCompleteWithTheFollowUpsOfAllEarlierCauses() {
-    var random = new Random(1);
+    var random = Rotation.random(1);
     for (int round = 0; round < 50; round++) {
       var work = new HostWork();
       var causes = new HashMap<Integer, Integer>();

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 class UuidSetsTest {
   /** Later changes to a set do not affect the sets that were built from it before. */
   @ParameterizedTest
-  @Seeds(value = 50, quick = 5, seconds = 0)
+  @Seeds(value = 50, quick = 5)
   void behavesLikeAnImmutableSet(long seed) {
     var random = new Random(seed);
     var some = random.longs(1 + random.nextInt(40)).mapToObj(l -> new UUID(l, l >>> 7)).toList();

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.heddle.model.Rotation;
 import io.heddle.model.Seeds;
 import io.heddle.model.TestRows;
 import io.heddle.model.apply.StateMachine;
@@ -155,7 +156,7 @@ class SnapshotFileTest {
 
   @Test
   void refusesTruncatedFiles() {
-    var bytes = save(random(new Random(1), 20));
+    var bytes = save(random(Rotation.random(1), 20));
     for (int length = 0; length < bytes.length; length++) {
       var cut = Arrays.copyOf(bytes, length);
       assertThrows(IOException.class, () -> load(cut), () -> cut.length + " bytes");
@@ -164,7 +165,7 @@ class SnapshotFileTest {
 
   @Test
   void refusesChangedBytes() {
-    var bytes = save(random(new Random(2), 20));
+    var bytes = save(random(Rotation.random(2), 20));
     for (int i = 0; i < bytes.length; i++) {
       for (int change : new int[] {1, 0x55, 0x80, 0xff}) {
         var changed = bytes.clone();

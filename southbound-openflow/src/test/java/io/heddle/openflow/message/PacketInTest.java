@@ -11,13 +11,13 @@ import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Punt;
 import io.heddle.framework.packet.Packet;
 import io.heddle.framework.punt.PuntedPacket;
+import io.heddle.model.Rotation;
 import io.heddle.openflow.wire.OpenflowMessage;
 import java.nio.BufferUnderflowException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /** Packet-ins of any content are parsed within their bounds. */
@@ -119,7 +119,7 @@ class PacketInTest {
   /** Invalid messages may cause only the exceptions that close the connection properly. */
   @Test
   void malformedMessagesCauseOnlyExpectedExceptions() {
-    var random = new Random(7);
+    var random = Rotation.random(7);
     int readable = 0;
     for (int i = 0; i < MUTATIONS; i++) {
       var bytes = sample("ICMPV4_TIME_EXCEEDED");

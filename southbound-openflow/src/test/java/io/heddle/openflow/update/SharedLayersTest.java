@@ -21,6 +21,7 @@ import io.heddle.framework.plan.Feature;
 import io.heddle.framework.plan.FlowSum;
 import io.heddle.framework.plan.Layer;
 import io.heddle.framework.plan.Unit;
+import io.heddle.model.Rotation;
 import io.heddle.model.store.Edit;
 import io.heddle.openflow.message.FlowBytes;
 import io.heddle.openflow.message.Protocol;
@@ -34,7 +35,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -218,7 +218,7 @@ class SharedLayersTest {
     network.commit(Tenants.newestFormat());
     network.commit(Tenants.cloud(2));
     var host = new Host("hv0");
-    var random = new Random(5);
+    var random = Rotation.random(5);
     var groups = new ArrayList<String>();
     for (int i = 0; i < 200; i++) {
       if (random.nextInt(8) < groups.size()) {

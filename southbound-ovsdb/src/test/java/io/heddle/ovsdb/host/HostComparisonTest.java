@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 /** After random changes of a host and the store, kept results equal those of a new comparison. */
 class HostComparisonTest {
   private final FollowedHost site = new FollowedHost();
-  private final Random random = new Random();
+  private final Random random = new Random(0);
 
   /** The port and its bridge by name. */
   private final Map<String, List<UUID>> plugged = new HashMap<>();

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.model.FreePort;
 import io.heddle.model.MemoryStore;
+import io.heddle.model.Rotation;
 import io.heddle.model.observation.ConnectionFilter;
 import io.heddle.model.observation.Observations;
 import io.heddle.model.problem.Problems;
@@ -25,7 +26,6 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
-import java.util.Random;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -95,7 +95,7 @@ class CollectorTest {
 
   @Test
   void damagedMessagesThrowNothing() {
-    var random = new Random(1);
+    var random = Rotation.random(1);
     int read = 0;
     for (int i = 0; i < 20_000; i++) {
       var bytes = message(i, "token");

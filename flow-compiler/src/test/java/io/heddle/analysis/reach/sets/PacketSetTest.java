@@ -12,6 +12,7 @@ import io.heddle.framework.flow.Bits;
 import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.flow.IpAddress.Family;
 import io.heddle.model.Depth;
+import io.heddle.model.Rotation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -34,7 +35,7 @@ class PacketSetTest {
   /** Enough nodes are created for JDD to free unused ones several times. */
   @Test
   void operationsAgreeWithBitSetsWhileNodesAreFreed() {
-    var random = new Random(1);
+    var random = Rotation.random(1);
     var low = space.range(PORT, 0, (1 << BITS) - 1);
     var sets = new ArrayList<Both>();
     for (int i = 0; i < 40; i++) {
@@ -93,7 +94,7 @@ class PacketSetTest {
   @Test
   void theLimitsEndAnAnalysis() {
     var small = new PacketSpace(100_000);
-    var random = new Random(1);
+    var random = Rotation.random(1);
     Supplier<List<IpAddress>> many =
         () ->
             Stream.generate(

@@ -46,7 +46,7 @@ class SouthboundChangesTest extends SouthboundDatabase {
   /** Reported changes. A seed with fewer continues with further networks. */
   private static final int ENOUGH = NETWORKS * COMMITS / 4;
 
-  private Random random = new Random();
+  private Random random = new Random(0);
 
   /**
    * The changes that are reported for a commit are exactly the differences, even in tables that

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.model.Depth;
+import io.heddle.model.Rotation;
 import io.heddle.model.Thorough;
 import io.heddle.v1.Identity;
 import io.heddle.v1.Origin;
@@ -38,7 +39,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Thorough
 @Timeout(value = 1, unit = TimeUnit.HOURS)
 class InterruptedHostTest extends EnrolmentFixture {
-  private static final long SEED = Long.getLong("heddle.random.seed", System.nanoTime());
+  private static final long SEED = Rotation.seed("InterruptedHostTest");
   private static final int THREADS = 4;
   private static final String HOST = "/etc/openvswitch/heddle";
   private static final String CLIENT = "/etc/app";

@@ -14,6 +14,7 @@ import io.grpc.Context;
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
 import io.heddle.model.Depth;
+import io.heddle.model.Rotation;
 import io.heddle.model.store.Edit;
 import io.heddle.northbound.access.CannotListenException;
 import io.heddle.northbound.raft.PatientSettings;
@@ -29,7 +30,6 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -221,7 +221,7 @@ class WatchTest {
   /** A client that applies all events has the same rows as the store, however often it resumes. */
   @Test
   void eventsAddUpToTheStore() {
-    var random = new Random(7);
+    var random = Rotation.random(7);
     var rows = new TreeMap<String, RowMessage>();
     long from = 0;
     for (int round = 0; round < Depth.choose(3, 10); round++) {

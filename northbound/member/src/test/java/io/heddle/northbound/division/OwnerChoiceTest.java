@@ -4,13 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.collect.Maps;
+import io.heddle.model.Rotation;
 import io.heddle.northbound.division.OwnerChoice.Host;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
@@ -66,7 +66,7 @@ class OwnerChoiceTest {
 
   @Test
   void anyCloudComesToRestWithEachHostAtACandidate() {
-    var random = new Random(1);
+    var random = Rotation.random(1);
     for (int cloud = 0; cloud < 200; cloud++) {
       hosts.clear();
       for (int left = random.nextInt(40); left > 0; left--) {

@@ -3,6 +3,7 @@ package io.heddle.northbound.division;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.heddle.model.Rotation;
 import io.heddle.model.cluster.Membership.View;
 import io.heddle.northbound.division.ChassisDivider.Pace;
 import java.time.Duration;
@@ -10,7 +11,6 @@ import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
@@ -143,7 +143,7 @@ class ProbationTest {
 
   @Test
   void onlyLiveMembersHaveShares() {
-    var random = new Random(5);
+    var random = Rotation.random(5);
     for (int i = 0; i < 2_000; i++) {
       var live = new HashSet<>(Set.of("m1"));
       for (var other : List.of("m2", "m3")) {

@@ -3,6 +3,7 @@ package io.heddle.northbound.ovsdb.database;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.heddle.model.Rotation;
 import io.heddle.model.ovn.northbound.OvnSchema;
 import io.heddle.model.relation.Atom;
 import io.heddle.model.relation.Clause;
@@ -27,7 +28,7 @@ class ConditionsTest {
   private static final List<Function> FUNCTIONS =
       List.of(Function.EQUAL, Function.NOT_EQUAL, Function.INCLUDES, Function.EXCLUDES);
 
-  private final Random random = new Random(7);
+  private final Random random = Rotation.random(7);
 
   private Atom text() {
     return Atom.of("abc".substring(random.nextInt(3)));
@@ -77,7 +78,8 @@ class ConditionsTest {
     for (var column : List.of("name", "tag", "addresses", "options")) {
       columns = columns.put(column, datum(column));
     }
-    return OvsdbRow.of(new UUID(0, random.nextInt(3)), UUID.randomUUID(), columns);
+    return OvsdbRow.of(
+        new UUID(0, random.nextInt(3)), new UUID(random.nextLong(), random.nextLong()), columns);
   }
 
   @Test

@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -30,7 +29,6 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 @ExtendWith(InSimulation.class)
 @Order(1)
-@Tag("random")
 class CrashAtEveryWriteTest {
   private static final Duration OPERATION = Duration.ofSeconds(4);
 

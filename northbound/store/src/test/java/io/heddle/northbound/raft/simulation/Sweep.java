@@ -3,7 +3,6 @@ package io.heddle.northbound.raft.simulation;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.common.base.Throwables;
-import io.heddle.model.Rotation;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
@@ -11,8 +10,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 
 /**
- * Runs many seeds of {@link RandomFaults}. Arguments: the first seed or "fresh", their number, and
- * the threads.
+ * Runs many seeds of {@link RandomFaults}. Arguments: the first seed, their number, and the
+ * threads.
  */
 public final class Sweep {
   /** One seed in so many also runs under {@link MixedCommits}. */
@@ -24,7 +23,7 @@ public final class Sweep {
     InSimulation.invoke(
         Sweep.class,
         "run",
-        Rotation.seed("Sweep", arguments[0]),
+        Long.parseLong(arguments[0]),
         Long.parseLong(arguments[1]),
         Integer.parseInt(arguments[2]));
   }
