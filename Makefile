@@ -95,7 +95,7 @@ release: ## Debian package, RPM, archive, image, chart, bill of materials and ch
 	@it/tools/build
 	@it/release/release
 
-release-baseline: ## record the protos, commands, settings and metrics that later changes must keep
+release-baseline: ## record the Protobuf definitions that later changes must keep
 	@it/setup build
 	@it/tools/test --only CompatibilityTest -Drelease.record=true
 

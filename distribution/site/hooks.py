@@ -1,6 +1,5 @@
 """Adapts MkDocs to pages that are written to be read in the repository."""
 
-import json
 import re
 import shutil
 from collections import Counter
@@ -69,19 +68,6 @@ def on_post_build(config):
     """Writes the search index also as a script; see local-search.js."""
     index = Path(config["site_dir"], "search/search_index.json")
     index.with_suffix(".js").write_bytes(b"var __index = " + index.read_bytes())
-    write_redirects(Path(config["site_dir"]))
-
-
-def write_redirects(site):
-    """Writes the list of moved sections for moved.js, and a redirecting page for each moved page."""
-    lines = (HERE / "moved.txt").read_text(encoding="utf-8").splitlines()
-    moved = dict(line.replace(".md", ".html").split() for line in lines if line and line[0] != "#")
-    script = (HERE / "moved.js").read_text(encoding="utf-8")
-    (site / "moved.js").write_text(f"const moved = {json.dumps(moved)};\n{script}", encoding="utf-8")
-    for old, new in moved.items():
-        if "#" not in old:
-            page = f'<!doctype html><title>Moved</title><script src="moved.js"></script><a href="{new}">This page has moved.</a>\n'
-            (site / old).write_text(page, encoding="utf-8")
 
 
 def name_headings(tokens):

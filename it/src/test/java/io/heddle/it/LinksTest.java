@@ -67,24 +67,6 @@ class LinksTest {
             .toList());
   }
 
-  @Test
-  void linksToReleasedManualsKeepWorking() throws IOException {
-    var present = presentTargets();
-    var moved = new HashMap<String, String>();
-    records("distribution/site/moved.txt").forEach(move -> moved.put(move.get(0), move.get(1)));
-    var released = new TreeSet<>(moved.keySet());
-    for (var page : records("it/src/test/resources/released-headings.txt")) {
-      released.add(page.get(0));
-      page.stream().skip(1).forEach(anchor -> released.add(page.get(0) + "#" + anchor));
-    }
-    released.removeIf(link -> present.contains(moved.getOrDefault(link, link)));
-    assertEquals(Set.of(), released, "give each a line in distribution/site/moved.txt");
-    assertEquals(
-        List.of(),
-        moved.keySet().stream().filter(present::contains).toList(),
-        "a redirect would hide these");
-  }
-
   /** Messages, help and comments name pages in plain text. */
   @Test
   void pagesThatTheProductNamesExist() throws IOException {
@@ -124,13 +106,6 @@ class LinksTest {
       anchors(page).forEach(anchor -> targets.add(page.getFileName() + "#" + anchor));
     }
     return targets;
-  }
-
-  private static List<List<String>> records(String file) throws IOException {
-    return Files.readAllLines(TOP.resolve(file)).stream()
-        .filter(line -> !line.isBlank() && !line.startsWith("#"))
-        .map(line -> List.of(line.split(" +", -1)))
-        .toList();
   }
 
   private static List<Path> pages(Path folder) throws IOException {

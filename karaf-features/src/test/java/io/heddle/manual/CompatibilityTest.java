@@ -6,12 +6,11 @@ import io.heddle.model.SourceTree;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /**
- * The protos, commands, settings and metrics of the last release still exist. {@code make
- * release-baseline} records those of a new release.
+ * The Protobuf definitions of the last release still exist, so its data and messages stay readable.
+ * {@code make release-baseline} records those of a new release.
  */
 class CompatibilityTest {
   private static final Path RELEASED =
@@ -22,25 +21,10 @@ class CompatibilityTest {
     var present = PublicInterface.read();
     assertEquals(
         List.of(),
-        PublicInterface.breaks(Set.copyOf(Files.readAllLines(RELEASED)), present),
-        "these changes break users of the last release; keep the old form beside the new one");
+        Files.readAllLines(RELEASED).stream().filter(line -> !present.contains(line)).toList(),
+        "the data and the members of the last release need these definitions");
     if (Boolean.getBoolean("release.record")) {
       Files.write(RELEASED, present);
     }
-  }
-
-  @Test
-  void onlyLossesAndNewDemandsBreakUsers() {
-    var released = Set.of("field a 1", "command get", "command get requires --kind");
-    var present =
-        Set.of(
-            "field a 2",
-            "command get",
-            "command get requires --name",
-            "command put",
-            "command put requires --name");
-    assertEquals(
-        List.of("lost: field a 1", "new: command get requires --name"),
-        PublicInterface.breaks(released, present));
   }
 }
