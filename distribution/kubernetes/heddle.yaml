@@ -684,7 +684,6 @@ spec:
             - {name: HEDDLE_KUBERNETES_TENANT_LINKS, value: ""}
             - {name: HEDDLE_KUBERNETES_SECONDARY, value: "false"}
             - {name: HEDDLE_KUBERNETES_DNS_DOMAIN, value: "cluster.local"}
-            - {name: HEDDLE_KUBERNETES_STRICT}
           # No liveness probe: Heddle exits when it cannot start or runs out of memory.
           readinessProbe:
             exec: {command: [test, -e, /tmp/ready]}

@@ -31,8 +31,6 @@ dnsServers: []
 # The cluster's DNS domain, for the search list that VMs get by DHCP.
 dnsDomain: cluster.local
 
-# true closes what 0.4.0 left open, and enforces EgressFirewalls. Empty: true in a new cluster, and otherwise as before.
-strict: ""
 
 # true: Heddle serves only further interfaces, beside another pod network.
 secondary: false

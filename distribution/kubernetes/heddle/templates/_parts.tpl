@@ -141,19 +141,17 @@ securityContext:
 {{- end }}
 
 {{- /*
-The value strict, or else that of the running controllers, which outlasts the loss of the store. Those of 0.4.0 lack the
-variable. An empty result must be left out, so that "kubectl apply" keeps what "kubectl set env" has set.
+Stops an installation that relies on traffic that Heddle always blocks. The chart of 0.5.0 may have set the variable itself.
 */}}
-{{- define "heddle.strict" -}}
+{{- define "heddle.checkStrict" -}}
 {{- $strict := kindIs "invalid" .Values.strict | ternary "" .Values.strict | toString }}
 {{- $running := lookup "apps/v1" "DaemonSet" (include "heddle.namespace" .) "heddle-controller" }}
-{{- if and $running (not $strict) }}
-{{- $strict = "false" }}
-{{- range $running.spec.template.spec.containers }}
+{{- range dig "spec" "template" "spec" "containers" list $running }}
 {{- range .env }}
-{{- if eq .name "HEDDLE_KUBERNETES_STRICT" }}{{ $strict = .value | default "" }}{{ end }}
+{{- if eq .name "HEDDLE_KUBERNETES_STRICT" }}{{ $strict = $strict | default .value | toString }}{{ end }}
 {{- end }}
 {{- end }}
+{{- if eq $strict "false" }}
+{{- fail "strict is false, but Heddle always closes tenants' pods to their node and enforces EgressFirewalls; check your workloads as upgrading.md describes, and set strict=true" }}
 {{- end }}
-{{- $strict }}
 {{- end }}

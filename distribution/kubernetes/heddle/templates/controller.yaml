@@ -1,3 +1,4 @@
+{{- include "heddle.checkStrict" . -}}
 # A DaemonSet, because a controller stays on the node that has its data. If there are more pods than --count, the
 # others stand by.
 apiVersion: apps/v1
@@ -64,7 +65,6 @@ spec:
             - {name: HEDDLE_KUBERNETES_TENANT_LINKS, value: {{ join "," (.Values.tenants).links | quote }}}
             - {name: HEDDLE_KUBERNETES_SECONDARY, value: {{ .Values.secondary | default false | quote }}}
             - {name: HEDDLE_KUBERNETES_DNS_DOMAIN, value: {{ .Values.dnsDomain | default "cluster.local" | quote }}}
-            - {name: HEDDLE_KUBERNETES_STRICT{{ with include "heddle.strict" . }}, value: {{ quote . }}{{ end }}}
             {{- range $name, $value := .Values.controller.env }}
             - {name: {{ $name }}, value: {{ quote $value }}}
             {{- end }}

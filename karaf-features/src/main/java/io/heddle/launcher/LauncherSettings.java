@@ -77,7 +77,6 @@ final class LauncherSettings {
           Map.entry("kubernetes.server", ""),
           Map.entry("kubernetes.config", ""),
           Map.entry("kubernetes.secondary", "false"),
-          Map.entry("kubernetes.strict", ""),
           Map.entry("kubernetes.dns.domain", "cluster.local"),
           Map.entry("kubernetes.tenant.links", ""),
           Map.entry("kubernetes.pod.networks", ""),
@@ -110,6 +109,7 @@ final class LauncherSettings {
       throw new StartFailure("the configuration " + file + " cannot be read: " + e.getMessage());
     }
     settings.checkSpelling();
+    settings.checkStrict();
     for (var later : LATER.entrySet()) {
       settings.complete(later.getKey(), later.getValue());
     }
@@ -139,6 +139,18 @@ final class LauncherSettings {
     added.forEach(
         key -> settings.properties.put(key, variables.getProperty(variable(key), LATER.get(key))));
     return settings;
+  }
+
+  /** Refuses a configuration that relies on traffic that Heddle always blocks. */
+  private void checkStrict() throws StartFailure {
+    var key = "kubernetes.strict";
+    if (value(properties.getProperty(key, "${env:" + variable(key) + "}"))
+        .equalsIgnoreCase("false")) {
+      throw new StartFailure(
+          "%s (%s) is false, but Heddle always closes tenants' pods to their node and enforces EgressFirewalls;"
+                  .formatted(key, variable(key))
+              + " check your workloads as upgrading.md describes, and remove the setting");
+    }
   }
 
   /** The container ignores the case of names, and fails if two differ only in that. */

@@ -10,7 +10,6 @@ import java.util.regex.Pattern;
 
 /** Finds mistyped settings and variables, which have no effect. */
 final class UnknownSettings {
-  /** All settings of all versions. */
   static final Set<String> SETTINGS =
       words(
           """
@@ -27,7 +26,7 @@ final class UnknownSettings {
           backup.interval backup.folder backup.keep
           kubernetes.enabled kubernetes.server kubernetes.config kubernetes.service.networks
           kubernetes.pod.networks kubernetes.dns.servers kubernetes.tenant.links kubernetes.secondary
-          kubernetes.dns.domain kubernetes.strict
+          kubernetes.dns.domain
           """);
 
   /** Variables that only the commands read. */

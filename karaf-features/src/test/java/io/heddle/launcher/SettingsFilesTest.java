@@ -155,6 +155,21 @@ class SettingsFilesTest {
   }
 
   @Test
+  void kubernetesIsAlwaysStrict() throws Exception {
+    var kept =
+        "kubernetes.strict = ${env:HEDDLE_KUBERNETES_STRICT:-}".getBytes(StandardCharsets.UTF_8);
+    for (var file : List.of(kept, new byte[0])) {
+      read(file, Map.of());
+      read(file, Map.of("HEDDLE_KUBERNETES_STRICT", "true"));
+      var failure =
+          assertThrows(
+              StartFailure.class, () -> read(file, Map.of("HEDDLE_KUBERNETES_STRICT", "false")));
+      assertTrue(failure.getMessage().endsWith("remove the setting"), failure::getMessage);
+    }
+    assertThrows(StartFailure.class, () -> read("kubernetes.strict = False", "UTF-8"));
+  }
+
+  @Test
   void allNamesAreKnown() throws Exception {
     var file = new Properties();
     try (var in = Files.newBufferedReader(ASSEMBLY.resolve("etc/io.heddle.cfg"))) {

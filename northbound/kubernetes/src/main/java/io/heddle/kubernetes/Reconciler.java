@@ -1,7 +1,6 @@
 package io.heddle.kubernetes;
 
 import io.heddle.kubernetes.cluster.ClusterSettings;
-import io.heddle.kubernetes.cluster.StrictMode;
 import io.heddle.kubernetes.object.ClusterObject;
 import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.rows.Translation;
@@ -51,7 +50,7 @@ public final class Reconciler implements AutoCloseable {
               committed.run();
             });
 
-    this.translation = new Translation(StrictMode.decide(settings, store.snapshot()), rows);
+    this.translation = new Translation(settings, rows);
     this.writer = new RowWriter(store, rows, author, operations);
   }
 

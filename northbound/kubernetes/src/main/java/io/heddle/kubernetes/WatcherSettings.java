@@ -85,12 +85,7 @@ public final class WatcherSettings {
         Boolean.parseBoolean(values.getOrDefault("secondary", "").strip()),
         list(values, "dns.domain", DomainPattern::name, "a domain name").stream()
             .findFirst()
-            .orElse("cluster.local"),
-        list(values, "strict", WatcherSettings::flag, "true or false").stream().findFirst());
-  }
-
-  private static Optional<Boolean> flag(String text) {
-    return Optional.of(text).filter(one -> one.matches("(?i)true|false")).map(Boolean::valueOf);
+            .orElse("cluster.local"));
   }
 
   /** Returns the defaults, except for the networks of services. */

@@ -191,19 +191,6 @@ class EgressFirewallTest {
   }
 
   @Test
-  void anUpgradedClusterReportsItUntilItsOperatorChooses() {
-    cluster.configure("strict", "false");
-    start("");
-    cluster.apply(firewall(CLOSED));
-    cluster.configure("strict", "");
-    assertAllowed("203.0.113.9 tcp 80");
-    cluster.assertFault("not in strict mode");
-    cluster.assertPatch(TARGET, "not correctly applied");
-    cluster.configure("strict", "true");
-    assertDenied("203.0.113.9 tcp 80");
-  }
-
-  @Test
   void labelsWithoutEffectAreReported() {
     start("Layer2");
     cluster.apply(Manifests.node(1, "k8s.ovn.org/egress-assignable: '', k8s.ovn.org/zone-name: a"));

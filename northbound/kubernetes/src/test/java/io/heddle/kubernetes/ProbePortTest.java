@@ -8,7 +8,9 @@ import static io.heddle.kubernetes.Manifests.tenant;
 import static io.heddle.kubernetes.Manifests.twoNodes;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.heddle.kubernetes.cluster.Names;
 import io.heddle.kubernetes.object.Pod;
+import io.heddle.v1.LogicalRouter;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -49,16 +51,10 @@ class ProbePortTest {
   }
 
   @Test
-  void anUpgradedClusterStaysOpenUntilItsOperatorChooses() {
-    // These are the rows of 0.4.0.
-    cluster.configure("strict", "false");
-    cluster.apply(twoNodes() + tenant("red", "Layer2") + pod("red/a", "n1", ""));
-    cluster.configure("strict", "");
-    traced.assertPasses("k8s.node/n1 red/a/eth0 tcp 80", "reaches");
-    for (var value : List.of("true", "")) {
-      cluster.configure("strict", value);
-      traced.assertFails("k8s.node/n1 red/a/eth0 tcp 80", "only for probes");
-    }
+  void theRouterKeepsTheMarkByWhichThePreviousReleaseClosesPods() {
+    cluster.apply(twoNodes());
+    var router = traced.store.snapshot().get(LogicalRouter.class, Names.uuid(Names.ROUTER));
+    assertEquals("true", router.orElseThrow().getExternalIdsOrThrow("k8s.heddle.io/strict"));
   }
 
   @Test

@@ -197,7 +197,5 @@ class TenantRequestsTest {
         options.getOptionsOrThrow("domain_search_list"));
     assertFalse(cluster.port("shop/vm:db/net1").orElseThrow().hasDhcpv4Options());
     assertTrue(cluster.port("shop/vm:db/net1").orElseThrow().hasDhcpv6Options());
-    cluster.configure("strict", "false");
-    assertTrue(cluster.port("shop/vm:db/net1").orElseThrow().hasDhcpv4Options());
   }
 }

@@ -103,9 +103,6 @@ class TenantsTest {
   void onlyProbesAndOpenedPortsUseThePodNetwork() {
     start("Layer2");
     traced.assertFails("k8s.node/n2 red/b/eth0 tcp 80", "only for probes");
-    cluster.configure("strict", "false");
-    traced.assertPasses("k8s.node/n2 red/b/eth0 tcp 80", "reaches");
-    cluster.configure("strict", "true");
     traced.assertFails("red/a/eth0 shop/a tcp 80", "only for probes");
     cluster.apply(
         annotated(pod("red/b", "n2", ""), Pod.OPEN_PORTS, "[{protocol: tcp, port: 9100}]"));

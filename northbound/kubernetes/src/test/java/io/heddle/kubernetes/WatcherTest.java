@@ -167,7 +167,7 @@ class WatcherTest {
 
   @Test
   void worksWithoutHeddlesKindsUntilTheyHaveObjects() throws IOException {
-    server.refused.putAll(Map.of(ObjectKind.ADDRESS_POOL, 403, ObjectKind.EGRESS_ADDRESS, 404));
+    server.refused.putAll(Map.of(ObjectKind.ADDRESS_POOL, 404, ObjectKind.EGRESS_ADDRESS, 404));
     try (var unused = start()) {
       becomes(List.of("a", "b", "c"), this::pods);
       server.apply(
@@ -199,7 +199,7 @@ class WatcherTest {
     server.apply(
         FurtherInterfacesTest.STORAGE
             + Manifests.annotated(pod("shop/a", "n1", ""), Pod.NETWORKS, "storage"));
-    server.refused.put(ObjectKind.ATTACHMENT_DEFINITION, 403);
+    server.refused.put(ObjectKind.ATTACHMENT_DEFINITION, 404);
     try (var unused = start()) {
       becomes(List.of("a", "b", "c"), this::pods);
       server.refused.clear();

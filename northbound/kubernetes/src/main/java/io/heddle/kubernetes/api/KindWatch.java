@@ -110,19 +110,12 @@ final class KindWatch {
                       Optional.of(
                           "refuses to watch its " + kind.plural() + " with status " + code));
     } catch (KubernetesClientException failure) {
-      if (meansAbsence(failure.getCode())) {
+      if (kind.isOptional() && failure.getCode() == HttpURLConnection.HTTP_NOT_FOUND) {
         missing();
       } else {
         failed(failure);
       }
     }
-  }
-
-  /** An older manifest lacks the permission too, which the server checks first. */
-  private boolean meansAbsence(int code) {
-    return code == HttpURLConnection.HTTP_FORBIDDEN
-        ? kind.mayBeForbidden() && store.size() == 0 && !expected
-        : kind.isOptional() && code == HttpURLConnection.HTTP_NOT_FOUND;
   }
 
   /** Has the kind's absence doubted, because the store has rows of its objects. */

@@ -3,7 +3,6 @@ package io.heddle.kubernetes.cluster;
 import io.heddle.kubernetes.object.Cidr;
 import io.heddle.model.net.Address;
 import java.util.List;
-import java.util.Optional;
 import java.util.SortedSet;
 
 /**
@@ -16,7 +15,6 @@ import java.util.SortedSet;
  * @param tenantLinks the networks in which each primary tenant network gets one address
  * @param secondary whether Heddle serves only further interfaces
  * @param dnsDomain the cluster's, for the search list of guests
- * @param strict see {@link StrictMode}; empty if the store decides
  */
 public record ClusterSettings(
     SortedSet<Integer> controllerPorts,
@@ -25,21 +23,4 @@ public record ClusterSettings(
     List<Address> dnsServers,
     List<Cidr> tenantLinks,
     boolean secondary,
-    String dnsDomain,
-    Optional<Boolean> strict) {
-  public boolean isStrict() {
-    return strict.orElse(true);
-  }
-
-  ClusterSettings withStrict(boolean on) {
-    return new ClusterSettings(
-        controllerPorts,
-        serviceNetworks,
-        podNetworks,
-        dnsServers,
-        tenantLinks,
-        secondary,
-        dnsDomain,
-        Optional.of(on));
-  }
-}
+    String dnsDomain) {}

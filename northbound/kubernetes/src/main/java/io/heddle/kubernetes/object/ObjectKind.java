@@ -86,21 +86,8 @@ public enum ObjectKind {
 
   /** Returns whether an API server may lack the kind. */
   public boolean isOptional() {
-    return this == SERVICE_CIDR || this == CLUSTER_POLICY || mayBeForbidden();
-  }
-
-  /** Returns whether the role of an older manifest lacks the kind. */
-  public boolean mayBeForbidden() {
     return switch (this) {
-      case NAMESPACE,
-          NODE,
-          POD,
-          SERVICE,
-          ENDPOINT_SLICE,
-          SERVICE_CIDR,
-          NETWORK_POLICY,
-          CLUSTER_POLICY ->
-          false;
+      case NAMESPACE, NODE, POD, SERVICE, ENDPOINT_SLICE, NETWORK_POLICY -> false;
       default -> true;
     };
   }

@@ -38,8 +38,6 @@ public final class Kubernetes {
 
     String kubernetes_dns_domain() default "";
 
-    String kubernetes_strict() default "";
-
     String openflow_port();
 
     String ovsdb_port();
@@ -76,9 +74,7 @@ public final class Kubernetes {
                     "secondary",
                     config.kubernetes_secondary(),
                     "dns.domain",
-                    config.kubernetes_dns_domain(),
-                    "strict",
-                    config.kubernetes_strict()),
+                    config.kubernetes_dns_domain()),
                 config.openflow_port(),
                 config.ovsdb_port(),
                 config.cluster_port(),

@@ -10,8 +10,6 @@ import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.object.ObjectKind;
 import io.heddle.kubernetes.object.ServiceCidr;
 import io.heddle.kubernetes.tenant.TenantInputs;
-import io.heddle.model.schema.FormatVersion;
-import io.heddle.model.state.Snapshot;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -58,8 +56,8 @@ final class ClusterFacts {
     return Stream.concat(settings.serviceNetworks().stream(), ofObjects).toList();
   }
 
-  TenantInputs.Cluster forTenants(NodeRows nodes, Snapshot snapshot) {
+  TenantInputs.Cluster forTenants(NodeRows nodes) {
     var inner = Stream.concat(serviceNetworks().stream(), nodes.fixedNetworks().stream()).toList();
-    return new TenantInputs.Cluster(inner, FormatVersion.of(snapshot), !removals.isEmpty());
+    return new TenantInputs.Cluster(inner, !removals.isEmpty());
   }
 }

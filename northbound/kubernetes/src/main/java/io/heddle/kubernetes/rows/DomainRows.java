@@ -8,8 +8,6 @@ import io.heddle.kubernetes.object.Policy;
 import io.heddle.kubernetes.object.Service;
 import io.heddle.kubernetes.store.Part;
 import io.heddle.model.net.Address;
-import io.heddle.model.schema.FormatVersion;
-import io.heddle.model.state.Snapshot;
 import io.heddle.v1.DomainSet;
 import java.util.Collections;
 import java.util.Comparator;
@@ -28,19 +26,15 @@ import java.util.stream.Stream;
  * @param further the servers of the settings
  * @param claims the externalIPs of services with the port of DNS, outside its namespace. Any author
  *     of a service can choose them, and so answer for a server whose address is no cluster IP
- * @param supported whether all members know these rows
  */
 record DomainRows(
-    List<Address> servers,
-    List<Address> further,
-    Map<ObjectId, List<Address>> claims,
-    boolean supported) {
+    List<Address> servers, List<Address> further, Map<ObjectId, List<Address>> claims) {
   private static final int PORT = 53;
 
   static final ObjectId SERVICE = new ObjectId(ObjectKind.SERVICE, "kube-system", "kube-dns");
 
   /** Returns the state after some changes of objects. */
-  DomainRows after(Map<ObjectId, Optional<ClusterObject>> changes, Snapshot snapshot) {
+  DomainRows after(Map<ObjectId, Optional<ClusterObject>> changes) {
     var now =
         changes.containsKey(SERVICE)
             ? changes.get(SERVICE).map(one -> ((Service) one).clusterAddresses()).orElse(List.of())
@@ -56,8 +50,7 @@ record DomainRows(
             claimed.put(id, service.externalAddresses());
           }
         });
-    return new DomainRows(
-        now, further, claimed, FormatVersion.of(snapshot) >= FormatVersion.DOMAIN_SETS);
+    return new DomainRows(now, further, claimed);
   }
 
   /**
@@ -100,8 +93,6 @@ record DomainRows(
       return Optional.of(
           "there is no service %s; name the DNS servers of the pods in the annotation %s"
               .formatted(SERVICE.path(), Policy.DNS_SERVERS));
-    } else if (!supported) {
-      return Optional.of("some members of Heddle do not know them; upgrade all");
     }
     return claims.entrySet().stream()
         .filter(claim -> !Collections.disjoint(claim.getValue(), trusted))

@@ -2,9 +2,7 @@ package io.heddle.kubernetes.rows;
 
 import com.google.common.collect.Multimaps;
 import com.google.common.collect.Sets;
-import io.heddle.kubernetes.cluster.ClusterSettings;
 import io.heddle.kubernetes.cluster.Names;
-import io.heddle.kubernetes.cluster.StrictMode;
 import io.heddle.kubernetes.object.ClusterObject;
 import io.heddle.kubernetes.object.EgressFirewall;
 import io.heddle.kubernetes.object.ObjectId;
@@ -29,7 +27,6 @@ final class Firewalls {
   private static final String FAILED = "EgressFirewall Rules not correctly applied";
 
   private final DesiredRows rows;
-  private final ClusterSettings settings;
   private final Map<ObjectId, EgressFirewall> firewalls = new HashMap<>();
 
   /** The faults of the policies, as their ACLs were built last. */
@@ -38,12 +35,11 @@ final class Firewalls {
   /** The reasons for which the store has refused rows of each firewall. */
   private Map<ObjectId, List<String>> refusals = Map.of();
 
-  Firewalls(DesiredRows rows, ClusterSettings settings) {
+  Firewalls(DesiredRows rows) {
     this.rows = rows;
-    this.settings = settings;
   }
 
-  /** Returns the changes with a policy in the place of each firewall that is enforced. */
+  /** Returns the changes with a policy in the place of each firewall. */
   Map<ObjectId, Optional<ClusterObject>> filter(Map<ObjectId, Optional<ClusterObject>> changes) {
     var all = new LinkedHashMap<>(changes);
     all.replaceAll(
@@ -98,17 +94,13 @@ final class Firewalls {
       firewalls.put(id, firewall.get());
       report(id);
     }
-    return firewall.filter(any -> settings.isStrict()).map(EgressFirewall::policy);
+    return firewall.map(EgressFirewall::policy);
   }
 
   private void report(ObjectId id) {
     var firewall = firewalls.get(id);
     var part = Part.about(id, firewall.policy().uid(), owner(id));
-    if (!settings.isStrict()) {
-      part.faults()
-          .add("it has no effect, because the cluster is not in strict mode; " + StrictMode.REMEDY);
-    }
-    var messages = new ArrayList<>(faults.getOrDefault(id, part.faults()));
+    var messages = new ArrayList<>(faults.getOrDefault(id, List.of()));
     messages.addAll(refusals.getOrDefault(id, List.of()));
     var status = messages.isEmpty() ? APPLIED : FAILED;
     if (!status.equals(firewall.status()) || !messages.equals(firewall.messages())) {

@@ -140,9 +140,7 @@ final class PodNetworkPorts {
               GuestRows.lease(
                   port, machine, attachment, topics.dhcp().offer(id.namespace(), true), part);
               // KubeVirt would be a second DHCP server if the pod's interface had the address.
-              if (topics.settings().isStrict()) {
-                Notes.extendPod(port, "guest", true);
-              }
+              Notes.extendPod(port, "guest", true);
               port.putExternalIds(Machines.HOME, Joiner.on(' ').join(attachment.subnets()))
                   .putExternalIds(Machines.EXIT, machine.exit());
               var away =

@@ -224,7 +224,7 @@ final class PodRows {
 
   private void addForProbes(ObjectId id, Pod pod, Draft draft, Part part) {
     var port = draft.port().setName(Names.podPort(id, PROBES)).addPortGroups(PROBED);
-    ProbePort.open(id, pod, port, topics.nodes().networks(pod.node()), topics.settings(), part);
+    ProbePort.open(id, pod, port, topics.nodes().networks(pod.node()), part);
     part.add(draft.uuid(), port);
   }
 }

@@ -9,7 +9,6 @@ import io.heddle.kubernetes.rows.Selections.Selection;
 import io.heddle.kubernetes.store.DesiredRows;
 import io.heddle.kubernetes.store.Part;
 import io.heddle.model.net.Address;
-import io.heddle.model.state.Snapshot;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -40,16 +39,16 @@ final class PolicyRows {
       List<Address> dnsServers,
       BiConsumer<ObjectId, Part> built) {
     this.built = built;
-    this.domains = new DomainRows(List.of(), dnsServers, Map.of(), false);
+    this.domains = new DomainRows(List.of(), dnsServers, Map.of());
     this.rows = rows;
     this.selections = selections;
     this.nodeSets = nodeSets;
   }
 
   /** Follows the cluster's DNS service. */
-  void followDns(Map<ObjectId, Optional<ClusterObject>> changes, Snapshot snapshot) {
+  void followDns(Map<ObjectId, Optional<ClusterObject>> changes) {
     var before = domains;
-    domains = before.after(changes, snapshot);
+    domains = before.after(changes);
     if (!domains.equals(before)) {
       policies.keySet().stream()
           .filter(id -> id.kind() != ObjectKind.NETWORK_POLICY)

@@ -1,9 +1,7 @@
 package io.heddle.kubernetes.rows;
 
 import com.google.common.collect.Maps;
-import io.heddle.kubernetes.cluster.ClusterSettings;
 import io.heddle.kubernetes.cluster.Names;
-import io.heddle.kubernetes.cluster.StrictMode;
 import io.heddle.kubernetes.store.Part;
 import io.heddle.model.bgp.RoutingOptions;
 import io.heddle.model.net.BridgeMappings;
@@ -38,13 +36,14 @@ final class RouterRows {
         && !networks(change.before().stream()).equals(networks(change.after().stream()));
   }
 
-  static Part part(ClusterSettings settings, Snapshot snapshot) {
+  static Part part(Snapshot snapshot) {
     var part = Part.of("router");
     var router =
         LogicalRouter.newBuilder()
             .setName(Names.ROUTER)
             .putAllOptions(routing(snapshot.row(LogicalRouter.class, Names.uuid(Names.ROUTER))));
-    StrictMode.record(settings, router);
+    // Without this mark, a leader of 0.5.0 would open tenants' pods and drop EgressFirewalls.
+    router.putExternalIds("k8s.heddle.io/strict", "true");
     for (var network : networks(snapshot.rows(Chassis.class).values().stream())) {
       router.putOptions("transport", "direct");
       var logicalSwitch = Names.uuid("direct " + network);

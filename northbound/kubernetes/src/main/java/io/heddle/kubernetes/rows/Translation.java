@@ -109,14 +109,14 @@ public final class Translation {
     this.fixed = new FixedAddresses(inventory, nodes, fixedNetworks);
     this.unsupported = new UnsupportedObjects(rows, settings);
     this.cluster = new ClusterFacts(settings, this::serviceNetworksChanged);
-    this.firewalls = new Firewalls(rows, settings);
+    this.firewalls = new Firewalls(rows);
     this.policies =
         new PolicyRows(rows, selections, nodeSets, settings.dnsServers(), firewalls::built);
     this.duties =
         new NodeDuties(rows, nodes, settings.secondary() ? List.of() : settings.podNetworks());
     this.self = new SelfConnections(rows, inventory, outdated::add);
     this.wayOut = new TenantEgress(inputs, rows, notes, settings);
-    this.tenantRows = new TenantRows(inputs, rows, settings, wayOut, scopes::balancersChanged);
+    this.tenantRows = new TenantRows(inputs, rows, wayOut, scopes::balancersChanged);
     this.tenants = new Tenants(inputs, settings, rows, tenantRows);
     this.tenantPolicies = new TenantPolicies(rows, tenants, inventory, policies::set);
     var addressClaims = new Claims(rows);
@@ -179,9 +179,9 @@ public final class Translation {
       tenants.recover(snapshot);
       each(byKind, Pod.class, ObjectKind.POD, memberships.recovery(snapshot));
     }
-    inputs.setCluster(cluster.forTenants(nodes, snapshot));
+    inputs.setCluster(cluster.forTenants(nodes));
     var regrouped = setNamespaces(tenants.assign());
-    policies.followDns(objects, snapshot);
+    policies.followDns(objects);
     // Before the pods: a new selector is compared with each pod of its namespaces, but a new pod
     // finds its selectors in an index.
     for (var kind : Sets.filter(byKind.keySet(), ObjectKind::isPolicy)) {
@@ -324,7 +324,7 @@ public final class Translation {
     if (fixedNetworks.settle(cluster.serviceNetworks())) {
       changedPods.addAll(fixed.pods());
       external.fixedNetworksChanged();
-      inputs.setCluster(cluster.forTenants(nodes, snapshot));
+      inputs.setCluster(cluster.forTenants(nodes));
       services.nodesChanged();
     }
     settlePods(changedPods, snapshot);
@@ -342,7 +342,7 @@ public final class Translation {
       rows.replace(ClusterRows.nodeAddresses(nodes.all()));
     }
     if (outdatedRouter) {
-      rows.replace(RouterRows.part(settings, snapshot));
+      rows.replace(RouterRows.part(snapshot));
     }
     outdatedAddresses = false;
     outdatedRouter = false;

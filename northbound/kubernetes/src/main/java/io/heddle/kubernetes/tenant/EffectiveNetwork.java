@@ -7,7 +7,6 @@ import io.heddle.kubernetes.object.Cidr;
 import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.object.TenantNetwork;
 import io.heddle.kubernetes.object.TenantNetwork.Spec;
-import io.heddle.model.schema.FormatVersion;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -103,9 +102,7 @@ record EffectiveNetwork(TenantInputs in, ClusterSettings settings, ObjectId id)
   }
 
   private Optional<String> obstacle(Spec spec, Optional<Spec> former, boolean used) {
-    if (in.cluster().formatVersion() < FormatVersion.KUBERNETES_TENANTS) {
-      return Optional.of("some members of Heddle do not know tenant networks; upgrade all");
-    } else if (!spec.primary()) {
+    if (!spec.primary()) {
       return Optional.empty();
     } else if (settings.secondary()) {
       return Optional.of("Heddle is not the pod network, so role must be Secondary");

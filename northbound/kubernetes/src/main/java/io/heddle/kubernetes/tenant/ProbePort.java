@@ -1,7 +1,6 @@
 package io.heddle.kubernetes.tenant;
 
 import io.heddle.kubernetes.cluster.Acls;
-import io.heddle.kubernetes.cluster.ClusterSettings;
 import io.heddle.kubernetes.cluster.Names;
 import io.heddle.kubernetes.cluster.NodeAddresses;
 import io.heddle.kubernetes.object.Cidr;
@@ -19,12 +18,10 @@ import java.util.stream.Stream;
 
 /** The exceptions to the lock on the port that a tenant's pod keeps in the pod network. */
 public final class ProbePort {
-  private ProbePort() {}
+  /** The priority of the default-deny ACL in tier 0. It precedes the node's own rule. */
+  static final int LOCK_PRIORITY = Acls.RETURNS + 1;
 
-  /** Returns the priority of the lock in tier 0. In strict mode it precedes the node's own rule. */
-  static int lockPriority(ClusterSettings settings) {
-    return settings.isStrict() ? Acls.RETURNS + 1 : Acls.ADMITS - 3;
-  }
+  private ProbePort() {}
 
   /**
    * Opens the annotated ports to the pod network, and those of probes and hooks to the pod's node.
@@ -32,12 +29,7 @@ public final class ProbePort {
    * @param networks the pod networks of that node
    */
   public static void open(
-      ObjectId id,
-      Pod pod,
-      LogicalSwitchPort.Builder port,
-      List<Cidr> networks,
-      ClusterSettings settings,
-      Part part) {
+      ObjectId id, Pod pod, LogicalSwitchPort.Builder port, List<Cidr> networks, Part part) {
     var open = pod.annotation(Pod.OPEN_PORTS).map(OpenPorts::matches).orElse(List.of());
     if (open.isEmpty()) {
       // Only its node reaches the port, so guards about the namespace leave it out.
@@ -45,12 +37,11 @@ public final class ProbePort {
     } else {
       var rule = rule("open ports", port, Acls.or(open));
       part.add(
-          Names.uuid("open ports of " + id),
-          rule.setPriority(lockPriority(settings) + 1).setAction("pass"));
+          Names.uuid("open ports of " + id), rule.setPriority(LOCK_PRIORITY + 1).setAction("pass"));
     }
     var forNode = new ArrayList<>(open);
     pod.probedPorts().forEach(number -> forNode.add(OpenPorts.match(Protocol.TCP, number)));
-    if (settings.isStrict() && !forNode.isEmpty() && !networks.isEmpty()) {
+    if (!forNode.isEmpty() && !networks.isEmpty()) {
       var node =
           networks.stream()
               .flatMap(
@@ -59,7 +50,7 @@ public final class ProbePort {
       var rule = rule("probes", port, Acls.any("src", node) + " && " + Acls.or(forNode));
       part.add(
           Names.uuid("probes of " + id),
-          rule.setPriority(lockPriority(settings) + 2).setAction("allow-related"));
+          rule.setPriority(LOCK_PRIORITY + 2).setAction("allow-related"));
     }
     report(pod, open, part);
   }

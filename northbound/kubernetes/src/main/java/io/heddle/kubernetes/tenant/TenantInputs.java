@@ -20,7 +20,7 @@ public final class TenantInputs {
    * @param innerNetworks the networks of services and fixed addresses
    * @param uninstalling whether Heddle is being removed
    */
-  public record Cluster(List<Cidr> innerNetworks, int formatVersion, boolean uninstalling) {}
+  public record Cluster(List<Cidr> innerNetworks, boolean uninstalling) {}
 
   /** The key of the inputs with one value. */
   enum Only {

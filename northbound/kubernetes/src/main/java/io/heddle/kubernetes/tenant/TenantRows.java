@@ -3,7 +3,6 @@ package io.heddle.kubernetes.tenant;
 import com.google.common.collect.Sets;
 import io.heddle.kubernetes.cluster.Acls;
 import io.heddle.kubernetes.cluster.ClusterRows;
-import io.heddle.kubernetes.cluster.ClusterSettings;
 import io.heddle.kubernetes.cluster.Names;
 import io.heddle.kubernetes.cluster.Ports;
 import io.heddle.kubernetes.cluster.Scope;
@@ -42,7 +41,6 @@ public final class TenantRows {
 
   private final TenantInputs in;
   private final DesiredRows rows;
-  private final ClusterSettings settings;
   private final TenantEgress wayOut;
   private final Consumer<Scope> groups;
   private final Set<ObjectId> outdated = new HashSet<>();
@@ -53,14 +51,9 @@ public final class TenantRows {
    * @param groups is called for the load balancer groups that come or go
    */
   public TenantRows(
-      TenantInputs in,
-      DesiredRows rows,
-      ClusterSettings settings,
-      TenantEgress wayOut,
-      Consumer<Scope> groups) {
+      TenantInputs in, DesiredRows rows, TenantEgress wayOut, Consumer<Scope> groups) {
     this.in = in;
     this.rows = rows;
-    this.settings = settings;
     this.wayOut = wayOut;
     this.groups = groups;
   }
@@ -203,7 +196,7 @@ public final class TenantRows {
         part.add(
             Names.uuid(lock.getMatch()),
             lock.addPortGroups(Names.uuid(PROBED).toString())
-                .setPriority(ProbePort.lockPriority(settings))
+                .setPriority(ProbePort.LOCK_PRIORITY)
                 .setAction("drop"));
       }
       // After all policies. It makes the switch track connections, so that replies pass a policy

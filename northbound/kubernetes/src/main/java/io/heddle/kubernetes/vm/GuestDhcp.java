@@ -50,6 +50,6 @@ public final class GuestDhcp {
     return first
         ? new Offer(
             dnsServers, List.of(namespace + ".svc." + domain, "svc." + domain, domain), mtu, true)
-        : new Offer(List.of(), List.of(), mtu, !settings.isStrict());
+        : new Offer(List.of(), List.of(), mtu, false);
   }
 }

@@ -18,7 +18,6 @@ import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.object.ObjectKind;
 import io.heddle.kubernetes.object.Pod;
 import io.heddle.model.analysis.KubernetesMarks;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.LogicalSwitchPort;
@@ -129,11 +128,10 @@ public final class Machines {
   private static Pod admit(ObjectId id, Pod pod, Snapshot snapshot) {
     boolean ordinary =
         pod.launcher().isPresent()
-            && (FormatVersion.of(snapshot) < FormatVersion.KUBERNETES_TENANTS
-                || snapshot
-                    .get(LogicalSwitchPort.class, Names.podPortUuid(id, pod))
-                    .filter(port -> !port.containsExternalIds(KubernetesMarks.VM))
-                    .isPresent());
+            && snapshot
+                .get(LogicalSwitchPort.class, Names.podPortUuid(id, pod))
+                .filter(port -> !port.containsExternalIds(KubernetesMarks.VM))
+                .isPresent();
     return ordinary ? pod.withoutLauncher() : pod;
   }
 
