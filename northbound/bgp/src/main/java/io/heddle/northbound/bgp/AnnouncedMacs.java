@@ -10,7 +10,6 @@ import io.heddle.model.bgp.EvpnCommunities;
 import io.heddle.model.bgp.EvpnLimits;
 import io.heddle.model.bgp.EvpnNlri;
 import io.heddle.model.cluster.Membership;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.BatchWriter;
 import io.heddle.model.store.BatchWriter.Batches;
@@ -152,7 +151,7 @@ final class AnnouncedMacs implements AutoCloseable {
   }
 
   private Optional<Operation> edit(Mac mac, Snapshot snapshot) {
-    if (!membership.view().leads() || FormatVersion.of(snapshot) < FormatVersion.EVPN_MOVES) {
+    if (!membership.view().leads()) {
       return Optional.empty();
     }
     long now = scheduler.nanos();

@@ -1,6 +1,5 @@
 package io.heddle.northbound.bgp;
 
-import io.heddle.model.activity.ActivityReader;
 import io.heddle.model.bgp.BgpLimits;
 import io.heddle.model.bgp.Destination;
 import io.heddle.model.cluster.MemberMessenger;
@@ -13,7 +12,6 @@ import io.heddle.northbound.bgp.ReceivedRoutes.Received;
 import io.heddle.northbound.bgp.message.PeerSession;
 import io.heddle.runtime.Alarm;
 import io.heddle.runtime.Loop;
-import io.heddle.runtime.Scheduler;
 import io.heddle.v1.BgpPeer;
 import java.time.Duration;
 import java.util.HashMap;
@@ -35,13 +33,6 @@ import java.util.function.LongSupplier;
  * as their members keep them.
  */
 final class ClusterRoutes implements AutoCloseable {
-  /**
-   * How a member reaches the others.
-   *
-   * @param clock as {@link Scheduler#nanos}
-   */
-  record Links(MemberMessenger messenger, ActivityReader activity, LongSupplier clock) {}
-
   private static final String SOURCE = "bgp sessions";
   private static final Duration TICK = Duration.ofMillis(100);
 
@@ -62,12 +53,14 @@ final class ClusterRoutes implements AutoCloseable {
 
   // Only for the thread.
   private final RouteExchange exchange;
-  private final UnsharedSessions unshared;
   private Set<Destination> changed = new HashSet<>();
   private Map<UUID, Row> rows = Map.of();
 
   /** The enabled peers. */
   private final Map<UUID, PeerProfile> peers = new HashMap<>();
+
+  /** The time since which each live member is awaited, while some peer has no current session. */
+  private final Map<String, Long> awaited = new HashMap<>();
 
   /** The last time at which this member had no peer to connect to. */
   private long idleAt;
@@ -85,22 +78,25 @@ final class ClusterRoutes implements AutoCloseable {
   private boolean started;
 
   ClusterRoutes(
-      Store store, Membership membership, Speaker speaker, Problems problems, Links links) {
+      Store store,
+      Membership membership,
+      Speaker speaker,
+      Problems problems,
+      MemberMessenger messenger) {
     this.store = store;
     this.membership = membership;
     this.speaker = speaker;
     this.problems = problems;
     this.thread = speaker.scheduler().loop("heddle-bgp-members");
     this.alarm = new Alarm(thread, speaker.scheduler()::nanos, TICK, this::tick);
-    this.clock = links.clock();
+    this.clock = speaker.scheduler()::nanos;
     this.idleAt = clock.getAsLong();
     this.returningUntil = idleAt;
 
-    this.unshared = new UnsharedSessions(links.activity(), clock, speaker.scheduler());
     this.exchange =
         new RouteExchange(
             membership.view().self(),
-            links.messenger(),
+            messenger,
             thread,
             clock,
             speaker.scheduler().random(),
@@ -160,7 +156,7 @@ final class ClusterRoutes implements AutoCloseable {
         || !speaker.received().isComplete()) {
       alarm.soon();
     }
-    var found = new SessionProblems(peers, exchange.all(), unshared).list();
+    var found = new SessionProblems(peers, exchange.all()).list();
     synchronized (this) {
       if (!thread.isClosed()) {
         problems.replace(SOURCE, found);
@@ -252,8 +248,11 @@ final class ClusterRoutes implements AutoCloseable {
         unknown.remove(member.member());
       }
     }
-    unshared.follow(uncovered.isEmpty() ? Set.of() : unknown);
     long now = clock.getAsLong();
+    // A member whose routes have not arrived yet may be the only one with a session.
+    var needed = uncovered.isEmpty() ? Set.<String>of() : unknown;
+    awaited.keySet().retainAll(needed);
+    needed.forEach(member -> awaited.putIfAbsent(member, now));
     // The leader may write the routes of a new peer, and be lost before it has shared them.
     started &= membership.view().leads();
     followLeader(now);
@@ -269,7 +268,8 @@ final class ClusterRoutes implements AutoCloseable {
     return started
         && membership.view().leader().isPresent()
         && (uncovered.isEmpty() || now - returningUntil >= 0)
-        && uncovered.stream().noneMatch(peer -> unshared.mayReach(peers.get(peer).name()));
+        && awaited.values().stream()
+            .allMatch(since -> now - since > BgpLimits.LOST_MEMBER.toNanos());
   }
 
   /** What took the leader away may also have ended sessions with peers that still work. */

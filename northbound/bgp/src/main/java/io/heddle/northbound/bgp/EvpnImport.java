@@ -12,7 +12,6 @@ import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.model.net.Subnet;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
@@ -46,14 +45,12 @@ import java.util.stream.Stream;
  * @param byVni those without any, by {@link EvpnCommunities#ofAnyAs}
  * @param switches the switches by their VNIs
  * @param own the addresses of the hosts, whose routes return from route reflectors
- * @param version the format version, which decides the fields that all members know
  */
 record EvpnImport(
     SetMultimap<Long, Importer> byTarget,
     SetMultimap<Long, Importer> byVni,
     Map<Integer, UUID> switches,
-    Set<Address> own,
-    int version) {
+    Set<Address> own) {
   /**
    * A switch.
    *
@@ -76,11 +73,7 @@ record EvpnImport(
   static EvpnImport of(Snapshot snapshot) {
     var result =
         new EvpnImport(
-            HashMultimap.create(),
-            HashMultimap.create(),
-            new HashMap<>(),
-            new HashSet<>(),
-            FormatVersion.of(snapshot));
+            HashMultimap.create(), HashMultimap.create(), new HashMap<>(), new HashSet<>());
     for (var row : snapshot.rows(LogicalSwitch.class).values()) {
       EvpnSwitch.of(row.as(LogicalSwitch.class))
           .ifPresent(
@@ -145,7 +138,7 @@ record EvpnImport(
   }
 
   boolean hasSwitchesOf(EvpnImport other) {
-    return byTarget.equals(other.byTarget) && byVni.equals(other.byVni) && version == other.version;
+    return byTarget.equals(other.byTarget) && byVni.equals(other.byVni);
   }
 
   List<Imported> of(Received route) {
@@ -202,10 +195,8 @@ record EvpnImport(
                   row.setMac(machine.mac().toString())
                       .setIp(machine.ip().map(Address::toString).orElse(""))
                       .setSequence((int) EvpnCommunities.sequence(attributes))
-                      .setSticky(
-                          version >= FormatVersion.EVPN_STICKY_MACS
-                              && EvpnCommunities.isSticky(attributes))
-                      .setLastResort(version >= FormatVersion.EVPN_MOVES && path.isLastResort()))
+                      .setSticky(EvpnCommunities.isSticky(attributes))
+                      .setLastResort(path.isLastResort()))
           .map(Imported::new);
     }
     return attributes
@@ -214,11 +205,9 @@ record EvpnImport(
         .flatMap(tunnel -> row(importer, tunnel.endpoint(), tunnel.label()))
         .map(
             row ->
-                version >= FormatVersion.EVPN_MOVES
-                    ? row.setTagged(nlri.tag() != 0)
-                        .setDerivedTarget(
-                            EvpnCommunities.derived(attributes, importer.vni()).orElse(""))
-                    : row)
+                row.setTagged(nlri.tag() != 0)
+                    .setDerivedTarget(
+                        EvpnCommunities.derived(attributes, importer.vni()).orElse("")))
         .map(Imported::new);
   }
 

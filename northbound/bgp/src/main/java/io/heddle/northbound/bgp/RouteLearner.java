@@ -2,7 +2,6 @@ package io.heddle.northbound.bgp;
 
 import com.google.protobuf.Message;
 import io.heddle.engine.LiveQuery;
-import io.heddle.model.activity.ActivityReader;
 import io.heddle.model.bgp.Announcements;
 import io.heddle.model.bgp.BgpLimits;
 import io.heddle.model.bgp.Destination;
@@ -121,26 +120,16 @@ public final class RouteLearner implements AutoCloseable {
 
   /** For a member that is alone. */
   public RouteLearner(Store store, Membership membership, Speaker speaker, Problems problems) {
-    this(store, membership, speaker, problems, MemberMessenger.NONE, ActivityReader.NOTHING);
+    this(store, membership, speaker, problems, MemberMessenger.NONE);
   }
 
-  /**
-   * @param activity finds the sessions of members that do not send their routes
-   */
   public RouteLearner(
       Store store,
       Membership membership,
       Speaker speaker,
       Problems problems,
-      MemberMessenger messenger,
-      ActivityReader activity) {
-    this(
-        store,
-        membership,
-        speaker,
-        problems,
-        new ClusterRoutes.Links(messenger, activity, speaker.scheduler()::nanos),
-        BgpLimits.LEARNED_ROUTES);
+      MemberMessenger messenger) {
+    this(store, membership, speaker, problems, messenger, BgpLimits.LEARNED_ROUTES);
   }
 
   RouteLearner(
@@ -148,7 +137,7 @@ public final class RouteLearner implements AutoCloseable {
       Membership membership,
       Speaker speaker,
       Problems problems,
-      ClusterRoutes.Links links,
+      MemberMessenger messenger,
       int limit) {
     this.store = store.valid();
     this.membership = membership;
@@ -178,7 +167,7 @@ public final class RouteLearner implements AutoCloseable {
             startOver();
           }
         });
-    this.cluster = new ClusterRoutes(this.store, membership, speaker, problems, links);
+    this.cluster = new ClusterRoutes(this.store, membership, speaker, problems, messenger);
     this.macs = new AnnouncedMacs(this.store, membership, speaker, thread);
     this.answers =
         learning.subscribe(
@@ -397,8 +386,7 @@ public final class RouteLearner implements AutoCloseable {
 
   /**
    * After a start, a peer that is yet to send its routes may have the next hops of an older row. So
-   * until all peers have sent theirs, the member changes only rows that it has created. It does the
-   * same while only members of an older version have a peer's routes.
+   * until all peers have sent theirs, the member changes only rows that it has created.
    */
   private void compare(Route route, LearnedRows rows) {
     boolean complete = received.isComplete();

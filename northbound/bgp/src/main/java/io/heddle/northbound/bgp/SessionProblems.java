@@ -19,8 +19,7 @@ import java.util.stream.Collectors;
  *
  * @param peers the enabled peers
  */
-record SessionProblems(
-    Map<UUID, PeerProfile> peers, List<MemberRoutes> members, UnsharedSessions unshared) {
+record SessionProblems(Map<UUID, PeerProfile> peers, List<MemberRoutes> members) {
   List<Problem> list() {
     var all = new ArrayList<Problem>();
     for (var peer : peers.keySet()) {
@@ -92,7 +91,6 @@ record SessionProblems(
   }
 
   private boolean isReached(UUID peer) {
-    return unshared.mayReach(peers.get(peer).name())
-        || members.stream().anyMatch(one -> one.session(peer).getPhase() != PeerSession.Phase.DOWN);
+    return members.stream().anyMatch(one -> one.session(peer).getPhase() != PeerSession.Phase.DOWN);
   }
 }

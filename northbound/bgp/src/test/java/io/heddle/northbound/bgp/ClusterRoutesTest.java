@@ -21,11 +21,9 @@ import io.heddle.model.cluster.Membership.View;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.store.Edit;
-import io.heddle.northbound.collector.ClusterActivity;
 import io.heddle.runtime.VirtualTime;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LearnedRoute;
-import io.heddle.v1.MemberActivity;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -68,30 +66,20 @@ class ClusterRoutesTest {
     final SettableMembership membership;
     final Problems problems = new Problems();
     final Speaker speaker;
-    final ClusterActivity activity;
     final RouteLearner learner;
     final ScriptedPeer peer;
 
-    /**
-     * @param shares false for an older version, which only answers questions about its sessions
-     */
-    Member(String name, boolean shares) throws IOException {
+    /** While this is false, the member's messages are lost. */
+    boolean heard;
+
+    Member(String name, boolean heard) throws IOException {
+      this.heard = heard;
       var scheduler = time.process();
       var announcements = new Announcements();
       membership = new SettableMembership(view(name));
       speaker = new Speaker(store, membership, announcements, problems, peers::sockets, scheduler);
-      activity =
-          new ClusterActivity(
-              MemberActivity::getDefaultInstance,
-              speaker,
-              membership,
-              messages.of(name),
-              scheduler);
-      var links =
-          new ClusterRoutes.Links(
-              shares ? lossy(messages.of(name)) : MemberMessenger.NONE, activity, scheduler::nanos);
       learner =
-          new RouteLearner(store, membership, speaker, problems, links, BgpLimits.LEARNED_ROUTES);
+          new RouteLearner(store, membership, speaker, problems, lossy(messages.of(name), this));
       announcements.replace(List.of(), store.snapshot().revision());
       peer = peers.another(listener);
       peer.accept(600, PLAIN + RESTART);
@@ -115,7 +103,6 @@ class ClusterRoutesTest {
 
     void close() {
       learner.close();
-      activity.close();
       speaker.close();
     }
   }
@@ -230,22 +217,18 @@ class ClusterRoutesTest {
   }
 
   @Test
-  void routesStayWhileOnlyAnOlderVersionHasThem() throws IOException {
+  void aMemberThatStaysUnheardDelaysRemovalsOnlyForAWhile() throws IOException {
     var one = start("m1", FIRST + SECOND);
     becomes(true, one.speaker.received()::isComplete);
-    var old = start("m2", false);
-    old.peer.send(update("", USUAL, FIRST + SECOND) + END_OF_RIB);
-    becomes(2, old::received);
+    start("m2", false);
     becomes(BOTH, this::learned);
     one.losePeer();
-    becomes(List.of("degraded: member m1 has no session"), one::problems);
-    time.stays("the routes", A_WHILE, () -> learned().equals(BOTH));
-    old.losePeer();
-    becomes(List.of(), this::learned);
+    time.stays("the routes", BgpLimits.LOST_MEMBER.dividedBy(2), () -> learned().equals(BOTH));
+    time.becomes(List.of(), this::learned, BgpLimits.LOST_MEMBER);
   }
 
   @Test
-  void aMemberThatWasAloneAsksItsVotersBeforeItRemovesRoutes() throws IOException {
+  void aMemberThatWasAloneAwaitsItsVotersBeforeItRemovesRoutes() throws IOException {
     var one = start("m1", FIRST + SECOND);
     var unheard = start("m2", false);
     unheard.peer.send(update("", USUAL, FIRST + SECOND) + END_OF_RIB);
@@ -257,6 +240,9 @@ class ClusterRoutesTest {
     time.stays("the routes without a leader", A_WHILE, () -> learned().equals(BOTH));
     elect("m1");
     time.stays("the routes", A_WHILE, () -> learned().equals(BOTH));
+    unheard.heard = true;
+    becomes(true, one.speaker.received()::isComplete);
+    time.stays("the other member's routes", A_WHILE, () -> learned().equals(BOTH));
     unheard.losePeer();
     becomes(List.of(), this::learned);
   }
@@ -307,8 +293,8 @@ class ClusterRoutesTest {
     return member;
   }
 
-  private Member start(String name, boolean shares) throws IOException {
-    var member = new Member(name, shares);
+  private Member start(String name, boolean heard) throws IOException {
+    var member = new Member(name, heard);
     members.put(name, member);
     elect(leader);
     return member;
@@ -331,12 +317,12 @@ class ClusterRoutesTest {
     return new View(self, new TreeSet<>(Set.of("m1", "m2", "m3")), live, Optional.of(leader), term);
   }
 
-  private MemberMessenger lossy(MemberMessenger messenger) {
+  private MemberMessenger lossy(MemberMessenger messenger, Member sender) {
     var sent = new AtomicInteger();
     return new MemberMessenger() {
       @Override
       public void send(String subject, byte[] message) {
-        if (sent.incrementAndGet() % losing != 0) {
+        if (sender.heard && sent.incrementAndGet() % losing != 0) {
           messenger.send(subject, message);
         }
       }

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.heddle.model.MemoryStore;
 import io.heddle.model.SettableMembership;
-import io.heddle.model.activity.ActivityReader;
 import io.heddle.model.bgp.Announcement;
 import io.heddle.model.bgp.Announcements;
 import io.heddle.model.bgp.Attributes;
@@ -76,10 +75,7 @@ abstract class SpeakerTestBase {
 
   void start(int limit) {
     speaker = new Speaker(store, membership, announcements, problems, this::sockets, scheduler());
-    var alone =
-        new ClusterRoutes.Links(
-            MemberMessenger.NONE, ActivityReader.NOTHING, speaker.scheduler()::nanos);
-    learner = new RouteLearner(store, membership, speaker, problems, alone, limit);
+    learner = new RouteLearner(store, membership, speaker, problems, MemberMessenger.NONE, limit);
   }
 
   void start(BgpPeer.Builder row) {

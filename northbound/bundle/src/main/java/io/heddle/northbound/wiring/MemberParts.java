@@ -88,7 +88,7 @@ public final class MemberParts implements AutoCloseable {
           parts.add(
               new Speaker(store, membership, boards.announcements(), problems, peers, scheduler));
       activity = parts.add(new ClusterActivity(own, speaker, membership, messenger, scheduler));
-      parts.add(new RouteLearner(store, membership, speaker, problems, messenger, activity));
+      parts.add(new RouteLearner(store, membership, speaker, problems, messenger));
     } catch (RuntimeException fault) {
       parts.close();
       throw fault;
