@@ -41,21 +41,17 @@ func entryVersions(n notes) map[entryVersion]bool {
 }
 
 // installedVersions reads the entries of the previous run from its tables, if those exist.
-func installedVersions(wanted map[entryVersion]bool) map[entryVersion]bool {
+func installedVersions() map[entryVersion]bool {
 	all := map[entryVersion]bool{}
 	for _, table := range []string{"ip", "ip6"} {
-		if exists := readVersions(table, "udp", all); exists && !readVersions(table, "sctp", all) {
-			for one := range wanted { // Older releases lack this set, and an upgrade must end no connection.
-				if one.protocol == "sctp" && family(one.address) == table {
-					all[one] = true
-				}
-			}
+		for _, protocol := range endless {
+			readVersions(table, protocol, all)
 		}
 	}
 	return all
 }
 
-func readVersions(table, protocol string, all map[entryVersion]bool) (exists bool) {
+func readVersions(table, protocol string, all map[entryVersion]bool) {
 	var listing struct {
 		Nftables []struct {
 			Set struct {
@@ -63,7 +59,7 @@ func readVersions(table, protocol string, all map[entryVersion]bool) (exists boo
 			}
 		}
 	}
-	output, err := nft("", "-j", "list", "set", table, "heddle", protocol+"_entries")
+	output, _ := nft("", "-j", "list", "set", table, "heddle", protocol+"_entries")
 	_ = json.Unmarshal(output, &listing)
 	for _, object := range listing.Nftables {
 		for _, element := range object.Set.Elem {
@@ -73,7 +69,6 @@ func readVersions(table, protocol string, all map[entryVersion]bool) (exists boo
 			}
 		}
 	}
-	return err == nil
 }
 
 // flushEntries deletes the connections to the entries that differ.

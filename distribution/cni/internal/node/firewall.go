@@ -49,7 +49,7 @@ func (f *firewall) applyRules(n notes, tunnelPorts []uint16) error {
 	}
 	entries := entryVersions(n)
 	if f.entries == nil {
-		f.entries = installedVersions(entries)
+		f.entries = installedVersions()
 	}
 	if _, err := nft(script, "-f", "-"); err != nil {
 		return err

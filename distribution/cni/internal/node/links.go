@@ -25,7 +25,7 @@ func (owners linkOwners) read(uid, text string) error {
 }
 
 // flushLinks deletes the connections of the link addresses that have another owner, or none. That includes the addresses that
-// were given up while this program did not run. An older controller names no owners, and then nothing is deleted.
+// were given up while this program did not run.
 func flushLinks(before, after linkOwners, links []netip.Prefix) error {
 	changed := len(before) == 0 && len(after) != 0
 	for address, owner := range before {

@@ -20,12 +20,6 @@
       check_mode: true
       register: heddle_upgrade
 
-    - name: Read the version of the package
-      ansible.builtin.command: dpkg-deb --field /var/cache/heddle.deb Version
-      register: heddle_next_version
-      changed_when: false
-      when: heddle_upgrade is changed
-
     # Another member that is down or behind could cost the majority during the restart.
     - name: Wait until all members are live and have caught up
       ansible.builtin.command: heddlectl cluster --json
@@ -42,15 +36,14 @@
       changed_when: false
       when: heddle_upgrade is changed
 
-    # Later releases would execute the log of 0.4.0 differently below that version.
-    - name: Check that 0.4.0 has reached format version 9
+    - name: Check that the cluster can be upgraded while it runs
       ansible.builtin.assert:
-        that: cluster.version >= 9 or 9 not in cluster.members | map(attribute='version', default=0)
-        fail_msg: First upgrade all members to 0.4.0, and wait until "heddlectl cluster" shows format version 9.
+        that: (heddle_cluster.stdout | from_json).version | default(1) >= 10
+        fail_msg: >-
+          The cluster is below format version 10. First upgrade it to 0.5.0 with that release's collection,
+          or stop all members and install the package on each.
         quiet: true
-      vars:
-        cluster: "{{ heddle_cluster.stdout | from_json }}"
-      when: heddle_upgrade is changed and heddle_next_version.stdout is not match('0[.]4[.]0')
+      when: heddle_upgrade is changed
 
     - name: Take a backup
       ansible.builtin.command:

@@ -8,9 +8,6 @@ public final class HostSoftware {
   /** The version of heddle-join. Each host that has joined by invitation has this key. */
   public static final String VERSION = "heddle-host-version";
 
-  /** The version of programs that report none. */
-  public static final String UNREPORTED = "0.4.0 or earlier";
-
   /**
    * "yes" if the host has a current copy of its flows, "starting" before the first copy, or else
    * the reason why it has none. The key is absent while no program keeps the flows.

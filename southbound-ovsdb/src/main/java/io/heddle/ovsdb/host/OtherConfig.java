@@ -12,7 +12,6 @@ import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
 import io.heddle.ovsdb.host.HostRows.Bridge;
 import io.heddle.v1.Chassis;
-import io.heddle.v1.Identity;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -56,7 +55,7 @@ record OtherConfig(Map<String, String> entries, List<String> faults) {
               }
             });
     if (FormatVersion.of(snapshot) >= FormatVersion.HOST_SOFTWARE) {
-      told.putAll(software(name, host, snapshot));
+      told.putAll(software(host));
     }
     told.put("datapath-type", datapathType(request, host));
     // Declares that Port_Binding.up is set only once the flows are installed.
@@ -84,11 +83,8 @@ record OtherConfig(Map<String, String> entries, List<String> faults) {
         faults.entrySet().stream().map(f -> "its " + f.getKey() + " " + f.getValue()).toList());
   }
 
-  private static Map<String, String> software(String name, HostState host, Snapshot snapshot) {
+  private static Map<String, String> software(HostState host) {
     var told = new TreeMap<String, String>();
-    if (snapshot.rowByName(Identity.class, name).isPresent()) {
-      told.put(HostSoftware.VERSION, HostSoftware.UNREPORTED);
-    }
     host.root().ifPresent(root -> told.putAll(root.externalIds()));
     told.keySet().retainAll(List.of(HostSoftware.VERSION, HostSoftware.KEPT_FLOWS));
     return told;

@@ -10,7 +10,6 @@ import io.heddle.model.state.Change;
 import io.heddle.model.store.Edit;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.ClusterVersion;
-import io.heddle.v1.Identity;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -98,9 +97,6 @@ class OtherConfigTest {
     assertEquals("yes", told().get("heddle-kept-flows"));
     assertNull(told().get("heddle-host-version"), "the host was set up by hand");
 
-    network.observe(Edit.put(Identity.newBuilder().setName("hv1").setType("host").build()));
-    observe();
-    assertEquals("0.4.0 or earlier", told().get("heddle-host-version"));
     host.externalId("heddle-host-version", "0.5.0");
     observe();
     assertEquals("0.5.0", told().get("heddle-host-version"));

@@ -78,15 +78,12 @@ final class HostMachine implements AutoCloseable {
     return result.output();
   }
 
-  /** Returns a printed command that runs the script of a release instead of the member's. */
-  static String asOf(String release, String command) {
-    return "s=$(zcat /run/test/heddle-join-%s.gz)%s"
-        .formatted(release, command.substring(command.indexOf(" && ")));
-  }
-
   /** Leaves the machine as that release's join has left it. */
   void joinAsOf(String release, String command) throws IOException {
-    succeeds(asOf(release, command) + " && released " + release + " >$folder/heddle-join");
+    var arguments = command.substring(command.indexOf(" && "));
+    succeeds(
+        "s=$(released %1$s)%2$s && released %1$s >$folder/heddle-join"
+            .formatted(release, arguments));
   }
 
   /** The end of the shell also ends all processes of the machine. */

@@ -24,8 +24,8 @@ class HostUpdateTest extends EnrolmentFixture {
   private HostMachine host;
   private String version;
 
-  /** Returns the manual's command for hosts of any release. */
-  static String documentedUpdate(String server) throws IOException {
+  /** Returns the manual's command for hosts that lack the program. */
+  private static String documentedUpdate(String server) throws IOException {
     return Files.readAllLines(SourceTree.path("docs/how-to/update-hosts.md")).stream()
         .filter(line -> line.endsWith("sh -c \"$s\" heddle-join update"))
         .map(line -> line.substring(line.indexOf("s=$(")).replace("192.0.2.11:9655", server))
@@ -53,7 +53,7 @@ class HostUpdateTest extends EnrolmentFixture {
 
   @ParameterizedTest
   @ValueSource(strings = {"0.3.0", "0.4.0"})
-  void aHostOfAReleaseBecomesLikeANewOne(String release) throws Exception {
+  void theFolderThatAReleaseHasLeftBecomesLikeANewOne(String release) throws Exception {
     host.joinAsOf(release, joining());
     var key = host.succeeds("cat $folder/key.pem");
     host.prints(documentedUpdate(server()), "is updated to version " + version);

@@ -28,7 +28,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
@@ -71,8 +70,6 @@ class InterruptedHostTest extends EnrolmentFixture {
   private record Reference(List<Case> cases, String description) {}
 
   private record Case(Fault fault, String step) {}
-
-  private Optional<String> release = Optional.empty();
 
   /** A command of sed for the installed script, before the renewal with a new CA. */
   private String edit = "";
@@ -131,23 +128,6 @@ class InterruptedHostTest extends EnrolmentFixture {
     assertEquals("", String.join("\n", failures), "-Dheddle.random.seed=" + SEED);
   }
 
-  /** The script of 0.4.0 lacks the repairs, so the same search must find its faults. */
-  @ParameterizedTest
-  @CsvSource({
-    "RENEW, FULL_DISK, " + NO_IDENTITY,
-    "RENEW, POWER_CUT, " + NO_IDENTITY,
-    "JOIN, LOST_REPLY, " + NO_END
-  })
-  void findsTheFaultsOfTheOldScript(Action action, Fault fault, String symptom) throws Exception {
-    release = Optional.of("0.4.0");
-    var reference = undisturbed(action);
-    var cases = new ArrayList<>(reference.cases());
-    cases.removeIf(one -> one.fault() != fault);
-    // Late steps have more to lose.
-    Collections.reverse(cases);
-    finds(action, cases, reference, symptom);
-  }
-
   /** With one repair undone in today's script, the same search must find the lock-out. */
   @Test
   void findsAnUncheckedCopyOfTheCa() throws Exception {
@@ -185,9 +165,7 @@ class InterruptedHostTest extends EnrolmentFixture {
     try (var machine = machine()) {
       var name = "machine" + machines.incrementAndGet();
       machine.succeeds("with_fault NONE none " + quoted(prepare(action, machine, name)));
-      if (release.isEmpty()) {
-        assertEquals("", machine.succeeds("cat $state/unflushed"), "not flushed");
-      }
+      assertEquals("", machine.succeeds("cat $state/unflushed"), "not flushed");
       var cases =
           machine
               .succeeds("cat $state/found")
@@ -263,7 +241,7 @@ class InterruptedHostTest extends EnrolmentFixture {
     var join = enrolment.invite(request.build()).join().getCommand() + " --name " + name;
     switch (action) {
       case JOIN -> {
-        return release.map(old -> HostMachine.asOf(old, join)).orElse(join) + " --may-exist";
+        return join + " --may-exist";
       }
       case JOIN_AS_CLIENT -> {
         return invite("client", name, "read").getCommand() + " --may-exist --folder " + CLIENT;
@@ -273,8 +251,9 @@ class InterruptedHostTest extends EnrolmentFixture {
         return invite("host", name, "").getCommand() + " --may-exist";
       }
       case UPDATE -> {
-        machine.joinAsOf("0.4.0", join);
-        return HostUpdateTest.documentedUpdate(server());
+        machine.succeeds(
+            join + " && sed -i 's/^version=.*/version=0.0.1/' /etc/heddle-host/heddle-join");
+        return "/usr/local/sbin/heddle-join update";
       }
       case LEAVE -> {
         machine.succeeds(join + " && with_bridges && with_strongswan && heddle-join ipsec");
@@ -286,13 +265,7 @@ class InterruptedHostTest extends EnrolmentFixture {
         machine.succeeds("heddle-join ipsec && test ! -e /etc/ipsec.d/cacerts/heddle-1.pem");
         machine.succeeds("sed -i " + quoted(edit) + " /etc/heddle-host/heddle-join");
       }
-      case RENEW -> {
-        if (release.isPresent()) {
-          machine.joinAsOf(release.get(), join);
-        } else {
-          machine.succeeds(join);
-        }
-      }
+      case RENEW -> machine.succeeds(join);
     }
     return HOST + "/heddle-join renew";
   }

@@ -3,15 +3,12 @@
 
 ipsec_files=$etc/ipsec.d
 
-# ovs-monitor-ipsec cannot read the name in a certificate from 0.3.0.
-serves_ipsec() { openssl x509 -noout -subject -nameopt RFC2253 -in certificate.pem | grep -q 'CN=.*,'; }
-
 # The owner of another folder can write any type and CA there.
 uses_ipsec() { is_host_folder && [ -e "$ipsec_files/certs/heddle.pem" ]; }
 
 # AppArmor lets strongSwan read only its own folders, and it takes one authority from each file.
 update_ipsec() {
-  uses_ipsec && serves_ipsec || return 0
+  uses_ipsec || return 0
   count=0 authority=''
   while read -r line || [ -n "$line" ]; do
     authority=${authority:+$authority$newline}$line
@@ -39,7 +36,8 @@ use_for_ipsec() {
   is_host_folder || fail "only the certificate of the host in $host_folder serves IPsec"
   [ -d "$ipsec_files/cacerts" ] || fail "strongSwan is missing; install openvswitch-ipsec"
   [ "$(stat -c %u .)" = 0 ] || fail "strongSwan runs as root and would trust the files of $folder, so root must own it"
-  serves_ipsec || fail "the certificate is too old for this; upgrade all members, and run \"$0 renew\""
+  openssl x509 -noout -subject -nameopt RFC2253 -in certificate.pem | grep -q 'CN=.*,' ||
+    fail "ovs-monitor-ipsec cannot read the name in this certificate; run \"$0 renew\""
   touch "$ipsec_files/certs/heddle.pem"
   update_ipsec
   # ovs-monitor-ipsec rewrites ipsec.secrets, and declares each key there as RSA.

@@ -55,8 +55,7 @@ leave() {
     echo "$folder has no key."
     return
   fi
-  # Releases up to 0.4.0 left directories with keys when they were killed.
-  rm -rf joining joining.pem .joining.new .joining.pem.new .key.pem.new .ca.pem.new .certificate.pem.new .cluster.new .heddle-join.new new.??????
+  rm -rf joining joining.pem .joining.new .joining.pem.new .key.pem.new .ca.pem.new .certificate.pem.new .cluster.new .heddle-join.new
   rm -f key.pem
   sync .
   rm -f certificate.pem ca.pem heddle-join cluster

@@ -14,7 +14,6 @@ choose_program() {
   fi
 }
 
-# Programs of 0.4.0 and earlier have no version.
 version_of() { printf '%s\n' "$1" | sed -n 's/^version=\([0-9][-.0-9a-z]*\)$/\1/p'; }
 
 # A development build comes before its release.
@@ -42,7 +41,6 @@ install_program() {
     [ "$program" = ./heddle-join ] || make_home
     put "$program" "$offer" 755
   fi
-  [ -n "$(version_of "$(installed_text)")" ] || fail "the members have no program that can be updated; upgrade them first"
   sh "$program" set-up --folder "$folder" ${timer:+--timer "$timer"}
 }
 

@@ -90,16 +90,12 @@ record ClusterChecks(Evidence evidence) {
             .map(Installation::getVersion)
             .max(ClusterChecks::compare)
             .orElse(evidence.ownVersion());
-    for (var member : evidence.activity().getMembersList()) {
-      var version = member.getInstallation().getVersion();
-      if (!member.hasInstallation()) {
+    for (var member : evidence.installations().entrySet()) {
+      var version = member.getValue().getVersion();
+      if (!version.equals(newest)) {
         findings.add(
             new Finding(
-                member.getMember(), "its Heddle is too old to describe its machine", "upgrade it"));
-      } else if (!version.equals(newest)) {
-        findings.add(
-            new Finding(
-                member.getMember(),
+                member.getKey(),
                 "runs Heddle " + version + ", but another member " + newest,
                 "finish the upgrade, one member at a time"));
       }

@@ -102,7 +102,7 @@ record Evidence(
         ownVersion);
   }
 
-  /** Returns the installations by member, without silent members and those of older versions. */
+  /** Returns the installations by member, without silent members. */
   SortedMap<String, Installation> installations() {
     var all = new TreeMap<String, Installation>();
     activity.getMembersList().stream()

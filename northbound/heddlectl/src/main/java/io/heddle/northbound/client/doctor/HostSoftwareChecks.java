@@ -18,13 +18,10 @@ record HostSoftwareChecks(Evidence evidence) {
                 new Finding(
                     host.getName(),
                     "has heddle-join " + version(host) + ", but the cluster " + members,
-                    version(host).equals(HostSoftware.UNREPORTED)
-                        ? "install the package heddle-host there, or see update-hosts.md in the manual"
-                        : "upgrade its package heddle-host, or run heddle-join update there"))
+                    "upgrade its package heddle-host, or run heddle-join update there"))
         .toList();
   }
 
-  /** Older programs report nothing about flows, and are listed as outdated. */
   Result flows() {
     var findings = new ArrayList<Finding>();
     var unkept = new ArrayList<String>();
@@ -34,7 +31,7 @@ record HostSoftwareChecks(Evidence evidence) {
       if (state.equals("yes")) {
         copies++;
       } else if (state.isEmpty()) {
-        if (!version(host).isEmpty() && !version(host).equals(HostSoftware.UNREPORTED)) {
+        if (!version(host).isEmpty()) {
           findings.add(
               new Finding(
                   host.getName(),

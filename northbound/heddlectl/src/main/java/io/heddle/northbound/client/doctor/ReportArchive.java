@@ -1,9 +1,7 @@
 package io.heddle.northbound.client.doctor;
 
 import com.google.protobuf.Message;
-import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.heddle.model.schema.Kind;
 import io.heddle.model.schema.Schema;
 import io.heddle.northbound.client.argument.Connector;
 import io.heddle.northbound.client.connection.HeddleClient;
@@ -14,7 +12,6 @@ import io.heddle.v1.api.GetMembersResponse;
 import io.heddle.v1.api.ListCommitsRequest;
 import io.heddle.v1.api.ListProblemsResponse;
 import io.heddle.v1.api.ReadLogRequest;
-import io.heddle.v1.api.RowMessage;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -82,7 +79,11 @@ final class ReportArchive {
   private void addRows(HeddleClient client, boolean withRows) throws IOException {
     var counts = new StringBuilder();
     for (var kind : Schema.rows().kinds()) {
-      var rows = ask("the rows from " + kind + " on", connector.server(), () -> rows(client, kind));
+      var rows =
+          ask(
+              "the rows from " + kind + " on",
+              connector.server(),
+              () -> client.listStale(kind.name()));
       if (rows.isEmpty()) {
         break;
       }
@@ -96,18 +97,6 @@ final class ReportArchive {
       }
     }
     addText("row-counts.txt", counts.toString());
-  }
-
-  private static List<RowMessage> rows(HeddleClient client, Kind kind) {
-    try {
-      return client.listStale(kind.name());
-    } catch (StatusRuntimeException e) {
-      if (e.getStatus().getCode() != Status.Code.INVALID_ARGUMENT) {
-        throw e;
-      }
-      // An older member does not know the kind.
-      return List.of();
-    }
   }
 
   private void addState(HeddleClient client) throws IOException {

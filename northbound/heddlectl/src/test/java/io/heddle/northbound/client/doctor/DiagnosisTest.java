@@ -97,12 +97,11 @@ class DiagnosisTest {
     reports("newer", "0.10.0", "starting");
     assertFindings();
     reports("old", "0.8.1", "yes");
-    reports("silent", "0.4.0 or earlier", null);
     reports("stopped", "0.9.0", null);
     reports("full", "0.9.0", "no space in /run");
-    assertFindings("versions old", "versions silent", "flows full", "flows stopped");
+    assertFindings("versions old", "flows full", "flows stopped");
     assertEquals(
-        "2 of 7 hosts report a copy; without a member, ovs-ctl restart loses the flows of by-hand, silent if they have rate limits, observation, search_connections or over 300 shared router ports",
+        "2 of 6 hosts report a copy; without a member, ovs-ctl restart loses the flows of by-hand if they have rate limits, observation, search_connections or over 300 shared router ports",
         diagnosis().results().get(Check.FLOWS).summary());
   }
 
@@ -162,7 +161,7 @@ class DiagnosisTest {
   @Test
   void versions() {
     member(1).setVersion("0.10.0");
-    activity.getMembersBuilder(2).clearInstallation().getHostsBuilder(0).setOpenVswitch("2.17.9");
+    activity.getMembersBuilder(2).getHostsBuilder(0).setOpenVswitch("2.17.9");
     assertFindings("versions m2", "versions m3", "versions heddlectl", "versions hv3");
   }
 
