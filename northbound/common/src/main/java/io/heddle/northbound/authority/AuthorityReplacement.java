@@ -1,6 +1,5 @@
 package io.heddle.northbound.authority;
 
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
@@ -52,10 +51,6 @@ public final class AuthorityReplacement {
         .fresh()
         .thenCompose(
             rows -> {
-              if (FormatVersion.of(rows) < FormatVersion.AUTHORITY_CHANGES) {
-                throw new IllegalArgumentException(
-                    "the authority can be replaced once all members are upgraded");
-              }
               try {
                 var present = current(rows);
                 if (present.isPresent()

@@ -3,7 +3,6 @@ package io.heddle.northbound.authority;
 import com.google.common.net.HostAndPort;
 import com.google.protobuf.Timestamp;
 import io.heddle.model.cluster.Membership;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.store.Store;
 import io.heddle.northbound.access.Role;
 import io.heddle.tls.Enrolled;
@@ -97,9 +96,6 @@ public final class Enrolment {
     var token =
         JoinToken.generate(JoinToken.validName(type, request.getName()), fingerprint(), server);
     var name = token.name();
-    require(
-        !name.contains("@") || FormatVersion.of(store.snapshot()) >= FormatVersion.MAIL_NAMES,
-        "a name can have '@' once all members are upgraded");
     var view = membership.view();
     require(!view.live().contains(name), name + " is a running member; choose another name");
     long expires = clock.instant().plus(valid).getEpochSecond();
@@ -139,9 +135,6 @@ public final class Enrolment {
     require(
         request.getUses() > 0 && request.getUses() <= EnrolmentLimits.USES,
         "an invitation is for 1 to " + EnrolmentLimits.USES + " hosts");
-    require(
-        FormatVersion.of(identities.snapshot()) >= FormatVersion.SHARED_INVITATIONS,
-        "hosts can share an invitation once all members are upgraded");
     require(
         !identities.isChassis(request.getName()),
         request.getName() + " is the name of a host; choose another one");

@@ -1,6 +1,5 @@
 package io.heddle.northbound.resource;
 
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.ModelLimits;
 import io.heddle.model.schema.SelectedRows;
 import io.heddle.model.state.Outcome;
@@ -76,19 +75,15 @@ public record ResourceCommit(Transaction transaction, ResourceResult result, Sna
             .setConfirmWithinSeconds(change.getConfirmWithinSeconds())
             .setKeepObserved(change.getKeepObserved())
             .addAllOperations(declaration.operations());
-    boolean large = FormatVersion.of(base) >= FormatVersion.LARGE_TRANSACTIONS;
     int operations = transaction.getOperationsCount();
-    int most =
-        large
-            ? ModelLimits.OPERATIONS_PER_LARGE_TRANSACTION
-            : ModelLimits.OPERATIONS_PER_TRANSACTION;
+    int most = ModelLimits.OPERATIONS_PER_LARGE_TRANSACTION;
     if (operations > most) {
       throw CommandFailure.refused(
           "the change writes %d rows, but one commit has at most %d; divide it"
               .formatted(operations, most));
     }
     if (operations > 0) {
-      transaction.addAllPreconditions(preconditions(declaration, large));
+      transaction.addAllPreconditions(preconditions(declaration));
     }
     transaction.setLarge(
         operations > ModelLimits.OPERATIONS_PER_TRANSACTION
@@ -130,18 +125,14 @@ public record ResourceCommit(Transaction transaction, ResourceResult result, Sna
     return result;
   }
 
-  private static List<Precondition> preconditions(Declaration declaration, boolean large) {
+  private static List<Precondition> preconditions(Declaration declaration) {
     var base = declaration.base().snapshot();
     // No other client can refer to a row that this change creates.
     var read =
         declaration.base().read().stream()
             .filter(some -> !declaration.creates(some.getValue()))
             .toList();
-    int most =
-        large
-            ? ModelLimits.PRECONDITIONS_PER_LARGE_TRANSACTION
-            : ModelLimits.PRECONDITIONS_PER_TRANSACTION;
-    if (FormatVersion.of(base) < FormatVersion.UNCHANGED_ROWS || read.size() > most) {
+    if (read.size() > ModelLimits.PRECONDITIONS_PER_LARGE_TRANSACTION) {
       return List.of(
           Precondition.newBuilder().setConfigurationRevision(base.history.newest()).build());
     }

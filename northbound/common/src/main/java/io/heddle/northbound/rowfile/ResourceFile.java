@@ -115,12 +115,6 @@ public final class ResourceFile {
     if (change.getPrune() && change.getResourcesCount() == 0 && !listsResources) {
       throw malformed("has no resources; to delete all of its owner, write \"resources: []\"");
     }
-    // Members of release 0.4.0 understand a change without the newer fields.
-    if (change.getOwner().isEmpty() && change.getAbsentCount() == 0) {
-      return change
-          .setAction(options.absent ? Action.DELETE_IF_PRESENT : Action.CREATE_OR_UPDATE)
-          .build();
-    }
     if (options.absent) {
       change.addAllAbsent(change.getResourcesList()).clearResources();
     }

@@ -4,11 +4,6 @@ import java.util.List;
 
 /** The command {@code problems}. */
 public record ProblemsView(List<Line> problems) {
-  /**
-   * A problem.
-   *
-   * @param impact empty if the server is too old to send it
-   */
   public record Line(String kind, String name, String message, String impact) {}
 
   public String text(Terminal terminal) {

@@ -3,17 +3,13 @@ package io.heddle.northbound.resource;
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Message;
 import io.heddle.model.Depth;
 import io.heddle.model.SourceTree;
-import io.heddle.model.apply.StateMachine;
 import io.heddle.model.schema.ExternalIds;
-import io.heddle.model.schema.FormatVersion;
-import io.heddle.model.state.Outcome;
 import io.heddle.model.store.Edit;
 import io.heddle.northbound.command.CommandFailure;
 import io.heddle.northbound.rowfile.ResourceFile;
@@ -441,15 +437,5 @@ class DeclareTest {
     cluster.commit(commit.transaction());
     cluster.assertUnchanged(file);
     assertEquals(12 * networks + 2, cluster.all(LogicalSwitchPort.class).size());
-  }
-
-  @Test
-  void largeTransactionsWaitForAllMembers() {
-    var older = new TestCluster(FormatVersion.LARGE_TRANSACTIONS - 1);
-    assertFalse(older.plan(largeFile(40)).transaction().getLarge());
-    var large = cluster.plan(largeFile(40)).transaction();
-    var refused =
-        assertInstanceOf(Outcome.Refused.class, StateMachine.apply(older.rows(), large).outcome());
-    assertEquals(Outcome.Reason.LIMIT, refused.reason());
   }
 }

@@ -36,12 +36,9 @@ final class TestCluster {
   private Snapshot rows = Snapshot.empty();
 
   TestCluster() {
-    this(FormatVersion.VERSION);
-  }
-
-  TestCluster(int formatVersion) {
     commit(
-        Edit.observation(Edit.put(ClusterVersion.newBuilder().setVersion(formatVersion).build())));
+        Edit.observation(
+            Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build())));
     var host =
         Chassis.newBuilder().setName("hv1").putOtherConfig("ovn-bridge-mappings", "public:br-ex");
     commit(Edit.observation(Edit.put(host.build())));

@@ -1,15 +1,12 @@
 package io.heddle.northbound.client;
 
 import io.grpc.StatusRuntimeException;
-import io.heddle.model.schema.FormatVersion;
-import io.heddle.model.schema.NewerParts;
 import io.heddle.model.schema.Row;
 import io.heddle.northbound.client.argument.Connector;
 import io.heddle.northbound.client.connection.HeddleClient;
 import io.heddle.northbound.client.text.ErrorMessages;
 import io.heddle.northbound.client.text.RowText;
 import io.heddle.northbound.command.ChangeCommands;
-import io.heddle.northbound.command.CommandFailure;
 import io.heddle.northbound.command.Controller;
 import io.heddle.northbound.rowfile.RowFile;
 import io.heddle.northbound.view.Terminal;
@@ -40,11 +37,6 @@ record ApiController(Connector connector, HeddleClient client) implements Contro
   @Override
   public Receipt commit(RowFile rows) {
     try {
-      requireCheck(rows.transaction().getKeepObserved());
-      if (!NewerParts.of(rows.transaction(), FormatVersion.OLDEST).isEmpty()) {
-        // Fails at an older controller, which would commit and ignore the fields that it lacks.
-        client.history(ListHistoryRequest.newBuilder().setBefore(1).build());
-      }
       return client.commit(rows.transaction());
     } catch (StatusRuntimeException e) {
       throw failed(e, rows);
@@ -55,7 +47,6 @@ record ApiController(Connector connector, HeddleClient client) implements Contro
   public ChangePlan plan(RowFile rows, Optional<Consumer<Transaction>> saved) {
     var request = PlanRequest.newBuilder().setTransaction(rows.transaction());
     try {
-      requireCheck(rows.transaction().getKeepObserved());
       var response = client.plan(request.setSave(saved.isPresent()).build());
       saved.ifPresent(file -> file.accept(response.getSaved()));
       return response.getPlan();
@@ -85,13 +76,6 @@ record ApiController(Connector connector, HeddleClient client) implements Contro
     return client.planRestore(backup);
   }
 
-  /** An older member would ignore the option, and commit. */
-  private void requireCheck(boolean keepObserved) {
-    if (keepObserved && client.members().getVersion() < FormatVersion.KEEP_OBSERVED) {
-      throw CommandFailure.refused("--keep-observed " + NewerParts.CAUSE);
-    }
-  }
-
   private Heddlectl.FailedException failed(StatusRuntimeException e, RowFile rows) {
     var failure =
         new Heddlectl.FailedException(
@@ -102,13 +86,11 @@ record ApiController(Connector connector, HeddleClient client) implements Contro
 
   @Override
   public ResourceResult changeResources(ResourceChange change) {
-    requireCheck(change.getKeepObserved());
     return client.resources().change(change);
   }
 
   @Override
   public ChangePlan planResources(ResourceChange change) {
-    requireCheck(change.getKeepObserved());
     return client.resources().plan(change);
   }
 }

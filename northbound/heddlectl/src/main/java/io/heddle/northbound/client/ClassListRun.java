@@ -123,7 +123,7 @@ final class ClassListRun extends NorthboundImplBase {
   @Override
   public void listProblems(ListProblemsRequest request, StreamObserver<ListProblemsResponse> to) {
     var problem = ProblemMessage.newBuilder().setKind("LogicalSwitch").setName("blue");
-    answer(to, ListProblemsResponse.newBuilder().addProblems(problem).setOfRows(true).build());
+    answer(to, ListProblemsResponse.newBuilder().addProblems(problem).build());
   }
 
   @Override

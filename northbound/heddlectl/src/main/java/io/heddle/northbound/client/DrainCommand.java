@@ -5,7 +5,6 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.heddle.model.gateway.Drain;
 import io.heddle.model.gateway.GatewayChoice;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.store.Edit;
 import io.heddle.northbound.client.Heddlectl.FailedException;
@@ -18,7 +17,6 @@ import io.heddle.northbound.client.text.RowText;
 import io.heddle.northbound.command.CommandFailure;
 import io.heddle.northbound.rowfile.RowFile;
 import io.heddle.v1.Chassis;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.GatewayChassis;
 import io.heddle.v1.HaChassis;
 import io.heddle.v1.Migration;
@@ -144,20 +142,12 @@ class DrainCommand extends Subcommand {
     return receipt;
   }
 
-  /** OVN and members of older versions would keep the host as the gateway, on their hosts only. */
+  /** OVN would keep the host as the gateway, on its own hosts only. */
   private static void requireSupport(HeddleClient client) {
     if (!ListedRows.list(client, Migration.class).isEmpty()) {
       throw CommandFailure.refused(
           "OVN knows no drain; finish the migration first, or lower the host's gateway priorities");
     }
-    if (!hasVersion(client, FormatVersion.WATCHED_EXITS)) {
-      throw CommandFailure.refused("some members cannot drain hosts; upgrade all members first");
-    }
-  }
-
-  private static boolean hasVersion(HeddleClient client, int version) {
-    return ListedRows.list(client, ClusterVersion.class).stream()
-        .anyMatch(row -> row.as(ClusterVersion.class).getVersion() >= version);
   }
 
   /** Whether gateways change, or an interrupted command has left them without announcements. */
@@ -166,7 +156,6 @@ class DrainCommand extends Subcommand {
     var gateways = List.<Class<? extends Message>>of(GatewayChassis.class, HaChassis.class);
     return Drain.handsOver(chassis)
         || (Drain.is(chassis) != drains()
-            && hasVersion(client, FormatVersion.GATEWAY_HANDOVER)
             && GatewayChoice.isCandidate(host.name(), ListedRows.of(client, gateways)));
   }
 

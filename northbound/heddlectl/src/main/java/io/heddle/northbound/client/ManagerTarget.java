@@ -55,8 +55,6 @@ final class ManagerTarget {
 
   static Optional<String> guess(String servers, MigrationStatus status, String host) {
     var method = status.getManagerTls() ? "ssl:" : "tcp:";
-    // Older controllers do not report their port.
-    int port = status.getManagerPort() == 0 ? PORT : status.getManagerPort();
     var others = Stream.of(status.getSouthbound().replaceFirst("^(tcp|ssl):", ""), host);
     return distant(servers)
         .or(
@@ -64,7 +62,8 @@ final class ManagerTarget {
                 others
                     .flatMap(o -> distant(o).flatMap(ManagerTarget::towards).stream())
                     .findFirst())
-        .map(address -> method + InetAddresses.toUriString(address) + ":" + port);
+        .map(
+            address -> method + InetAddresses.toUriString(address) + ":" + status.getManagerPort());
   }
 
   /**

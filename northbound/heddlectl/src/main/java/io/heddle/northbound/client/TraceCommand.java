@@ -135,9 +135,6 @@ final class TraceCommand extends Subcommand {
             .build();
     try (var client = connect()) {
       var answer = client.trace(request);
-      if ((live || !picture.isEmpty()) && answer.getPathCount() < answer.getStepsCount() - 1) {
-        throw usageError("the controller is too old for --live and --svg");
-      }
       boolean onlyPicture = picture.equals("-");
       if (!picture.isEmpty()) {
         var drawn = TracePicture.of(answer);

@@ -32,8 +32,6 @@ class ManagerTargetTest {
     assertEquals(
         Optional.of("ssl:[2001:db8::1]:16640"),
         ManagerTarget.guess("[2001:db8::1]:50051", tls, ""));
-    var older = MigrationStatus.getDefaultInstance();
-    assertEquals(Optional.of("tcp:192.0.2.1:6640"), ManagerTarget.guess("192.0.2.1", older, ""));
   }
 
   private static GetMembersResponse seenByM3() {

@@ -20,7 +20,7 @@ import java.util.zip.InflaterInputStream;
 
 /**
  * Collects all sums of all members. A question is a number. Its answer is that number and a
- * compressed {@link MemberTraffic}. Members of release 0.4.0 do not answer, and count as silent.
+ * compressed {@link MemberTraffic}.
  */
 final class ClusterTraffic implements AutoCloseable {
   private final Observations own;

@@ -111,7 +111,7 @@ public final class ChassisDivider implements AutoCloseable {
   private void look(Membership.View actual) {
     var snapshot = store.snapshot();
     var view = rush.excusing(actual, membership::mayRun, scheduler.nanos());
-    probation.update(serving.serving(view, snapshot), actual.majority(), scheduler.nanos());
+    probation.update(serving.serving(view), actual.majority(), scheduler.nanos());
     if (writing || !actual.leads() || !actual.majority()) {
       return;
     }
@@ -137,7 +137,7 @@ public final class ChassisDivider implements AutoCloseable {
     long now = scheduler.nanos();
     var before = present.getSharesMap().keySet();
     // The first division precedes all hosts. Later ones wait until some member can serve.
-    var able = before.isEmpty() ? view : serving.serving(view, snapshot);
+    var able = before.isEmpty() ? view : serving.serving(view);
     var members = probation.next(before, able, member -> serving.isReady(member, snapshot), now);
     if (members.isEmpty()) {
       RareBranch.ALL_OWNERS_LOST.reach();

@@ -3,7 +3,6 @@ package io.heddle.northbound.division;
 import com.google.common.collect.Maps;
 import io.heddle.model.cluster.Ownership;
 import io.heddle.model.host.RemoteChassis;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
 import io.heddle.runtime.RareBranch;
@@ -28,10 +27,7 @@ record DivisionBasis(
     Set<String> members,
     Map<String, ServingMembers.Report> reports,
     Optional<HostRush.Hosts> rush) {
-  /**
-   * The weight of every member. Older releases raise the weight of a returning member to it in
-   * steps.
-   */
+  /** The weight of every member. */
   private static final int WHOLE = 100;
 
   /** Returns the next division, which is the present one unless a member or an owner changes. */
@@ -39,9 +35,6 @@ record DivisionBasis(
     boolean lost = !members.containsAll(present.getSharesMap().keySet());
     var shares = Maps.toMap(members, member -> WHOLE);
     var before = Ownership.divided("", 0, present);
-    if (FormatVersion.of(network) < FormatVersion.EXPLICIT_OWNERS) {
-      return withShares(present, network);
-    }
     var hash = Ownership.divided("", 0, shares);
     var hosts =
         RemoteChassis.others(network).stream()
@@ -88,33 +81,5 @@ record DivisionBasis(
     var found = new TreeSet<>(members);
     found.removeIf(member -> !reports.containsKey(member) || !wanted.test(reports.get(member)));
     return found;
-  }
-
-  /**
-   * Older members know only the hash, so all hosts of a returning member move together, once none
-   * would lose its connection.
-   */
-  private Division withShares(Division present, Snapshot network) {
-    var kept = Maps.filterKeys(present.getSharesMap(), members::contains);
-    var next = present.toBuilder().clearShares().putAllShares(kept);
-    for (var member : members) {
-      var before = Ownership.divided("", 0, next.build());
-      var after = Ownership.divided("", 0, next.clone().putShares(member, WHOLE).build());
-      if (kept.isEmpty()
-          || before.shares().equals(after.shares())
-          || RemoteChassis.others(network).stream()
-              .noneMatch(row -> isMissing(row, after) && !isMissing(row, before))) {
-        next.putShares(member, WHOLE);
-      }
-    }
-    return next.build();
-  }
-
-  private boolean isMissing(Row chassis, Ownership owners) {
-    return owners
-        .owner(chassis.name())
-        .map(reports::get)
-        .filter(report -> !report.isConnected(chassis))
-        .isPresent();
   }
 }

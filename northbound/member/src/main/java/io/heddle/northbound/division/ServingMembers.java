@@ -6,7 +6,6 @@ import io.heddle.model.cluster.MemberMessenger;
 import io.heddle.model.cluster.Membership;
 import io.heddle.model.host.RemoteChassis;
 import io.heddle.model.progress.Progress;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
 import io.heddle.runtime.Scheduler;
@@ -145,11 +144,8 @@ final class ServingMembers implements AutoCloseable {
     reports.put(member, new Received(compiled, missing, changed, now));
   }
 
-  /** The view in which only serving members are live. Members of older versions send no reports. */
-  Membership.View serving(Membership.View view, Snapshot network) {
-    if (FormatVersion.of(network) < FormatVersion.DEPUTIES) {
-      return view;
-    }
+  /** The view in which only serving members are live. */
+  Membership.View serving(Membership.View view) {
     var live = new TreeSet<>(view.live());
     live.retainAll(reports.keySet());
     return new Membership.View(view.self(), view.members(), live, view.leader(), view.term());

@@ -5,8 +5,6 @@ import io.heddle.model.analysis.Reachability;
 import io.heddle.model.change.TrafficForecast;
 import io.heddle.model.observation.ConnectionReader;
 import io.heddle.model.observation.Traffic;
-import io.heddle.model.schema.FormatVersion;
-import io.heddle.model.schema.NewerParts;
 import io.heddle.model.schema.Violation;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Outcome.Reason;
@@ -20,7 +18,6 @@ import io.heddle.runtime.Pool;
 import io.heddle.runtime.Scheduler;
 import io.heddle.v1.PlannedTraffic;
 import io.heddle.v1.Transaction;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
@@ -65,10 +62,6 @@ public final class TrafficKeepingStore implements Store {
   }
 
   private synchronized CompletableFuture<Outcome> checked(Transaction transaction) {
-    if (FormatVersion.of(store.snapshot()) < FormatVersion.KEEP_OBSERVED) {
-      var early = new Violation(-1, "", "keep_observed", NewerParts.CAUSE);
-      return CompletableFuture.completedFuture(new Outcome.Refused(Reason.INVALID, List.of(early)));
-    }
     var result = new CompletableFuture<Outcome>();
     last =
         last.thenCompose(turn -> store.fresh())

@@ -2,7 +2,6 @@ package io.heddle.northbound.writer;
 
 import io.heddle.model.host.RemoteChassis;
 import io.heddle.model.progress.Progress;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.BatchWriter;
 import io.heddle.model.store.BatchWriter.Batches;
@@ -70,15 +69,13 @@ public final class ChassisNumbers implements AutoCloseable {
   }
 
   private void check(Snapshot snapshot) {
-    if (FormatVersion.of(snapshot) >= FormatVersion.SOUTHBOUND) {
-      remember(snapshot);
-      if (isAnyBehind(snapshot)) {
-        alarm.soon();
-      }
-      snapshot.rows(Chassis.class).keySet().stream()
-          .filter(chassis -> edit(snapshot, chassis).isPresent())
-          .forEach(chassis -> writer.put(chassis, current -> edit(current, chassis)));
+    remember(snapshot);
+    if (isAnyBehind(snapshot)) {
+      alarm.soon();
     }
+    snapshot.rows(Chassis.class).keySet().stream()
+        .filter(chassis -> edit(snapshot, chassis).isPresent())
+        .forEach(chassis -> writer.put(chassis, current -> edit(current, chassis)));
   }
 
   private boolean isAnyBehind(Snapshot snapshot) {

@@ -9,7 +9,6 @@ import io.heddle.model.host.RemoteChassis;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.schema.AllRows;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.store.Edit;
 import io.heddle.model.store.Store;
@@ -112,9 +111,6 @@ public final class ChassisSwitches extends LeaderWriter {
     var edits = new ArrayList<Operation>();
     var faults = new ArrayList<Problem>();
     var wanted = new HashSet<UUID>();
-    if (FormatVersion.of(snapshot) < FormatVersion.SUBNET_POOLS) {
-      return new Work(edits, faults);
-    }
     for (var uuid : routers) {
       var router = snapshot.row(LogicalRouter.class, uuid).orElseThrow();
       var pool = pool(router.as(LogicalRouter.class));

@@ -6,7 +6,6 @@ import io.heddle.model.cluster.Membership;
 import io.heddle.model.gateway.GatewayChoice;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.schema.AllRows;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.store.BatchWriter;
 import io.heddle.model.store.BatchWriter.Batches;
 import io.heddle.model.store.Edit;
@@ -63,7 +62,7 @@ public final class HostingChassis implements AutoCloseable {
 
   private static Optional<Operation> edit(UUID uuid, AllRows snapshot) {
     var port = snapshot.get(LogicalRouterPort.class, uuid);
-    if (port.isEmpty() || FormatVersion.of(snapshot) < FormatVersion.HOSTING_CHASSIS) {
+    if (port.isEmpty()) {
       return Optional.empty();
     }
     var status = new HashMap<>(port.get().getStatusMap());

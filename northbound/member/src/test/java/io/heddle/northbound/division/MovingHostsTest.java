@@ -13,12 +13,10 @@ import io.heddle.model.cluster.Membership;
 import io.heddle.model.cluster.Ownership;
 import io.heddle.model.progress.ConnectedHosts.Protocol;
 import io.heddle.model.progress.Progress;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.store.Edit;
 import io.heddle.runtime.VirtualTime;
 import io.heddle.v1.Chassis;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Division;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.Operation;
@@ -54,7 +52,7 @@ class MovingHostsTest {
 
   @Test
   void aReconnectOrAHostThatIsDownMovesNothing() {
-    start(FormatVersion.VERSION, EVEN);
+    start(EVEN);
     var host = uuid(hostOf("m3"));
     connected.get("m3").remove(host);
     time.runFor(ServingMembers.STEADY.minusSeconds(1));
@@ -70,7 +68,7 @@ class MovingHostsTest {
 
   @Test
   void theHostsOfALostMemberGoToAMemberThatReachesThem() {
-    start(FormatVersion.VERSION, EVEN);
+    start(EVEN);
     var before = owners();
     connected.get("m1").clear();
     time.runFor(Duration.ofSeconds(1));
@@ -80,7 +78,7 @@ class MovingHostsTest {
 
   @Test
   void oneUnconnectedHostDoesNotKeepTheOthersFromAReturningMember() {
-    start(FormatVersion.VERSION, EVEN);
+    start(EVEN);
     var before = owners();
     var host = hostOf("m3");
     live("m1", "m2");
@@ -98,7 +96,7 @@ class MovingHostsTest {
 
   @Test
   void aMemberThatNoHostReachesOrThatLagsStaysOut() {
-    start(FormatVersion.VERSION, EVEN);
+    start(EVEN);
     live("m1", "m2");
     connected.get("m3").clear();
     live("m1", "m2", "m3");
@@ -116,23 +114,14 @@ class MovingHostsTest {
   }
 
   @Test
-  void untilAllMembersAreUpgradedOnlyTheSharesChange() {
-    var old = EVEN.toBuilder().putGateways("hv0", "m3").putDiscounts("m3", 50).build();
-    start(FormatVersion.EXPLICIT_OWNERS - 1, old.toBuilder().putShares("m2", 25).build());
-    assertEquals(old, division());
-
-    live("m1", "m2");
+  void aStoredDivisionWithoutOwnersGetsThem() {
+    start(
+        EVEN.toBuilder()
+            .putGateways("hv0", "m3")
+            .putDiscounts("m3", 50)
+            .putShares("m2", 25)
+            .build());
     connected.get("m3").remove(uuid("hv0"));
-    live("m1", "m2", "m3");
-    time.runFor(LONG);
-    assertEquals(old.toBuilder().removeShares("m3").build(), division());
-    connected.get("m3").add(uuid("hv0"));
-    time.becomes(old, this::division, LONG);
-
-    connected.get("m3").remove(uuid("hv0"));
-    time.runFor(LONG);
-    assertEquals(old, division());
-    upgrade(FormatVersion.EXPLICIT_OWNERS);
     time.runFor(LONG);
     assertEquals(EVEN.toBuilder().putAllOwners(owners()).build(), division());
     assertFalse(Ownership.of(store.snapshot(), "m3", false).owns("hv0"));
@@ -140,7 +129,7 @@ class MovingHostsTest {
 
   @Test
   void anOwnerThatAcceptsReconnectingHostsLateKeepsThem() {
-    start(FormatVersion.VERSION, EVEN);
+    start(EVEN);
     reconnectTo("m1", "m2");
     for (var host : HOSTS) {
       time.runFor(Duration.ofSeconds(3));
@@ -153,7 +142,7 @@ class MovingHostsTest {
 
   @Test
   void hostsThatNeverReturnToTheirOwnerMoveAfterTheRush() {
-    start(FormatVersion.VERSION, EVEN);
+    start(EVEN);
     reconnectTo("m1", "m2");
     installAll();
     time.runFor(HostRush.CONNECTING.minusSeconds(2));
@@ -163,7 +152,7 @@ class MovingHostsTest {
 
   @Test
   void aStuckHostOrEndlessReconnectsDelayMovesOnlyForALimitedTime() {
-    start(FormatVersion.VERSION, EVEN);
+    start(EVEN);
     reconnectTo("m1", "m2");
     time.becomes(false, () -> owners().containsValue("m3"), HostRush.INSTALLING.plus(LONG));
 
@@ -181,7 +170,7 @@ class MovingHostsTest {
 
   @Test
   void aRushDoesNotDelayOtherHostsThatLoseTheirOwner() {
-    start(FormatVersion.VERSION, EVEN);
+    start(EVEN);
     var before = owners();
     var host = hostOf("m3");
     var others = HOSTS.stream().filter(name -> !name.equals(host)).map(this::uuid).toList();
@@ -196,7 +185,7 @@ class MovingHostsTest {
 
   @Test
   void aHostThatJoinsDuringARushTakesPartInIt() {
-    start(FormatVersion.VERSION, EVEN);
+    start(EVEN);
     reconnectTo("m1", "m2", "m3");
     commit(Edit.put(Chassis.newBuilder().setName("new").build()));
     connected.values().forEach(hosts -> hosts.add(uuid("new")));
@@ -210,14 +199,14 @@ class MovingHostsTest {
 
   @Test
   void aMemberThatLosesAllHostsAloneIsNoRush() {
-    start(FormatVersion.VERSION, EVEN);
+    start(EVEN);
     connected.get("m3").clear();
     time.becomes(false, () -> owners().containsValue("m3"), ServingMembers.STEADY.plusSeconds(3));
   }
 
   @Test
   void aSilentMemberKeepsItsHostsOnlyInARushAndForALimitedTime() {
-    start(FormatVersion.VERSION, EVEN);
+    start(EVEN);
     leader.setMayRun(true);
     reconnectTo("m1", "m2", "m3");
     live("m1", "m2");
@@ -239,7 +228,7 @@ class MovingHostsTest {
 
   @Test
   void aMemberThatEndsInARushLosesItsHostsAtOnce() {
-    start(FormatVersion.VERSION, EVEN);
+    start(EVEN);
     reconnectTo("m1", "m2", "m3");
     live("m1", "m2");
     assertFalse(owners().containsValue("m3"));
@@ -259,8 +248,7 @@ class MovingHostsTest {
     compilers.get("m1").divided(1, Set.of(), Set.of(), Set.of());
   }
 
-  private void start(int version, Division first) {
-    upgrade(version);
+  private void start(Division first) {
     commit(Edit.put(Ownership.ROW, first));
     HOSTS.forEach(name -> commit(Edit.put(Chassis.newBuilder().setName(name).build())));
     for (var member : ALL) {
@@ -291,10 +279,6 @@ class MovingHostsTest {
 
   private static Membership.View view(String self, List<String> live) {
     return new Membership.View(self, new TreeSet<>(ALL), new TreeSet<>(live), Optional.of("m1"), 1);
-  }
-
-  private void upgrade(int version) {
-    commit(Edit.put(new UUID(0, 1), ClusterVersion.newBuilder().setVersion(version).build()));
   }
 
   private void commit(Operation edit) {

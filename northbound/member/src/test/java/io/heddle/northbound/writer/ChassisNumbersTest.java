@@ -5,14 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.model.MemoryStore;
 import io.heddle.model.progress.Progress;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.store.Edit;
 import io.heddle.runtime.Scheduler;
 import io.heddle.runtime.VirtualTime;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.ChassisPrivate;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.NbGlobal;
 import io.heddle.v1.Operation;
 import java.time.Duration;
@@ -29,7 +27,6 @@ class ChassisNumbersTest {
   private static final UUID GLOBAL = new UUID(1, 1);
   private static final UUID HV1 = new UUID(2, 1);
   private static final UUID HV2 = new UUID(2, 2);
-  private static final UUID VERSION = new UUID(3, 1);
 
   /** Many turns of the writer. */
   private static final Duration LONG = Duration.ofSeconds(30);
@@ -43,7 +40,6 @@ class ChassisNumbersTest {
   @BeforeEach
   void begin() {
     progress.divided(1, Set.of(), Set.of(), Set.of());
-    understand(FormatVersion.SOUTHBOUND);
     observe(Edit.put(GLOBAL, NbGlobal.getDefaultInstance()));
     observe(
         Edit.put(HV1, Chassis.newBuilder().setName("hv1").build()),
@@ -53,10 +49,6 @@ class ChassisNumbersTest {
   @AfterEach
   void close() {
     numbers.close();
-  }
-
-  private void understand(int version) {
-    observe(Edit.put(VERSION, ClusterVersion.newBuilder().setVersion(version).build()));
   }
 
   /** Commits the operations and returns the revision. */
@@ -158,15 +150,5 @@ class ChassisNumbersTest {
     time.stays("there is no row", LONG, () -> numbers(HV1).isEmpty());
     store.available(true);
     time.becomes(List.of(1L), () -> numbers(HV1));
-  }
-
-  @Test
-  void nothingIsWrittenInOlderFormatVersions() {
-    understand(FormatVersion.SOUTHBOUND - 1);
-    progress.connected(HV1);
-    progress.installed(HV1, 1_000);
-    time.stays("there is no row", LONG, () -> numbers(HV1).isEmpty());
-    understand(FormatVersion.SOUTHBOUND);
-    time.becomes(List.of(0L), () -> numbers(HV1));
   }
 }

@@ -7,12 +7,10 @@ import io.heddle.model.MemoryStore;
 import io.heddle.model.SettableMembership;
 import io.heddle.model.cluster.Membership.View;
 import io.heddle.model.problem.Problems;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.store.Edit;
 import io.heddle.runtime.Timings;
 import io.heddle.runtime.VirtualTime;
 import io.heddle.v1.Chassis;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.GatewayChassis;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
@@ -80,8 +78,6 @@ class HostingChassisTest {
   @Test
   void followsTheGateway() {
     network();
-    assertEquals(Map.of(), status(), "before all members support it");
-    commit(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build());
     assertEquals(at("a"), status());
     commit(LostGateway.newBuilder().setChassis("b").setGateway("a").build());
     assertEquals(at("b"), status());
@@ -99,7 +95,6 @@ class HostingChassisTest {
   void onlyTheLeaderWrites() {
     var all = new TreeSet<>(List.of("m1", "m2", "m3"));
     members.set(new View("m1", all, all, Optional.of("m2"), 2));
-    commit(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build());
     network();
     assertEquals(Map.of(), status());
     members.set(new View("m1", all, all, Optional.of("m1"), 3));
@@ -109,7 +104,6 @@ class HostingChassisTest {
   @Test
   void aNewLeaderContinuesAfterManyCorrectPorts() {
     hosting.close();
-    commit(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build());
     network();
     var others =
         IntStream.range(0, 5_000)
@@ -128,7 +122,6 @@ class HostingChassisTest {
 
   @Test
   void writesAgainAfterAFailure() {
-    commit(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build());
     network();
     assertEquals(at("a"), status());
     hosting.close();

@@ -196,7 +196,6 @@ public final class MigrationControl {
                     + named(moved)
                     + "; return them with \"heddlectl migrate host --back\"");
           }
-          // In this state, members of older versions move no host either.
           var cancelled =
               migration.toBuilder()
                   .setState(Migrations.IMPORTING)
@@ -206,8 +205,7 @@ public final class MigrationControl {
     require(LastEdits.cancel(target));
     if (Migrations.row(store.snapshot()).isPresent()) {
       throw new MigrationException(
-          "the migration goes on, because it was started again or the leader has an older version;"
-              + " repeat the command with the leader as --server");
+          "the migration goes on, because it was started again; repeat the command");
     }
     return status(store.snapshot());
   }

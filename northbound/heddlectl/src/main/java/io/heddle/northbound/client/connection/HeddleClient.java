@@ -334,18 +334,12 @@ public final class HeddleClient implements AutoCloseable {
     return problems;
   }
 
-  /**
-   * The problems of some rows, the most severe first. Empty if the server is too old to support
-   * this query.
-   */
+  /** The problems of some rows, the most severe first. */
   public List<ProblemMessage> problems(List<RowId> rows) {
     var problems = new LinkedHashSet<ProblemMessage>();
     for (var part : Lists.partition(rows, ModelLimits.OPERATIONS_PER_TRANSACTION)) {
       var request = ListProblemsRequest.newBuilder().addAllRows(part).build();
-      var response = ask(Timings.CALL, api -> api.listProblems(request));
-      if (response.getOfRows()) {
-        problems.addAll(response.getProblemsList());
-      }
+      problems.addAll(ask(Timings.CALL, api -> api.listProblems(request)).getProblemsList());
     }
     return List.copyOf(problems);
   }

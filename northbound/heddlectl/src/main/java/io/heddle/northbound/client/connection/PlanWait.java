@@ -79,7 +79,7 @@ record PlanWait(Duration poll, Duration answerTime, Consumer<PlanProgress> liste
           .withDeadlineAfter(answerTime)
           .getPlanProgress(GetPlanProgressRequest.getDefaultInstance());
     } catch (StatusRuntimeException e) {
-      // Older members lack this method. Other faults also end the awaited call.
+      // A lasting fault also ends the awaited call.
       return PlanProgress.getDefaultInstance();
     }
   }

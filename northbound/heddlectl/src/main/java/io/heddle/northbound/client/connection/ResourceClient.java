@@ -87,9 +87,6 @@ public final class ResourceClient {
     var status = StatusProto.fromStatusAndTrailers(failure.getStatus(), failure.getTrailers());
     boolean own = status.getDetailsList().stream().anyMatch(detail -> detail.is(ErrorInfo.class));
     return switch (failure.getStatus().getCode()) {
-      case UNIMPLEMENTED ->
-          CommandFailure.refused(
-              "this member is older than heddlectl; use its own heddlectl, or an upgraded member");
       case INVALID_ARGUMENT -> own ? CommandFailure.invalid(status.getMessage()) : failure;
       case FAILED_PRECONDITION, NOT_FOUND ->
           own ? CommandFailure.refused(status.getMessage()) : failure;

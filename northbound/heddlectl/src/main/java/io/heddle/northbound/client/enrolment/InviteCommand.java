@@ -64,9 +64,6 @@ public final class InviteCommand extends Subcommand {
       throw usageError("--valid: " + e.getMessage());
     }
     var invitation = ask(commandLine(), service -> service.invite(request.build()));
-    if (uses.isPresent() && !invitation.getCommand().contains(" --name ")) {
-      throw CommandFailure.refused("this member is too old for --uses; upgrade it");
-    }
     if (!json) {
       err()
           .printf(

@@ -106,10 +106,10 @@ class PlanWaitTest {
   }
 
   @Test
-  void anOlderMemberReportsNoProgressButItsAnswer() throws IOException {
+  void aFailedQuestionForProgressDoesNotHideTheAnswer() throws IOException {
     start(
         (question, client) -> {
-          client.onError(Status.UNIMPLEMENTED.asException());
+          client.onError(Status.UNAVAILABLE.asException());
           if (question == 2) {
             plan.join().onError(Status.ABORTED.asException());
           }

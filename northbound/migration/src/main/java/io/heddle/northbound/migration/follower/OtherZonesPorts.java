@@ -1,7 +1,6 @@
 package io.heddle.northbound.migration.follower;
 
 import io.heddle.model.host.RemoteChassis;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.store.Edit;
 import io.heddle.v1.LogicalSwitchPort;
 
@@ -15,7 +14,7 @@ final class OtherZonesPorts extends PortStep {
   void compare(Round round, String name) {
     var binding =
         network.binding(name).filter(row -> row.text("type").equals(RemoteChassis.PORT_TYPE));
-    if (binding.isEmpty() || FormatVersion.of(round.snapshot()) < FormatVersion.REMOTE_BINDINGS) {
+    if (binding.isEmpty()) {
       return;
     }
     var bound = LogicalSwitchPort.newBuilder();
