@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.heddle.model.FirstRows;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.schema.FormatVersion;
@@ -133,7 +134,7 @@ class ScheduledBackupsTest {
   private void recoverAndRun(Duration duration) throws IOException {
     var recovered = new MemoryStore();
     var seed = new StoreSeed(data);
-    seed.write(Snapshot.empty());
+    seed.write(FirstRows.NEW_STORE.at(10));
     seed.commitTo(recovered, scheduler);
     var schedule = BackupSchedule.parse("1h", "", "1", data).orElseThrow();
     try (var backups = new ScheduledBackups(schedule, "m1", recovered, problems, scheduler)) {

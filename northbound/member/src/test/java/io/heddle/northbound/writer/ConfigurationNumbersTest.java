@@ -60,14 +60,14 @@ class ConfigurationNumbersTest {
 
   @Test
   void leaderCreatesTheRowOnlyOnce() {
-    assertEquals(1, store.snapshot().revision());
+    assertEquals(2, store.snapshot().revision());
     assertEquals(NbGlobal.getDefaultInstance(), row());
     store.commit(Edit.transaction(Edit.put(LogicalSwitch.getDefaultInstance()))).join();
-    progress.compiled(2);
-    assertEquals(2, store.snapshot().revision(), "nothing to write");
+    progress.compiled(3);
+    assertEquals(3, store.snapshot().revision(), "nothing to write");
     store.commit(Edit.transaction(Edit.delete(NbGlobal.class, uuid()))).join();
     members.set(View.alone("m1", 2));
-    assertEquals(3, store.snapshot().revision());
+    assertEquals(4, store.snapshot().revision());
     store.commit(Edit.transaction(Edit.put(ROW, NbGlobal.getDefaultInstance()))).join();
     long revision = raise(1);
     progress.compiled(revision);
@@ -82,7 +82,7 @@ class ConfigurationNumbersTest {
     members.set(new View("m1", all, all, Optional.of("m2"), 2));
     try (var follower =
         new ConfigurationNumbers(other, members, progress, new Problems(), time.process())) {
-      assertEquals(0, other.snapshot().revision());
+      assertEquals(1, other.snapshot().revision());
       members.set(new View("m1", all, all, Optional.of("m1"), 3));
       assertEquals(1, other.snapshot().rows(NbGlobal.class).size());
     }
@@ -105,7 +105,7 @@ class ConfigurationNumbersTest {
 
   @Test
   void increaseDuringAWriteIsAnswered() {
-    progress.compiled(1);
+    progress.compiled(store.snapshot().revision());
     long first = raise(1);
     long second = raise(2);
     progress.compiled(first);
