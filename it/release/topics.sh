@@ -27,11 +27,14 @@ topics_of_class() { # CLASS → its topics. A class that is not listed is about 
     KernelPacketsIT | PacketsSoak) echo flows ;;
     KernelNodesIT) echo kubernetes,services ;;
     KernelTrafficIT | KernelOffloadIT | GatewayTrafficSoak | ManyRoutersSoak) echo gateways,services ;;
-    KernelEvpnIT | LeafSpineIT) echo bgp ;;
+    KernelEvpnIT | LeafSpineIT | FullTableIT | GoBgpIT) echo bgp ;;
     KernelEncryptionIT | KernelGuestOnDpdkIT | RestartSoak | CrowdIT | LabIT) echo hosts ;;
     FirewallSoak) echo services ;;
     ReachSoak) echo analysis ;;
     RandomCommitsSoak) echo compiler,hosts ;;
+    SamePlansIT) echo compiler,flows,store ;;
+    ClusteredOvnIT | RelayedOvnIT) echo migration,ovsdb ;;
+    RecoveredClientsIT) echo store,ovsdb,api ;;
     ChaosSoak) echo store,cluster,hosts ;;
     HistorySoak) echo store ;;
     OvsdbSoak | NbctlPacketsSoak | LargeRestoreIT) echo ovsdb ;;

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -61,6 +62,7 @@ class GuidesIT {
   }
 
   @Test
+  @Tag("long")
   void openStack() throws Exception {
     site.machine("neutron", "192.0.2.20");
     site.controller("m1", "192.0.2.11");
@@ -90,6 +92,7 @@ class GuidesIT {
 
   /** Also checks the timers of the created member, which saves the start of another one. */
   @Test
+  @Tag("long")
   void incus() throws Exception {
     addControllerAndHost();
     createClusterWithHost("controller", "192.0.2.10");
@@ -104,12 +107,14 @@ class GuidesIT {
   }
 
   @Test
+  @Tag("long")
   void databasesForATrial() throws Exception {
     addControllerAndHost();
     site.follow("remote-databases.md");
   }
 
   @Test
+  @Tag("long")
   void ovnKubernetes() throws Exception {
     addControllerAndHost();
     site.follow("ovn-kubernetes.md");

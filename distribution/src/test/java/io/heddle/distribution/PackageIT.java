@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -39,6 +40,7 @@ class PackageIT {
   }
 
   @Test
+  @Tag("long")
   void demoRunsFromTheInstalledPackage() throws Exception {
     var environment = new HashMap<>(environment(Ports.free()));
     environment.put("HEDDLE_COMMANDS", "/usr/bin");

@@ -13,6 +13,7 @@ import io.heddle.v1.SharedTunnel;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -90,6 +91,7 @@ class EncapsulationIT extends LabTest {
   }
 
   @Test
+  @Tag("long")
   void aRunningNetworkChangesItsEncapsulationWithoutLoss() {
     northbound.commit(NETWORK);
     northbound.commit(RULE.replace("p1", "p3"));

@@ -31,12 +31,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** External BGP with GoBGP: four-byte AS numbers, a password, both IP versions and ADD-PATH. */
 @Timeout(200)
+@Tag("long")
 class GoBgpIT {
   private static final String NEIGHBOUR =
       """

@@ -16,6 +16,7 @@ import java.util.function.IntConsumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.function.Executable;
 
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.function.Executable;
  * otherwise each path gets one of the narrow links, and VXLAN and GRE get one path each. {@code
  * -Dtraffic.only=REGEX} selects tests by a part of their name.
  */
+@Tag("long")
 class KernelTrafficIT extends LabTest {
   private static final boolean ALL = Depth.isComplete();
   private static final Pattern ONLY = Pattern.compile(System.getProperty("traffic.only", ""));

@@ -25,6 +25,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
  * recovered from an older backup. They check revisions only with several members.
  */
 @Timeout(600)
+@Tag("long")
 class RecoveredClientsIT {
   private static final Duration PATIENCE = Duration.ofSeconds(120);
   private static final Duration RETRY = Duration.ofMillis(200);

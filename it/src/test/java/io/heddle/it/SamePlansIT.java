@@ -28,6 +28,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
  * snapshot.
  */
 @Timeout(180)
+@Tag("long")
 class SamePlansIT {
   private static final int COMMITS = Integer.getInteger("heddle.random.commits", 200);
   private static final long SEED = Rotation.seed("SamePlansIT");

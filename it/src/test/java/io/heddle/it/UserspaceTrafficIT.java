@@ -10,6 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
 /**
@@ -18,13 +20,13 @@ import org.junit.jupiter.api.TestFactory;
  */
 class UserspaceTrafficIT extends LabTest {
   private static final int CONNECTIONS = 5;
+  private static final String[] OPTIONS =
+      Stream.concat(TrafficNetwork.HOST.stream(), Stream.of("--warp")).toArray(String[]::new);
 
   @TestFactory
   Stream<DynamicTest> traffic() {
-    var options =
-        Stream.concat(TrafficNetwork.HOST.stream(), Stream.of("--warp")).toArray(String[]::new);
-    var gateway = host(options);
-    var network = new TrafficNetwork(this, host(options), gateway);
+    var gateway = host(OPTIONS);
+    var network = new TrafficNetwork(this, host(OPTIONS), gateway);
     var tests = new ArrayList<DynamicTest>();
     for (var path :
         List.of(TrafficPath.SNAT, TrafficPath.HAIRPIN_SERVICE, TrafficPath.ROUTER_SERVICE)) {
@@ -38,7 +40,6 @@ class UserspaceTrafficIT extends LabTest {
                 }));
       }
     }
-    tests.add(dynamicTest("connections from one port to a back end", () -> reuse(network)));
     tests.add(dynamicTest("a fragment that stays alone", () -> expire(network, gateway)));
     return tests.stream().onClose(network::close);
   }
@@ -54,10 +55,14 @@ class UserspaceTrafficIT extends LabTest {
   }
 
   /** Each connection makes the one before expire. */
-  private static void reuse(TrafficNetwork network) {
-    network.use(TrafficPath.SWITCH_SERVICE);
-    var backend = new Addresses("10.0.5.6", "fd00:5::6");
-    var direct = new Connection(false, backend, 8080, new Addresses("10.0.5.5", "fd00:5::5"));
-    network.run("reuse", direct, 4, CONNECTIONS);
+  @Test
+  @Tag("long")
+  void connectionsFromOnePortToABackEnd() {
+    try (var network = new TrafficNetwork(this, host(OPTIONS), host(OPTIONS))) {
+      network.use(TrafficPath.SWITCH_SERVICE);
+      var backend = new Addresses("10.0.5.6", "fd00:5::6");
+      var direct = new Connection(false, backend, 8080, new Addresses("10.0.5.5", "fd00:5::5"));
+      network.run("reuse", direct, 4, CONNECTIONS);
+    }
   }
 }

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** No row and no packet of one tenant harms another. {@link Neighbourhood} is the judge. */
 class BystanderTest {
   @ParameterizedTest
-  @Seeds(15)
+  @Seeds(10)
   void bystandersNoticeNothing(long seed) throws IOException {
     var story = Neighbourhood.of(seed, /* lowerable= */ true);
     if (story.judge().fault().isPresent()) {

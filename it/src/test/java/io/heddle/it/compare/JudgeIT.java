@@ -3,10 +3,12 @@ package io.heddle.it.compare;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import io.heddle.model.Depth;
 import io.heddle.model.Rotation;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -22,6 +24,8 @@ class JudgeIT {
   private static final long[] KEPT = {
     2006, 4024, 4030, 4133, 212031, 330050, 330096, 340028, 341080
   };
+
+  private static final int IN_CI = 2;
 
   private static final Path FILES = Path.of("target", "judge").toAbsolutePath();
 
@@ -39,7 +43,8 @@ class JudgeIT {
 
   @TestFactory
   Stream<DynamicTest> networks() {
-    return Rotation.seeds("JudgeIT", 0, KEPT)
+    var kept = Depth.isComplete() ? KEPT : Arrays.copyOf(KEPT, IN_CI);
+    return Rotation.seeds("JudgeIT", Depth.choose(0, 0, 24), kept)
         .mapToObj(seed -> DynamicTest.dynamicTest("seed " + seed, () -> judge(seed)));
   }
 

@@ -8,9 +8,11 @@ import io.heddle.model.migration.HostController;
 import io.heddle.model.store.Edit;
 import io.heddle.v1.MacBinding;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A move from an OVN whose databases have three servers each. */
+@Tag("long")
 class ClusteredOvnIT extends FollowerTestBase {
   private void killLeaders() {
     ovn.stop(ovn.leader("nb"));

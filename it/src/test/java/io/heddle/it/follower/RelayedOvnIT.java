@@ -8,9 +8,11 @@ import io.heddle.model.migration.HostController;
 import io.heddle.model.migration.Migrations;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A move that reads OVN's northbound database at a relay. */
+@Tag("long")
 class RelayedOvnIT extends FollowerTestBase {
   private static final Duration LAG = Duration.ofSeconds(2);
 

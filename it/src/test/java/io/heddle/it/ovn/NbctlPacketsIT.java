@@ -11,6 +11,7 @@ import io.heddle.it.oracle.PlayedFiles;
 import io.heddle.it.packets.PacketFiles;
 import io.heddle.model.Depth;
 import io.heddle.model.MemoryStore;
+import io.heddle.model.Rotation;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.Schema;
@@ -33,7 +34,6 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
 /**
@@ -41,7 +41,6 @@ import org.junit.jupiter.api.TestFactory;
  * hosts have the same flows as if the rows had been written as they are in the file, and packets
  * are delivered as it says.
  */
-@Tag("random")
 class NbctlPacketsIT {
   /**
    * These use columns, values or tables that ovn-nbctl of OVN 23.03 does not have, a meter without
@@ -115,6 +114,9 @@ class NbctlPacketsIT {
   /** One of so many other files is played too. */
   private static final int SAMPLE = 32;
 
+  /** A run takes one of so many of all these. */
+  private static final int PART = 3;
+
   /** Rows created by ovn-nbctl have random UUIDs. */
   private static final Pattern UUID =
       Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
@@ -133,7 +135,8 @@ class NbctlPacketsIT {
   @TestFactory
   Stream<DynamicTest> files() throws IOException {
     var candidates = Depth.isComplete() ? possible() : PlayedFiles.WITH_NBCTL.among(possible());
-    return tests(PacketFiles.withSample("NbctlPacketsIT", USUAL, candidates, SAMPLE));
+    var files = PacketFiles.withSample("NbctlPacketsIT", USUAL, candidates, SAMPLE);
+    return tests(Rotation.share("NbctlPacketsIT", files, PacketFiles.areChosen() ? 1 : PART));
   }
 
   /** Returns the files that ovn-nbctl can build. */

@@ -27,6 +27,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -62,6 +63,7 @@ class BoundsIT {
   }
 
   @Test
+  @Tag("long")
   void fiveHundredPortsAndThreeHundredRoutersInOneSwitch() throws ListenException {
     var rows = LargeNetworks.crowd(1, 500);
     rows.addAll(LargeNetworks.routersIn("s", 300));
@@ -86,6 +88,7 @@ class BoundsIT {
 
   /** Only some ports exist on the switch, and dummy ports stand in for some of the tunnels. */
   @Test
+  @Tag("long")
   void theLargestFloodThroughRulesIsCutAtTheLimits() throws ListenException {
     var rows = LargeNetworks.crowd(Floods.CHASSIS + 1, Floods.PORTS + 1);
     var rule = Acl.newBuilder().addSwitches("s").setDirection("to-lport").setMatch("udp");
@@ -110,6 +113,7 @@ class BoundsIT {
 
   /** The gateway's own BFD session is its clock, as on real hosts. */
   @Test
+  @Tag("long")
   void aGatewayAnnouncesMoreRoutersThanOnePassHasLookUpsFor() throws Exception {
     int routers = 600;
     var rows = new ArrayList<>(LargeNetworks.sharedPorts(routers));

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Hosts with TLS that connect at once all get through, also to a slow controller. Each gives up a
  * handshake as early as Open vSwitch does.
  */
+@Tag("long")
 class CrowdIT {
   /** It only detects a controller that never recovers. */
   private static final Duration PATIENCE = Duration.ofMinutes(25);
@@ -32,7 +33,6 @@ class CrowdIT {
   }
 
   @Test
-  @Tag("long")
   void aThousandHostsGetThrough() throws Exception {
     connectAtOnce(1_000, Integer.getInteger("crowd.percent", 20), "-XX:TieredStopAtLevel=4");
   }

@@ -17,12 +17,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Three members learn 100,000 routes from a peer and install them, while a client adds ports for
  * the same switch. Tasks take no virtual time, so the test also counts what a port waits for.
  */
+@Tag("long")
 class FullTableIT {
 
   private static final int ROUTES = 100_000;

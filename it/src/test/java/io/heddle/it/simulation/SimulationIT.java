@@ -8,9 +8,11 @@ import io.heddle.v1.NbGlobal;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks the simulation's power to find faults. {@link SimulationTest} can repeat any seed. */
+@Tag("long")
 class SimulationIT {
   /** A branch that so many seeds miss is not tested reliably. */
   private static final int SEARCH = 400;

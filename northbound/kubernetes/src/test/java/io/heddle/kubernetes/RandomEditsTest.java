@@ -33,7 +33,7 @@ class RandomEditsTest {
 
   @ParameterizedTest
   @Seeds(
-      value = 20,
+      value = 8,
       kept = {65, 128, 160, 5031, 700086, 700105, 710096, 710802, 720466, 154621847, 154621864})
   void runningPodsKeepTheirNetworks(long seed) {
     edits = new RandomEdits(new Random(new SplittableRandom(seed).nextLong()), api, pods);

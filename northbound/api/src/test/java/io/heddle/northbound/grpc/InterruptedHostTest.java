@@ -25,6 +25,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -130,6 +131,7 @@ class InterruptedHostTest extends EnrolmentFixture {
 
   /** With one repair undone in today's script, the same search must find the lock-out. */
   @Test
+  @Tag("long")
   void findsAnUncheckedCopyOfTheCa() throws Exception {
     edit = "s/cat >\"\\.$1\\.new\"/{ & || [ $1 = ca.pem ]; }/";
     beginReplacement();

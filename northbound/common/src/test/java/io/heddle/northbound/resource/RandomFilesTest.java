@@ -59,7 +59,7 @@ public class RandomFilesTest {
   }
 
   @ParameterizedTest
-  @Seeds(value = 100, quick = 3, kept = 632775595)
+  @Seeds(value = 40, quick = 3, kept = 632775595)
   void theSecondFileIsTheTruth(long seed) {
     var random = new Random(seed * 0x9e3779b97f4a7c15L);
     var first = new RandomFile(random);

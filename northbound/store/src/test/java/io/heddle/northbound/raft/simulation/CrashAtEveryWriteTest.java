@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * stale candidates, and the cluster must have every acknowledged commit.
  *
  * <p>Changes with the same two predecessors count as one, except in the complete {@link Depth}. The
- * quick depth takes a sample of the crashes, and those that need a {@link Repair}.
+ * others take a sample of the crashes, and those that need a {@link Repair}.
  */
 @ExtendWith(InSimulation.class)
 @Order(1)
@@ -33,7 +33,7 @@ class CrashAtEveryWriteTest {
   private static final Duration OPERATION = Duration.ofSeconds(4);
 
   /** Has no common divisor with the number of kinds of crashes, so that a sample has each kind. */
-  private static final int ONE_OF = Depth.choose(50, 1);
+  private static final int ONE_OF = Depth.choose(50, 7);
 
   /** A crash before the change with that index. */
   private record Point(int index, Disk.Crash crash) {

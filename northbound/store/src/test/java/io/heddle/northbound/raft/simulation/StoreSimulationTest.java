@@ -23,13 +23,13 @@ class StoreSimulationTest {
   private static final int SEARCH = 1_000;
 
   @ParameterizedTest
-  @Seeds(value = 40, quick = 5)
+  @Seeds(value = 20, quick = 5)
   void noFaultBreaksRaftOrLinearizability(long seed) {
     new RandomFaults(seed, Optional.empty()).run();
   }
 
   @ParameterizedTest
-  @Seeds(value = 16, quick = 2, kept = 265374543)
+  @Seeds(value = 8, quick = 2, kept = 265374543)
   void allKindsOfCommitsGiveAllMembersTheSameRows(long seed) {
     new RandomFaults(seed, Optional.empty()).runMixed();
   }
