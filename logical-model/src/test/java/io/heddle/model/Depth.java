@@ -11,7 +11,7 @@ public enum Depth {
   /** {@code make test}: each module and each packet file, with few seeds and repetitions. */
   QUICK,
 
-  /** CI: all tests. Those that play files on real hosts or in variants take a sample. */
+  /** CI and the search. Tests that play files on real hosts or in variants take a sample. */
   THOROUGH,
 
   /** The release check: no samples, and many seeds. */
