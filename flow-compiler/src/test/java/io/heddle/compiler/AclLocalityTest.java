@@ -5,10 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.engine.Query;
 import io.heddle.model.Depth;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.store.Edit;
 import io.heddle.v1.Acl;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Operation;
 import io.heddle.v1.PortGroup;
@@ -39,7 +37,6 @@ class AclLocalityTest {
   /** A switch whose ports are all in one group with seven rules, as Neutron's default ones. */
   private static TestNetwork grouped(int ports) {
     var world = TestNetwork.of(1, ports, ports / PORTS_PER_CHASSIS);
-    world.observe(Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build()));
     world.commit(Edit.put(PortGroup.newBuilder().setName("g").build()));
     world.commit(
         acl("from-lport", 1001, "inport == @g && ip", "drop"),

@@ -21,13 +21,11 @@ import io.heddle.model.relation.Atom;
 import io.heddle.model.relation.Datum;
 import io.heddle.model.relation.Operation.Insert;
 import io.heddle.model.relation.OperationMessages;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.store.Edit;
 import io.heddle.runtime.VirtualTime;
 import io.heddle.v1.Chassis;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Operation;
 import io.heddle.v1.Transaction;
@@ -119,12 +117,12 @@ class CompileLoopTest {
   void followersReceiveEveryChangeOfThePlan() {
     chassis("hv1", 1);
     chassis("hv2", 2);
-    // Otherwise the follower could get the plan of revision 1 first, and then only the changes of
-    // revision 2.
+    // Otherwise the follower could get the plan of revision 2 first, and then only the changes of
+    // revision 3.
     time.join(progress.whenCompiled(2));
     var follower = new Follower();
     loop.follow(uuid("hv1"), follower);
-    assertTrue(follower.await(2).whole());
+    assertTrue(follower.await(3).whole());
     commit(
         Edit.observation(
             List.of(
@@ -133,10 +131,10 @@ class CompileLoopTest {
                 TestNetwork.port("p2", "s1", "unknown"),
                 TestNetwork.bind("p1", "hv1", 1),
                 TestNetwork.bind("p2", "hv2", 1))));
-    assertFalse(follower.await(3).whole());
+    assertFalse(follower.await(4).whole());
     assertEquals(compiled(uuid("hv1")), follower.flows());
     commit(Edit.transaction(Edit.delete(LogicalSwitchPort.class, "p1")));
-    follower.await(4);
+    follower.await(5);
     assertEquals(compiled(uuid("hv1")), follower.flows());
     time.join(progress.whenCompiled(4));
   }
@@ -153,7 +151,7 @@ class CompileLoopTest {
     time.join(loop.read(Network::chassis));
     assertTrue(follower.changes.isEmpty(), "an empty plan would wipe the switch");
     commit(Edit.transaction(hv2));
-    var first = follower.await(3);
+    var first = follower.await(4);
     assertTrue(first.whole());
     assertFalse(follower.flows().isEmpty());
   }
@@ -163,23 +161,23 @@ class CompileLoopTest {
     chassis("hv1", 1);
     var follower = new Follower();
     var following = loop.follow(uuid("hv1"), follower);
-    follower.await(1);
-    progress.installed(uuid("hv1"), 1);
+    follower.await(2);
+    progress.installed(uuid("hv1"), 2);
     compile(Edit.transaction(TestNetwork.logicalSwitch("s1")));
     assertEquals(List.of(), List.copyOf(follower.changes));
-    assertEquals(OptionalLong.of(2), progress.installed(uuid("hv1")));
+    assertEquals(OptionalLong.of(3), progress.installed(uuid("hv1")));
 
     compile(
         Edit.observation(
             TestNetwork.port("p1", "s1", "unknown"), TestNetwork.bind("p1", "hv1", 1)));
     compile(Edit.transaction(TestNetwork.logicalSwitch("s2")));
-    assertEquals(OptionalLong.of(2), progress.installed(uuid("hv1")));
-    progress.installed(uuid("hv1"), follower.await(3).revision());
-    assertEquals(OptionalLong.of(4), progress.installed(uuid("hv1")));
+    assertEquals(OptionalLong.of(3), progress.installed(uuid("hv1")));
+    progress.installed(uuid("hv1"), follower.await(4).revision());
+    assertEquals(OptionalLong.of(5), progress.installed(uuid("hv1")));
 
     following.close();
     compile(Edit.transaction(Edit.delete(LogicalSwitchPort.class, "p1")));
-    assertEquals(OptionalLong.of(4), progress.installed(uuid("hv1")), "nothing follows the plan");
+    assertEquals(OptionalLong.of(5), progress.installed(uuid("hv1")), "nothing follows the plan");
   }
 
   private void compile(Transaction transaction) {
@@ -206,7 +204,7 @@ class CompileLoopTest {
     chassis("hv1", 1);
     var follower = new Follower();
     loop.follow(uuid("hv1"), follower);
-    follower.await(1);
+    follower.await(2);
     var p1 = new UUID(1, 1);
     var p2 = new UUID(1, 2);
     var ports = new Datum.Ids(Set.of(p1, p2));
@@ -220,9 +218,9 @@ class CompileLoopTest {
         new Insert(
             "Logical_Switch_Port",
             p2,
-            io.vavr.collection.HashMap.of("name", texts("p2"), "type", texts("localnet"))));
+            io.vavr.collection.HashMap.of("name", texts("p2"), "type", texts("nonsense"))));
     commit(Edit.observation(TestNetwork.bind("p1", "hv1", 1), TestNetwork.bind("p2", "hv1", 2)));
-    follower.await(3);
+    follower.await(4);
     assertEquals(compiled(uuid("hv1")), follower.flows());
     // Only one of the addresses of p1 is missing, but p2 does not work at all.
     assertEquals(
@@ -231,7 +229,7 @@ class CompileLoopTest {
 
     var type = LogicalSwitchPort.getDefaultInstance();
     commit(Edit.transaction(Edit.update(p2, type, "type")));
-    follower.await(4);
+    follower.await(5);
     assertEquals(compiled(uuid("hv1")), follower.flows());
     assertTrue(follower.flows().size() > without, "p2 works now");
     assertEquals(List.of("p1"), problems.list().stream().map(Problem::name).toList());
@@ -263,7 +261,7 @@ class CompileLoopTest {
             TestNetwork.logicalSwitch("s1"),
             TestNetwork.port("p1", "s1"),
             TestNetwork.bind("p1", "hv1", 1)));
-    follower.await(2);
+    follower.await(3);
   }
 
   @Test
@@ -349,8 +347,7 @@ class CompileLoopTest {
   /** Writing the status of every new port would double the number of commits. */
   @Test
   void writesNoStatusOfNewPortsThatAreDown() {
-    var version = ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION);
-    commit(Edit.observation(Edit.put(version.build()), TestNetwork.logicalSwitch("s1")));
+    commit(Edit.observation(TestNetwork.logicalSwitch("s1")));
     try (var status =
         new PortStatus(
             store,
@@ -369,15 +366,14 @@ class CompileLoopTest {
       await("to-s", true);
     }
     await("p1", false);
-    assertEquals(1 + 30 + 1 + 2, store.snapshot().revision());
+    assertEquals(2 + 30 + 1 + 2, store.snapshot().revision());
   }
 
   /** The port's initial status is down, although its interface existed before. */
   @Test
   void aNewPortWithAnExistingInterfaceComesUp() {
     chassis("hv1", 1);
-    var version = ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION);
-    commit(Edit.observation(Edit.put(version.build()), TestNetwork.logicalSwitch("s1")));
+    commit(Edit.observation(TestNetwork.logicalSwitch("s1")));
     try (var status =
         new PortStatus(
             store,

@@ -4,11 +4,9 @@ import io.heddle.model.MemoryStore;
 import io.heddle.model.cluster.Ownership;
 import io.heddle.model.host.TunnelPlan;
 import io.heddle.model.progress.Progress;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.store.Edit;
 import io.heddle.runtime.VirtualTime;
 import io.heddle.v1.Chassis;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.NbGlobal;
 import io.heddle.v1.Operation;
 import io.heddle.v1.SharedTunnel;
@@ -39,7 +37,6 @@ class EncapsulationChangeTest {
   @BeforeEach
   void begin() {
     progress.divided(1, Set.of(), Set.of(A, B), Set.of());
-    observe(Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build()));
     observe(Edit.put(A, Chassis.newBuilder().setName("a").build()));
     observe(Edit.put(B, Chassis.newBuilder().setName("b").build()));
   }

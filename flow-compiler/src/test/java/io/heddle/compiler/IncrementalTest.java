@@ -12,6 +12,7 @@ import io.heddle.framework.plan.Unit;
 import io.heddle.framework.plan.UnitKey;
 import io.heddle.model.DeltaReplay;
 import io.heddle.model.Depth;
+import io.heddle.model.FirstRows;
 import io.heddle.model.Seeds;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.state.Outcome;
@@ -40,7 +41,7 @@ class IncrementalTest {
   void incrementalEqualsFromScratch(long seed) {
     var history = new RandomHistory(new Random(seed));
     var network = new Network(Features.ALL);
-    var snapshot = Snapshot.empty();
+    var snapshot = FirstRows.NEW_STORE;
     var liveness = new Liveness();
     var followed = new Followed();
     followed.take(network.update(snapshot, List.of()));

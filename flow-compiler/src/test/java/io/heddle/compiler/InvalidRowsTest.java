@@ -8,6 +8,7 @@ import io.heddle.feature.Features;
 import io.heddle.framework.flow.Flow;
 import io.heddle.model.DeltaReplay;
 import io.heddle.model.Depth;
+import io.heddle.model.FirstRows;
 import io.heddle.model.Seeds;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.RowProblems;
@@ -74,7 +75,7 @@ class InvalidRowsTest {
       List.of("ip4", "ip4.src == 10.0.0.0/8", "ip4 &&", "", "inport == \"r0\"", "1 == 1 ||");
 
   private Random random = new Random(0);
-  private Snapshot snapshot = Snapshot.empty();
+  private Snapshot snapshot = FirstRows.NEW_STORE;
   private final Network network = new Network(Features.ALL);
   private final RowProblems problems = new RowProblems();
   private List<Problem> told = List.of();

@@ -4,9 +4,7 @@ import static io.heddle.compiler.TestNetwork.bind;
 import static io.heddle.compiler.TestNetwork.logicalSwitch;
 import static io.heddle.compiler.TestNetwork.port;
 
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.store.Edit;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.GatewayChassis;
 import io.heddle.v1.LoadBalancer;
 import io.heddle.v1.LoadBalancerGroup;
@@ -147,7 +145,6 @@ public final class LargeNetworks {
    */
   public static TestNetwork services(int services, int switches, int chassis) {
     var world = TestNetwork.of(switches, 1, chassis);
-    world.observe(Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build()));
     var rows = new ArrayList<Operation>();
     var group = LoadBalancerGroup.newBuilder().setName("g");
     for (int i = 0; i < services; i++) {

@@ -34,7 +34,6 @@ class LearningLoadTest {
 
   @Test
   void otherChangesAreCompiledWithoutAPause() {
-    commit(List.of(Tenants.newestFormat()));
     commit(Tenants.cloud(1));
     commit(Tenants.tenant(0, false, "hv0"));
     var hops = LearnedNextHops.newBuilder().setLogicalRouter("r0").putPorts("100.64.0.1", "rx0");

@@ -85,7 +85,7 @@ class LocalityTest {
     world.network().observe(ran::add);
     int before = flows(world);
     secure(world, port, "02:00:00:00:00:00 10.0.0.9");
-    assertEquals(10, flows(world) - before);
+    assertEquals(9, flows(world) - before);
     var step = secure(world, port, "02:00:00:00:00:00 10.0.0.9 fd00::9");
     assertEquals(18, flows(world) - before);
     var host = new Layer.Host(world.uuid(Chassis.class, "hv0"));
@@ -293,8 +293,8 @@ class LocalityTest {
     var ran = new ArrayList<Query<?>>();
     world.network().observe(ran::add);
     var step = world.commit(Edit.observation(TestNetwork.chassis("new", chassis, "geneve")));
-    assertEquals(1, step.placements().size(), "the tunnels of others are one layer");
-    assertTrue(ran.size() < 40, () -> "one chassis ran " + ran.size() + " queries: " + ran);
+    assertEquals(1 + 3, step.placements().size(), "only the three hubs get a new peer");
+    assertTrue(ran.size() < 45, () -> "one chassis ran " + ran.size() + " queries: " + ran);
     return ran.size();
   }
 

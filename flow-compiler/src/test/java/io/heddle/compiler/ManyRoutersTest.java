@@ -36,10 +36,6 @@ import org.junit.jupiter.api.Test;
 public class ManyRoutersTest {
   private final TestNetwork world = new TestNetwork();
 
-  public ManyRoutersTest() {
-    world.observe(Tenants.newestFormat());
-  }
-
   protected int routers() {
     return Depth.choose(320, 600);
   }

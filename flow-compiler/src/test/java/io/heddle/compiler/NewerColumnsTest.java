@@ -3,12 +3,10 @@ package io.heddle.compiler;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.heddle.feature.Features;
+import io.heddle.model.FirstRows;
 import io.heddle.model.apply.StateMachine;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Outcome;
-import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Edit;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPolicy;
 import io.heddle.v1.LogicalSwitch;
@@ -20,9 +18,7 @@ import org.junit.jupiter.api.Test;
 /** Columns that OVN added after 23.03 and that concern Heddle. */
 class NewerColumnsTest {
   private static List<String> problems(Operation... operations) {
-    var version = ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build();
-    var first = StateMachine.apply(Snapshot.empty(), Edit.observation(Edit.put(version)));
-    var applied = StateMachine.apply(first.snapshot(), Edit.transaction(operations));
+    var applied = StateMachine.apply(FirstRows.NEW_STORE, Edit.transaction(operations));
     assertEquals(Outcome.Committed.class, applied.outcome().getClass(), "" + applied.outcome());
     return Network.of(Features.ALL, applied.snapshot()).problems().stream()
         .map(problem -> problem.name() + ": " + problem.message())

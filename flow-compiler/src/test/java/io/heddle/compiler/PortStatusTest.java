@@ -7,13 +7,11 @@ import io.heddle.model.MemoryStore;
 import io.heddle.model.Work;
 import io.heddle.model.cluster.Ownership;
 import io.heddle.model.progress.Progress;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.store.Edit;
 import io.heddle.runtime.Scheduler;
 import io.heddle.runtime.VirtualTime;
 import io.heddle.v1.Chassis;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Division;
 import io.heddle.v1.HaChassis;
 import io.heddle.v1.HaChassisGroup;
@@ -44,8 +42,7 @@ class PortStatusTest {
 
   @BeforeEach
   void start() {
-    var version = ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build();
-    commit(Edit.put(version), TestNetwork.logicalSwitch("s"));
+    commit(TestNetwork.logicalSwitch("s"));
     var hosts = new ArrayList<>(TestNetwork.chassis("hv1", 1, "geneve"));
     hosts.addAll(TestNetwork.chassis("hv2", 2, "geneve"));
     commit(hosts.toArray(Operation[]::new));

@@ -22,7 +22,6 @@ import io.heddle.model.change.PastChanges;
 import io.heddle.model.change.Planner;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.progress.Progress;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
@@ -31,7 +30,6 @@ import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Acl;
 import io.heddle.v1.ChangePlan;
 import io.heddle.v1.Chassis;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Controller;
 import io.heddle.v1.HostFlows;
 import io.heddle.v1.Operation;
@@ -90,9 +88,6 @@ class RandomPlansTest {
   void planEqualsCommitAndRollbackRestoresTheFlows(long seed) {
     var random = new Random(seed);
     var history = new RandomHistory(random);
-    commit(
-        Edit.observation(
-            Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build())));
     commit(Edit.observation(history.beginning()));
     int withFlows = 0;
     for (int i = 0; i < UNCHECKED + COMMITS || withFlows <= COMMITS / 8; i++) {

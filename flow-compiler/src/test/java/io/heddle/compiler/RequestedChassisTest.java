@@ -5,14 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.cluster.Ownership;
 import io.heddle.model.progress.Progress;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.store.Edit;
 import io.heddle.runtime.Scheduler;
 import io.heddle.runtime.VirtualTime;
 import io.heddle.v1.Chassis;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.PortBinding;
 import io.heddle.v1.Transaction;
@@ -125,8 +123,6 @@ class RequestedChassisTest {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void aMigratingPortStaysUp(boolean announced) {
-    var version = ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build();
-    commit(Edit.observation(Edit.put(version)));
     request("hv1,hv2");
     commit(Edit.observation(TestNetwork.bind("p1", "hv1", 1)));
     commit(Edit.observation(TestNetwork.bind("p1", "hv2", 1)));

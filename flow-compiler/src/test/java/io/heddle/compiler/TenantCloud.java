@@ -24,7 +24,6 @@ public final class TenantCloud {
 
   /** Creates the provider network, without tenants and hosts. */
   public TenantCloud() {
-    world.observe(Tenants.newestFormat());
     commit(Tenants.shared());
   }
 

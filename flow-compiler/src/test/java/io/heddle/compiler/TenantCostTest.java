@@ -24,7 +24,6 @@ class TenantCostTest {
   private final TestNetwork world = new TestNetwork();
 
   TenantCostTest() {
-    world.observe(Tenants.newestFormat());
     commit(Tenants.cloud(6));
   }
 

@@ -30,7 +30,6 @@ class TenantLocalityTest {
 
   @Test
   void aTenantCostsTheSameInALargerCloud() {
-    world.observe(Tenants.newestFormat());
     world.commit(Edit.observation(Tenants.cloud(2)));
     world.observe(Tenants.connect("hv0"));
     addTenants(0, FEW);

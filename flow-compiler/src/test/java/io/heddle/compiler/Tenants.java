@@ -3,10 +3,8 @@ package io.heddle.compiler;
 import static io.heddle.compiler.TestNetwork.bind;
 import static io.heddle.compiler.TestNetwork.logicalSwitch;
 
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.store.Edit;
 import io.heddle.v1.Acl;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.DhcpOptions;
 import io.heddle.v1.GatewayChassis;
 import io.heddle.v1.LogicalRouter;
@@ -63,10 +61,6 @@ public final class Tenants {
     rows.add(rule("closed", "to-lport", 1001, "outport == @closed && ip", "drop"));
     rows.add(rule("closed", "from-lport", 1001, "inport == @closed && ip", "drop"));
     return rows;
-  }
-
-  public static Operation newestFormat() {
-    return Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build());
   }
 
   /** Connects a host to the provider network. */

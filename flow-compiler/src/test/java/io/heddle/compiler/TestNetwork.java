@@ -3,6 +3,7 @@ package io.heddle.compiler;
 import io.heddle.feature.Features;
 import io.heddle.framework.plan.Feature;
 import io.heddle.model.DeltaReplay;
+import io.heddle.model.FirstRows;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
@@ -21,7 +22,7 @@ import java.util.UUID;
 
 /** A network under test: the real state machine, followed by the incremental compiler. */
 public final class TestNetwork {
-  private Snapshot snapshot = Snapshot.empty();
+  private Snapshot snapshot = FirstRows.NEW_STORE;
   private final Network network;
 
   public TestNetwork() {

@@ -1,7 +1,6 @@
 package io.heddle.firewall;
 
 import io.heddle.model.problem.Impact;
-import io.heddle.model.schema.Strictness;
 import io.heddle.model.store.Store;
 import io.heddle.packets.Installation;
 import io.heddle.packets.TestScene;
@@ -52,7 +51,7 @@ public final class FirewallTrial {
     this.scene = new TestScene(store, witness, Installation.forSeed(seed));
     this.firewall = new Firewall(RandomTraffic.vms(random, HOSTS));
     this.rules = new RandomRules(random, firewall);
-    this.verdicts = new Verdicts(firewall, Strictness.of(scene.snapshot()));
+    this.verdicts = new Verdicts(firewall);
     this.traffic = new RandomTraffic(random, firewall.vms);
   }
 
@@ -228,10 +227,9 @@ public final class FirewallTrial {
             .sorted()
             .toList();
     boolean rejected = expected.contains(sent.from().name());
-    // With strict filters, rules apply to the answer too. acl-reject-answers.packets checks that.
+    // Rules apply to the answer too. acl-reject-answers.packets checks that.
     boolean answerFiltered =
-        Strictness.of(scene.snapshot())
-            && result.stream().anyMatch(line -> line.contains(" to controller REJECTED"))
+        result.stream().anyMatch(line -> line.contains(" to controller REJECTED"))
             && expected.stream()
                 .filter(vm -> !vm.equals(sent.from().name()))
                 .toList()

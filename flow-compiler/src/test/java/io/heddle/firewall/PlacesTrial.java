@@ -92,9 +92,7 @@ public final class PlacesTrial {
     this.rules = new PortRules(random, network);
     this.conversations =
         IntStream.range(0, CONVERSATIONS).mapToObj(i -> conversation(4_000 + i)).toList();
-    var drawn = Installation.forSeed(seed);
-    boolean lenient = drawn.lenient() || network.needsLenientFilters();
-    var installation = new Installation(drawn.formatVersion(), lenient, drawn.sharedPorts());
+    var installation = Installation.forSeed(seed);
     this.together = new Scene(installation, network.commands(true));
     this.apart = new Scene(installation, network.commands(false));
   }

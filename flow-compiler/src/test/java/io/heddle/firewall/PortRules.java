@@ -86,6 +86,11 @@ final class PortRules {
       }
     }
     for (var owner : network.switches()) {
+      for (var port : network.placeDependentPorts(owner)) {
+        commands.add(
+            "row Acl switches=%s direction=to-lport priority=2000 action=allow match=outport==\"%s\""
+                .formatted(owner, port));
+      }
       if (stateful || !sometimes(4)) {
         commands.add(general(owner, "allow-related", "udp.dst==53").create());
       }

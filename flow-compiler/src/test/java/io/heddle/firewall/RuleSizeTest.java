@@ -5,12 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.compiler.TestNetwork;
 import io.heddle.framework.flow.Flow;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.store.Edit;
 import io.heddle.v1.Acl;
 import io.heddle.v1.AddressSet;
 import io.heddle.v1.Chassis;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Operation;
 import io.heddle.v1.PortGroup;
@@ -44,7 +42,6 @@ class RuleSizeTest {
   /** A switch on one chassis whose ports are all in one group. */
   private static TestNetwork grouped(int ports) {
     var world = TestNetwork.of(1, ports, 1);
-    world.observe(Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build()));
     world.commit(Edit.put(PortGroup.newBuilder().setName("g").build()));
     var member = LogicalSwitchPort.newBuilder().addPortGroups("g").build();
     world.commit(

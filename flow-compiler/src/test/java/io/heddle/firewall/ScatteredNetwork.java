@@ -101,11 +101,16 @@ final class ScatteredNetwork {
   }
 
   /**
-   * Whether verdicts depend on places with strict filters. As in OVN, rules then apply to the
-   * replies for a gateway on another host, and to frames between hosts at a VLAN's port.
+   * The ports of a switch at which verdicts depend on places. As in OVN, rules apply to the replies
+   * for a gateway on another host, and to frames between hosts at a VLAN's port.
    */
-  boolean needsLenientFilters() {
-    return routing != Routing.ALL_HOSTS || !vlans.isEmpty();
+  List<String> placeDependentPorts(String network) {
+    var toGateway =
+        Stream.of(network + "-r")
+            .filter(port -> routing != Routing.ALL_HOSTS)
+            .filter(ports(network)::contains);
+    return Stream.concat(toGateway, Stream.of("vlan-" + network).filter(vlans::containsKey))
+        .toList();
   }
 
   /** Whether a switch tracks the connections that pass its VLAN. */

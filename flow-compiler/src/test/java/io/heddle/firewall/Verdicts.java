@@ -33,14 +33,12 @@ final class Verdicts {
   private record AtPort(String port, Conversation conversation) {}
 
   private final Firewall firewall;
-  private final boolean strictFilters;
   private final Map<AtPort, Connection> connections = new HashMap<>();
 
   /** Whether a rule has rejected the current frame. */
   private boolean rejected;
 
-  Verdicts(Firewall firewall, boolean strictFilters) {
-    this.strictFilters = strictFilters;
+  Verdicts(Firewall firewall) {
     this.firewall = firewall;
   }
 
@@ -173,11 +171,9 @@ final class Verdicts {
     return decision.isPresent();
   }
 
-  /** With strict filters, stateful rules accept no invalid packets. */
-  private List<Rule> forInvalid(List<Rule> rules) {
-    return rules.stream()
-        .filter(rule -> !strictFilters || !rule.action().matches("allow|allow-related"))
-        .toList();
+  /** Stateful rules accept no invalid packets. */
+  private static List<Rule> forInvalid(List<Rule> rules) {
+    return rules.stream().filter(rule -> !rule.action().matches("allow|allow-related")).toList();
   }
 
   /** Whether the other side of a connection may still answer. */

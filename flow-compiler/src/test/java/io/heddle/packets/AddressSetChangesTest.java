@@ -9,11 +9,9 @@ import io.heddle.feature.Features;
 import io.heddle.framework.flow.Flow;
 import io.heddle.model.Depth;
 import io.heddle.model.Seeds;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.store.Edit;
 import io.heddle.v1.Acl;
 import io.heddle.v1.AddressSet;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Operation;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -78,7 +76,6 @@ class AddressSetChangesTest {
   @ParameterizedTest
   @Seeds(2)
   void incrementalEqualsFromScratch(long seed) {
-    world.observe(Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build()));
     for (int i = 0; i < MATCHES.size(); i++) {
       var rule = Acl.newBuilder().addSwitches("s0").setDirection("to-lport").setAction("drop");
       world.commit(Edit.put(rule.setPriority(i).setMatch(MATCHES.get(i)).build()));

@@ -11,6 +11,7 @@ import io.heddle.framework.flow.Flow;
 import io.heddle.framework.flow.Table;
 import io.heddle.framework.packet.Packet;
 import io.heddle.framework.plan.Layer;
+import io.heddle.model.FirstRows;
 import io.heddle.model.host.RemoteChassis;
 import io.heddle.model.host.WatchedHosts;
 import io.heddle.model.problem.Problem;
@@ -57,7 +58,7 @@ final class Checks implements TestScene.Witness {
   private final Liveness liveness;
 
   /** The network at the last check. */
-  private Snapshot before = Snapshot.empty();
+  private Snapshot before = FirstRows.NEW_STORE;
 
   private Optional<View> last = Optional.empty();
 

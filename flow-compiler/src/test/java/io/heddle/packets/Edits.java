@@ -5,14 +5,12 @@ import io.heddle.framework.packet.WordReader;
 import io.heddle.model.host.Mtu;
 import io.heddle.model.host.TunnelPorts;
 import io.heddle.model.net.DatapathCapability;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Kind;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Edit;
 import io.heddle.v1.Chassis;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Encap;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
@@ -58,7 +56,6 @@ public final class Edits {
     var verb = words.word("a command");
     var operations =
         switch (verb) {
-          case "format" -> edits.format(words);
           case "host" -> edits.host(words);
           case "switch" -> edits.logicalSwitch(words);
           case "port" -> edits.port(words);
@@ -94,16 +91,6 @@ public final class Edits {
     return List.of();
   }
 
-  private List<List<Operation>> format(WordReader words) {
-    var version =
-        ClusterVersion.newBuilder()
-            .setVersion(words.number("a format version", Byte.SIZE))
-            .setLenient(words.take("lenient"))
-            .build();
-    var row = snapshot.rows(ClusterVersion.class).keySet().stream().findFirst();
-    return List.of(List.of(row.map(uuid -> Edit.put(uuid, version)).orElse(Edit.put(version))));
-  }
-
   private List<List<Operation>> host(WordReader words) {
     var name = words.word("a name");
     var types = List.of(words.word("encapsulations").split(","));
@@ -116,8 +103,7 @@ public final class Edits {
     while (words.take("without")) {
       lacking.add(words.word("a capability"));
     }
-    if (FormatVersion.of(snapshot) >= FormatVersion.SHARED_PORTS
-        && installation.sharedPorts().test(name)) {
+    if (installation.sharedPorts().test(name)) {
       encap.putOptions(TunnelPorts.OPTION, TunnelPorts.SHARED.toString());
     }
     var operations = new ArrayList<Operation>();
@@ -322,8 +308,7 @@ public final class Edits {
 
   /** Whether the port of a VM is on another host, which a host's owner reports as a move. */
   private boolean isElsewhere(String port, String chassis) {
-    return FormatVersion.of(snapshot) >= FormatVersion.TUNNEL_MARKS
-        && snapshot
+    return snapshot
             .byName(LogicalSwitchPort.class, port)
             .filter(row -> row.getType().isEmpty())
             .isPresent()

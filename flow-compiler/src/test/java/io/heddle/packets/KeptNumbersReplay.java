@@ -34,7 +34,7 @@ final class KeptNumbersReplay extends Replay {
           + "recovery-";
 
   KeptNumbersReplay(Script script) {
-    super(script, Installation.NEW.withSharedPorts(host -> false));
+    super(script, Installation.PER_HOST_PORTS);
   }
 
   static boolean fits(Path file) {

@@ -12,7 +12,7 @@ class KeptNumbersTest {
   @Test
   void vmsLearnNoSecondMacAddressWhileTheyCanReturnToOvn() throws IOException {
     var script = Script.read(Script.FOLDER.resolve("neighbour-discovery-kernel.packets"));
-    var perHost = Installation.NEW.withSharedPorts(host -> false);
+    var perHost = Installation.PER_HOST_PORTS;
     var scene = new TestScene(new MemoryStore(), TestScene.Witness.NOBODY, perHost);
     scene.perform("row Migration northbound=unix:/nb southbound=unix:/sb state=following");
     var played =

@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import io.heddle.model.Depth;
 import io.heddle.model.MemoryStore;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.packets.Script.Entry;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -23,8 +22,8 @@ import org.junit.jupiter.api.TestFactory;
 /**
  * Plays the packet files on the tracer, in each {@link Variant}. {@code -Dpackets.files=acl,qos}
  * plays the files whose names start like that, in all variants. {@code -Dpackets.rewrite=true}
- * replaces the expected output in the files and in {@link OldFormats} with the current output; read
- * the difference before you keep it.
+ * replaces the expected output in the files with the current output; read the difference before you
+ * keep it.
  */
 @Order(1)
 @Tag("random")
@@ -33,12 +32,10 @@ class PacketsTest {
 
   /**
    * Dynamic tests run one by one, and no other class takes as long. Other modules wait for this
-   * one, so it takes a larger share of the CPUs. A rewrite must finish each file before its
-   * variants read it.
+   * one, so it takes a larger share of the CPUs.
    */
-  private static final int WORKERS = REWRITE ? 1 : 4;
+  private static final int WORKERS = 4;
 
-  private final OldFormats formats = new OldFormats(Script.FOLDER);
   private final Liveness liveness = new Liveness();
   private final TableWriters writers = new TableWriters();
 
@@ -50,7 +47,7 @@ class PacketsTest {
     var tests = new ArrayList<DynamicTest>();
     for (var variant : Variant.values()) {
       for (var file : files(variant, all)) {
-        boolean checks = withChecks.contains(file) && (variant == Variant.NEW || !Depth.isQuick());
+        boolean checks = withChecks.contains(file);
         var played = workers.submit(() -> play(variant, Script.read(file), checks));
         tests.add(dynamicTest(Script.name(file) + ", " + variant, () -> await(played)));
       }
@@ -64,11 +61,10 @@ class PacketsTest {
   }
 
   private List<Path> files(Variant variant, List<Path> all) {
-    boolean rewritable = variant == Variant.NEW || variant == Variant.OLD_FORMAT;
-    if (!variant.isSelected() || (REWRITE && !rewritable)) {
+    if (!variant.isSelected() || (REWRITE && variant != Variant.NEW)) {
       return List.of();
     }
-    var fitting = all.stream().filter(file -> variant.fits(file, formats)).toList();
+    var fitting = all.stream().filter(variant::fits).toList();
     return REWRITE || FileChoice.isExplicit() ? fitting : variant.sample(fitting);
   }
 
@@ -98,20 +94,12 @@ class PacketsTest {
     assertEquals(List.of(), writers.sharedWithoutBands(), "declare bands beside these tables");
   }
 
-  /** Returns the faults of a file. Only the two variants with exact results have {@link Checks}. */
+  /** Returns the faults of a file. Only the variant with exact results has {@link Checks}. */
   private List<String> play(Variant variant, Script script, boolean checks) throws IOException {
-    var fresh = Installation.NEW;
     return switch (variant) {
       case NEW -> playNew(script, checks);
-      case OLD_FORMAT -> playOld(script, checks);
-      case PREVIOUS_FORMAT -> {
-        var previous = Installation.ofFormat(FormatVersion.VERSION - 1);
-        yield new LaterFormatReplay(script, previous.withSharedPorts(host -> true), formats).play();
-      }
-      case UPGRADED -> new LaterFormatReplay(script, Installation.UPGRADED, formats).play();
-      case PER_HOST_PORTS -> new Replay(script, fresh.withSharedPorts(host -> false)).play();
-      case MIXED_PORTS ->
-          new Replay(script, fresh.withSharedPorts(host -> host.endsWith("1"))).play();
+      case PER_HOST_PORTS -> new Replay(script, Installation.PER_HOST_PORTS).play();
+      case MIXED_PORTS -> new Replay(script, new Installation(host -> host.endsWith("1"))).play();
       case LOWERED_THRESHOLDS -> LoweredThresholdsReplay.faults(script);
       case OBSERVED -> new ObservedReplay(script).play();
       case OVN_DIALECT -> new OvnDialectReplay(script).play();
@@ -120,7 +108,7 @@ class PacketsTest {
   }
 
   private List<String> playNew(Script script, boolean checks) throws IOException {
-    var actual = script.with(answers(script, Installation.NEW, checks));
+    var actual = script.with(answers(script, checks));
     if (REWRITE) {
       actual.write();
     } else {
@@ -130,25 +118,9 @@ class PacketsTest {
     return List.of();
   }
 
-  private List<String> playOld(Script script, boolean checks) throws IOException {
-    var answers = answers(script, formats.installation(script.path()).orElseThrow(), checks);
-    var differences = new ArrayList<String>();
-    for (int i = 0; i < answers.size(); i++) {
-      differences.addAll(OldFormats.difference(script.entries().get(i), answers.get(i).expected()));
-    }
-    if (REWRITE) {
-      formats.replace(script.path(), differences);
-    }
-    assertEquals(
-        String.join("\n", formats.differences(script.path())),
-        String.join("\n", differences),
-        script.path() + " in its old format: -Dpackets.rewrite=true shows all");
-    return List.of();
-  }
-
-  private List<Entry> answers(Script script, Installation installation, boolean checks) {
+  private List<Entry> answers(Script script, boolean checks) {
     var witness = checks ? new Checks(liveness) : TestScene.Witness.NOBODY;
-    var scene = new TestScene(new MemoryStore(), witness, installation);
+    var scene = new TestScene(new MemoryStore(), witness);
     var answered = new ArrayList<Entry>();
     boolean changed = false;
     for (var entry : script.entries()) {

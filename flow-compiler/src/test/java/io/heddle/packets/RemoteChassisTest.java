@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.heddle.model.Depth;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.SourceTree;
-import io.heddle.model.schema.FormatVersion;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -34,8 +33,7 @@ class RemoteChassisTest {
       return;
     }
     assertEquals(script.text(), actual.text());
-    var old = Installation.ofFormat(FormatVersion.REMOTE_CHASSIS);
-    assertEquals(List.of(), new Replay(script, old, checks()).play());
+    assertEquals(List.of(), new Replay(script, Installation.PER_HOST_PORTS, checks()).play());
   }
 
   private static TestScene.Witness checks() {

@@ -19,6 +19,7 @@ import io.heddle.framework.punt.Injection;
 import io.heddle.framework.punt.PacketInReceiver;
 import io.heddle.framework.punt.PuntedPacket;
 import io.heddle.framework.topology.Addressing;
+import io.heddle.model.FirstRows;
 import io.heddle.model.analysis.Reachability;
 import io.heddle.model.gateway.GatewayLink.Path;
 import io.heddle.model.net.AddressText;
@@ -46,7 +47,6 @@ import java.util.stream.Stream;
  * The network of one data file, by default in a new {@link Installation}. Its commands:
  *
  * <pre>
- * format VERSION [lenient]            the cluster's format version, where that is the subject
  * host NAME TYPE[,TYPE] IP [mtu MTU] [without CAPABILITY]…
  *                                     a host with all its encapsulations and the capabilities that
  *                                     its datapath lacks; repeat the command to change them
@@ -93,7 +93,6 @@ import java.util.stream.Stream;
 public final class TestScene {
   static final Set<String> COMMANDS =
       Set.of(
-          "format",
           "host",
           "switch",
           "port",
@@ -171,7 +170,7 @@ public final class TestScene {
 
   private final Set<Failures.Cut> cut = new HashSet<>();
 
-  private Snapshot snapshot = Snapshot.empty();
+  private Snapshot snapshot = FirstRows.NEW_STORE;
   private LearnedState learned = LearnedState.NOTHING;
 
   /** The network for traces; empty from a change until the next trace. */
@@ -192,9 +191,6 @@ public final class TestScene {
     this.replies = Features.replies(store, StoppableTime.stopped());
     this.store.subscribe((after, changes) -> step(after, changes));
     network.update(snapshot, List.of());
-    if (!installation.firstCommit().isEmpty()) {
-      commit(installation.firstCommit());
-    }
   }
 
   /** Lets the switches choose other back ends and next hops than the first. */

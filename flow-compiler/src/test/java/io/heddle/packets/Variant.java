@@ -2,7 +2,6 @@ package io.heddle.packets;
 
 import io.heddle.model.Depth;
 import io.heddle.model.Rotation;
-import io.heddle.model.schema.FormatVersion;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
@@ -16,15 +15,6 @@ import java.util.Locale;
 public enum Variant {
   /** A new {@link Installation}. The files have its results, and OVN confirms them. */
   NEW(1, 1, ""),
-
-  /** The format version that {@link OldFormats} has for the file, and per-host tunnel ports. */
-  OLD_FORMAT(72, 1, ""),
-
-  /** The format version during a rolling upgrade to this build. */
-  PREVIOUS_FORMAT(288, 16, ""),
-
-  /** The newest format version without strict filters and shared tunnel ports. */
-  UPGRADED(288, 16, ""),
 
   /** All hosts have a tunnel port for each other host. */
   PER_HOST_PORTS(288, 32, Variant.TUNNELS),
@@ -74,12 +64,8 @@ public enum Variant {
   }
 
   /** Returns whether the results of a file hold in this variant. */
-  boolean fits(Path file, OldFormats formats) {
-    int old = formats.installation(file).map(Installation::formatVersion).orElse(Integer.MAX_VALUE);
+  boolean fits(Path file) {
     return switch (this) {
-      case OLD_FORMAT -> old <= FormatVersion.VERSION;
-      case PREVIOUS_FORMAT -> old < FormatVersion.VERSION;
-      case UPGRADED -> old < FormatVersion.STRICT_FILTERS;
       case OVN_DIALECT -> OvnDialectReplay.fits(file);
       case KEPT_NUMBERS -> KeptNumbersReplay.fits(file);
       default -> true;

@@ -2,7 +2,6 @@ package io.heddle.openflow;
 
 import io.heddle.framework.punt.PacketInReceiver;
 import io.heddle.model.cluster.Ownership;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.runtime.Timings;
 import io.heddle.v1.Controller;
@@ -44,9 +43,7 @@ final class Deputies {
 
   /** Follows the rows; returns whether {@link #pulses} begin now. */
   boolean update(long now) {
-    exist =
-        members(directory.ownership()).count() > 1
-            && FormatVersion.of(directory.network()) >= FormatVersion.DEPUTIES;
+    exist = members(directory.ownership()).count() > 1;
     var before = pulses;
     pulses =
         exist && receiver.sendsHeartbeats()

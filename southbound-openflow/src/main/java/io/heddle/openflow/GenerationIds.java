@@ -9,7 +9,6 @@ import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Store;
 import io.heddle.runtime.BackgroundTasks;
 import io.heddle.v1.Chassis;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.RoleGeneration;
 import java.util.List;
 import java.util.Set;
@@ -21,6 +20,11 @@ import org.slf4j.LoggerFactory;
 /** Raises the cluster's generation IDs above those that switches remember from another cluster. */
 final class GenerationIds {
   private static final Logger LOG = LoggerFactory.getLogger(GenerationIds.class);
+
+  /** The reason why another controller still is the switch's master. */
+  static final String OBSTACLE =
+      "another controller with a later generation is its master; this ends by itself, unless another"
+          + " cluster manages the host too: compare ovs-vsctl get-controller with heddlectl cluster";
 
   private final Store store;
 
@@ -40,7 +44,7 @@ final class GenerationIds {
    */
   void surpass(
       Snapshot network, Ownership ownership, UUID chassis, long latest, Runnable answered) {
-    if (!RoleGenerations.canSurpass(network) || !ownership.owns(name(network, chassis))) {
+    if (!ownership.owns(name(network, chassis))) {
       answered.run();
       return;
     }
@@ -62,21 +66,6 @@ final class GenerationIds {
 
   private static String name(Snapshot network, UUID chassis) {
     return network.row(Chassis.class, chassis).map(Row::name).orElse("");
-  }
-
-  /** Describes why another controller still is the switch's master. */
-  static String obstacle(Snapshot network) {
-    return "another controller with a later generation is its master"
-        + (RoleGenerations.canSurpass(network)
-            ? "; this ends by itself, unless another cluster manages the host too: compare ovs-vsctl get-controller with heddlectl cluster"
-            : "; this cluster can take over once all of its members run this version of Heddle");
-  }
-
-  /**
-   * Whether the generation IDs of all chassis may have changed for a reason other than ownership.
-   */
-  static boolean concernsAll(List<Change> changes) {
-    return changes.stream().anyMatch(c -> c.kind().type() == ClusterVersion.class);
   }
 
   /** Chassis whose own generation ID has changed. */

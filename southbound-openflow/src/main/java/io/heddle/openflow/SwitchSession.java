@@ -325,7 +325,7 @@ final class SwitchSession {
 
   private void blameMaster() {
     if (outranked) {
-      switchProblems.blocked(GenerationIds.obstacle(directory.network()));
+      switchProblems.blocked(GenerationIds.OBSTACLE);
       report();
     }
   }

@@ -137,8 +137,7 @@ final class Switchboard {
     if (!chassis.isEmpty()) {
       executor.execute(() -> changed(chassis));
     }
-    if (changes.stream().anyMatch(c -> Ownership.dependsOn(c.kind()))
-        || GenerationIds.concernsAll(changes)) {
+    if (changes.stream().anyMatch(c -> Ownership.dependsOn(c.kind()))) {
       executor.execute(this::divided);
     }
     var later = GenerationIds.changed(changes);

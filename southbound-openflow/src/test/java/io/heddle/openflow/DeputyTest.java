@@ -22,13 +22,11 @@ import io.heddle.model.MemoryStore;
 import io.heddle.model.Needs;
 import io.heddle.model.cluster.Generation;
 import io.heddle.model.cluster.Ownership;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Edit;
 import io.heddle.openflow.SwitchState.Role;
 import io.heddle.runtime.Scheduler;
 import io.heddle.runtime.StoppableTime;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Controller;
 import io.heddle.v1.Division;
 import java.time.Duration;
@@ -126,10 +124,7 @@ class DeputyTest {
   void start() {
     host = OvsSwitch.start(0x3101);
     store
-        .commit(
-            Edit.observation(
-                Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build()),
-                Edit.put(Division.newBuilder().putShares("m1", 100).build())))
+        .commit(Edit.observation(Edit.put(Division.newBuilder().putShares("m1", 100).build())))
         .join();
     for (var name : List.of("m1", "m2", "m3")) {
       Generation.begin(store, Controller.newBuilder().setName(name).build(), Scheduler.system());

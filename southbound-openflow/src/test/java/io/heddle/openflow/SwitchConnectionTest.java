@@ -83,29 +83,6 @@ class SwitchConnectionTest {
   }
 
   @Test
-  void aNewerControllerIsNotDisturbedByAnOlderOne() {
-    try (var host = OvsSwitch.start(0x2004);
-        var newer = new OpenflowSide()) {
-      newer.generation.set(10);
-      controller.generation.set(9);
-      host.connect(newer.port());
-      newer.install(newer.chassis("hv1", host), units(0, 10));
-      var chassis = controller.chassis("hv1", host);
-      controller.plans.plan(chassis, units(0, 20));
-      host.vsctl(
-          "set-controller",
-          "br-int",
-          "tcp:127.0.0.1:" + newer.port(),
-          "tcp:127.0.0.1:" + controller.port());
-      eventually("it is told", () -> controller.hasProblem("hv1", "another controller"));
-      assertEquals(10, host.count());
-      controller.generation.set(11);
-      eventually("the tables turn", () -> controller.current(chassis));
-      assertEquals(20, host.count());
-    }
-  }
-
-  @Test
   void aSecondConnectionOfTheSameSwitchReplacesTheFirst() throws IOException {
     var chassis = controller.chassis("hv1", "%016x".formatted(0x2005));
     try (var first = introduce(controller, 0x2005)) {

@@ -27,7 +27,6 @@ import io.heddle.framework.punt.PacketInReceiver;
 import io.heddle.framework.punt.PuntedPacket;
 import io.heddle.model.Eventually;
 import io.heddle.model.store.Edit;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.DomainSet;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -274,10 +273,6 @@ class SwitchPacketsTest {
       host.dummyPort("p1", 1);
       host.connect(controller.port());
       var chassis = controller.chassis("hv1", host);
-      controller
-          .store
-          .commit(Edit.observation(Edit.put(ClusterVersion.newBuilder().setVersion(8).build())))
-          .join();
       controller
           .store
           .commit(Edit.transaction(Edit.put(DomainSet.newBuilder().setName("names").build())))

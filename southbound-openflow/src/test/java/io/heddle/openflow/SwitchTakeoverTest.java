@@ -21,14 +21,11 @@ import io.heddle.model.MemoryStore;
 import io.heddle.model.Needs;
 import io.heddle.model.Rotation;
 import io.heddle.model.cluster.Ownership;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.store.Edit;
 import io.heddle.openflow.SwitchState.Role;
 import io.heddle.openflow.message.Protocol;
 import io.heddle.openflow.message.Requests;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Division;
-import io.heddle.v1.RoleGeneration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -79,7 +76,6 @@ class SwitchTakeoverTest {
               s -> Optional.ofNullable(behind.get(name)).orElse(Ownership.of(s, name, false))));
     }
     chassis = members.get("m1").chassis("hv1", host);
-    understand(FormatVersion.VERSION);
     divide("m1");
     host.connect(members.values().stream().mapToInt(OpenflowSide::port).toArray());
     plans.plan(chassis, units(0, FLOWS));
@@ -291,26 +287,6 @@ class SwitchTakeoverTest {
     awaitMaster("m3");
     awaitInstalled("m3");
     members.values().forEach(m -> becomes(List.of(), m.problems::list));
-  }
-
-  /** Members of the released version do not know the RoleGeneration row. */
-  @Test
-  void theClusterWaitsUntilAllMembersCanContinue() {
-    understand(FormatVersion.ROLE_GENERATIONS - 1);
-    obeyOthers(1_000_000);
-    eventually(
-        "that is a problem",
-        () -> members.get("m1").hasProblem("hv1", "once all of its members run this version"));
-    assertEquals(Set.of(), store.snapshot().rows(RoleGeneration.class).keySet());
-    understand(FormatVersion.VERSION);
-    awaitMaster("m1");
-    awaitInstalled("m1");
-  }
-
-  private void understand(int version) {
-    var row = ClusterVersion.newBuilder().setVersion(version).build();
-    var current = store.snapshot().rows(ClusterVersion.class).keySet().stream().findFirst();
-    store.commit(Edit.observation(current.map(u -> Edit.put(u, row)).orElse(Edit.put(row)))).join();
   }
 
   /** Makes the switch accept another controller as master for a moment. */

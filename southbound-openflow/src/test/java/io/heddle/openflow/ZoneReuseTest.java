@@ -14,10 +14,8 @@ import io.heddle.framework.flow.Stage;
 import io.heddle.framework.flow.Table;
 import io.heddle.framework.plan.Unit;
 import io.heddle.model.Needs;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.store.Edit;
 import io.heddle.openflow.message.Protocol;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.KeptNumbers;
 import java.util.ArrayList;
 import java.util.List;
@@ -157,10 +155,7 @@ class ZoneReuseTest {
   @Test
   void theFlowsThatReplaceThoseOfOvnKeepItsConnections() {
     var kept = KeptNumbers.newBuilder().setChassis(chassis.toString()).build();
-    var version = ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build();
-    for (var row : List.of(version, kept)) {
-      controller.store.commit(Edit.observation(Edit.put(row))).join();
-    }
+    controller.store.commit(Edit.observation(Edit.put(kept))).join();
     host.connect(controller.port());
     host.ofctl("add-flow", "table=0,ip,actions=ct(commit,zone=5)");
     assertEquals(Set.of(5), track(host));

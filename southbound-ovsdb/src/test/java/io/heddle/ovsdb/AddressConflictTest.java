@@ -22,8 +22,8 @@ class AddressConflictTest {
   private static final List<String> SECOND = List.of("geneve 192.0.2.2 {csum=true}");
 
   private final ControllerSide control = new ControllerSide();
-  private final OvsHost hv1 = OvsHost.start("hv1");
-  private final OvsHost hv2 = OvsHost.start("hv2");
+  private final OvsHost hv1 = OvsHost.withPerHostPorts("hv1");
+  private final OvsHost hv2 = OvsHost.withPerHostPorts("hv2");
 
   @BeforeEach
   void join() {
@@ -60,7 +60,7 @@ class AddressConflictTest {
 
     hv2.killVswitch();
     hv2.killDatabase();
-    try (var reborn = OvsHost.start("reborn")) {
+    try (var reborn = OvsHost.withPerHostPorts("reborn")) {
       reborn.join(control.port(), "geneve", "192.0.2.2");
       becomes(SECOND, () -> control.encaps("reborn"));
       becomes(List.of("hv1", "reborn"), this::chassis);

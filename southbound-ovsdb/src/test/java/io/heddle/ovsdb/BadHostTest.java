@@ -46,7 +46,7 @@ class BadHostTest {
           ControllerSide.loopback()
               .with(
                   s -> s.timing(ControllerSide.QUICK).maxConnections(8).maxMessageBytes(1 << 20)));
-  private final OvsHost hv1 = OvsHost.start("hv1");
+  private final OvsHost hv1 = OvsHost.withPerHostPorts("hv1");
   private final List<OvsHost> others = new ArrayList<>();
   private final List<Socket> sockets = new ArrayList<>();
 
@@ -75,7 +75,7 @@ class BadHostTest {
   }
 
   private OvsHost host(String name) {
-    var host = OvsHost.start(name);
+    var host = OvsHost.withPerHostPorts(name);
     others.add(host);
     return host;
   }

@@ -51,7 +51,8 @@ class DialerTest {
   void aChassisWithATargetIsConnectedToAndConfigured() {
     identify("hv1");
     target("hv1", target);
-    becomes(List.of("geneve 192.0.2.1 {csum=true}"), () -> control.encaps("hv1"));
+    becomes(
+        List.of("geneve 192.0.2.1 {csum=true, tunnel_ports=shared}"), () -> control.encaps("hv1"));
     becomes(List.of("tcp:127.0.0.1:" + OPENFLOW_PORT), () -> hv1.controllers("br-int"));
     assertEquals(target, control.chassis("hv1").orElseThrow().getTarget());
     eventually("no problem is left", () -> control.problems.list().isEmpty());
@@ -70,13 +71,15 @@ class DialerTest {
   void deletingAChassisInOvnsDatabaseReconnectsTheHost() {
     identify("hv1");
     target("hv1", target);
-    becomes(List.of("geneve 192.0.2.1 {csum=true}"), () -> control.encaps("hv1"));
+    becomes(
+        List.of("geneve 192.0.2.1 {csum=true, tunnel_ports=shared}"), () -> control.encaps("hv1"));
     var old = control.chassisRow("hv1").orElseThrow().uuid();
     var delete = List.<Operation>of(new Operation.Delete("Chassis", List.of()));
     var asked = OperationMessages.write(delete).toBuilder().setSouthbound(true);
     control.store.commit(Transaction.newBuilder().setOvsdb(asked).build()).join();
     assertNotEquals(old, control.chassisRow("hv1").orElseThrow().uuid());
-    becomes(List.of("geneve 192.0.2.1 {csum=true}"), () -> control.encaps("hv1"));
+    becomes(
+        List.of("geneve 192.0.2.1 {csum=true, tunnel_ports=shared}"), () -> control.encaps("hv1"));
     eventually("no problem is left", () -> control.problems.list().isEmpty());
   }
 
@@ -104,7 +107,8 @@ class DialerTest {
     assertTrue(control.chassisRow("hv7").isEmpty());
     assertEquals("", hv1.vsctl("list-br").strip());
     identify("hv1");
-    becomes(List.of("geneve 192.0.2.1 {csum=true}"), () -> control.encaps("hv1"));
+    becomes(
+        List.of("geneve 192.0.2.1 {csum=true, tunnel_ports=shared}"), () -> control.encaps("hv1"));
   }
 
   @Test

@@ -9,11 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import io.heddle.model.host.RemoteChassis;
 import io.heddle.model.migration.HostController;
 import io.heddle.model.migration.Migrations;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.store.Edit;
 import io.heddle.v1.Chassis;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Encap;
 import io.heddle.v1.KeptZone;
 import io.heddle.v1.LogicalRouter;
@@ -44,7 +42,6 @@ abstract class HandoverTestBase {
 
   @BeforeEach
   void followOvn() {
-    observe(Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build()));
     var router = UUID.randomUUID();
     observe(
         Edit.put(router, LogicalRouter.newBuilder().setName("r").build()),

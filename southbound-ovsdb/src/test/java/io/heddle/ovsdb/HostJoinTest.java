@@ -10,11 +10,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.net.InetAddresses;
 import io.heddle.model.Needs;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.store.Edit;
 import io.heddle.v1.Chassis;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Operation;
@@ -32,7 +30,7 @@ import org.junit.jupiter.api.Test;
 /** Real hosts that join with the one command from the manual. */
 class HostJoinTest {
   private final ControllerSide control = new ControllerSide();
-  private final OvsHost hv1 = OvsHost.start("hv1");
+  private final OvsHost hv1 = OvsHost.withPerHostPorts("hv1");
 
   @AfterEach
   void close() {
@@ -64,12 +62,10 @@ class HostJoinTest {
   }
 
   @Test
-  void writesOtherConfigOnceAllMembersAreUpdated() {
+  void writesOtherConfig() {
     hv1.join(control.port(), "geneve", "192.0.2.1");
     hv1.vsctl("set", "Open_vSwitch", ".", "external_ids:ovn-cms-options=enable-chassis-as-gw");
     eventually("it is configured", () -> !hv1.controllers("br-int").isEmpty());
-    stays("nothing is told", Duration.ofSeconds(2), () -> otherConfig().isEmpty());
-    observe(Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.SOUTHBOUND).build()));
     becomes("enable-chassis-as-gw", () -> otherConfig().getOrDefault("ovn-cms-options", ""));
     assertEquals("system", otherConfig().get("datapath-type"));
     assertTrue(otherConfig().get("iface-types").contains(",geneve,"), otherConfig()::toString);
@@ -89,12 +85,9 @@ class HostJoinTest {
   }
 
   @Test
-  void writesCapabilitiesOnceAllMembersAreUpdated() {
+  void writesCapabilities() {
     hv1.join(control.port(), "geneve", "192.0.2.1");
     eventually("it is configured", () -> !hv1.controllers("br-int").isEmpty());
-    assertEquals("{}", hv1.get("Open_vSwitch", ".", "datapaths"));
-    var version = ClusterVersion.newBuilder().setVersion(FormatVersion.DATAPATH_CAPABILITIES);
-    observe(Edit.put(version.build()));
     becomes(
         Map.of("nd_ext", "true", "check_pkt_len", "true"),
         () -> control.chassis("hv1").orElseThrow().getDatapathCapabilitiesMap());
@@ -219,7 +212,7 @@ class HostJoinTest {
                 ControllerSide.loopback()
                     .withTiming(ControllerSide.QUICK)
                     .withListen(new InetSocketAddress(InetAddresses.forString("::1"), 0)));
-        var hv2 = OvsHost.start("hv2")) {
+        var hv2 = OvsHost.withPerHostPorts("hv2")) {
       var encap = List.of("geneve 2001:db8::2 {csum=true}");
       hv1.join("tcp:[::1]:" + six.port(), "geneve", "\"2001:db8::1\"");
       hv2.join("tcp:[::1]:" + six.port(), "geneve", "\"2001:DB8:0::2\"");
@@ -249,11 +242,21 @@ class HostJoinTest {
     hv1.join(control.port(), "geneve,vxlan", "192.0.2.1");
     eventually("there is a bridge", () -> !hv1.get("Bridge", "br-int", "datapath_id").isEmpty());
     eventually("it has a controller", () -> !hv1.controllers("br-int").isEmpty());
+    eventually(
+        "it has capabilities",
+        () -> control.chassis("hv1").orElseThrow().getDatapathCapabilitiesCount() > 0);
     stays(
-        "one transaction for the bridge, one for its controller",
+        "the bridge, its controller, its datapath and the limit of VLAN tags",
         Duration.ofSeconds(2),
-        () -> hv1.log().size() <= 2);
-    assertEquals(2, hv1.log().size());
-    assertTrue(control.store.snapshot().revision() <= 3, "chassis, encaps, datapath id");
+        () -> changes() == 4);
+    assertTrue(
+        control.store.snapshot().revision() <= 5,
+        "format, chassis, encaps, datapath id, capabilities");
+  }
+
+  private int changes() {
+    return hv1.log().stream()
+        .mapToInt(line -> Integer.parseInt(line.replaceAll(".*heddle: (\\d+) .*", "$1")))
+        .sum();
   }
 }

@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Test;
 /** After any process is killed and restarted, host and store soon agree again. */
 class HostRestartTest {
   private final ControllerSide control = new ControllerSide();
-  private final OvsHost hv1 = OvsHost.start("hv1");
-  private final OvsHost hv2 = OvsHost.start("hv2");
+  private final OvsHost hv1 = OvsHost.withPerHostPorts("hv1");
+  private final OvsHost hv2 = OvsHost.withPerHostPorts("hv2");
 
   @BeforeEach
   void join() {

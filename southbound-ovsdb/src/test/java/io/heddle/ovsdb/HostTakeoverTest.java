@@ -230,7 +230,7 @@ class HostTakeoverTest {
     var owners = Ownership.divided("m1", 1, shares);
     hv1.join(members.get("m1").port(), "geneve", "192.0.2.1");
     awaitTold();
-    var encaps = List.of("geneve 192.0.2.1 {csum=true}");
+    var encaps = List.of("geneve 192.0.2.1 {csum=true, tunnel_ports=shared}");
     becomes(encaps, () -> members.get("m1").encaps("hv1"));
     var next =
         Stream.iterate(0, i -> i + 1)

@@ -11,12 +11,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.heddle.model.Eventually;
 import io.heddle.model.FreePort;
 import io.heddle.model.Needs;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.store.Edit;
 import io.heddle.tls.Pki;
 import io.heddle.tls.Tls;
 import io.heddle.v1.Chassis;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Encap;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -58,8 +56,6 @@ class HostTlsTest {
         new ControllerSide(
             ControllerSide.loopback()
                 .with(s -> s.timing(ControllerSide.QUICK).tls(tls).openFlowTls(true)));
-    var version = ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build();
-    control.store.commit(Edit.observation(Edit.put(version))).join();
     hv1 = OvsHost.start("hv1");
   }
 

@@ -9,10 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.heddle.model.FreePort;
 import io.heddle.model.net.TunnelPort;
 import io.heddle.model.net.TunnelType;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.store.Edit;
 import io.heddle.v1.Chassis;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.GatewayChassis;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
@@ -25,8 +23,8 @@ import org.junit.jupiter.api.Test;
 /** Tunnels between real hosts. */
 class HostTunnelsTest {
   private final ControllerSide control = new ControllerSide();
-  private final OvsHost hv1 = OvsHost.start("hv1");
-  private final OvsHost hv2 = OvsHost.start("hv2");
+  private final OvsHost hv1 = OvsHost.withPerHostPorts("hv1");
+  private final OvsHost hv2 = OvsHost.withPerHostPorts("hv2");
 
   @AfterEach
   void close() {
@@ -90,8 +88,6 @@ class HostTunnelsTest {
   @Test
   void watchesNewGateways() {
     join();
-    var version = ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build();
-    control.store.commit(Edit.observation(Edit.put(version))).join();
     control.commit(
         Edit.put(LogicalRouter.newBuilder().setName("r").build()),
         Edit.put(

@@ -42,6 +42,14 @@ final class OvsHost implements AutoCloseable {
     return start(name, SCHEMA, "ovs-vswitchd", remotes);
   }
 
+  /** A host that asks for a tunnel port for each other host. */
+  static OvsHost withPerHostPorts(String name) {
+    var host = start(name);
+    host.vsctl(
+        "--no-wait", "set", "Open_vSwitch", ".", "external_ids:heddle-tunnel-ports=per-host");
+    return host;
+  }
+
   /** A host with the ovs-vswitchd and the schema of Debian 13, whatever this machine has. */
   static OvsHost recent(String name) {
     var unpacked = Path.of("../.run/oracle").toAbsolutePath();

@@ -4,9 +4,7 @@ import static io.heddle.model.Eventually.becomes;
 import static io.heddle.model.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.store.Edit;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
 import java.util.List;
@@ -41,8 +39,6 @@ class PortQueueTest {
   void thePortOfTheNetworkCardHasTheQueues() {
     hv1.join(control.port(), "geneve", "192.0.2.1");
     eventually("there is a bridge", () -> hv1.vsctl("list-br").contains("br-int"));
-    var version = ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build();
-    control.store.commit(Edit.observation(Edit.put(version))).join();
     hv1.vsctl("add-br", "br-ex", "--", "add-port", "br-ex", "eth1");
     hv1.vsctl("set", "Open_vSwitch", ".", "external_ids:ovn-bridge-mappings=phys:br-ex");
     hv1.plug("tap1", "a");

@@ -5,9 +5,7 @@ import static io.heddle.model.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.store.Edit;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
@@ -67,8 +65,6 @@ class ZoneLimitsTest {
   private void join(OvsHost host) {
     host.join(control.port(), "geneve", "192.0.2.1");
     eventually("there is a bridge", () -> host.vsctl("list-br").contains("br-int"));
-    var version = ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build();
-    control.store.commit(Edit.observation(Edit.put(version))).join();
   }
 
   @Test

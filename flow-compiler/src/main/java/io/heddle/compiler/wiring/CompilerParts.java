@@ -6,7 +6,6 @@ import io.heddle.compiler.CheckedPacketIns;
 import io.heddle.compiler.CompileLoop;
 import io.heddle.compiler.EncapsulationChange;
 import io.heddle.compiler.Network;
-import io.heddle.compiler.OlderMembers;
 import io.heddle.compiler.PortStatus;
 import io.heddle.compiler.Reach;
 import io.heddle.feature.Features;
@@ -50,7 +49,6 @@ public final class CompilerParts implements CompilerAnswers, AutoCloseable {
           parts.add(
               new CompileLoop(
                   store, Features.ALL, progress, problems, boards.announcements(), scheduler));
-      parts.add(new OlderMembers(loop, ownership, messenger));
       reach = new Reach(loop);
       analyzer = parts.add(new Analyzer(scheduler));
       parts.add(new GuardWatch(store, analyzer, problems));

@@ -88,10 +88,7 @@ public final class AccessRules implements Feature {
   }
 
   private static boolean hasDoubtfulSettings(Acl row) {
-    return !UnusedOptions.of(row).isEmpty()
-        || row.hasNetworkFunctionGroup()
-        || row.getLog()
-        || row.getAclKey() == 0;
+    return !UnusedOptions.of(row).isEmpty() || row.hasNetworkFunctionGroup() || row.getLog();
   }
 
   private static void reportSettings(UUID uuid, Reads network, Emission.Sink out) {
@@ -101,13 +98,6 @@ public final class AccessRules implements Feature {
         .ifPresent(fault -> out.problem(Impact.NOTICE, "Acl", label(uuid, network), fault));
     Logs.faults(uuid, network)
         .forEach(fault -> out.problem(Impact.DEGRADED, "Acl", label(uuid, network), fault));
-    if (network.ask(new MeaningOf(uuid)).key() == 0) {
-      out.problem(
-          unenforced(uuid, network),
-          "Acl",
-          label(uuid, network),
-          "not enforced: older cluster members do not support it; update all members");
-    }
   }
 
   private static void reportScopes(UUID uuid, Reads network, Emission.Sink out) {

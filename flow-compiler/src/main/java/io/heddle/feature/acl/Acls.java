@@ -76,7 +76,7 @@ public final class Acls {
   /**
    * The columns of a rule besides its match.
    *
-   * @param key its acl_key; 0 if it has none yet
+   * @param key its acl_key
    * @param label kept with its connections; 0 for none
    * @param persists whether its connections continue although it no longer matches their packets
    * @param function the ID of the group of network functions that gets its packets; 0 for none
@@ -146,9 +146,6 @@ public final class Acls {
   /** A rule in one scope; empty if it only accepts and its match is not valid. */
   static List<Applied> applied(UUID acl, Scope scope, Reads network) {
     var meaning = network.ask(new MeaningOf(acl));
-    if (meaning.key() == 0) {
-      return List.of();
-    }
     var places =
         WrittenMatch.places(
             match(acl, network), meaning.restricts(), layer(scope, network), network);

@@ -14,7 +14,6 @@ import io.heddle.framework.flow.Register;
 import io.heddle.framework.flow.ReservedPorts;
 import io.heddle.framework.flow.Table;
 import io.heddle.framework.flow.TransmissionTables.UplinkBands;
-import io.heddle.framework.pipeline.StrictFilters;
 import io.heddle.framework.plan.Decision;
 import io.heddle.framework.plan.Emission;
 import io.heddle.framework.plan.Layer;
@@ -42,9 +41,6 @@ final class Answers {
   private static final String CHECKED =
       "accepted, because it belongs to a connection of the port that sent it";
 
-  private static final String LATER =
-      "accepted, because it answers another packet, or the host of its receiver applies the rules";
-
   private Answers() {}
 
   static void emit(Emission.Sink out) {
@@ -56,16 +52,13 @@ final class Answers {
 
   /** Whether replies to a router keep their flag on the way to another chassis. */
   static boolean followsTunnels(Port toRouter, Reads network) {
-    var place = place(toRouter, network);
-    return StrictFilters.in(network)
-        ? place.filter(Place::routesIntoNetwork).isPresent()
-        : place.filter(Place::everywhere).isEmpty();
+    return place(toRouter, network).filter(Place::routesIntoNetwork).isPresent();
   }
 
   /** Clears the flag where a gateway passes the replies of its own VMs to an earlier gateway. */
   static void emitStandbys(Port toRouter, Reads network, Emission.Sink out) {
     var gateways = place(toRouter, network).map(place -> place.chassis(network)).orElse(List.of());
-    if (gateways.size() < 2 || !StrictFilters.in(network)) {
+    if (gateways.size() < 2) {
       return;
     }
     var frames = Match.of(Field.DATAPATH, toRouter.datapath()).and(Field.OUTPORT, toRouter.key());
@@ -96,29 +89,16 @@ final class Answers {
   }
 
   /** As in OVN, load balancers alone exempt no reply from the rules. */
-  static boolean areAccepted(Filter filter, Reads network) {
+  static boolean areAccepted(Filter filter) {
     return filter.usual()
         || filter.traits().contains(Filters.Trait.STATEFUL)
-        || (filter.tiers(RuleSet.LEAVING) == 0 && !filter.drops())
-        || !StrictFilters.in(network);
+        || (filter.tiers(RuleSet.LEAVING) == 0 && !filter.drops());
   }
 
   /** Lets tunnels carry the flag of packets to a port. */
   static Flow sent(Match here, int outport) {
     return Flow.of(Table.UPLINK, UplinkBands.MARKED_REPLIES, here.and(Field.OUTPORT, outport))
         .proceed();
-  }
-
-  /**
-   * Accepts the same at a port to a physical network, with frames for ports on other chassis; only
-   * before {@link StrictFilters}.
-   */
-  static void emitUplink(Match leaving, Layer layer, Emission.Sink out) {
-    out.flow(
-        layer,
-        Tables.passed(
-            Flow.of(Tables.first(true), ACCEPTED + 1, leaving.and(Flag.ANSWER, true)), true),
-        Decision.without(LATER));
   }
 
   static void emitAccepted(Match here, Layer layer, Emission.Sink out) {

@@ -14,7 +14,6 @@ import io.heddle.framework.flow.Flow;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.Priority;
 import io.heddle.framework.flow.Table;
-import io.heddle.framework.pipeline.StrictFilters;
 import io.heddle.framework.pipeline.SwitchNeeds.Need;
 import io.heddle.framework.pipeline.Zones;
 import io.heddle.framework.pipeline.Zones.SharedZoneOf;
@@ -149,9 +148,6 @@ final class FilteredPorts {
     if (filter.has(Need.SERVICES)) {
       emitShared(port, site.chassis(), filter, ExitBands.PORTS.top(), network, out);
       RoutedFrames.emit(port, filter, new Layer.Host(site.chassis()), network, out);
-    } else if (filter.has(Need.LEAVING) && !StrictFilters.in(network)) {
-      var leaving = Match.of(Field.DATAPATH, port.datapath()).and(Field.OUTPORT, port.key());
-      Answers.emitUplink(leaving, new Layer.Host(site.chassis()), out);
     }
   }
 

@@ -147,7 +147,7 @@ public final class FilteredSwitches implements Feature {
     if (filter.has(Need.LEAVING)) {
       emitRules(RuleSet.LEAVING, filter, here, layer, out);
       emitDirection(filter, true, here, drops, layer, network, out);
-      if (filter.has(Need.TRACKING) && Answers.areAccepted(filter, network)) {
+      if (filter.has(Need.TRACKING) && Answers.areAccepted(filter)) {
         Answers.emitAccepted(here, layer, out);
       }
     }

@@ -29,7 +29,7 @@ final class Logs {
   static Optional<Action> of(UUID acl, boolean leaving, Reads network) {
     var row = network.get(Acl.class, acl).orElseThrow();
     int key = row.getAclKey();
-    if (!row.getLog() || key == 0) {
+    if (!row.getLog()) {
       return Optional.empty();
     }
     var meter = network.ask(new MeterRows.Named(row.getMeter()));

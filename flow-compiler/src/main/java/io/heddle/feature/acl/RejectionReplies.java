@@ -10,7 +10,6 @@ import io.heddle.framework.packet.Rejection;
 import io.heddle.framework.punt.Injection;
 import io.heddle.framework.punt.PuntedPacket;
 import io.heddle.framework.punt.Replies;
-import io.heddle.model.schema.Strictness;
 import io.heddle.model.store.Store;
 import java.util.HashMap;
 import java.util.List;
@@ -41,13 +40,12 @@ final class RejectionReplies implements Replies {
     var port = rejected.register(Field.INPORT);
     var registers = new HashMap<Field, Bits>();
     registers.put(Field.DATAPATH, rejected.register(Field.DATAPATH));
-    boolean strict = Strictness.of(store.snapshot());
     var receiver = rejected.register(Field.OUTPORT);
-    if (strict && !receiver.isZero()) {
+    if (!receiver.isZero()) {
       registers.put(Field.INPORT, receiver);
       return new Injection(answer, registers, Stage.LOOKUP);
     }
-    if (!strict || rejected.register(Field.FLAGS).overlaps(Flag.EXEMPT.bit())) {
+    if (rejected.register(Field.FLAGS).overlaps(Flag.EXEMPT.bit())) {
       registers.put(Field.FLAGS, Flag.EXEMPT.bit());
     }
     if (port.isZero()) {

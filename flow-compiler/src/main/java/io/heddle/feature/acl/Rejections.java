@@ -22,7 +22,6 @@ import io.heddle.framework.flow.Table;
 import io.heddle.framework.flow.TransmissionTables.TransmitBands;
 import io.heddle.framework.flow.TransmissionTables.UplinkBands;
 import io.heddle.framework.pipeline.RejectedPackets;
-import io.heddle.framework.pipeline.StrictFilters;
 import io.heddle.framework.pipeline.SwitchNeeds;
 import io.heddle.framework.pipeline.SwitchNeeds.Need;
 import io.heddle.framework.plan.Coverage;
@@ -45,8 +44,7 @@ import java.util.UUID;
  * Answers the packets that rules, and services without back ends, reject. The controller gets
  * copies of them, limited by a meter for each port. As in OVN, the answer to a packet that was
  * rejected at its entry returns by that port without its rules. Any other answer is switched like a
- * frame from the rejecting port. The rules of all further ports apply. Before {@link
- * StrictFilters}, none do.
+ * frame from the rejecting port. The rules of all further ports apply.
  *
  * <p>An exempt answer may have to pass a tunnel. There it has an outer VLAN tag with the ID 4095,
  * which VMs cannot send: 802.1Q reserves the ID, and switches drop frames that have it.
@@ -150,17 +148,6 @@ public final class Rejections implements Feature {
     int datapath = network.ask(new DatapathKey(site.logicalSwitch()));
     var here = Match.of(Field.DATAPATH, datapath);
     var uplink = network.first(Uplinks.UPLINKS, site).orElseThrow();
-    var rejected = here.and(Field.INPORT, uplink.key()).and(Field.PUNT, Punt.REJECTED.number());
-    if (!StrictFilters.in(network)) {
-      out.flow(
-          layer,
-          Flow.of(
-              Table.CONTROL,
-              ControlBands.EXCEPTIONS,
-              rejected,
-              load(Field.INPORT, 0),
-              Action.punt(Punt.REJECTED, share(datapath, uplink.key() & SHARED_BY.low()))));
-    }
     // Physical switches may flood a frame of a connection that only another chassis knows.
     var returning = here.and(Field.OUTPORT, uplink.key()).and(Field.IN_PORT, uplink.ofport());
     out.flow(layer, Flow.of(Table.PHYSICAL_OUT, ExitBands.RETURNING_REJECTIONS, returning));

@@ -69,8 +69,7 @@ final class RuleScopes {
                           expression.get(),
                           meaning.set(),
                           network.get(PortGroup.class, group).orElseThrow().getName()));
-      boolean ordinary =
-          meaning.key() != 0 && expression.filter(match -> match.residents().isEmpty()).isPresent();
+      boolean ordinary = expression.filter(match -> match.residents().isEmpty()).isPresent();
       var demand = DEMANDS.shared(Filters.Demand.of(row));
       return new Owners(
           acl, demand, switches, groups, confined, ordinary, written.expression().isPresent());

@@ -1,10 +1,8 @@
 package io.heddle.feature.acl;
 
-import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.framework.expression.BadExpression;
 import io.heddle.framework.expression.Expression;
-import io.heddle.framework.pipeline.StrictFilters;
 import java.util.List;
 
 /**
@@ -17,16 +15,9 @@ final class ValidPackets {
 
   private ValidPackets() {}
 
-  private record Required() implements Query<Boolean> {
-    @Override
-    public Boolean answer(Reads network) {
-      return !network.ask(new Filters.DropsInvalid()) && StrictFilters.in(network);
-    }
-  }
-
   /** Returns the packets of a match that a rule with this verdict decides. */
   static Expression of(Expression match, Acls.Verdict verdict, Reads network) throws BadExpression {
-    return verdict == Acls.Verdict.ALLOW && network.ask(new Required())
+    return verdict == Acls.Verdict.ALLOW && !network.ask(new Filters.DropsInvalid())
         ? new Expression.All(List.of(match, Expression.parse(VALID)))
         : match;
   }

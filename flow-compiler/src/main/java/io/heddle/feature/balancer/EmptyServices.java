@@ -16,7 +16,6 @@ import io.heddle.framework.punt.PacketInHandler;
 import io.heddle.framework.punt.PuntedPacket;
 import io.heddle.framework.rule.Templates;
 import io.heddle.framework.topology.Endpoint;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
@@ -98,9 +97,6 @@ final class EmptyServices implements PacketInHandler {
   @Override
   public void punted(UUID chassis, PuntedPacket packet, Injector back) {
     var snapshot = store.snapshot();
-    if (FormatVersion.of(snapshot) < FormatVersion.CONTROLLER_EVENTS) {
-      return;
-    }
     balancers(packet.register(Field.DATAPATH).low(), snapshot)
         .filter(uuid -> subject(uuid) == packet.why().subject())
         .flatMap(uuid -> event(uuid, packet.packet(), snapshot).stream())

@@ -13,9 +13,7 @@ import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.RoutingTables.GatewayBands;
 import io.heddle.framework.flow.Table;
-import io.heddle.framework.pipeline.HasVersion;
 import io.heddle.framework.plan.Emission;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.v1.Nat;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -57,12 +55,6 @@ final class NeighbouringClients {
       var itself = own.ip().in(source, gate.leaving()).and(Flag.BALANCED, true);
       out.flow(
           gate.layer(), Flow.of(Table.GATEWAY, GatewayBands.SAME_NETWORK.top(), itself).proceed());
-    }
-    if (!network.ask(new HasVersion(FormatVersion.CLIENT_ADDRESSES))) {
-      networks.forEach(
-          (from, own) ->
-              ServiceSources.emitForced(gate, GatewayBands.SAME_NETWORK, from, own.ip(), out));
-      return;
     }
 
     var exempted = new LinkedHashMap<Match, IpAddress>();

@@ -31,7 +31,6 @@ import io.heddle.framework.flow.RoutingTables.RouteBands;
 import io.heddle.framework.flow.RoutingTables.ToGatewayBands;
 import io.heddle.framework.flow.Stage;
 import io.heddle.framework.flow.Table;
-import io.heddle.framework.pipeline.HasVersion;
 import io.heddle.framework.plan.Emission;
 import io.heddle.framework.plan.Feature.Rule;
 import io.heddle.framework.topology.ConnectedDatapaths.RouterDomain;
@@ -41,7 +40,6 @@ import io.heddle.framework.topology.Routing.PortTowards;
 import io.heddle.framework.topology.Routing.RouterPort;
 import io.heddle.framework.topology.Routing.RouterPortOf;
 import io.heddle.framework.topology.Topology.ChassisKey;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.v1.LogicalRouterPort;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -89,7 +87,6 @@ final class OutsideBackends {
   private static List<Pair<Held, Offer>> services(Offer offer, Reads network) {
     var ip = offer.frontend().endpoint().ip();
     return network.ask(new OutlyingServices.Distributed(offer.source())).stream()
-        .filter(router -> network.ask(new HasVersion(FormatVersion.CLIENT_ADDRESSES)))
         .flatMap(
             router ->
                 OutlyingServices.port(router, ip, network)

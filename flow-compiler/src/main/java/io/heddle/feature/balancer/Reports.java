@@ -7,7 +7,6 @@ import io.heddle.feature.balancer.Services.Scope;
 import io.heddle.framework.plan.Emission;
 import io.heddle.framework.topology.Topology.ChassisName;
 import io.heddle.v1.LoadBalancer;
-import io.heddle.v1.LoadBalancerGroup;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -81,16 +80,6 @@ final class Reports {
         Set.copyOf(backends.getOrDefault(offer.frontend(), List.of())),
         row.getOptionsMap(),
         Set.copyOf(row.getSelectionFieldsList()));
-  }
-
-  static void emitGroup(UUID uuid, Reads network, Emission.Sink out) {
-    var row = network.get(LoadBalancerGroup.class, uuid).orElseThrow();
-    if (row.getGroupKey() == 0) {
-      out.problem(
-          "LoadBalancerGroup",
-          row.getName(),
-          "no effect: older cluster members do not support it; update all members");
-    }
   }
 
   private static String name(UUID uuid, Reads network) {

@@ -3,7 +3,6 @@ package io.heddle.feature.balancer;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.feature.balancer.Services.Frontend;
-import io.heddle.framework.pipeline.MovingConnections;
 import io.heddle.framework.rule.Templates;
 import io.heddle.framework.topology.GlobalOptions;
 import io.heddle.v1.LoadBalancer;
@@ -90,8 +89,7 @@ public record ServiceOptions(
         !rejects && (isTrue(row, "event") || network.ask(new AllReport())),
         affinity(row.getOptionsOrDefault(AFFINITY, "0"), faults),
         isTrue(row, "ct_flush"),
-        !row.getOptionsOrDefault("ct_flush", "").equalsIgnoreCase("false")
-            && network.ask(new MovingConnections()),
+        !row.getOptionsOrDefault("ct_flush", "").equalsIgnoreCase("false"),
         isTrue(row, "skip_snat"),
         isTrue(row, "use_stateless_nat"),
         selection);

@@ -33,7 +33,6 @@ import io.heddle.framework.punt.PacketIns;
 import io.heddle.framework.topology.Topology.DatapathKey;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.LoadBalancer;
-import io.heddle.v1.LoadBalancerGroup;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -106,8 +105,7 @@ public final class SwitchServices implements Feature {
             BackendPorts.RULE,
             Rule.forEach(Hairpins.PORTS, Hairpins::emit),
             Rule.forEach(Domain.rows(LoadBalancer.class), Reports::emit),
-            Rule.forEach(Domain.keys(ServiceScopes.SCOPES), Reports::emitScope),
-            Rule.forEach(Domain.rows(LoadBalancerGroup.class), Reports::emitGroup));
+            Rule.forEach(Domain.keys(ServiceScopes.SCOPES), Reports::emitScope));
     return Stream.concat(rules.stream(), UnlistedHairpins.RULES.stream()).toList();
   }
 

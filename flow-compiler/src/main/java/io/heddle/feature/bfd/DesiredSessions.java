@@ -7,7 +7,6 @@ import io.heddle.feature.neighbour.Links;
 import io.heddle.feature.neighbour.NeighbourMacs.Neighbour;
 import io.heddle.model.gateway.WatchedExits;
 import io.heddle.model.migration.Migrations;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.v1.Bfd;
 import io.heddle.v1.Chassis;
@@ -44,10 +43,7 @@ final class DesiredSessions {
   }
 
   private static DesiredSession session(UUID uuid, Bfd row, Reads rows) {
-    // Older members would keep writing that no route needs the session.
-    boolean ofExit =
-        FormatVersion.of(rows) >= FormatVersion.WATCHED_EXITS && WatchedExits.includes(row, rows);
-    if (!ofExit && !Monitoring.used(rows, uuid, row)) {
+    if (!WatchedExits.includes(row, rows) && !Monitoring.used(rows, uuid, row)) {
       return new DesiredSession.Unused();
     }
     var peer = Neighbour.of(row.getLogicalPort(), row.getDstIp()).ip();

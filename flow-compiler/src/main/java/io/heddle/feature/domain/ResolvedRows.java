@@ -1,7 +1,6 @@
 package io.heddle.feature.domain;
 
 import io.heddle.model.net.DomainPattern;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.DomainSet;
@@ -27,10 +26,7 @@ record ResolvedRows(List<ExpiringRows.Wanted> addresses, List<ExpiringRows.Wante
         var targets = answer.chain().subList(at + 1, answer.chain().size());
         return Optional.of(
             new ResolvedRows(
-                addresses(set, domain.get(), answer),
-                FormatVersion.of(snapshot) < FormatVersion.DNS_ALIASES
-                    ? List.of()
-                    : aliases(set, domain.get(), targets)));
+                addresses(set, domain.get(), answer), aliases(set, domain.get(), targets)));
       }
     }
     return Optional.empty();

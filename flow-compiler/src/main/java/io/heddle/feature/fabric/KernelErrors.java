@@ -3,7 +3,6 @@ package io.heddle.feature.fabric;
 import static io.heddle.framework.flow.Action.clear;
 import static io.heddle.framework.flow.Action.load;
 
-import io.heddle.engine.Reads;
 import io.heddle.framework.flow.Action;
 import io.heddle.framework.flow.ArrivalTables.TunnelExemptBands;
 import io.heddle.framework.flow.Bits;
@@ -20,11 +19,9 @@ import io.heddle.framework.flow.Table;
 import io.heddle.framework.flow.TransmissionTables.TunnelErrorBands;
 import io.heddle.framework.flow.TransmissionTables.TunnelOutBands;
 import io.heddle.framework.packet.HeaderOffsets;
-import io.heddle.framework.pipeline.HasVersion;
 import io.heddle.framework.plan.Emission;
 import io.heddle.framework.plan.Layer;
 import io.heddle.model.net.PortAddresses;
-import io.heddle.model.schema.FormatVersion;
 import java.util.List;
 
 /**
@@ -54,15 +51,6 @@ public final class KernelErrors {
         clear(Flag.ANSWER),
         Action.clearMarks(),
         Action.resubmit(Table.TUNNEL_OUT));
-  }
-
-  /** Hosts with the flows of older releases would take a copy for multicast. */
-  static void emitUpgrade(Reads network, Emission.Sink out) {
-    if (!network.ask(new HasVersion(FormatVersion.KERNEL_ERRORS))) {
-      out.flow(
-          new Layer.Pipeline(),
-          Flow.of(Table.TUNNEL_OUT, TunnelOutBands.KERNEL_ERRORS.plus(2), COPIES));
-    }
   }
 
   static void emit(Emission.Sink out) {

@@ -2,7 +2,6 @@ package io.heddle.feature.fabric;
 
 import io.heddle.model.host.Mtu;
 import io.heddle.model.host.TunnelPlan;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Edit;
@@ -26,11 +25,9 @@ import java.util.UUID;
 record MtuMeasurement(UUID chassis, Map<UUID, Integer> paths, boolean complete) {
   /** The Encap rows of a chassis if probes decide their MTU, and otherwise none. */
   static List<Row> encaps(UUID chassis, Snapshot rows) {
-    return FormatVersion.of(rows) < FormatVersion.PROBED_MTU
-        ? List.of()
-        : rows.streamRows(Encap.class, "chassis", chassis.toString())
-            .filter(row -> Mtu.isProbed(row.as(Encap.class)))
-            .toList();
+    return rows.streamRows(Encap.class, "chassis", chassis.toString())
+        .filter(row -> Mtu.isProbed(row.as(Encap.class)))
+        .toList();
   }
 
   /** The MTU inside the tunnels of a chassis; 0 if it has none. */

@@ -86,8 +86,6 @@ public final class PathMtu implements Feature {
         Rule.forEach(
             Domain.keys(Underlay.UNPROBED),
             (once, network, out) -> emitUnprobed(ReservedPorts.VTEP_CHASSIS, network, out)),
-        Rule.forEach(
-            new Domain.Once(), (once, network, out) -> KernelErrors.emitUpgrade(network, out)),
         Rule.forEach(Domain.rows(Chassis.class), PathMtu::emitReceiver),
         Rule.forEach(Domain.rows(LogicalRouterPort.class), PathMtu::emitPort),
         Rule.forEach(Domain.rows(Encap.class), PathMtu::emitUnderlay));

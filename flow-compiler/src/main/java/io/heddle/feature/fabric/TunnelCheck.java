@@ -19,7 +19,6 @@ import io.heddle.model.net.DatapathCapability;
 import io.heddle.model.net.TunnelProtocol;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Store;
 import io.heddle.runtime.Alarm;
@@ -187,20 +186,17 @@ final class TunnelCheck implements PacketInHandler {
 
   private void run() {
     var snapshot = store.snapshot();
-    // Members of an older version install no flows that return probes.
-    if (FormatVersion.of(snapshot) >= FormatVersion.TUNNEL_PROBES) {
-      synchronized (this) {
-        working.forEach(probedMtus::works);
-        working.clear();
-        follow(snapshot);
-        longProbes.suspects().forEach(pair -> probe(pair, SHORT, 0));
-        longProbes.next(this::exists).forEach(pair -> probe(pair, mtu(pair) + Mtu.ETHERNET, LONG));
-        rounds.next(this::exists).forEach(pair -> probe(pair, SHORT, 0));
-        probedMtus.narrow(longProbes.narrow());
-        probedMtus.tick();
-      }
-      problems.replace(SOURCE, report(snapshot));
+    synchronized (this) {
+      working.forEach(probedMtus::works);
+      working.clear();
+      follow(snapshot);
+      longProbes.suspects().forEach(pair -> probe(pair, SHORT, 0));
+      longProbes.next(this::exists).forEach(pair -> probe(pair, mtu(pair) + Mtu.ETHERNET, LONG));
+      rounds.next(this::exists).forEach(pair -> probe(pair, SHORT, 0));
+      probedMtus.narrow(longProbes.narrow());
+      probedMtus.tick();
     }
+    problems.replace(SOURCE, report(snapshot));
   }
 
   private void follow(Snapshot snapshot) {

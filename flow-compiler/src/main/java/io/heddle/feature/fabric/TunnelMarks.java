@@ -22,10 +22,10 @@ import java.util.List;
 /**
  * Carries each {@link Mark} in the Geneve option with the ports, so that no frame gets longer.
  *
- * <p>{@link Mark#REPLY} is the option's highest bit, which OVN and older releases ignore. A packet
- * with another mark has all its marks in place of the egress port, as a group that no switch has.
- * So a host that does not know marks drops it. The egress port takes the upper half, and the
- * ingress port is lost, as in VXLAN.
+ * <p>{@link Mark#REPLY} is the option's highest bit, which OVN ignores. A packet with another mark
+ * has all its marks in place of the egress port, as a group that no switch has. So a host that does
+ * not know marks drops it. The egress port takes the upper half, and the ingress port is lost, as
+ * in VXLAN.
  */
 public final class TunnelMarks {
   /** The groups from this number on stand for marks. */

@@ -2,7 +2,6 @@ package io.heddle.feature.gateway;
 
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
-import io.heddle.framework.pipeline.HasVersion;
 import io.heddle.framework.plan.Emission;
 import io.heddle.framework.topology.Remotes;
 import io.heddle.framework.topology.Topology.ChassisKey;
@@ -10,7 +9,6 @@ import io.heddle.framework.topology.Topology.ChassisName;
 import io.heddle.framework.topology.Uplinks;
 import io.heddle.model.gateway.DesignatedHosts;
 import io.heddle.model.problem.Impact;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.v1.LogicalSwitch;
 import java.util.Comparator;
 import java.util.List;
@@ -40,9 +38,7 @@ final class DesignatedGateways {
 
   /** The chassis that watch each other for a switch. */
   static List<UUID> group(UUID logicalSwitch, Reads network) {
-    return network.ask(new HasVersion(FormatVersion.DESIGNATED_FAILOVER))
-        ? DesignatedHosts.group(network.ask(new First(logicalSwitch)), network)
-        : List.of();
+    return DesignatedHosts.group(network.ask(new First(logicalSwitch)), network);
   }
 
   static Optional<UUID> active(UUID logicalSwitch, Reads network) {

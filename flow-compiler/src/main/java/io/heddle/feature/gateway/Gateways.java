@@ -2,7 +2,6 @@ package io.heddle.feature.gateway;
 
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
-import io.heddle.framework.pipeline.StrictFilters;
 import io.heddle.framework.topology.Routing;
 import io.heddle.framework.topology.Routing.Attachment;
 import io.heddle.framework.topology.Topology.ChassisKey;
@@ -13,10 +12,8 @@ import io.heddle.model.gateway.Drain;
 import io.heddle.model.gateway.ExitState;
 import io.heddle.model.gateway.GatewayChoice;
 import io.heddle.model.gateway.GatewayChoice.Origin;
-import io.heddle.model.gateway.PhysicalNetworks;
 import io.heddle.model.gateway.TranslatingPorts;
 import io.heddle.model.net.WatchPort;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitch;
@@ -59,7 +56,7 @@ public final class Gateways {
 
     /** Whether the port leads into a physical network without a gateway. */
     public boolean routesIntoNetwork() {
-      return scope == Scope.CONNECTED || scope == Scope.ONE;
+      return scope == Scope.CONNECTED;
     }
   }
 
@@ -69,8 +66,6 @@ public final class Gateways {
     EVERYWHERE,
     /** Each one that has its physical network, but only one has its address there. */
     CONNECTED,
-    /** One that has its physical network; only before {@link FormatVersion#STRICT_FILTERS}. */
-    ONE,
     /** Its gateways. */
     GATEWAYS
   }
@@ -100,23 +95,16 @@ public final class Gateways {
       return choice.origin() == Origin.OTHER_PORT
           ? named
           : new Place(
-              scope(UUID.fromString(row.getLogicalRouter()), to.get(), network),
+              scope(UUID.fromString(row.getLogicalRouter()), network),
               new GatewayList(to, List.of(), true));
     }
 
-    private Scope scope(UUID router, UUID logicalSwitch, Reads network) {
-      boolean tracking = network.ask(new IsTracking(router));
-      if (StrictFilters.in(network)) {
-        return tracking
-                && !TranslatingPorts.exclude(routerPort, network)
-                && !network.ask(new SwitchesBalance(router))
-            ? Scope.GATEWAYS
-            : Scope.CONNECTED;
-      }
-      if (tracking) {
-        return Scope.GATEWAYS;
-      }
-      return PhysicalNetworks.isTracked(logicalSwitch, network) ? Scope.ONE : Scope.CONNECTED;
+    private Scope scope(UUID router, Reads network) {
+      return network.ask(new IsTracking(router))
+              && !TranslatingPorts.exclude(routerPort, network)
+              && !network.ask(new SwitchesBalance(router))
+          ? Scope.GATEWAYS
+          : Scope.CONNECTED;
     }
   }
 

@@ -9,7 +9,6 @@ import io.heddle.feature.gateway.GatewayPeers.Seat;
 import io.heddle.framework.flow.Bits;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Match;
-import io.heddle.framework.pipeline.HasVersion;
 import io.heddle.framework.plan.Coverage;
 import io.heddle.framework.plan.Emission;
 import io.heddle.framework.plan.Feature;
@@ -19,7 +18,6 @@ import io.heddle.framework.topology.Topology.ChassisName;
 import io.heddle.model.gateway.Drain;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.model.problem.Impact;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.v1.Chassis;
 import java.util.Collections;
 import java.util.List;
@@ -37,10 +35,7 @@ public final class Handovers implements Feature {
       new Relation<>(
           "HANDING_OVER",
           Domain.rows(Chassis.class, Drain::handsOver),
-          (uuid, network) ->
-              network.ask(new HasVersion(FormatVersion.GATEWAY_HANDOVER))
-                  ? List.of(new Pair<>(new Domain.Once(), uuid))
-                  : List.of());
+          (uuid, network) -> List.of(new Pair<>(new Domain.Once(), uuid)));
 
   /** Whether one of the gateways of a list hands over. */
   public record Among(GatewayList list) implements Query<Boolean> {

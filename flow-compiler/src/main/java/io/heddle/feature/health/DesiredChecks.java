@@ -4,7 +4,6 @@ import io.heddle.engine.Domain;
 import io.heddle.engine.LiveQuery;
 import io.heddle.model.migration.Migrations;
 import io.heddle.model.schema.AllRows;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.v1.LogicalSwitchPortHealthCheck;
 import java.util.Map;
@@ -28,11 +27,7 @@ record DesiredChecks(
   }
 
   private static DesiredChecks of(AllRows rows) {
-    // Members of an older version do not know the rows.
-    var services =
-        FormatVersion.of(rows) >= FormatVersion.HEALTH_CHECKS
-            ? CheckedService.in(rows)
-            : Map.<UUID, CheckedService>of();
+    var services = CheckedService.in(rows);
     var hosts =
         services.values().stream()
             .flatMap(service -> service.place().stream())

@@ -9,7 +9,6 @@ import io.heddle.framework.punt.PacketSender;
 import io.heddle.framework.punt.PuntedPacket;
 import io.heddle.model.host.PortClaims;
 import io.heddle.model.problem.Problems;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
@@ -103,9 +102,6 @@ final class Arrivals implements PacketInHandler {
   }
 
   private static Optional<Operation> edit(Snapshot snapshot, UUID chassis, int ofport) {
-    if (FormatVersion.of(snapshot) < FormatVersion.ARRIVALS) {
-      return Optional.empty();
-    }
     return snapshot
         .streamRows(PortBinding.class, "chassis", chassis.toString())
         .filter(claim -> claim.as(PortBinding.class).getOfport() == ofport)

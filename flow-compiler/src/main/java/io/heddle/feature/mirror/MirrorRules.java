@@ -122,7 +122,7 @@ final class MirrorRules {
   static void emit(UUID mirror, Reads network, Emission.Sink out) {
     int key = network.ask(new UseOf(mirror)).key();
     var rules = rules(mirror, network);
-    if (key == 0 || rules.isEmpty()) {
+    if (rules.isEmpty()) {
       return;
     }
     for (var logicalSwitch : network.related(Mirroring.SWITCHES_OF_MIRROR, mirror)) {

@@ -41,13 +41,13 @@ public final class Mirroring {
   /**
    * The columns of a mirror that matter to its ports.
    *
-   * @param key its mirror_key; 0 until all cluster members support mirrors
+   * @param key its mirror_key
    * @param sink the name of the logical port that gets the copies, if it is one
    */
   public record Use(int key, boolean sent, boolean received, Optional<String> sink) {
     /** Whether a port's packets are copied at all. The copies themselves are not. */
     public boolean copies(Port port) {
-      return key != 0 && !sink.equals(Optional.of(port.name()));
+      return !sink.equals(Optional.of(port.name()));
     }
   }
 

@@ -80,9 +80,7 @@ final class Sinks {
           (uuid, network) -> {
             var row = network.get(Mirror.class, uuid).orElseThrow();
             var id = row.getType().equals("local") ? row.getSink() : MirrorTunnel.name(row);
-            return row.getMirrorKey() == 0 || row.getType().equals("lport")
-                ? List.of()
-                : List.of(new Pair<>(id, uuid));
+            return row.getType().equals("lport") ? List.of() : List.of(new Pair<>(id, uuid));
           });
 
   /** The mirrors with a tunnel to an address. */
@@ -136,7 +134,7 @@ final class Sinks {
   static void emitPort(UUID uuid, Reads network, Emission.Sink out) {
     var use = network.ask(new Mirroring.UseOf(uuid));
     var placed = use.sink().flatMap(name -> placed(name, network));
-    if (use.key() == 0 || placed.isEmpty()) {
+    if (placed.isEmpty()) {
       return;
     }
     var binding = placed.get().binding();
@@ -217,9 +215,6 @@ final class Sinks {
   }
 
   private static Optional<String> fault(UUID uuid, Mirror row, Reads network) {
-    if (row.getMirrorKey() == 0) {
-      return Optional.of("older cluster members do not support mirrors; update all members");
-    }
     return switch (row.getType()) {
       case "lport" -> portFault(row.getSink(), network);
       case "local" -> interfaceFault(uuid, row.getSink(), network);

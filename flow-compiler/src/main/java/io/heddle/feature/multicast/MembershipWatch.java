@@ -21,9 +21,7 @@ import io.heddle.model.host.ProviderPort;
 import io.heddle.model.problem.Impact;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
-import io.heddle.model.schema.Strictness;
 import io.heddle.model.state.Snapshot;
 import io.heddle.runtime.Alarm;
 import io.heddle.runtime.Assembly;
@@ -178,18 +176,13 @@ final class MembershipWatch implements PacketInHandler {
     return port.getType().equals("switch");
   }
 
-  private synchronized boolean learnsQueriers(UUID port) {
-    return isInside(port) || Strictness.of(snapshot);
-  }
-
   private void asked(Query query, Optional<UUID> port, PuntedPacket packet, Injector back) {
     // The switch took a query about one group for a report.
     if (query.protocol().equals("IGMP") && !query.to().equals(Groups.ALL_HOSTS)) {
       back.inject(toAll(packet, port.filter(this::isInside).isPresent()));
     }
     if (!query.from().bits().isZero()) {
-      port.filter(this::learnsQueriers)
-          .ifPresent(from -> joined(new Membership(from, Groups.QUERIERS), query.protocol()));
+      port.ifPresent(from -> joined(new Membership(from, Groups.QUERIERS), query.protocol()));
     }
   }
 
@@ -223,7 +216,7 @@ final class MembershipWatch implements PacketInHandler {
         snapshot
             .get(LogicalSwitchPort.class, membership.port())
             .flatMap(port -> snooped(UUID.fromString(port.getLogicalSwitch())));
-    if (in.isEmpty() || FormatVersion.of(snapshot) < FormatVersion.MULTICAST_GROUPS) {
+    if (in.isEmpty()) {
       return;
     }
     boolean known = memberships.contains(membership);

@@ -18,11 +18,9 @@ import io.heddle.framework.flow.Punt;
 import io.heddle.framework.flow.ReservedPorts;
 import io.heddle.framework.flow.Stage;
 import io.heddle.framework.flow.Table;
-import io.heddle.framework.pipeline.HasVersion;
 import io.heddle.framework.pipeline.PortShare;
 import io.heddle.framework.pipeline.ProtocolLimit;
 import io.heddle.framework.pipeline.ProtocolLimit.Protocol;
-import io.heddle.framework.pipeline.StrictFilters;
 import io.heddle.framework.plan.Coverage;
 import io.heddle.framework.plan.Emission;
 import io.heddle.framework.plan.Feature;
@@ -36,7 +34,6 @@ import io.heddle.framework.topology.Topology;
 import io.heddle.framework.topology.Topology.DatapathKey;
 import io.heddle.framework.topology.Uplinks;
 import io.heddle.model.problem.Impact;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.v1.LogicalSwitch;
 import java.util.List;
 import java.util.Optional;
@@ -104,14 +101,12 @@ public final class MulticastSnooping implements Feature {
     Messages.all(here)
         .map(match -> Flow.of(Table.SWITCH_IN_QUESTIONS, QuestionBands.MULTICAST, match, copied))
         .forEach(flow -> out.flow(layer, flow.then(Table.SWITCH_IN_ASK)));
-    if (StrictFilters.in(network)) {
-      for (var link : network.ask(new CarryingPorts(uuid))) {
-        out.flow(
-            layer, copy(link.datapath(), link.key(), PortShare.withoutZone(link), uuid, network));
-      }
+    for (var link : network.ask(new CarryingPorts(uuid))) {
+      out.flow(
+          layer, copy(link.datapath(), link.key(), PortShare.withoutZone(link), uuid, network));
     }
     var next = relayed ? Stage.MULTICAST : Stage.AFTER_LOOKUP;
-    emitLookup(here, settings, next, layer, network, out);
+    emitLookup(here, settings, next, layer, out);
     for (int outport : List.of(ReservedPorts.MEMBERS, ReservedPorts.REPORTS)) {
       var packets = here.and(Field.OUTPORT, outport);
       out.flow(
@@ -134,11 +129,8 @@ public final class MulticastSnooping implements Feature {
   }
 
   private static void emitLookup(
-      Match here, Snooping settings, Stage next, Layer layer, Reads network, Emission.Sink out) {
-    // Before this version, more groups may have receivers that no row names.
-    boolean learnsAll = network.ask(new HasVersion(FormatVersion.ALL_MEMBERSHIPS));
-    var ranges = learnsAll ? Groups.FLOODED : Groups.UNROUTED;
-    var flooded = ranges.stream().map(range -> range.to(here));
+      Match here, Snooping settings, Stage next, Layer layer, Emission.Sink out) {
+    var flooded = Groups.FLOODED.stream().map(range -> range.to(here));
     int others = settings.floodsUnregistered() ? ReservedPorts.FLOOD : ReservedPorts.MEMBERS;
     Messages.queries(here).forEach(match -> out.flow(layer, flood(QUERIES, match)));
     Messages.reports(here)

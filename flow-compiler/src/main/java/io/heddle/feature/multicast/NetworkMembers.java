@@ -10,7 +10,6 @@ import io.heddle.framework.flow.Flow;
 import io.heddle.framework.flow.Priority;
 import io.heddle.framework.flow.ReservedPorts;
 import io.heddle.framework.flow.TransmissionTables.LocateBands;
-import io.heddle.framework.pipeline.StrictFilters;
 import io.heddle.framework.plan.Coverage;
 import io.heddle.framework.plan.Emission;
 import io.heddle.framework.plan.Feature;
@@ -53,7 +52,6 @@ public final class NetworkMembers implements Feature {
     @Override
     public Boolean answer(Reads network) {
       return network.ask(new Audiences.Snoops(logicalSwitch))
-          && StrictFilters.in(network)
           && !(network.related(Uplinks.NETWORK_PORTS, logicalSwitch).isEmpty()
               && network.ask(new CarryingPorts(logicalSwitch)).isEmpty());
     }

@@ -8,7 +8,6 @@ import io.heddle.framework.flow.Stage;
 import io.heddle.framework.punt.ConnectedSwitches;
 import io.heddle.framework.punt.Injection;
 import io.heddle.framework.topology.LinkedSwitches;
-import io.heddle.model.schema.Strictness;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.PortBinding;
@@ -77,7 +76,7 @@ final class Querier {
    * the others.
    */
   private void askLinks(Snooped one, Snapshot snapshot) {
-    if (!one.links().isEmpty() && Strictness.of(snapshot)) {
+    if (!one.links().isEmpty()) {
       LinkedSwitches.chassisOfSegment(snapshot, one.uuid())
           .filter(sender::reaches)
           .min(Comparator.naturalOrder())

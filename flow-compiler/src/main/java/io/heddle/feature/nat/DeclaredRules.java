@@ -10,7 +10,6 @@ import io.heddle.framework.flow.IpAddress.Family;
 import io.heddle.framework.flow.RoutingTables.GatewayBands;
 import io.heddle.framework.flow.StatefulActions.BackendUse;
 import io.heddle.framework.flow.StatefulActions.NatRule;
-import io.heddle.framework.pipeline.MovingConnections;
 import io.heddle.v1.Nat;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,8 +28,7 @@ final class DeclaredRules {
   private record Declares(UUID router) implements Query.Inline<Boolean> {
     @Override
     public Boolean answer(Reads network) {
-      return network.ask(new MovingConnections())
-          && network.ask(new Gate.ZoneOf(router)).flatMap(Gate.Zone::owner).isPresent();
+      return network.ask(new Gate.ZoneOf(router)).flatMap(Gate.Zone::owner).isPresent();
     }
   }
 

@@ -18,7 +18,6 @@ import io.heddle.framework.flow.RouterInTables.RouterLocalBands;
 import io.heddle.framework.flow.RouterInTables.RouterNatBands;
 import io.heddle.framework.flow.RoutingTables.GatewayBands;
 import io.heddle.framework.flow.Table;
-import io.heddle.framework.pipeline.StrictFilters;
 import io.heddle.framework.plan.Decision;
 import io.heddle.framework.plan.Emission;
 import io.heddle.v1.Nat;
@@ -83,11 +82,10 @@ final class QuotedPackets {
 
   /** Whether a stateless row of an address selects only some packets, and so only some errors. */
   private static boolean isSelective(Entrance entrance, Reads network) {
-    return StrictFilters.in(network)
-        && network.related(NatKeys.ENTRANCES, entrance).stream()
-            .filter(nat -> translatesErrors(nat, network))
-            .map(nat -> network.get(Nat.class, nat).orElseThrow())
-            .anyMatch(Selection::isConditional);
+    return network.related(NatKeys.ENTRANCES, entrance).stream()
+        .filter(nat -> translatesErrors(nat, network))
+        .map(nat -> network.get(Nat.class, nat).orElseThrow())
+        .anyMatch(Selection::isConditional);
   }
 
   private static List<Action> toLogical(Gate gate, IpAddress logical, Reads network) {

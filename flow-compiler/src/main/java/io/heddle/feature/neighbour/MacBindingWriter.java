@@ -2,7 +2,6 @@ package io.heddle.feature.neighbour;
 
 import inet.ipaddr.mac.MACAddress;
 import io.heddle.feature.neighbour.NeighbourMacs.Neighbour;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.BatchWriter;
 import io.heddle.model.store.BatchWriter.Batches;
@@ -40,9 +39,6 @@ final class MacBindingWriter {
     var known = snapshot.index(MacBinding.class, "logical_port,ip", key).stream().findFirst();
     if (mac.isEmpty()) {
       return known.map(uuid -> Edit.delete(MacBinding.class, uuid));
-    }
-    if (!FormatVersion.allowsMac(FormatVersion.of(snapshot), mac.get())) {
-      return Optional.empty();
     }
     row.setMac(new MACAddress(mac.get()).toColonDelimitedString());
     return Optional.of(

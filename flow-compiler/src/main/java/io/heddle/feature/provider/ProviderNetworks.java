@@ -21,7 +21,6 @@ import io.heddle.framework.flow.Stage;
 import io.heddle.framework.flow.Table;
 import io.heddle.framework.flow.TransmissionTables.LocateBands;
 import io.heddle.framework.flow.TransmissionTables.UplinkBands;
-import io.heddle.framework.pipeline.StrictFilters;
 import io.heddle.framework.pipeline.SwitchNeeds.Need;
 import io.heddle.framework.plan.Coverage;
 import io.heddle.framework.plan.Emission;
@@ -141,13 +140,6 @@ public final class ProviderNetworks implements Feature {
     out.flow(
         layer, Flow.of(Table.UPLINK, UplinkBands.FLOODS, several, toNetwork).then(Stage.EGRESS));
     var actions = new ArrayList<>(List.of(toNetwork));
-    if (Need.LEAVING.in(site.logicalSwitch(), network)
-        && !StrictFilters.in(network)
-        && !Need.NAMED_PORTS.in(site.logicalSwitch(), network)
-        && !Need.SERVICES.in(site.logicalSwitch(), network)) {
-      // The chassis of the receiver applies the same rules, and knows the port's connections.
-      actions.add(Action.set(Flag.ANSWER));
-    }
     if (Need.SERVICES.in(site.logicalSwitch(), network)
         && !network.ask(new LocalRouting.BesideServices(site.logicalSwitch())).isEmpty()) {
       actions.add(Action.set(Flag.BETWEEN_HOSTS));

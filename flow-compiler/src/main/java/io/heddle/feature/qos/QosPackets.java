@@ -202,9 +202,7 @@ public final class QosPackets {
       faults.add("bandwidth:burst has no effect without rate; set both");
     }
     if (row.getQosKey() == 0) {
-      faults.add(
-          "not applied: older cluster members do not support it, or 65535 other rules exist; update"
-              + " all members or delete rules");
+      faults.add("not applied: 65535 other rules exist; delete some");
     }
     return List.copyOf(faults);
   }

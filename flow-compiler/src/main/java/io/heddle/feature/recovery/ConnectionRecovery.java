@@ -16,7 +16,6 @@ import io.heddle.framework.plan.Feature;
 import io.heddle.framework.plan.Feature.Rule;
 import io.heddle.framework.plan.Layer;
 import io.heddle.model.problem.Impact;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.v1.LogicalRouter;
 import java.util.List;
 import java.util.UUID;
@@ -93,9 +92,7 @@ public final class ConnectionRecovery implements Feature {
       var why =
           network.ask(new RecoveringPort.StoresSenders(router))
               ? "a route has ecmp_symmetric_reply; remove one of the options"
-              : "no port has several gateway chassis that run Heddle; add one, and upgrade all members"
-                  + " to format version "
-                  + FormatVersion.GATEWAY_HANDOVER;
+              : "no port has several gateway chassis that run Heddle; add one";
       out.problem(
           Impact.NOTICE,
           "LogicalRouter",

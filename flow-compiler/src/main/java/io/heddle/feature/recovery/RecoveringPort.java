@@ -15,7 +15,6 @@ import io.heddle.feature.recovery.Message.State;
 import io.heddle.framework.flow.Action;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.Meter;
-import io.heddle.framework.pipeline.HasVersion;
 import io.heddle.framework.plan.Decision;
 import io.heddle.framework.plan.Layer;
 import io.heddle.framework.topology.ConnectedDatapaths.RouterDomain;
@@ -23,7 +22,6 @@ import io.heddle.framework.topology.GlobalOptions;
 import io.heddle.framework.topology.Remotes;
 import io.heddle.framework.topology.Routing.RouterPort;
 import io.heddle.framework.topology.Routing.RouterPortOf;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPolicy;
 import io.heddle.v1.LogicalRouterPort;
@@ -89,8 +87,7 @@ record RecoveringPort(RouterPort port, GatewayList list, boolean searches) {
   private record Capable(GatewayList list) implements Query<Boolean> {
     @Override
     public Boolean answer(Reads network) {
-      return network.ask(new HasVersion(FormatVersion.GATEWAY_HANDOVER))
-          && !Remotes.among(list.chassis(network), network);
+      return !Remotes.among(list.chassis(network), network);
     }
   }
 

@@ -1,6 +1,5 @@
 package io.heddle.feature.security;
 
-import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.feature.security.SecuredPorts.Announcement;
@@ -14,7 +13,6 @@ import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.Stage;
 import io.heddle.framework.flow.Table;
 import io.heddle.framework.pipeline.DropSamples;
-import io.heddle.framework.pipeline.StrictFilters;
 import io.heddle.framework.plan.Coverage;
 import io.heddle.framework.plan.Emission;
 import io.heddle.framework.plan.Feature;
@@ -41,7 +39,6 @@ import java.util.UUID;
  */
 public final class PortSecurity implements Feature {
   private static final int ARP = 0x0806;
-  private static final int RARP = 0x8035;
   private static final int UDP = 17;
   private static final int ICMPV6 = 58;
   private static final int DHCP_CLIENT = 68;
@@ -92,7 +89,7 @@ public final class PortSecurity implements Feature {
   @Override
   public List<Rule<?>> rules() {
     return List.of(
-        Rule.forEach(new Domain.Once(), (once, network, out) -> emitShared(network, out)),
+        Rule.fixed(PortSecurity::emitShared),
         Rule.forEach(Topology.ports(Topology.Port::secured), PortSecurity::emit));
   }
 
@@ -123,16 +120,12 @@ public final class PortSecurity implements Feature {
             message -> flows.add(Flow.of(table, OTHERS + 1, sent.and(message), drops.in(table))));
   }
 
-  private static void emitShared(Reads network, Emission.Sink out) {
+  private static void emitShared(Emission.Sink out) {
     var flows = new ArrayList<Flow>();
     flows.add(Flow.of(Table.PORT_SECURITY, 0, Match.ALL));
     flows.add(Flow.of(Table.PORT_SECURITY, FIRST, Match.arp()).then(Table.PORT_SECURITY_ND));
 
     flows.add(Flow.of(Table.PORT_SECURITY_IP, 0, Match.ALL));
-    if (!StrictFilters.in(network)) {
-      var rarp = Match.of(Field.ETH_TYPE, RARP);
-      flows.add(Flow.of(Table.PORT_SECURITY_IP, FIRST, rarp).then(Stage.SWITCH_ADMISSION));
-    }
     var dhcp =
         Family.IPV4
             .packets()
@@ -199,8 +192,7 @@ public final class PortSecurity implements Feature {
     var flows = new LinkedHashSet<Flow>();
     var here = Match.of(Field.DATAPATH, port.datapath());
     var sent = here.and(Field.INPORT, port.key());
-    boolean rarp = !StrictFilters.in(network);
-    rules.stations().forEach(station -> addSent(station, sent, rarp, flows));
+    rules.stations().forEach(station -> addSent(station, sent, flows));
     rules.announcements().forEach(announcement -> addAnnounced(announcement, sent, flows));
     var drops = DropSamples.of(port.datapath(), network);
     addSampled(sent, drops, flows);
@@ -208,15 +200,13 @@ public final class PortSecurity implements Feature {
     placed.get().hosts().forEach(layer -> flows.forEach(flow -> out.flow(layer, flow)));
   }
 
-  private static void addSent(Station station, Match sent, boolean rarp, Set<Flow> flows) {
+  private static void addSent(Station station, Match sent, Set<Flow> flows) {
     var from = station.macs().in(Field.ETH_SRC, sent);
     if (station.free()) {
       flows.add(Flow.of(Table.PORT_SECURITY, OWN + 1, from).then(Table.PORT_SECURITY_ND));
       return;
     }
-    for (var frames : used(station, from, rarp)) {
-      flows.add(Flow.of(Table.PORT_SECURITY, OWN, frames).then(Table.PORT_SECURITY_IP));
-    }
+    flows.add(Flow.of(Table.PORT_SECURITY, OWN, used(station, from)).then(Table.PORT_SECURITY_IP));
     for (var network : reachable(station)) {
       var packets = network.in(network.family().source(), network.family().of(from));
       var flow = Flow.of(Table.PORT_SECURITY_IP, OWN, packets);
@@ -228,13 +218,12 @@ public final class PortSecurity implements Feature {
   }
 
   /** Frames of the protocols that a VM may use. */
-  private static List<Match> used(Station station, Match from, boolean rarp) {
+  private static Match used(Station station, Match from) {
     boolean ipv4 = station.uses(Family.IPV4);
     if (ipv4 && station.uses(Family.IPV6)) {
-      return List.of(from);
+      return from;
     }
-    var packets = (ipv4 ? Family.IPV4 : Family.IPV6).of(from);
-    return rarp ? List.of(packets, from.and(Field.ETH_TYPE, RARP)) : List.of(packets);
+    return (ipv4 ? Family.IPV4 : Family.IPV6).of(from);
   }
 
   /** The networks of a VM, and its link-local address if it uses IPv6. */

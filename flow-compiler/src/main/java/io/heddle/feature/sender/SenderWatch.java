@@ -9,7 +9,6 @@ import io.heddle.framework.punt.PuntedPacket;
 import io.heddle.model.host.PortClaims;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.model.problem.DifferentMacs;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.BatchWriter;
@@ -91,14 +90,12 @@ public final class SenderWatch implements PacketInHandler {
       loop.execute(holders::clear);
     }
     var binding = holders.computeIfAbsent(at.chassis(), host -> holders(snapshot, host)).get(at);
-    int version = FormatVersion.of(snapshot);
-    if (binding == null || version < FormatVersion.SEEN_MAC) {
+    if (binding == null) {
       return Optional.empty();
     }
     var row = binding.as(PortBinding.class);
     return snapshot
         .byName(LogicalSwitchPort.class, row.getLogicalPort())
-        .filter(port -> FormatVersion.allowsMac(version, mac))
         .flatMap(port -> seen(port, mac))
         .filter(seen -> !seen.equals(row.getSeenMac()) && counts(binding.uuid(), seen, now))
         .map(seen -> PortBinding.newBuilder().setSeenMac(seen).build())

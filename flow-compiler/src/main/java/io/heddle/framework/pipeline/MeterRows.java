@@ -45,10 +45,6 @@ public final class MeterRows {
         return Definition.without("there is no meter " + meter + "; create it");
       }
       var row = network.get(io.heddle.v1.Meter.class, named.get()).orElseThrow();
-      if (row.getMeterKey() == 0) {
-        // A member of the cluster does not support these limits yet.
-        return Definition.NONE;
-      }
       var lowest =
           network
               .values(MeterBand.class, "meters", named.get().toString())

@@ -43,9 +43,7 @@ public final class RejectedPackets {
    */
   public static List<Action> exemption(UUID datapath, Reads network) {
     // Other datapaths have no table that could end the exemption.
-    return StrictFilters.in(network)
-            && Need.REJECTIONS.in(datapath, network)
-            && Need.LEAVING.in(datapath, network)
+    return Need.REJECTIONS.in(datapath, network) && Need.LEAVING.in(datapath, network)
         ? List.of(Action.set(Flag.EXEMPT))
         : List.of();
   }

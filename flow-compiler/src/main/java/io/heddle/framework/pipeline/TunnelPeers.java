@@ -19,7 +19,6 @@ import io.heddle.framework.topology.Topology.ChassisKey;
 import io.heddle.framework.topology.Underlay;
 import io.heddle.framework.topology.Underlay.Encapsulations;
 import io.heddle.framework.topology.UserspaceDatapath;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.runtime.Threshold;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.SharedTunnel;
@@ -70,8 +69,7 @@ public final class TunnelPeers {
     }
 
     private boolean isHub(Reads network) {
-      return !network.ask(new HasVersion(FormatVersion.TUNNEL_PEERS))
-          || network.ask(new FirstKeys()).contains(network.ask(new ChassisKey(chassis)))
+      return network.ask(new FirstKeys()).contains(network.ask(new ChassisKey(chassis)))
           || !network.related(HUBS, chassis).isEmpty()
           || network.ask(new Remotes.SpeaksOvn(chassis))
           // Trials probe all tunnels of these two kinds before any port needs them.

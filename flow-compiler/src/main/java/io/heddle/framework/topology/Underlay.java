@@ -17,9 +17,7 @@ import io.heddle.model.net.TunnelPort;
 import io.heddle.model.net.TunnelProtocol;
 import io.heddle.model.net.TunnelType;
 import io.heddle.model.net.TunnelUse;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.v1.Chassis;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Encap;
 import io.heddle.v1.SharedTunnel;
 import java.util.ArrayList;
@@ -36,14 +34,9 @@ import java.util.stream.Stream;
 public final class Underlay {
   private Underlay() {}
 
-  /** The value of {@link TunnelPlan#OPTION}; empty if older members would not understand it. */
+  /** The value of {@link TunnelPlan#OPTION}; empty if it is not set. */
   public static String option(Reads network) {
-    boolean understood =
-        network
-            .values(ClusterVersion.class)
-            .anyMatch(row -> row.getVersion() >= FormatVersion.SHARED_TUNNELS);
     return network.related(GlobalOptions.OPTIONS, TunnelPlan.OPTION).stream()
-        .filter(value -> understood)
         .findFirst()
         .orElse("");
   }

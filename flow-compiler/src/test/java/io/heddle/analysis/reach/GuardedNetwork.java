@@ -6,7 +6,6 @@ import io.heddle.analysis.reach.network.Cause;
 import io.heddle.model.Eventually;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.schema.Schema;
-import io.heddle.packets.Installation;
 import io.heddle.packets.TestScene;
 import io.heddle.runtime.Scheduler;
 import io.heddle.v1.AccessChange;
@@ -60,17 +59,9 @@ abstract class GuardedNetwork {
           + " match=outport==@db&&tcp.dst==5432&&(ip4.src==$web_ip4||ip6.src==$web_ip6)";
 
   final MemoryStore store = new MemoryStore();
-  final TestScene scene;
+  final TestScene scene = new TestScene(store, TestScene.Witness.NOBODY);
   volatile UnaryOperator<Duration> time = limit -> Eventually.NEVER;
   final Analyzer analyzer = new Analyzer(limit -> time.apply(limit), Scheduler.system());
-
-  GuardedNetwork() {
-    this(Installation.NEW);
-  }
-
-  GuardedNetwork(Installation installation) {
-    scene = new TestScene(store, TestScene.Witness.NOBODY, installation);
-  }
 
   @BeforeEach
   void build() {

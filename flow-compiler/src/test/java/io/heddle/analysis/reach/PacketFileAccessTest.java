@@ -22,11 +22,8 @@ import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.packet.Packet;
 import io.heddle.model.Depth;
 import io.heddle.model.MemoryStore;
-import io.heddle.model.Thorough;
 import io.heddle.model.net.Prefix;
 import io.heddle.packets.FileChoice;
-import io.heddle.packets.Installation;
-import io.heddle.packets.OldFormats;
 import io.heddle.packets.Script;
 import io.heddle.packets.TestScene;
 import io.heddle.v1.Guard;
@@ -68,7 +65,7 @@ class PacketFileAccessTest {
     var files = FileChoice.forSlowChecks("PacketFileAccessTest", FileChoice.selected());
     var verdicts = HashMultiset.<Verdict>create();
     for (var file : files) {
-      verdicts.addAll(play(file, Installation.NEW));
+      verdicts.addAll(play(file));
     }
     assertEquals("", String.join("\n", faults));
     if (!Depth.isQuick() && !FileChoice.isExplicit()) {
@@ -76,23 +73,9 @@ class PacketFileAccessTest {
     }
   }
 
-  /** Without strict filters, the analysis has other rules. */
-  @Test
-  @Thorough
-  void theSameHoldsInOldFormats() throws IOException {
-    var formats = new OldFormats(Script.FOLDER);
-    for (var file : FileChoice.selected()) {
-      var old = formats.installation(file);
-      if (old.isPresent()) {
-        play(file, old.get());
-      }
-    }
-    assertEquals("", String.join("\n", faults));
-  }
-
   @Test
   void theGuardsOfASimpleFileAreDecided() throws IOException {
-    assertDecided(play(DECIDED_FILE, Installation.NEW));
+    assertDecided(play(DECIDED_FILE));
   }
 
   /** Otherwise an analysis that decides nothing would pass. */
@@ -103,10 +86,9 @@ class PacketFileAccessTest {
   }
 
   /** Returns the verdicts of the guards. */
-  private Multiset<Verdict> play(Path file, Installation installation) throws IOException {
-    var place = Script.name(file) + " at format " + installation.formatVersion();
-    var witness = new Contradictions(place, faults);
-    var scene = new TestScene(new MemoryStore(), witness, installation);
+  private Multiset<Verdict> play(Path file) throws IOException {
+    var witness = new Contradictions(Script.name(file), faults);
+    var scene = new TestScene(new MemoryStore(), witness);
     var script = Script.read(file);
     script.entries().stream()
         .filter(entry -> !entry.asks() || entry.sends())

@@ -25,7 +25,6 @@ class PlanCostTest {
   /** Returns the work of a plan after the first one. */
   private static long work(int tenants) {
     var store = new MemoryStore();
-    commit(store, List.of(Tenants.newestFormat()));
     commit(store, Tenants.cloud(0));
     for (int t = 0; t < tenants; t++) {
       commit(store, Tenants.unbound(t, false, 1));

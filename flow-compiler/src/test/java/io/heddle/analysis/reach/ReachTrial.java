@@ -10,9 +10,9 @@ import io.heddle.feature.Features;
 import io.heddle.framework.flow.Bits;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.plan.Unit;
+import io.heddle.model.FirstRows;
 import io.heddle.model.apply.StateMachine;
 import io.heddle.model.state.Outcome;
-import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Edit;
 import io.heddle.packets.Edits;
 import io.heddle.packets.Installation;
@@ -80,8 +80,7 @@ public final class ReachTrial {
   }
 
   private static TracedNetwork fabric(Installation installation, List<String> lines) {
-    var first = Edit.observation(installation.firstCommit());
-    var snapshot = StateMachine.apply(Snapshot.empty(), first).snapshot();
+    var snapshot = FirstRows.NEW_STORE;
     for (var line : lines) {
       for (var operations : Edits.read(snapshot, installation, line)) {
         var applied = StateMachine.apply(snapshot, Edit.observation(operations));

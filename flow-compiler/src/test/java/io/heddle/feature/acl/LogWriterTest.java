@@ -11,11 +11,9 @@ import io.heddle.framework.flow.Punt;
 import io.heddle.framework.packet.Packet;
 import io.heddle.framework.punt.PuntedPacket;
 import io.heddle.model.MemoryStore;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.store.Edit;
 import io.heddle.v1.Acl;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.Operation;
 import java.util.ArrayList;
@@ -38,7 +36,6 @@ class LogWriterTest {
 
   @BeforeEach
   void fill() {
-    commit(Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build()));
     commit(Edit.put(LogicalSwitch.newBuilder().setName("s1").build()));
     writer = new LogWriter(store, lines::add);
   }

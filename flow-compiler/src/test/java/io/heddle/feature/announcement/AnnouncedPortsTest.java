@@ -26,7 +26,6 @@ class AnnouncedPortsTest {
     final AnnouncedPorts ports = new AnnouncedPorts();
 
     Cloud(int hosts, int tenants) {
-      commit(List.of(Tenants.newestFormat()));
       commit(Tenants.cloud(hosts));
       commit(IntStream.range(0, hosts).mapToObj(h -> Tenants.connect("hv" + h)).toList());
       commit(

@@ -10,11 +10,9 @@ import io.heddle.framework.packet.Packet;
 import io.heddle.framework.punt.Injection;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.problem.Problems;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.store.Edit;
 import io.heddle.v1.Chassis;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.GatewayChassis;
 import io.heddle.v1.LoadBalancer;
 import io.heddle.v1.LoadBalancerGroup;
@@ -24,7 +22,6 @@ import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.LostGateway;
 import io.heddle.v1.Nat;
-import io.heddle.v1.NbGlobal;
 import io.heddle.v1.PortBinding;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -56,7 +53,6 @@ class GatewayAnnouncerTest {
 
   GatewayAnnouncerTest() {
     put(
-        ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build(),
         Chassis.newBuilder().setName("gw1").build(),
         Chassis.newBuilder().setName("gw2").build(),
         LogicalSwitch.newBuilder().setName("pub").build(),
@@ -78,12 +74,6 @@ class GatewayAnnouncerTest {
     for (var row : rows) {
       store.commit(Edit.observation(Edit.put(row))).join();
     }
-  }
-
-  private void version(int version) {
-    var uuid = store.snapshot().rows(ClusterVersion.class).values().iterator().next().uuid();
-    var row = ClusterVersion.newBuilder().setVersion(version).build();
-    store.commit(Edit.observation(Edit.put(uuid, row))).join();
   }
 
   private static LogicalSwitchPort.Builder switchPort(String name, String type) {
@@ -348,28 +338,9 @@ class GatewayAnnouncerTest {
     assertEquals(Set.of("gw1"), sentUntil(200).keySet());
   }
 
-  /**
-   * A VM in a VLAN whose host has the router's port, until the switch has a load balancer. From
-   * {@link FormatVersion#STRICT_FILTERS} on, the host has it then too.
-   */
+  /** A VM in a VLAN whose host has the router's port. */
   @Test
-  void theGatewayAnnouncesAddressesThatItTranslatesForAHost() {
-    version(FormatVersion.STRICT_FILTERS - 1);
-    assertTheHostTakesItsAddressBack(() -> version(FormatVersion.STRICT_FILTERS));
-  }
-
-  @Test
-  void aHostAnnouncesTheAddressesThatStrictFiltersMoveToIt() {
-    strictFilters("false");
-    assertTheHostTakesItsAddressBack(() -> strictFilters("true"));
-  }
-
-  private void strictFilters(String value) {
-    var row = NbGlobal.newBuilder().putOptions("strict_filters", value).build();
-    store.commit(Edit.transaction(Edit.put(new UUID(1, 1), row))).join();
-  }
-
-  private void assertTheHostTakesItsAddressBack(Runnable becomeStrict) {
+  void aHostKeepsItsAddressesWhenTheSwitchGetsALoadBalancer() {
 
     gateway("gw1", 20);
     putVm();
@@ -381,10 +352,7 @@ class GatewayAnnouncerTest {
     put(
         LoadBalancer.newBuilder().setName("l").putVips("10.0.0.80:80", "10.0.0.2:80").build(),
         LogicalSwitch.newBuilder().setName("vlan").addLoadBalancer("l").build());
-    assertEquals(Map.of("gw1", packets(FLOATING)), sentUntil(101));
-    sentUntil(200);
-    becomeStrict.run();
-    assertEquals(Map.of("gw2", packets(FLOATING.replace("0e:01", "0e:12"))), sentUntil(201));
+    assertEquals(Map.of(), sentUntil(101));
   }
 
   /** The gateway may have taken over while no controller was there. */

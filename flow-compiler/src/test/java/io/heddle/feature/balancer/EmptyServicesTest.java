@@ -12,7 +12,6 @@ import io.heddle.model.MemoryStore;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.store.Edit;
 import io.heddle.v1.Chassis;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.ControllerEvent;
 import io.heddle.v1.LoadBalancer;
 import io.heddle.v1.LogicalSwitch;
@@ -40,8 +39,7 @@ class EmptyServicesTest {
     assertInstanceOf(Outcome.Committed.class, outcome, outcome::toString);
   }
 
-  private void fill(int version) {
-    commit(Edit.put(ClusterVersion.newBuilder().setVersion(version).build()));
+  private void fill() {
     commit(
         Edit.put(HOST, Chassis.newBuilder().setName("hv1").build()),
         Edit.put(
@@ -84,7 +82,7 @@ class EmptyServicesTest {
 
   @Test
   void reportsEachServiceOnceUntilTheReportIsDeleted() {
-    fill(6);
+    fill();
     punt(WEB, TO_WEB);
     punt(WEB, TO_WEB);
     assertEquals(List.of("203.0.113.80:80 tcp " + WEB), events());
@@ -105,17 +103,10 @@ class EmptyServicesTest {
 
   @Test
   void ignoresPacketsForOtherServices() {
-    fill(6);
+    fill();
     punt(WEB, "eth 0a:01 > 0a:02 ip 192.0.2.1 > 203.0.113.80 tcp 4000 > 81");
     punt(new UUID(7, 7), TO_WEB);
     punt(OTHER, WEB, TO_WEB);
-    assertEquals(List.of(), events());
-  }
-
-  @Test
-  void reportsNothingUntilAllMembersAreUpdated() {
-    fill(5);
-    punt(WEB, TO_WEB);
     assertEquals(List.of(), events());
   }
 }

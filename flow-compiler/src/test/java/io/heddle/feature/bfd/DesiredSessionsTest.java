@@ -12,7 +12,6 @@ import io.heddle.model.Depth;
 import io.heddle.model.Rotation;
 import io.heddle.model.Work;
 import io.heddle.model.gateway.Drain;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
@@ -20,7 +19,6 @@ import io.heddle.model.store.Edit;
 import io.heddle.model.store.Store;
 import io.heddle.v1.Bfd;
 import io.heddle.v1.Chassis;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.GatewayChassis;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
@@ -283,7 +281,6 @@ class DesiredSessionsTest {
 
   @Test
   void theSessionOfAnExitNeedsNoRouteAndFollowsTheGateway() {
-    commit(Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build()));
     commit(
         Edit.put(
             port("phys", "unknown").toBuilder()

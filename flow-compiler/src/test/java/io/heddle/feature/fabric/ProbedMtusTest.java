@@ -17,13 +17,11 @@ import io.heddle.model.cluster.MemberMessenger;
 import io.heddle.model.cluster.Ownership;
 import io.heddle.model.host.Mtu;
 import io.heddle.model.problem.Problems;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.store.Edit;
 import io.heddle.runtime.Scheduler;
 import io.heddle.runtime.VirtualTime;
 import io.heddle.v1.Chassis;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Encap;
 import io.heddle.v1.Operation;
 import java.time.Duration;
@@ -85,12 +83,7 @@ class ProbedMtusTest {
   }
 
   private void start(int count) {
-    format(FormatVersion.VERSION);
     IntStream.range(0, count).forEach(i -> join(Chassis.newBuilder(), Map.of()));
-  }
-
-  private void format(int version) {
-    commit(Edit.put(new UUID(1, 1), ClusterVersion.newBuilder().setVersion(version).build()));
   }
 
   private void join(Chassis.Builder row, Map<String, String> options) {
@@ -327,15 +320,5 @@ class ProbedMtusTest {
       join(Chassis.newBuilder().putDatapathCapabilities("check_pkt_len", "false"), Map.of());
     }
     assertEquals(List.of(1500, 1500), mtusAfter(RECHECKED));
-  }
-
-  @Test
-  void olderMembersWouldNotReadTheResult() {
-    format(FormatVersion.PROBED_MTU - 1);
-    join(Chassis.newBuilder(), Map.of());
-    join(Chassis.newBuilder(), Map.of());
-    assertEquals(List.of(1500, 1500), mtusAfter(RECHECKED));
-    format(FormatVersion.PROBED_MTU);
-    assertEquals(List.of(9000, 9000), mtusAfter(TunnelCheckLimits.TICK.plus(SOON)));
   }
 }

@@ -13,7 +13,6 @@ import io.heddle.framework.pipeline.TunnelPeers;
 import io.heddle.framework.plan.Layer;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.host.TunnelPorts;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.packets.Installation;
 import io.heddle.packets.TestScene;
 import io.heddle.v1.Chassis;
@@ -35,7 +34,7 @@ class TunnelPeersTest {
       new TestScene(
           new MemoryStore(),
           TestScene.Witness.NOBODY,
-          Installation.NEW.withSharedPorts(host -> !perHost.contains(host)));
+          new Installation(host -> !perHost.contains(host)));
   private int hosts;
 
   private void start(int count) {
@@ -151,12 +150,5 @@ class TunnelPeersTest {
     scene.perform("set Chassis h4 other_config.datapath-type=netdev");
     scene.perform("row SharedTunnel chassis=h5 encapsulation=vxlan:4789 use=prepared");
     assertTrue(probe(4, 6) && probe(5, 6));
-  }
-
-  @Test
-  void allHostsReturnTheProbesOfOlderMembers() {
-    scene.perform("format " + (FormatVersion.TUNNEL_PEERS - 1));
-    start(5);
-    assertTrue(probe(4, 5));
   }
 }

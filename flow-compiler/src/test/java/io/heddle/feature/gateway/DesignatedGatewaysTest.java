@@ -20,18 +20,17 @@ class DesignatedGatewaysTest {
   /** A report "21" means that h2 has lost h1. */
   @ParameterizedTest
   @CsvSource({
-    "the first host fails,              3, 10, 21 31,          h2",
-    "members of an older version run,   3,  9, 21 31,          h1",
-    "the second one is being cut off,   3, 10, 21,             h1",
-    "it is cut off,                     3, 10, 21 23 12 32,    h1",
-    "the first one is cut off,          3, 10, 12 13 21 31,    h2",
-    "the second one fails after it,     3, 10, 21 31 32,       h3",
-    "the second one fails before it,    3, 10, 12 32 31,       h3",
-    "one of two fails,                  2, 10, 21,             h2",
-    "two have lost each other,          2, 10, 21 12,          h1"
+    "the first host fails,              3, 21 31,          h2",
+    "the second one is being cut off,   3, 21,             h1",
+    "it is cut off,                     3, 21 23 12 32,    h1",
+    "the first one is cut off,          3, 12 13 21 31,    h2",
+    "the second one fails after it,     3, 21 31 32,       h3",
+    "the second one fails before it,    3, 12 32 31,       h3",
+    "one of two fails,                  2, 21,             h2",
+    "two have lost each other,          2, 21 12,          h1"
   })
-  void oneHostAnswers(String story, int hosts, int format, String reports, String expected) {
-    connect(hosts, format);
+  void oneHostAnswers(String story, int hosts, String reports, String expected) {
+    connect(hosts);
     assertAnswers(story, reports, expected);
   }
 
@@ -39,7 +38,7 @@ class DesignatedGatewaysTest {
   @ParameterizedTest
   @CsvSource({"the second one is being cut off, 21, h1", "the first host fails, 21 31, h2"})
   void theThirdHostAlsoConfirmsTheLossOfAGateway(String story, String reports, String expected) {
-    connect(3, 10);
+    connect(3);
     """
     row LogicalRouter name=other
     row LogicalRouterPort name=out logical_router=other mac=0e:02 networks=10.0.1.1/24
@@ -52,8 +51,7 @@ class DesignatedGatewaysTest {
     assertAnswers(story, reports, expected);
   }
 
-  private void connect(int hosts, int format) {
-    scene.perform("format " + format);
+  private void connect(int hosts) {
     names = IntStream.rangeClosed(1, hosts).mapToObj(i -> "h" + i).toList();
     names.forEach(name -> scene.perform("host " + name + " geneve 192.0.2." + name.charAt(1)));
     """

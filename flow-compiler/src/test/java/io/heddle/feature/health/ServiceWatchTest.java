@@ -24,12 +24,10 @@ import io.heddle.model.activity.LossyTunnels;
 import io.heddle.model.cluster.Ownership;
 import io.heddle.model.migration.HostController;
 import io.heddle.model.problem.Problems;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.store.Edit;
 import io.heddle.runtime.Loop;
 import io.heddle.runtime.Scheduler;
 import io.heddle.runtime.VirtualTime;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Division;
 import io.heddle.v1.LoadBalancer;
 import io.heddle.v1.LoadBalancerHealthCheck;
@@ -91,7 +89,6 @@ class ServiceWatchTest {
   private final Loop answering = scheduler.loop("back ends");
 
   ServiceWatchTest() {
-    host.commit(Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build()));
     store.subscribe(
         (after, changes) ->
             changes.stream()

@@ -19,12 +19,10 @@ import io.heddle.model.Depth;
 import io.heddle.model.Thorough;
 import io.heddle.model.problem.Impact;
 import io.heddle.model.problem.Problem;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Edit;
 import io.heddle.v1.Acl;
 import io.heddle.v1.Chassis;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Operation;
 import io.heddle.v1.StaticMacBinding;
@@ -156,7 +154,6 @@ class ExceededLimitsTest {
   void aFloodThroughRulesReachesAllPortsOfManyHosts() {
     int ports = Depth.choose(2 * Floods.FILTER_BATCH + 1, Floods.PORTS);
     var world = world(LargeNetworks.crowd(MANY_HOSTS, ports));
-    world.observe(Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build()));
     world.commit(
         Edit.put(
             Acl.newBuilder()
@@ -182,7 +179,6 @@ class ExceededLimitsTest {
   @Test
   void linkedSwitchesWithRulesFloodInBatches() {
     var world = world(LargeNetworks.linked(5, 150));
-    world.observe(Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build()));
     var rule = Acl.newBuilder().setDirection("to-lport").setMatch("udp").setAction("allow-related");
     IntStream.rangeClosed(0, 5).forEach(s -> rule.addSwitches("s" + s));
     world.commit(Edit.put(rule.build()));

@@ -7,10 +7,8 @@ import io.heddle.compiler.TestNetwork;
 import io.heddle.engine.Query;
 import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.plan.Layer;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.store.Edit;
 import io.heddle.v1.Chassis;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.IgmpGroup;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
@@ -32,9 +30,7 @@ class GroupLocalityTest {
 
   @Test
   void aMemberAffectsOnlyItsGroup() {
-    var version = ClusterVersion.newBuilder().setVersion(FormatVersion.MULTICAST_GROUPS).build();
     var snooping = LogicalSwitch.newBuilder().putOtherConfig("mcast_snoop", "true").build();
-    world.observe(Edit.put(version));
     world.commit(Edit.update(world.uuid(LogicalSwitch.class, "s0"), snooping, "other_config"));
     // Ports are on both chassis in turn.
     for (int i = 1; i < 20; i++) {

@@ -19,12 +19,10 @@ import io.heddle.model.activity.LossyTunnels;
 import io.heddle.model.cluster.MemberMessenger;
 import io.heddle.model.cluster.Ownership;
 import io.heddle.model.problem.Problems;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.store.Edit;
 import io.heddle.runtime.Scheduler;
 import io.heddle.runtime.VirtualTime;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.IgmpGroup;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
@@ -58,7 +56,6 @@ class MembershipWatchTest {
   private PacketInDispatcher member;
 
   MembershipWatchTest() {
-    host.commit(Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build()));
     configure("mcast_snoop", "true");
     start();
   }

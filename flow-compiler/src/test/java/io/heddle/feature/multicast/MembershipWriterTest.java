@@ -3,10 +3,8 @@ package io.heddle.feature.multicast;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.framework.punt.RoutedHost;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.store.Edit;
 import io.heddle.runtime.VirtualTime;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalSwitchPort;
 import java.util.Optional;
 import java.util.UUID;
@@ -24,7 +22,6 @@ class MembershipWriterTest {
   @ValueSource(booleans = {false, true})
   void aFloodOfOnePortDoesNotDelayAnother(boolean joins) {
     host.commit(
-        Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build()),
         Edit.put(LogicalSwitchPort.newBuilder().setName("quiet").setLogicalSwitch("s1").build()));
     var time = new VirtualTime(1);
     var scheduler = time.process();

@@ -211,25 +211,6 @@ class ProviderMulticastTest {
     return scene.perform(send).stream().anyMatch(line -> line.startsWith("hv1 " + port + ":"));
   }
 
-  @Test
-  void groupsThatOlderMembersDoNotLearnStillArriveDuringAnUpdate() {
-    List.of(
-            "format 7",
-            "host hv1 geneve 192.0.2.1",
-            "switch s mcast_snoop=true",
-            "port ln on s at hv1 addresses unknown",
-            "set LogicalSwitchPort ln type=localnet options.network_name=phys",
-            "port v on s at hv1 addresses 0c:01",
-            "port w on s at hv1 addresses 0c:02")
-        .forEach(scene::perform);
-    var stream = "send v eth 0c:01 > " + GROUP.formatted("192.0.2.200") + "udp 5000 > 5000";
-    assertTrue(scene.perform(stream).get(0).startsWith("hv1 ln:"));
-    var report = "send v eth 0c:01 > " + GROUP.formatted("192.0.2.200") + JOIN;
-    assertTrue(scene.perform(report).get(0).startsWith("hv1 ln:"), "without a known querier");
-    var mdns = "send v eth 0c:01 > 33:33:00:00:00:fb ip6 fd00::1 > ff02::fb udp 5353 > 5353";
-    assertTrue(scene.perform(mdns).stream().anyMatch(line -> line.startsWith("hv1 w:")));
-  }
-
   private UUID host(String name) {
     return scene.snapshot().index(Chassis.class, "name", name).iterator().next();
   }

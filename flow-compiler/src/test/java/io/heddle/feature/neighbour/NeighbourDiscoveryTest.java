@@ -25,12 +25,10 @@ import io.heddle.model.cluster.Ownership;
 import io.heddle.model.host.RemoteChassis;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.progress.Progress;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.store.Edit;
 import io.heddle.runtime.Scheduler;
 import io.heddle.runtime.VirtualTime;
 import io.heddle.v1.Chassis;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.GatewayChassis;
 import io.heddle.v1.LoadBalancer;
 import io.heddle.v1.LogicalRouter;
@@ -423,7 +421,6 @@ class NeighbourDiscoveryTest {
         GatewayChassis.newBuilder().setName("g").setChassisName("hv2").addRouterPorts("r1-s1");
     var wire =
         LogicalSwitchPort.newBuilder().setName("wire").setLogicalSwitch("s1").setType("localnet");
-    host.commit(Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build()));
     host.commit(
         Edit.put(Chassis.newBuilder().setName("hv2").build()),
         Edit.put(chosen.build()),

@@ -17,11 +17,9 @@ import io.heddle.framework.punt.PuntedPacket;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.Work;
 import io.heddle.model.problem.Problems;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.store.Edit;
 import io.heddle.v1.Chassis;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitch;
@@ -352,7 +350,6 @@ class RouterAdvertisementTest {
   @Test
   void theGatewaySendsAdvertisementsToMachines() {
     network(Map.of("address_mode", "slaac", "send_periodic", "true"));
-    commit(Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build()));
     var uplink = LogicalSwitchPort.newBuilder().setName("ln").setLogicalSwitch("s");
     commit(Edit.put(uplink.setType("localnet").build()));
     for (var chassis : List.of("hv3", "hv2")) {
@@ -430,7 +427,6 @@ class RouterAdvertisementTest {
 
   private PeriodicAdvertisements ofRouters(int count) {
     var own = new MemoryStore();
-    own.commit(Edit.observation(Tenants.newestFormat())).join();
     var rows = new ArrayList<>(Tenants.shared());
     for (int t = 0; t < count; t++) {
       rows.addAll(Tenants.router(t));

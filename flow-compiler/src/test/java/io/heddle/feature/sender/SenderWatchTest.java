@@ -10,12 +10,10 @@ import io.heddle.framework.flow.Punt;
 import io.heddle.framework.packet.Packet;
 import io.heddle.framework.punt.PuntedPacket;
 import io.heddle.model.MemoryStore;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.store.Edit;
 import io.heddle.runtime.VirtualTime;
 import io.heddle.v1.Chassis;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Operation;
@@ -69,10 +67,6 @@ class SenderWatchTest {
     assertInstanceOf(Outcome.Committed.class, outcome, outcome::toString);
   }
 
-  private void updated() {
-    commit(Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.SEEN_MAC).build()));
-  }
-
   private UUID port(String name) {
     return store.snapshot().index(LogicalSwitchPort.class, "name", name).iterator().next();
   }
@@ -106,7 +100,6 @@ class SenderWatchTest {
 
   @Test
   void recordsAnotherAddressUntilTheVmUsesItsOwn() {
-    updated();
     sends(WRONG);
     assertEquals(Map.of("p1", WRONG, "p2", ""), seen());
     long revision = store.snapshot().revision();
@@ -114,9 +107,8 @@ class SenderWatchTest {
     assertEquals(revision, store.snapshot().revision(), "it is known");
     sends(RIGHT);
     assertEquals(Map.of("p1", "", "p2", ""), seen());
-    sends("0a:fe:00:00:00:01");
     sends("00:00:00:00:00:00");
-    assertEquals(Map.of("p1", "", "p2", ""), seen(), "no port can have these");
+    assertEquals(Map.of("p1", "", "p2", ""), seen(), "no port can have it");
     sends(WRONG);
     commit(
         Edit.update(
@@ -129,7 +121,6 @@ class SenderWatchTest {
 
   @Test
   void limitsTheCommitsForAVmWithSeveralAddresses() {
-    updated();
     long revision = store.snapshot().revision();
     for (int i = 0; i < 100; i++) {
       sends(WRONG);
@@ -140,14 +131,7 @@ class SenderWatchTest {
   }
 
   @Test
-  void writesNothingWhileOlderMembersExist() {
-    sends(WRONG);
-    assertEquals(Map.of("p1", "", "p2", ""), seen());
-  }
-
-  @Test
   void retriesFailedWrites() {
-    updated();
     store.available(false);
     sends(WRONG);
     time.runFor(SenderLimits.TICK.multipliedBy(3 * SenderLimits.CHANGES));

@@ -14,13 +14,11 @@ import io.heddle.framework.punt.Injection;
 import io.heddle.framework.punt.PuntedPacket;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.problem.Problems;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.store.Edit;
 import io.heddle.runtime.Scheduler;
 import io.heddle.runtime.VirtualTime;
 import io.heddle.v1.Chassis;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Operation;
@@ -48,7 +46,6 @@ class TakeoversTest {
 
   @BeforeEach
   void fill() {
-    commit(Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build()));
     commit(Edit.put(LogicalSwitch.newBuilder().setName("s").build()));
     for (var name : List.of("a", "b", "c")) {
       commit(Edit.put(port(name).build()));

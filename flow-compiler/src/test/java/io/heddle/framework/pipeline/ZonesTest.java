@@ -9,11 +9,10 @@ import io.heddle.framework.plan.Coverage;
 import io.heddle.framework.plan.Feature;
 import io.heddle.framework.topology.BoundPorts;
 import io.heddle.framework.topology.Topology;
+import io.heddle.model.FirstRows;
 import io.heddle.model.apply.StateMachine;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Edit;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Operation;
 import io.heddle.v1.PortBinding;
@@ -52,7 +51,7 @@ class ZonesTest {
       };
 
   private final Network network = new Network(List.of(TELLING));
-  private Snapshot snapshot = Snapshot.empty();
+  private Snapshot snapshot = FirstRows.NEW_STORE;
 
   private Map<String, String> after(Operation... operations) {
     var applied = StateMachine.apply(snapshot, Edit.observation(operations));
@@ -68,9 +67,7 @@ class ZonesTest {
     network.update(snapshot, List.of());
     after(TestNetwork.chassis("hv1", 1).get(0), TestNetwork.chassis("hv2", 2).get(0));
     after(TestNetwork.logicalSwitch("s"), TestNetwork.port("a", "s"), TestNetwork.port("b", "s"));
-    assertEquals(Map.of(), after(TestNetwork.bind("a", "hv1", 1), TestNetwork.bind("b", "hv1", 2)));
-    var version = ClusterVersion.newBuilder().setVersion(FormatVersion.ZONES).build();
-    assertEquals(2, after(Edit.put(version)).size());
+    assertEquals(2, after(TestNetwork.bind("a", "hv1", 1), TestNetwork.bind("b", "hv1", 2)).size());
     var moved = after(TestNetwork.bind("b", "hv2", 1));
     assertEquals("zone(1", moved.get("b"), "the newest claim is the port");
     var first = snapshot.index(PortBinding.class, "logical_port", "a").iterator().next();

@@ -10,11 +10,9 @@ import io.heddle.framework.packet.Packet;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.migration.HostController;
 import io.heddle.model.migration.Migrations;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.store.Edit;
 import io.heddle.v1.Chassis;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitch;
@@ -113,9 +111,6 @@ public final class RoutedHost {
   /** Begins or continues a migration in which this controller serves the host. */
   public void servedBy(HostController controller) {
     if (Migrations.row(store().snapshot()).isEmpty()) {
-      var old = store().snapshot().rows(ClusterVersion.class).keySet().stream().findFirst();
-      var version = ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build();
-      commit(Edit.put(old.orElseGet(UUID::randomUUID), version));
       var migration = Migration.newBuilder().setNorthbound("unix:/nb").setSouthbound("unix:/sb");
       commit(Edit.put(migration.setState(Migrations.FOLLOWING).build()));
     }

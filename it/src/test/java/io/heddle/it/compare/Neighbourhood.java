@@ -6,7 +6,6 @@ import io.heddle.framework.flow.IpAddress.Family;
 import io.heddle.framework.flow.Stage;
 import io.heddle.it.packets.PacketPlayer;
 import io.heddle.openflow.wire.ListenException;
-import io.heddle.packets.Installation;
 import io.heddle.packets.Script;
 import io.heddle.runtime.Threshold;
 import java.nio.file.Path;
@@ -116,7 +115,7 @@ record Neighbourhood(long seed, boolean lowered, List<Machine> machines, List<Ac
     var script = Script.parse(Path.of("bystander-" + seed), verdict.file().lines().toList());
     var heartbeat = "inject at \\S+ " + Stage.PRESENCE.name() + " .*";
     var kept = script.entries().stream().filter(entry -> !entry.command().matches(heartbeat));
-    player.play(script.with(kept.toList()), Installation.NEW);
+    player.play(script.with(kept.toList()));
   }
 
   /** Leaves out each act without which the story still fails. */

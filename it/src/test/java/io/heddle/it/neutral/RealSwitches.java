@@ -2,7 +2,6 @@ package io.heddle.it.neutral;
 
 import io.heddle.it.compare.OpenConnections.Shape;
 import io.heddle.it.packets.PacketPlayer;
-import io.heddle.packets.Installation;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.EnumSet;
@@ -35,7 +34,7 @@ final class RealSwitches {
       throws IOException {
     var play = NeutralPlay.of(baseline, seed, SWITCHES, options);
     try {
-      player.play(play.script(), Installation.NEW);
+      player.play(play.script());
     } catch (Exception | AssertionError e) {
       throw new AssertionError(play.save(seed) + ": " + e, e);
     }

@@ -18,7 +18,6 @@ import io.heddle.model.schema.Schema;
 import io.heddle.model.store.Edit;
 import io.heddle.northbound.access.CannotListenException;
 import io.heddle.packets.Edits;
-import io.heddle.packets.Installation;
 import io.heddle.packets.Script;
 import io.heddle.packets.TestScene;
 import io.heddle.v1.Chassis;
@@ -179,7 +178,6 @@ class NbctlPacketsIT {
 
     ByRows() {
       store.valid().subscribe(network::update);
-      store.commit(Edit.observation(Installation.NEW.firstCommit())).join();
     }
 
     void perform(String command) {

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.compiler.LargeNetworks;
-import io.heddle.compiler.Tenants;
 import io.heddle.feature.l2.Floods;
 import io.heddle.feature.limits.RouterPaths;
 import io.heddle.framework.packet.Packet;
@@ -100,7 +99,7 @@ class BoundsIT {
     for (int key : List.of(2, 500, Floods.CHASSIS, Floods.CHASSIS + 1)) {
       ports.put(TunnelPort.ofport(key, TunnelType.GENEVE), "to" + key);
     }
-    try (var at = new SingleSwitchNetwork(pool, List.of(Tenants.newestFormat()), rows, ports)) {
+    try (var at = new SingleSwitchNetwork(pool, List.of(), rows, ports)) {
       assertEquals(2, at.problems().size(), () -> at.problems().toString());
       for (var packet : List.of(BROADCAST, TO_UNKNOWN)) {
         var expected = new HashMap<String, List<Packet>>();
@@ -117,8 +116,7 @@ class BoundsIT {
   void aGatewayAnnouncesMoreRoutersThanOnePassHasLookUpsFor() throws Exception {
     int routers = 600;
     var rows = new ArrayList<>(LargeNetworks.sharedPorts(routers));
-    try (var at =
-        new SingleSwitchNetwork(pool, List.of(Tenants.newestFormat()), rows, Map.of(1, "wire"))) {
+    try (var at = new SingleSwitchNetwork(pool, List.of(), rows, Map.of(1, "wire"))) {
       var patch =
           "-- add-port br-int %1$s -- set Interface %1$s type=patch options:peer=%2$s ofport_request=%3$d ";
       var clock =

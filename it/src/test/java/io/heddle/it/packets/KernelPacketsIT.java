@@ -2,7 +2,6 @@ package io.heddle.it.packets;
 
 import io.heddle.it.oracle.PlayedFiles;
 import io.heddle.model.Depth;
-import io.heddle.model.Rotation;
 import java.io.IOException;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -13,14 +12,14 @@ import org.junit.jupiter.api.TestFactory;
 
 /**
  * Runs the data files of the packet tests on the datapath of a real Linux kernel. The complete
- * {@link Depth} plays all files, in a new installation and in their old formats. Others play a few.
+ * {@link Depth} plays all files. Others play a few.
  */
 @Tag("random")
 class KernelPacketsIT {
   private static final String FEW =
       "port-security-ipv6,neighbour-discovery-kernel,encapsulation-gateways,gateway-mtu,balancer-errors,learning.,qos.,qos-solicitations,qos-answers,qos-slow-path,nat-pings-of-inner-routers";
 
-  /** One of so many other files is played too, and as many in their old formats. */
+  /** One of so many other files is played too. */
   private static final int SAMPLE = 128;
 
   private static PacketPlayer player;
@@ -39,12 +38,10 @@ class KernelPacketsIT {
   Stream<DynamicTest> files() throws IOException {
     var all = PacketFiles.named("");
     if (Depth.isComplete() || PacketFiles.areChosen()) {
-      return PacketFiles.inBothFormats(all, all, player::play);
+      return PacketFiles.tests(all, player::play);
     }
     var passed = PlayedFiles.ON_KERNELS.among(all);
-    return PacketFiles.inBothFormats(
-        PacketFiles.withSample("KernelPacketsIT", FEW, passed, SAMPLE),
-        Rotation.share("KernelPacketsIT old_format", passed, SAMPLE),
-        player::play);
+    return PacketFiles.tests(
+        PacketFiles.withSample("KernelPacketsIT", FEW, passed, SAMPLE), player::play);
   }
 }

@@ -3,7 +3,6 @@ package io.heddle.it.packets;
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.heddle.packets.Installation;
 import io.heddle.packets.Script;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicReference;
@@ -24,13 +23,10 @@ final class KernelPlayer implements PacketPlayer {
   }
 
   @Override
-  public Script play(Script script, Installation installation) {
+  public Script play(Script script) {
     var played = new AtomicReference<Script>();
     assertAll(
-        () ->
-            played.set(
-                RealHosts.play(
-                    onKernel(script), installation, pool, KernelSwitch::requireRestorable)),
+        () -> played.set(RealHosts.play(onKernel(script), pool, KernelSwitch::requireRestorable)),
         () -> assertEquals("", String.join("\n", pool.faults())));
     return played.get();
   }

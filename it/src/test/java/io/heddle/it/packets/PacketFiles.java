@@ -4,13 +4,9 @@ import static io.heddle.packets.Script.name;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.heddle.model.Rotation;
-import io.heddle.packets.Installation;
-import io.heddle.packets.OldFormats;
 import io.heddle.packets.Script;
-import io.heddle.packets.Variant;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
@@ -62,35 +58,6 @@ public final class PacketFiles {
   public static Stream<DynamicTest> tests(List<Path> files, ThrowingConsumer<Script> test) {
     return files.stream()
         .map(file -> DynamicTest.dynamicTest(name(file), () -> test.accept(Script.read(file))));
-  }
-
-  /** Plays a file in an installation. */
-  interface Player {
-    void play(Script script, Installation installation) throws Exception;
-  }
-
-  /**
-   * Makes a test of each file in a new installation, and of some in their {@link OldFormats}.
-   *
-   * @param old the files for the old formats
-   */
-  static Stream<DynamicTest> inBothFormats(List<Path> files, List<Path> old, Player player) {
-    var tests = new ArrayList<DynamicTest>();
-    if (Variant.NEW.isSelected()) {
-      tests(files, script -> player.play(script, Installation.NEW)).forEach(tests::add);
-    }
-    var formats = new OldFormats(FOLDER);
-    for (var file : Variant.OLD_FORMAT.isSelected() ? old : List.<Path>of()) {
-      formats
-          .installation(file)
-          .ifPresent(
-              installation ->
-                  tests.add(
-                      DynamicTest.dynamicTest(
-                          name(file) + ", " + Variant.OLD_FORMAT,
-                          () -> player.play(Script.read(file), installation))));
-    }
-    return tests.stream();
   }
 
   /** Returns whether {@code -Dpackets.files} chooses the files. */

@@ -1,7 +1,6 @@
 package io.heddle.it.packets;
 
 import io.heddle.openflow.wire.ListenException;
-import io.heddle.packets.Installation;
 import io.heddle.packets.Script;
 import java.io.Closeable;
 import java.io.IOException;
@@ -27,5 +26,5 @@ public interface PacketPlayer extends Closeable {
    *
    * @return the file with the actual results, which the caller compares with the expected ones
    */
-  Script play(Script script, Installation installation) throws ListenException;
+  Script play(Script script) throws ListenException;
 }

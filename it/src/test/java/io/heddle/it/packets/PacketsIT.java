@@ -3,10 +3,6 @@ package io.heddle.it.packets;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.heddle.it.oracle.PlayedFiles;
-import io.heddle.model.Rotation;
-import io.heddle.openflow.wire.ListenException;
-import io.heddle.packets.Installation;
-import io.heddle.packets.Script;
 import java.io.IOException;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -20,16 +16,12 @@ import org.junit.jupiter.api.TestFactory;
  * differently from the tracer, and so from the file.
  *
  * <p>It runs the new and the changed files and a sample of the others, or those that {@code
- * -Dpackets.files} names. It also runs a sample in old formats. {@link PacketsSoak} runs all in
- * both.
+ * -Dpackets.files} names. {@link PacketsSoak} runs all.
  */
 @Tag("random")
 class PacketsIT {
   /** One of so many files is run. They are sorted by name, so each topic gets its share. */
   private static final int SAMPLE = 8;
-
-  /** The same for the old formats of the files. */
-  private static final int OLD_SAMPLE = 24;
 
   private static PacketPlayer player;
 
@@ -46,24 +38,12 @@ class PacketsIT {
   @TestFactory
   Stream<DynamicTest> files() throws IOException {
     var all = PacketFiles.named("");
-    if (playsAll()) {
-      return PacketFiles.inBothFormats(all, all, PacketsIT::play);
-    }
-    return PacketFiles.inBothFormats(
-        PlayedFiles.ON_OVN.due("PacketsIT", all, SAMPLE),
-        Rotation.share("PacketsIT old_format", all, OLD_SAMPLE),
-        PacketsIT::play);
+    return PacketFiles.tests(
+        playsAll() ? all : PlayedFiles.ON_OVN.due("PacketsIT", all, SAMPLE),
+        script -> assertEquals(script.text(), player.play(script).text()));
   }
 
   boolean playsAll() {
     return PacketFiles.areChosen();
-  }
-
-  /** PacketsTest checks the tracer's results in old formats. */
-  private static void play(Script script, Installation installation) throws ListenException {
-    var played = player.play(script, installation);
-    if (installation.equals(Installation.NEW)) {
-      assertEquals(script.text(), played.text());
-    }
   }
 }

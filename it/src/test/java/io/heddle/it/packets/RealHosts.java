@@ -26,7 +26,6 @@ import io.heddle.openflow.OpenflowSettings;
 import io.heddle.openflow.OpenflowSouthbound;
 import io.heddle.openflow.wire.ListenException;
 import io.heddle.openflow.wire.SwitchSockets;
-import io.heddle.packets.Installation;
 import io.heddle.packets.Script;
 import io.heddle.packets.TestScene;
 import io.heddle.runtime.Scheduler;
@@ -103,11 +102,10 @@ final class RealHosts implements TestScene.Witness, AutoCloseable {
    * @param atEnd gets each switch after the last line
    */
   static <S extends TestSwitch> Script play(
-      Script script, Installation installation, TestSwitch.Pool<S> pool, Consumer<S> atEnd)
-      throws ListenException {
+      Script script, TestSwitch.Pool<S> pool, Consumer<S> atEnd) throws ListenException {
     var switches = new ConnectedSwitches<>(pool);
     try (var hosts = new RealHosts(switches)) {
-      var played = script.play(new TestScene(hosts.store(), hosts, installation));
+      var played = script.play(new TestScene(hosts.store(), hosts));
       switches.all().forEach(atEnd);
       return played;
     }

@@ -1,7 +1,6 @@
 package io.heddle.it.packets;
 
 import io.heddle.openflow.wire.ListenException;
-import io.heddle.packets.Installation;
 import io.heddle.packets.Script;
 import java.io.IOException;
 
@@ -17,9 +16,9 @@ final class UserspacePlayer implements PacketPlayer, TestSwitch.Pool<DummySwitch
   }
 
   @Override
-  public Script play(Script script, Installation installation) throws ListenException {
+  public Script play(Script script) throws ListenException {
     // The last dump has the learned flows.
-    return RealHosts.play(script, installation, this, DummySwitch::flows);
+    return RealHosts.play(script, this, DummySwitch::flows);
   }
 
   @Override

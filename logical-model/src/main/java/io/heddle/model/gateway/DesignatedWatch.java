@@ -2,7 +2,6 @@ package io.heddle.model.gateway;
 
 import io.heddle.model.gateway.GatewayChoice.Origin;
 import io.heddle.model.host.ProviderPort;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.SwitchPorts;
 import io.heddle.model.state.Snapshot;
@@ -21,9 +20,6 @@ public final class DesignatedWatch {
 
   /** The other hosts of all groups that a chassis is in. */
   public static List<Row> peers(UUID chassis, Snapshot snapshot) {
-    if (FormatVersion.of(snapshot) < FormatVersion.DESIGNATED_FAILOVER) {
-      return List.of();
-    }
     var peers = new HashSet<UUID>();
     // The VLANs of one network have the same hosts, once all have their patch ports.
     var groups = new HashMap<List<?>, List<UUID>>();

@@ -11,9 +11,7 @@ import java.util.regex.Pattern;
 
 /**
  * A BFD session by which a gateway watches another one over one provider network or VLAN. The owner
- * of the host numbers its sessions, and reports them in {@code Chassis.other_config}. Before {@link
- * io.heddle.model.schema.FormatVersion#GATEWAY_LINKS} a gateway has one session for each peer, with
- * the peer's key as its number, and reports none.
+ * of the host numbers its sessions, and reports them in {@code Chassis.other_config}.
  *
  * @param number takes the place of a key in {@link WatchPort#linkSession}
  * @param peer chassis_key of the other gateway

@@ -5,7 +5,6 @@ import io.heddle.model.host.ProviderPort;
 import io.heddle.model.host.WatchedHosts;
 import io.heddle.model.net.BridgeMappings;
 import io.heddle.model.net.WatchPort;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.SwitchPorts;
 import io.heddle.model.state.Snapshot;
@@ -53,8 +52,7 @@ public final class GatewayLinks {
    */
   public static List<GatewayLink> of(
       Row chassis, BridgeMappings mappings, Map<String, Boolean> sessions, Snapshot snapshot) {
-    if (FormatVersion.of(snapshot) < FormatVersion.GATEWAY_LINKS
-        || !WatchedHosts.isGateway(chassis.name(), snapshot)) {
+    if (!WatchedHosts.isGateway(chassis.name(), snapshot)) {
       return List.of();
     }
     var stored = GatewayLink.of(chassis.as(Chassis.class));
@@ -65,9 +63,8 @@ public final class GatewayLinks {
         links.add(current(link, sessions));
       }
     }
-    // The state of another session's interface says nothing about a new one. But without stored
-    // sessions, the interfaces are those of an older format version, for the first network.
-    var taken = new HashSet<>(stored.isEmpty() ? Set.<String>of() : sessions.keySet());
+    // The state of another session's interface says nothing about a new one.
+    var taken = new HashSet<>(sessions.keySet());
     stored.forEach(link -> taken.add(link.name()));
     var networks = new HashSet<Wanted>();
     links.forEach(link -> networks.add(new Wanted(link.peer(), link.path()).untagged()));

@@ -4,10 +4,8 @@ import io.heddle.model.gateway.GatewayChoice.Origin;
 import io.heddle.model.host.ProviderPort;
 import io.heddle.model.schema.AllRows;
 import io.heddle.model.schema.DerivedIndexes;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.RowSource;
-import io.heddle.model.schema.Strictness;
 import io.heddle.model.schema.SwitchPorts;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.LogicalRouterPort;
@@ -56,10 +54,7 @@ public final class PhysicalNetworks {
   }
 
   private static Optional<UUID> designate(String logicalSwitch, AllRows snapshot) {
-    var group =
-        FormatVersion.of(snapshot) < FormatVersion.DESIGNATED_FAILOVER
-            ? List.<UUID>of()
-            : group(logicalSwitch, snapshot);
+    var group = group(logicalSwitch, snapshot);
     return group.isEmpty()
         ? chassis(logicalSwitch, snapshot).stream().min(DesignatedHosts.order(snapshot))
         : Optional.of(DesignatedHosts.active(group, snapshot));
@@ -158,15 +153,12 @@ public final class PhysicalNetworks {
     var choice = GatewayChoice.of(routerPort.uuid(), routerPort.as(LogicalRouterPort.class), rows);
     return choice.origin() == Origin.NONE
         ? designated(logicalSwitch, rows).equals(Optional.of(chassis))
-            || (connects(chassis, logicalSwitch, rows)
-                && isOnEachHost(logicalSwitch, routerPort, rows))
+            || (connects(chassis, logicalSwitch, rows) && isOnEachHost(routerPort, rows))
         : choice.candidates().equals(List.of(row.getName()));
   }
 
-  private static boolean isOnEachHost(String logicalSwitch, Row routerPort, AllRows rows) {
+  private static boolean isOnEachHost(Row routerPort, AllRows rows) {
     boolean tracking = GatewayChoice.isTracking(UUID.fromString(router(routerPort)), rows);
-    return rows.shared(Strictness::of)
-        ? !tracking || TranslatingPorts.exclude(routerPort.uuid(), rows)
-        : !tracking && !isTracked(UUID.fromString(logicalSwitch), rows);
+    return !tracking || TranslatingPorts.exclude(routerPort.uuid(), rows);
   }
 }

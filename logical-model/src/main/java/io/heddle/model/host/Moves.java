@@ -1,6 +1,5 @@
 package io.heddle.model.host;
 
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.LogicalSwitchPort;
@@ -73,7 +72,7 @@ public final class Moves {
    */
   public boolean ledTo(PortBinding binding, Optional<Row> stored, Snapshot snapshot) {
     var port = port(binding, snapshot);
-    if (port.isEmpty() || FormatVersion.of(snapshot) < FormatVersion.TUNNEL_MARKS) {
+    if (port.isEmpty()) {
       return false;
     }
     long created = stored.map(Row::created).orElse(Long.MAX_VALUE);

@@ -1,6 +1,5 @@
 package io.heddle.model.host;
 
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.RequestedChassis;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.RowSource;
@@ -50,7 +49,7 @@ public record PortClaims(List<Row> accepted, List<Row> refused) {
       List<String> chassis, List<String> announcements, String version, boolean remote) {
     public static final Requested ANYWHERE = new Requested(List.of(), List.of(), "", false);
 
-    /** A claim from before {@link FormatVersion#INTERFACE_VERSIONS} stays until it is renewed. */
+    /** A stored claim without a version stays until it is renewed. */
     public boolean hasVersion(Row claim) {
       var binding = claim.as(PortBinding.class);
       return version.isEmpty()

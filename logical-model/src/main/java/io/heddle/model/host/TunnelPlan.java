@@ -2,7 +2,6 @@ package io.heddle.model.host;
 
 import io.heddle.model.net.TunnelProtocol;
 import io.heddle.model.net.TunnelUse;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.Chassis;
@@ -74,8 +73,7 @@ public final class TunnelPlan {
 
   /** Returns the option; empty if it is not set or has no effect. */
   private static String option(Snapshot snapshot) {
-    if (Encryption.isRequired(snapshot)
-        || FormatVersion.of(snapshot) < FormatVersion.SHARED_TUNNELS) {
+    if (Encryption.isRequired(snapshot)) {
       return "";
     }
     return snapshot.rows(NbGlobal.class).values().stream()

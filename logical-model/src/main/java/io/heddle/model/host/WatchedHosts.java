@@ -1,7 +1,6 @@
 package io.heddle.model.host;
 
 import io.heddle.model.net.WatchPort;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.Chassis;
@@ -60,9 +59,6 @@ public record WatchedHosts(List<Row> byTunnel, List<Row> overLinks) {
 
   /** The gateways, ordered by key. */
   private static List<Row> gateways(Snapshot snapshot) {
-    if (FormatVersion.of(snapshot) < FormatVersion.GATEWAYS) {
-      return List.of();
-    }
     return named(snapshot)
         .filter(row -> key(row) <= WatchPort.MOST)
         .sorted((a, b) -> Integer.compare(key(a), key(b)))

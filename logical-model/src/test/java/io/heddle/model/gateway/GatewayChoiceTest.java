@@ -8,10 +8,8 @@ import io.heddle.engine.Domain;
 import io.heddle.engine.LiveQuery;
 import io.heddle.model.TestRows;
 import io.heddle.model.gateway.GatewayChoice.Origin;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.store.Edit;
 import io.heddle.v1.Chassis;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.GatewayChassis;
 import io.heddle.v1.HaChassis;
 import io.heddle.v1.HaChassisGroup;
@@ -31,7 +29,6 @@ class GatewayChoiceTest {
 
   @BeforeEach
   void network() {
-    rows.observe(Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build()));
     rows.commit(
         Edit.put(LogicalRouter.newBuilder().setName("r").build()), Edit.put(port().build()));
   }

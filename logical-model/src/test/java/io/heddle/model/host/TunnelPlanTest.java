@@ -6,10 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.host.TunnelPlan.Separate;
 import io.heddle.model.net.TunnelProtocol;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.store.Edit;
 import io.heddle.v1.Chassis;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.NbGlobal;
 import io.heddle.v1.Operation;
 import io.heddle.v1.SharedTunnel;
@@ -27,7 +25,6 @@ class TunnelPlanTest {
 
   @BeforeEach
   void begin() {
-    observe(Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build()));
     observe(Edit.put(A, Chassis.newBuilder().setName("a").build()));
     observe(Edit.put(B, Chassis.newBuilder().setName("b").build()));
   }
@@ -98,13 +95,5 @@ class TunnelPlanTest {
     use(A, GENEVE, "settled", true);
     use(B, GENEVE, "settled", true);
     assertTrue(plan().isReplaced(GENEVE), "the hosts have their own tunnels");
-  }
-
-  @Test
-  void oldMembersWouldNotUnderstandTheOption() {
-    var version = store.snapshot().rows(ClusterVersion.class).keySet().iterator().next();
-    observe(Edit.put(version, ClusterVersion.newBuilder().setVersion(5).build()));
-    want("gre");
-    assertTrue(plan().wanted().isEmpty() && plan().valid(), "the option has no effect yet");
   }
 }

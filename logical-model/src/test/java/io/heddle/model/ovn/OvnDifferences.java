@@ -81,8 +81,7 @@ final class OvnDifferences {
     for (var effect : DeliberateDifference.Effect.values()) {
       page.subheading(effect.heading());
       if (all.stream().noneMatch(one -> one.effect() == effect)) {
-        page.paragraph(
-            "The tests show no such difference with [strict filters](upgrading.md#strict-filters). Upgraded clusters have them off by default.");
+        page.paragraph("The tests show no such difference.");
         continue;
       }
       page.paragraph(

@@ -112,7 +112,6 @@ class SharedLayersTest {
   }
 
   private Host inCloud(String name) {
-    network.commit(Tenants.newestFormat());
     network.commit(Tenants.cloud(2));
     IntStream.range(0, 4).forEach(t -> network.commit(Tenants.tenant(t, false, "hv0", "hv1")));
     return new Host(name);
@@ -215,7 +214,6 @@ class SharedLayersTest {
         new TestNetwork(
             Lists.newArrayList(Iterables.concat(Features.ALL, List.of(new Repeating()))));
     network = new FollowedNetwork(world);
-    network.commit(Tenants.newestFormat());
     network.commit(Tenants.cloud(2));
     var host = new Host("hv0");
     var random = Rotation.random(5);

@@ -3,7 +3,6 @@ package io.heddle.ovsdb.host;
 import io.heddle.model.host.Moves;
 import io.heddle.model.host.PortClaims;
 import io.heddle.model.net.PortAddresses;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Snapshot;
@@ -97,11 +96,11 @@ final class Bindings {
   }
 
   /** Returns the binding that an interface needs; empty if it has no valid claim. */
-  Optional<PortBinding> wanted(Interface row, PortBinding known, Snapshot snapshot) {
+  Optional<PortBinding> wanted(Interface row, PortBinding known) {
     return Optional.of(row)
         .filter(claim -> claim.ofport().isPresent() && !claim.logicalPort().isEmpty())
         .filter(this::isValid)
-        .map(claim -> observed(claim, known, snapshot));
+        .map(claim -> observed(claim, known));
   }
 
   /** Updates {@link #firstUnbound}, and returns whether it has changed. */
@@ -140,13 +139,13 @@ final class Bindings {
         stored.filter(row -> port.equals(Optional.of(row.as(PortBinding.class).getLogicalPort())));
     if (same.isPresent()) {
       var known = same.get().as(PortBinding.class);
-      var observed = withMove(observed(claim.orElseThrow(), known, snapshot), same, snapshot);
+      var observed = withMove(observed(claim.orElseThrow(), known), same, snapshot);
       return observed.equals(known) ? List.of() : List.of(Edit.put(same.get().uuid(), observed));
     }
     var operations = new ArrayList<Operation>(2);
     stored.ifPresent(row -> operations.add(Edit.delete(PortBinding.class, row.uuid())));
     claim
-        .map(row -> observed(row, PortBinding.getDefaultInstance(), snapshot))
+        .map(row -> observed(row, PortBinding.getDefaultInstance()))
         .map(observed -> withMove(observed, Optional.empty(), snapshot))
         .ifPresent(observed -> operations.add(Edit.put(observed)));
     return operations;
@@ -158,13 +157,13 @@ final class Bindings {
         : binding;
   }
 
-  private PortBinding observed(Interface claim, PortBinding known, Snapshot snapshot) {
-    return versioned(claim, snapshot)
+  private PortBinding observed(Interface claim, PortBinding known) {
+    return versioned(claim)
         .setLogicalPort(claim.logicalPort())
         .setChassis(chassis.toString())
         .setInterface(claim.name())
         .setOfport(claim.ofport().orElseThrow())
-        .setAttachedMac(attachedMac(claim, snapshot))
+        .setAttachedMac(attachedMac(claim))
         // These fields do not come from the host's database.
         .setSeenMac(known.getSeenMac())
         .setArrival(known.getArrival())
@@ -174,10 +173,7 @@ final class Bindings {
   }
 
   /** A version that the store cannot hold counts as none. */
-  private static PortBinding.Builder versioned(Interface claim, Snapshot snapshot) {
-    if (FormatVersion.of(snapshot) < FormatVersion.INTERFACE_VERSIONS) {
-      return PortBinding.newBuilder();
-    }
+  private static PortBinding.Builder versioned(Interface claim) {
     var column = Schema.rows().kind(PortBinding.class).column("iface_id_ver");
     var version = claim.externalIds().getOrDefault(PortClaims.VERSION, "");
     return PortBinding.newBuilder()
@@ -185,13 +181,8 @@ final class Bindings {
   }
 
   /** The VM's MAC address; empty if the host has none or an invalid one. */
-  private static String attachedMac(Interface claim, Snapshot snapshot) {
+  private static String attachedMac(Interface claim) {
     var mac = claim.externalIds().getOrDefault("attached-mac", "");
-    boolean taken = FormatVersion.of(snapshot) >= FormatVersion.ATTACHED_MAC;
-    return taken
-            && PortAddresses.macFault(mac).isEmpty()
-            && FormatVersion.allowsMac(FormatVersion.of(snapshot), PortAddresses.macBits(mac))
-        ? mac
-        : "";
+    return PortAddresses.macFault(mac).isEmpty() ? mac : "";
   }
 }

@@ -17,13 +17,11 @@ import io.heddle.model.host.TunnelPlan;
 import io.heddle.model.host.TunnelPorts;
 import io.heddle.model.host.WatchedHosts;
 import io.heddle.model.observation.ObservationOptions;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.SwitchPorts;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.Chassis;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Controller;
 import io.heddle.v1.Encap;
 import io.heddle.v1.GatewayChassis;
@@ -58,7 +56,7 @@ import java.util.stream.Stream;
 public record ConcernedHosts(Map<UUID, Outdated> parts, boolean all) {
   /** Kinds of row that the configuration of every host depends on. */
   private static final Set<Class<?>> OF_ALL =
-      Set.of(Encap.class, SharedTunnel.class, ClusterVersion.class, Controller.class);
+      Set.of(Encap.class, SharedTunnel.class, Controller.class);
 
   /** Kinds of row that the infrastructure of their chassis depends on. */
   private static final Set<Class<?>> OF_ONE =
@@ -75,9 +73,7 @@ public record ConcernedHosts(Map<UUID, Outdated> parts, boolean all) {
                             || changesGateways(change, before, after));
     var hosts = new ConcernedHosts(new HashMap<>(), all);
     changes.forEach(change -> hosts.add(change, after));
-    if (FormatVersion.of(after) >= FormatVersion.GATEWAY_LINKS) {
-      hosts.addWatchers(changes, before, after);
-    }
+    hosts.addWatchers(changes, before, after);
     if (all) {
       after.rows(Chassis.class).keySet().forEach(chassis -> hosts.of(chassis).addInfrastructure());
     }

@@ -1,7 +1,6 @@
 package io.heddle.ovsdb.host;
 
 import io.heddle.model.net.DatapathCapability;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.ovsdb.host.HostRows.Bridge;
 import io.heddle.ovsdb.host.HostRows.OpenVSwitch;
 import java.util.Map;
@@ -25,7 +24,7 @@ final class DatapathCapabilities {
   /**
    * Capabilities by {@link DatapathCapability#key}, without those that the host does not report.
    */
-  static Map<String, String> of(Bridge bridge, HostState host, int version) {
+  static Map<String, String> of(Bridge bridge, HostState host) {
     var reported =
         host.datapath(type(bridge)).map(HostRows.Datapath::capabilities).orElse(Map.of());
     var known = new TreeMap<String, String>();
@@ -35,8 +34,7 @@ final class DatapathCapabilities {
         known.put(capability.key(), String.valueOf(value.equals("true")));
       }
     }
-    if (version >= FormatVersion.CAPABILITIES_OFF
-        && host.root().filter(root -> !checksLength(root)).isPresent()) {
+    if (host.root().filter(root -> !checksLength(root)).isPresent()) {
       known.put(DatapathCapability.CHECK_PKT_LEN.key(), "off");
     }
     return known;

@@ -9,7 +9,6 @@ import io.heddle.model.gateway.SilentPeers;
 import io.heddle.model.gateway.WatchTimers;
 import io.heddle.model.host.WatchedHosts;
 import io.heddle.model.net.WatchPort;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
 import io.heddle.ovsdb.host.HostRows.Bridge;
@@ -63,11 +62,8 @@ public final class GatewayWatch {
       var pace = row.uuid().equals(chassis.uuid()) ? WatchTimers.DEFAULT : timers;
       patch(BY_TUNNEL + key, WatchPort.session(key), WatchPort.packets(key), pace, wanted);
     }
-    var links =
-        FormatVersion.of(snapshot) < FormatVersion.GATEWAY_LINKS
-            ? watched.overLinks().stream().map(row -> row.as(Chassis.class).getChassisKey())
-            : GatewayLink.of(chassis.as(Chassis.class)).stream().map(GatewayLink::number);
-    for (int link : links.toList()) {
+    for (var stored : GatewayLink.of(chassis.as(Chassis.class))) {
+      int link = stored.number();
       var name = GatewayLink.PREFIX + link;
       patch(name, WatchPort.linkSession(link), WatchPort.linkPackets(link), timers, wanted);
     }

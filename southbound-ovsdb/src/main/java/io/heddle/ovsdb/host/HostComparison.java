@@ -1,7 +1,6 @@
 package io.heddle.ovsdb.host;
 
 import io.heddle.model.host.Moves;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
 import io.heddle.ovsdb.host.HostRows.Bridge;
@@ -19,8 +18,7 @@ import java.util.UUID;
  */
 public final class HostComparison {
   /** What all results depend on. */
-  private record Basis(
-      UUID chassis, Optional<String> bridge, Optional<UUID> bridgeRow, int version) {}
+  private record Basis(UUID chassis, Optional<String> bridge, Optional<UUID> bridgeRow) {}
 
   /** The results that have the same basis. */
   private static final class Results {
@@ -142,12 +140,7 @@ public final class HostComparison {
   }
 
   private Results results(Row chassis, JoinRequest request, Snapshot snapshot) {
-    var basis =
-        new Basis(
-            chassis.uuid(),
-            request.bridge(),
-            bridge(request).map(Bridge::uuid),
-            FormatVersion.of(snapshot));
+    var basis = new Basis(chassis.uuid(), request.bridge(), bridge(request).map(Bridge::uuid));
     if (results.filter(kept -> kept.basis.equals(basis)).isEmpty()) {
       results = Optional.of(new Results(basis, moves));
       var all = new Outdated();

@@ -1,6 +1,5 @@
 package io.heddle.ovsdb.host;
 
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
 import io.heddle.ovsdb.host.HostRows.Bridge;
@@ -131,17 +130,12 @@ public record HostConfiguration(
     var unsettled = new ArrayList<String>();
     var faults = new ArrayList<String>();
     bridge(bridge.get(), request).ifPresent(edits::add);
-    if (FormatVersion.of(snapshot) >= FormatVersion.DATAPATH_CAPABILITIES) {
-      DatapathCapabilities.edit(root.get(), bridge.get()).ifPresent(edits::add);
-    }
+    DatapathCapabilities.edit(root.get(), bridge.get()).ifPresent(edits::add);
     if (!ALL_TAGS.contains(root.get().otherConfig().getOrDefault(VLAN_LIMIT, ""))) {
       edits.add(new HostEdit.SetSetting(root.get().uuid(), VLAN_LIMIT, "0"));
     }
     edits.addAll(PrefixTables.edits(host, root.get(), bridge.get()));
-    boolean service =
-        FormatVersion.of(snapshot) >= FormatVersion.SERVICE_CONTROLLERS
-            || KeptRows.exist(chassis, snapshot);
-    controllers(bridge.get(), host, targets, service, edits, faults);
+    controllers(bridge.get(), host, targets, edits, faults);
     edits.addAll(OvnHost.edits(chassis, host, bridge.get(), snapshot));
     formerBridges(bridge.get(), host, edits);
     if (bridge.get().datapathId().isEmpty()) {
@@ -242,15 +236,14 @@ public record HostConfiguration(
   }
 
   /**
-   * @param service whether controllers have this type. Open vSwitch deletes all flows when a bridge
-   *     gets its first controller of the other type, as at the end of a reload, or loses its last
-   *     one. An existing controller changes its type at the next start of ovs-vswitchd
+   * Controllers have the type service. Open vSwitch deletes all flows when a bridge gets its first
+   * controller of the other type, as at the end of a reload, or loses its last one. An existing
+   * controller changes its type at the next start of ovs-vswitchd.
    */
   private static void controllers(
       Bridge bridge,
       HostState host,
       Collection<String> targets,
-      boolean service,
       List<HostEdit> edits,
       List<String> faults) {
     var all = host.controllersOf(bridge);
@@ -260,14 +253,14 @@ public record HostConfiguration(
     for (var target : new TreeSet<>(targets)) {
       var there = left.stream().filter(c -> c.target().equals(target)).findFirst();
       there.ifPresentOrElse(left::remove, () -> missing.add(target));
-      there.flatMap(c -> repaired(c, target, service)).ifPresent(edits::add);
+      there.flatMap(c -> repaired(c, target)).ifPresent(edits::add);
     }
     for (var target : missing) {
       if (left.isEmpty()) {
-        var columns = controller(target, Map.of(MARK, "controller"), service);
+        var columns = controller(target, Map.of(MARK, "controller"));
         edits.add(new HostEdit.AddController(bridge.uuid(), columns));
       } else {
-        repaired(left.remove(0), target, service).ifPresent(edits::add);
+        repaired(left.remove(0), target).ifPresent(edits::add);
       }
     }
     left.stream()
@@ -300,30 +293,27 @@ public record HostConfiguration(
     return target.startsWith("tcp:") || target.startsWith("ssl:");
   }
 
-  private static RowValues controller(String target, Map<String, String> marks, boolean service) {
-    var columns =
-        Reconnection.columns(target)
-            .with("controller_rate_limit", (long) PACKETS_PER_SECOND)
-            .with("controller_burst_limit", (long) PACKETS_AT_ONCE)
-            .with("external_ids", marks);
-    return service ? columns.with("type", SERVICE) : columns;
+  private static RowValues controller(String target, Map<String, String> marks) {
+    return Reconnection.columns(target)
+        .with("controller_rate_limit", (long) PACKETS_PER_SECOND)
+        .with("controller_burst_limit", (long) PACKETS_AT_ONCE)
+        .with("external_ids", marks)
+        .with("type", SERVICE);
   }
 
-  private static Optional<HostEdit> repaired(
-      Controller controller, String target, boolean service) {
+  private static Optional<HostEdit> repaired(Controller controller, String target) {
     var marks = new HashMap<>(controller.externalIds());
     marks.put(MARK, "controller");
     boolean right =
         controller.target().equals(target)
-            && (!service || controller.type().equals(SERVICE))
+            && controller.type().equals(SERVICE)
             && controller.externalIds().equals(marks)
             && Reconnection.of(target).isIn(controller.maxBackoff(), controller.inactivityProbe())
             && controller.rateLimit().equals(OptionalInt.of(PACKETS_PER_SECOND))
             && controller.burstLimit().equals(OptionalInt.of(PACKETS_AT_ONCE));
     return right
         ? Optional.empty()
-        : Optional.of(
-            new HostEdit.SetController(controller.uuid(), controller(target, marks, service)));
+        : Optional.of(new HostEdit.SetController(controller.uuid(), controller(target, marks)));
   }
 
   /** Removes Heddle's rows from former integration bridges. */

@@ -173,7 +173,7 @@ public final class KeptRows {
       var row = host.interfaceOf(bridge, name);
       var before = row.map(claim -> byPort.get(claim.logicalPort()));
       var known = before.map(this::binding).orElse(PortBinding.getDefaultInstance());
-      var wanted = row.flatMap(claim -> observer.wanted(claim, known, snapshot));
+      var wanted = row.flatMap(claim -> observer.wanted(claim, known));
       if (wanted.isPresent() && bindings.size() < Observation.BINDINGS_PER_HOST) {
         var zone = take(wanted.get().getLogicalPort());
         var binding = wanted.get().toBuilder().setCtZone(zone.orElse(0)).build();

@@ -114,12 +114,10 @@ record MirrorTunnels(List<HostEdit> edits, List<String> unsettled) {
     }
     for (var row : snapshot.rows(Mirror.class).values()) {
       var mirror = row.as(Mirror.class);
-      if (mirror.getMirrorKey() != 0) {
-        MirrorTunnel.of(mirror)
-            .filter(tunnel -> here.contains(row.uuid().toString()) || ofLinks(row.uuid(), snapshot))
-            .map(tunnel -> new End(MirrorTunnel.name(mirror), tunnel))
-            .ifPresent(end -> wanted.put(end.name(), end));
-      }
+      MirrorTunnel.of(mirror)
+          .filter(tunnel -> here.contains(row.uuid().toString()) || ofLinks(row.uuid(), snapshot))
+          .map(tunnel -> new End(MirrorTunnel.name(mirror), tunnel))
+          .ifPresent(end -> wanted.put(end.name(), end));
     }
     return wanted;
   }

@@ -3,7 +3,6 @@ package io.heddle.ovsdb.host;
 import io.heddle.model.gateway.GatewayLink;
 import io.heddle.model.host.Mtu;
 import io.heddle.model.net.TunnelType;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Edit;
@@ -68,15 +67,10 @@ public record Observation(
     }
     var comparison = new Comparison(row.get(), snapshot);
     comparison.chassis(observed(request, datapathId).build(), datapathId.isPresent());
-    if (FormatVersion.of(snapshot) >= FormatVersion.SOUTHBOUND) {
-      comparison.otherConfig(
-          OtherConfig.of(name, request, host, snapshot),
-          GatewayWatch.links(row.get(), request, host, snapshot));
-    }
-    if (FormatVersion.of(snapshot) >= FormatVersion.DATAPATH_CAPABILITIES
-        && datapathId.isPresent()) {
-      comparison.capabilities(
-          DatapathCapabilities.of(bridge.orElseThrow(), host, FormatVersion.of(snapshot)));
+    comparison.otherConfig(
+        OtherConfig.of(request, host), GatewayWatch.links(row.get(), request, host, snapshot));
+    if (datapathId.isPresent()) {
+      comparison.capabilities(DatapathCapabilities.of(bridge.orElseThrow(), host));
     }
     request.encap().ifPresent(encap -> comparison.encaps(encap, request, host));
 
@@ -162,15 +156,11 @@ public record Observation(
     /** Compares the rows about ports of the integration bridge that belong to no VM. */
     void ports(JoinRequest request, HostState host, HostRows.Bridge bridge) {
       operations.addAll(SharedPorts.observe(chassis, request, host, bridge, snapshot));
-      if (FormatVersion.of(snapshot) >= FormatVersion.GATEWAYS) {
-        operations.addAll(LostGateways.edits(chassis, host, bridge, snapshot));
-      }
+      operations.addAll(LostGateways.edits(chassis, host, bridge, snapshot));
       operations.addAll(KeptRows.updates(chassis, host, bridge, snapshot));
-      if (FormatVersion.of(snapshot) >= FormatVersion.MIRRORS) {
-        var mirrors = MirrorInterfaces.of(chassis, host, bridge, snapshot);
-        operations.addAll(mirrors.operations());
-        faults.addAll(mirrors.faults());
-      }
+      var mirrors = MirrorInterfaces.of(chassis, host, bridge, snapshot);
+      operations.addAll(mirrors.operations());
+      faults.addAll(mirrors.faults());
     }
 
     /**
@@ -199,8 +189,7 @@ public record Observation(
       var underlay =
           encapsulation.mtu().isPresent() || invalidOptions.contains(Mtu.OPTION)
               ? Map.<String, String>of()
-              : UnderlayInterface.options(
-                  host, options.orElse(Map.of()), FormatVersion.of(snapshot));
+              : UnderlayInterface.options(host, options.orElse(Map.of()));
       var ports = TunnelOptions.ports(chassis.uuid(), request, host, snapshot);
       // GRE has a SharedTunnel row; without other types this row has the address.
       var separate = encapsulation.types().stream().filter(Comparison::isSeparate).toList();

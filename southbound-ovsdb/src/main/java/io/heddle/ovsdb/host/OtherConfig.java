@@ -5,11 +5,9 @@ import io.heddle.model.gateway.AnnouncementPeriod;
 import io.heddle.model.host.Encryption;
 import io.heddle.model.host.HostSoftware;
 import io.heddle.model.host.RemoteChassis;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Change;
-import io.heddle.model.state.Snapshot;
 import io.heddle.ovsdb.host.HostRows.Bridge;
 import io.heddle.v1.Chassis;
 import java.util.List;
@@ -37,7 +35,7 @@ record OtherConfig(Map<String, String> entries, List<String> faults) {
 
   private static final String TRANSPORT_ZONES = "ovn-transport-zones";
 
-  static OtherConfig of(String name, JoinRequest request, HostState host, Snapshot snapshot) {
+  static OtherConfig of(JoinRequest request, HostState host) {
     var told = new TreeMap<String, String>();
     host.root()
         .ifPresent(
@@ -54,9 +52,7 @@ record OtherConfig(Map<String, String> entries, List<String> faults) {
                 told.put("iface-types", String.join(",", new TreeSet<>(root.interfaceTypes())));
               }
             });
-    if (FormatVersion.of(snapshot) >= FormatVersion.HOST_SOFTWARE) {
-      told.putAll(software(host));
-    }
+    told.putAll(software(host));
     told.put("datapath-type", datapathType(request, host));
     // Declares that Port_Binding.up is set only once the flows are installed.
     told.put("port-up-notif", "true");

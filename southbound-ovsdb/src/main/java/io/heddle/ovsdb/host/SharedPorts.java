@@ -6,7 +6,6 @@ import io.heddle.model.host.TunnelPorts;
 import io.heddle.model.net.TunnelProtocol;
 import io.heddle.model.net.TunnelType;
 import io.heddle.model.net.TunnelUse;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Edit;
@@ -91,9 +90,7 @@ final class SharedPorts {
   /** Returns the changes to {@link SharedTunnel} rows that are missing in the store. */
   static List<Operation> observe(
       Row chassis, JoinRequest request, HostState host, Bridge bridge, Snapshot snapshot) {
-    return FormatVersion.of(snapshot) < FormatVersion.SHARED_TUNNELS
-        ? List.of()
-        : new SharedPorts(chassis, request, host, bridge, snapshot).observe();
+    return new SharedPorts(chassis, request, host, bridge, snapshot).observe();
   }
 
   private List<Existing> existing() {

@@ -4,7 +4,6 @@ import io.heddle.model.host.RemoteChassis;
 import io.heddle.model.host.TunnelPorts;
 import io.heddle.model.migration.Migrations;
 import io.heddle.model.net.DatapathCapability;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.Encap;
@@ -56,9 +55,6 @@ final class TunnelOptions {
    */
   static Map<String, String> ports(
       UUID chassis, JoinRequest request, HostState host, Snapshot snapshot) {
-    if (FormatVersion.of(snapshot) < FormatVersion.SHARED_PORTS) {
-      return Map.of();
-    }
     var ports =
         request
             .tunnelPorts()

@@ -3,7 +3,6 @@ package io.heddle.ovsdb.host;
 import io.heddle.model.host.Mtu;
 import io.heddle.model.host.RemoteChassis;
 import io.heddle.model.net.TunnelProtocol;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Snapshot;
 import io.heddle.ovsdb.host.HostRows.Bridge;
 import io.heddle.ovsdb.host.HostRows.Interface;
@@ -83,12 +82,9 @@ final class UnderlayInterface {
    *
    * @param stored the options that these rows have
    */
-  static Map<String, String> options(
-      HostState host, Map<String, String> stored, int formatVersion) {
+  static Map<String, String> options(HostState host, Map<String, String> stored) {
     Predicate<String> known =
-        name ->
-            formatVersion >= FormatVersion.PROBED_MTU
-                && host.interfaceNamed(name).filter(row -> row.mtu().isPresent()).isPresent();
+        name -> host.interfaceNamed(name).filter(row -> row.mtu().isPresent()).isPresent();
     Function<String, Integer> mtu =
         name ->
             Math.max(

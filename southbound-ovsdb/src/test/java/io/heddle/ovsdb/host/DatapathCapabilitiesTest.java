@@ -5,11 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.model.net.DatapathCapability;
-import io.heddle.model.schema.FormatVersion;
-import io.heddle.model.store.Edit;
 import io.heddle.ovsdb.wire.RowValues;
 import io.heddle.v1.Chassis;
-import io.heddle.v1.ClusterVersion;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,10 +26,6 @@ class DatapathCapabilitiesTest {
   @BeforeEach
   void fill() {
     network.chassis("hv1", "192.0.2.1", "geneve");
-  }
-
-  private void cluster(int version) {
-    network.observe(Edit.put(ClusterVersion.newBuilder().setVersion(version).build()));
   }
 
   private UUID reported(String type, Map<String, String> capabilities) {
@@ -60,7 +53,6 @@ class DatapathCapabilitiesTest {
 
   @Test
   void theChassisHasTheCapabilitiesThatFlowsNeed() {
-    cluster(FormatVersion.DATAPATH_CAPABILITIES);
     reported("system", KERNEL);
     assertEquals(Map.of("nd_ext", "false", "check_pkt_len", "true"), observed());
     host.set("Bridge", bridge, "datapath_type", "netdev");
@@ -70,13 +62,6 @@ class DatapathCapabilitiesTest {
     host.set("Bridge", bridge, "datapath_id", "");
     host.set("Datapath", reported("netdev", Map.of()), "capabilities", Map.of());
     assertEquals(Map.of("nd_ext", "true"), observed(), "the bridge is away for a moment");
-  }
-
-  @Test
-  void writesNoCapabilitiesWhileOlderMembersExist() {
-    cluster(FormatVersion.DATAPATH_CAPABILITIES - 1);
-    reported("system", KERNEL);
-    assertEquals(Map.of(), observed());
   }
 
   @Test
@@ -95,7 +80,6 @@ class DatapathCapabilitiesTest {
 
   @Test
   void hostsThatOffloadCheckNoLengthsUnlessTheyAskForIt() {
-    cluster(FormatVersion.CAPABILITIES_OFF);
     reported("system", KERNEL);
     for (var setting : List.of("hw-offload", "userspace-tso-enable")) {
       host.set("Open_vSwitch", root, "other_config", Map.of(setting, "True"));
@@ -113,7 +97,6 @@ class DatapathCapabilitiesTest {
 
   @Test
   void settingsWithoutAnEffectAreProblems() {
-    cluster(FormatVersion.VERSION);
     for (var key : List.of("heddle-check-pkt-len", "ovn-transport-zones")) {
       set(key, "east");
       var faults = Observation.of("hv1", host.request(), host.state(), network.snapshot()).faults();

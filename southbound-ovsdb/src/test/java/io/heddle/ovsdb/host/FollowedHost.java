@@ -2,17 +2,16 @@ package io.heddle.ovsdb.host;
 
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
+import io.heddle.model.FirstRows;
 import io.heddle.model.Work;
 import io.heddle.model.apply.StateMachine;
 import io.heddle.model.host.Moves;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Edit;
 import io.heddle.ovsdb.wire.RowValues;
 import io.heddle.v1.Chassis;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Operation;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +38,7 @@ final class FollowedHost {
   /** The names of the chassis that commits have concerned. */
   final Set<String> concerned = new TreeSet<>();
 
-  private Snapshot snapshot = Snapshot.empty();
+  private Snapshot snapshot = FirstRows.NEW_STORE;
 
   /** A host with a network card, on a datapath that limits zones. */
   FollowedHost() {
@@ -51,7 +50,6 @@ final class FollowedHost {
         host.state().root().orElseThrow().uuid(),
         "datapaths",
         Map.of("system", datapath));
-    commit(Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build()));
     settle();
   }
 

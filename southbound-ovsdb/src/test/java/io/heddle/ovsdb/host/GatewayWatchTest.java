@@ -2,9 +2,7 @@ package io.heddle.ovsdb.host;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.store.Edit;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.GatewayChassis;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
@@ -20,8 +18,6 @@ class GatewayWatchTest {
 
   @Test
   void sessionsHaveTheTimersOfTheNetworkExceptForTheClock() {
-    network.observe(
-        Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build()));
     network.chassis("hv1", "192.0.2.1", "geneve");
     network.chassis("hv2", "192.0.2.2", "geneve");
     var port =

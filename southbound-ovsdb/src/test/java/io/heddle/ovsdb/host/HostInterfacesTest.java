@@ -3,10 +3,8 @@ package io.heddle.ovsdb.host;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.store.Edit;
 import io.heddle.ovsdb.wire.RowValues;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitch;
@@ -25,8 +23,6 @@ class HostInterfacesTest {
 
   @BeforeEach
   void fill() {
-    network.observe(
-        Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build()));
     network.chassis("hv1", "192.0.2.1", "geneve");
     network.chassis("hv2", "192.0.2.2", "geneve");
     network.observe(

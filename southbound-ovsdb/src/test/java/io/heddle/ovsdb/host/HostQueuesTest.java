@@ -3,10 +3,8 @@ package io.heddle.ovsdb.host;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.store.Edit;
 import io.heddle.ovsdb.wire.RowValues;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.PortBinding;
@@ -26,8 +24,6 @@ class HostQueuesTest {
 
   @BeforeEach
   void fill() {
-    network.observe(
-        Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build()));
     var chassis = network.chassis("hv1", "192.0.2.1", "geneve").uuid().toString();
     network.observe(Edit.put(LogicalSwitch.newBuilder().setName("s").build()));
     host.bridge("br-int");

@@ -2,10 +2,8 @@ package io.heddle.ovsdb.host;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.store.Edit;
 import io.heddle.ovsdb.wire.RowValues;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Mirror;
@@ -28,8 +26,6 @@ class MirrorTunnelsTest {
 
   @BeforeEach
   void fill() {
-    network.observe(
-        Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build()));
     network.chassis("hv1", "192.0.2.1", "geneve");
     network.observe(Edit.put(LogicalSwitch.newBuilder().setName("s").build()));
     network.observe(Edit.put(mirror("gre", "198.51.100.9", 7)));

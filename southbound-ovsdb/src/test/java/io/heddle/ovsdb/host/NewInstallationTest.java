@@ -5,11 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.model.host.RemoteChassis;
 import io.heddle.model.host.TunnelPlan;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.store.Edit;
 import io.heddle.ovsdb.wire.RowValues;
 import io.heddle.v1.Chassis;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Encap;
 import io.heddle.v1.Migration;
 import io.heddle.v1.NbGlobal;
@@ -22,20 +20,11 @@ import org.junit.jupiter.api.Test;
 
 /** Only the hosts of new installations get one tunnel port for all others. */
 class NewInstallationTest {
-  private static final UUID VERSION = new UUID(1, 1);
   private static final UUID GLOBAL = new UUID(1, 2);
   private static final List<String> SHARED = List.of("geneve flow");
 
   private final TestStore network = new TestStore();
   private final Map<String, InMemoryHost> hosts = new LinkedHashMap<>();
-
-  NewInstallationTest() {
-    version(FormatVersion.SHARED_PORTS - 1);
-  }
-
-  private void version(int version) {
-    network.observe(Edit.put(VERSION, ClusterVersion.newBuilder().setVersion(version).build()));
-  }
 
   private InMemoryHost host(int number, String types) {
     var host = InMemoryHost.joining("hv" + number, types, "192.0.2." + number);
@@ -44,7 +33,6 @@ class NewInstallationTest {
   }
 
   private void start(String... types) {
-    version(FormatVersion.VERSION);
     for (int i = 0; i < types.length; i++) {
       host(i + 1, types[i]);
     }
@@ -112,11 +100,12 @@ class NewInstallationTest {
   }
 
   @Test
-  void anUpgradedNetworkKeepsItsPortsUntilAHostAsksForOthers() {
-    host(1, "geneve");
-    host(2, "geneve");
+  void aNetworkKeepsItsPerHostPortsUntilAHostAsksForOthers() {
+    for (int number : List.of(1, 2)) {
+      network.chassis("hv" + number, "192.0.2." + number, "geneve");
+      host(number, "geneve");
+    }
     converge();
-    version(FormatVersion.VERSION);
     var third = host(3, "geneve");
     converge();
     assertEquals(List.of("geneve 192.0.2.2", "geneve 192.0.2.3"), tunnels("hv1"));
@@ -146,7 +135,6 @@ class NewInstallationTest {
 
   @Test
   void aNetworkThatMovesFromOvnIsNotNew() {
-    version(FormatVersion.VERSION);
     var row = Migration.newBuilder().setNorthbound("unix:/nb").setSouthbound("unix:/sb");
     network.observe(Edit.put(row.setState("following").build()));
     var host = host(1, "geneve");

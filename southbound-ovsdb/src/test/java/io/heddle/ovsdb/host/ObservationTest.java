@@ -1,18 +1,15 @@
 package io.heddle.ovsdb.host;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.model.net.WatchPort;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.store.Edit;
 import io.heddle.ovsdb.wire.RowValues;
 import io.heddle.v1.Chassis;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Encap;
 import io.heddle.v1.LostGateway;
 import io.heddle.v1.PortBinding;
@@ -78,10 +75,6 @@ class ObservationTest {
     var tap1 = host.state().interfaces().values().find(i -> i.name().equals("tap1")).get().uuid();
     host.set("Interface", tap1, "external_ids", Map.of("iface-id", "p1", "iface-id-ver", "second"));
     converge();
-    assertFalse(binding("tap1").as(PortBinding.class).hasIfaceIdVer());
-    var version = ClusterVersion.newBuilder().setVersion(FormatVersion.INTERFACE_VERSIONS);
-    network.observe(Edit.put(version.build()));
-    converge();
     assertEquals("second", binding("tap1").as(PortBinding.class).getIfaceIdVer());
     host.set("Interface", tap1, "external_ids", Map.of("iface-id", "p1"));
     converge();
@@ -92,9 +85,6 @@ class ObservationTest {
   @Test
   void aBindingHasTheMacOfItsVm() {
     vm(host.bridge("br-int"), "tap1", "p1", 1);
-    assertEquals("", attachedMac("0a:00:00:00:00:01"));
-    var version = ClusterVersion.newBuilder().setVersion(FormatVersion.ATTACHED_MAC);
-    network.observe(Edit.put(version.build()));
     assertEquals("0a:00:00:00:00:01", attachedMac("0a:00:00:00:00:01"));
     assertEquals("", attachedMac("none"));
     assertEquals("", attachedMac(""));
@@ -114,8 +104,6 @@ class ObservationTest {
     var bridge = host.bridge("br-int");
     converge();
     var gateway = network.chassis("gw1", "192.0.2.9", "geneve").as(Chassis.class).getChassisKey();
-    network.observe(
-        Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.GATEWAYS).build()));
     long ofport = WatchPort.session(gateway);
     host.port(
         bridge, "watch", RowValues.of().with("type", "patch").with("ofport", ofport), Map.of());
@@ -146,8 +134,6 @@ class ObservationTest {
     var bridge = host.bridge("br-int");
     vm(bridge, "tap1", "p1", 1);
     converge();
-    network.observe(
-        Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build()));
     var seen = PortBinding.newBuilder().setSeenMac("0a:00:00:00:00:99").setArrival(3).build();
     network.observe(Edit.update(binding("tap1").uuid(), seen, "seen_mac", "arrival"));
     converge();
@@ -248,6 +234,7 @@ class ObservationTest {
 
   @Test
   void keepsTheLastValidEncapOption() {
+    host.externalId("heddle-tunnel-ports", "per-host");
     host.externalId("ovn-encap-tos", "0x10");
     host.externalId("ovn-encap-csum", "false");
     host.externalId("ovn-encap-mtu", "9000");

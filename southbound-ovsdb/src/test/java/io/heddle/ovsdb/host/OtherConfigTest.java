@@ -5,11 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Change;
 import io.heddle.model.store.Edit;
 import io.heddle.v1.Chassis;
-import io.heddle.v1.ClusterVersion;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,10 +20,6 @@ class OtherConfigTest {
 
   private final TestStore network = new TestStore();
   private final InMemoryHost host = InMemoryHost.joining("hv1", "geneve", "192.0.2.1");
-
-  private void cluster(int version) {
-    network.observe(Edit.put(ClusterVersion.newBuilder().setVersion(version).build()));
-  }
 
   /** Commits observations until nothing changes, and returns the faults of the last one. */
   private List<String> observe() {
@@ -49,7 +43,6 @@ class OtherConfigTest {
 
   @Test
   void writesTheSameKeysAsOvnController() {
-    cluster(FormatVersion.SOUTHBOUND);
     assertEquals(List.of(), observe());
     assertEquals(USUAL, told(), "there is no bridge yet");
 
@@ -82,16 +75,7 @@ class OtherConfigTest {
   }
 
   @Test
-  void anOlderClusterIgnoresWhatHeddleJoinReports() {
-    cluster(FormatVersion.HOST_SOFTWARE - 1);
-    host.externalId("heddle-kept-flows", "yes");
-    observe();
-    assertEquals(USUAL, told());
-  }
-
-  @Test
   void passesOnWhatHeddleJoinReports() {
-    cluster(FormatVersion.HOST_SOFTWARE);
     host.externalId("heddle-kept-flows", "yes");
     observe();
     assertEquals("yes", told().get("heddle-kept-flows"));
@@ -104,7 +88,6 @@ class OtherConfigTest {
 
   @Test
   void omitsAndReportsInvalidValues() {
-    cluster(FormatVersion.SOUTHBOUND);
     host.externalId("ovn-cms-options", "x".repeat(5_000));
     host.externalId("ovn-bridge-mappings", "broken \ud83d");
     host.externalId("ovn-chassis-mac-mappings", "physnet1:aa:bb:cc:dd:ee:ff");
@@ -123,7 +106,6 @@ class OtherConfigTest {
 
   @Test
   void passesOnTheTimeoutOfAnnouncementsIfItIsANumber() {
-    cluster(FormatVersion.VERSION);
     host.externalId("garp-max-timeout-sec", "30");
     assertEquals(List.of(), observe());
     assertEquals("30", told().get("garp-max-timeout-sec"));
@@ -131,14 +113,6 @@ class OtherConfigTest {
     assertEquals(
         List.of("its garp-max-timeout-sec is not a number of seconds; correct it"), observe());
     assertEquals(USUAL, told());
-  }
-
-  @Test
-  void writesNothingWhileOlderMembersExist() {
-    cluster(FormatVersion.SOUTHBOUND - 1);
-    host.externalId("ovn-cms-options", "x".repeat(5_000));
-    assertEquals(List.of(), observe());
-    assertEquals(Map.of(), told());
   }
 
   @Test

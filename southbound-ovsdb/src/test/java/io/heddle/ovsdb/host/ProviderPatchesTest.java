@@ -2,11 +2,9 @@ package io.heddle.ovsdb.host;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.store.Edit;
 import io.heddle.ovsdb.host.HostRows.Port;
 import io.heddle.ovsdb.wire.RowValues;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
 import java.util.List;
@@ -31,8 +29,6 @@ class ProviderPatchesTest {
 
   @BeforeEach
   void fill() {
-    network.observe(
-        Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build()));
     network.chassis("hv1", "192.0.2.1", "geneve");
     network.observe(Edit.put(LogicalSwitch.newBuilder().setName("s").build()));
     integration = host.bridge("br-int");

@@ -5,13 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.model.host.TunnelPlan;
 import io.heddle.model.net.TunnelProtocol;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.store.Edit;
 import io.heddle.ovsdb.host.HostConfiguration.ControllerAddress;
 import io.heddle.ovsdb.host.HostRows.Interface;
 import io.heddle.ovsdb.wire.RowValues;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Encap;
 import io.heddle.v1.NbGlobal;
 import io.heddle.v1.SharedTunnel;
@@ -31,8 +29,6 @@ class SharedPortsTest {
 
   @BeforeEach
   void fill() {
-    network.observe(
-        Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build()));
     bridge = host.bridge("br-int");
     network.chassis("hv2", "192.0.2.2", "geneve");
     converge();

@@ -1,5 +1,6 @@
 package io.heddle.ovsdb.host;
 
+import io.heddle.model.FirstRows;
 import io.heddle.model.apply.StateMachine;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Outcome;
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.Assertions;
 
 /** A store's state that tests change step by step. */
 final class TestStore {
-  private Snapshot snapshot = Snapshot.empty();
+  private Snapshot snapshot = FirstRows.NEW_STORE;
 
   Snapshot snapshot() {
     return snapshot;

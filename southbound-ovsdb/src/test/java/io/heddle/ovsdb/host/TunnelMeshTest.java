@@ -5,14 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.model.net.TunnelPort;
 import io.heddle.model.net.TunnelType;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.store.Edit;
 import io.heddle.ovsdb.host.HostConfiguration.ControllerAddress;
 import io.heddle.ovsdb.host.HostRows.Interface;
 import io.heddle.ovsdb.wire.RowValues;
 import io.heddle.v1.Chassis;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Encap;
 import io.heddle.v1.HaChassis;
 import io.heddle.v1.HaChassisGroup;
@@ -349,8 +347,6 @@ class TunnelMeshTest {
   /** The options are those of tunnel_add in OVN's controller/encaps.c. */
   @Test
   void withIpsecEachTunnelNamesItsOtherEndAndNoPortIsShared() {
-    network.observe(
-        Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build()));
     network.chassis("hv2", "192.0.2.2", "geneve", "vxlan");
     converge();
     network.chassis("hv3", "192.0.2.3", "geneve");

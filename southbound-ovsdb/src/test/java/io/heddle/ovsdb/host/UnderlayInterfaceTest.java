@@ -4,10 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.heddle.model.host.Mtu;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.store.Edit;
 import io.heddle.ovsdb.wire.RowValues;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Encap;
 import java.util.List;
 import java.util.Map;
@@ -75,8 +73,6 @@ class UnderlayInterfaceTest {
 
   @Test
   void aProbedMtuStaysUntilTheHostReportsItsOwn() {
-    network.observe(
-        Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build()));
     startHost(1500);
     tunnel("hv2", "eth0");
     assertEquals(1500, mtu());

@@ -11,7 +11,6 @@ import io.heddle.model.gateway.SilentPeers;
 import io.heddle.model.store.Edit;
 import io.heddle.ovsdb.host.HostRows.Interface;
 import io.heddle.v1.Chassis;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.GatewayChassis;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
@@ -101,12 +100,6 @@ class WatchedPeersTest {
         followed.chassis(), followed.host.request(), followed.host.state(), followed.snapshot());
   }
 
-  private void format(int version) {
-    var row = followed.snapshot().rows(ClusterVersion.class).keySet().iterator().next();
-    followed.commit(Edit.put(row, ClusterVersion.newBuilder().setVersion(version).build()));
-    followed.settle();
-  }
-
   @Test
   void eachSharedVlanHasASessionThatKeepsItsNumber() {
     vlan(10, "hv1", "hv2");
@@ -146,20 +139,6 @@ class WatchedPeersTest {
     followed.host.unplug(followed.integration, port.orElseThrow().uuid());
     followed.settle();
     assertEquals(List.of("2 10 true", "4094 20 false"), links());
-  }
-
-  @Test
-  void theSessionOfAnOlderFormatGoesOnInTheFirstNetwork() {
-    format(9);
-    vlan(10, "hv1", "hv2");
-    vlan(20, "hv1", "hv2");
-    assertEquals(List.of(), links());
-    assertEquals(Set.of("heddle-gw1", "heddle-gw2", "heddle-link2"), sessions().keySet());
-    state("heddle-link2", false, 2);
-    var before = sessions().get("heddle-link2");
-    format(10);
-    assertEquals(List.of("2 10 true", "4094 20 false"), links());
-    assertEquals(before, sessions().get("heddle-link2"));
   }
 
   @Test

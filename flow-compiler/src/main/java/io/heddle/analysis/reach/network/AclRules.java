@@ -104,8 +104,7 @@ public final class AclRules {
           row.getPriority(),
           row.getAction(),
           expression,
-          row.getAclKey() != 0
-              && written.expression().filter(e -> e.residents().isEmpty()).isPresent(),
+          written.expression().filter(e -> e.residents().isEmpty()).isPresent(),
           row.hasNetworkFunctionGroup(),
           set == RuleSet.LEAVING && WrittenMatch.namesPorts(row.getMatch()),
           expression.stream()

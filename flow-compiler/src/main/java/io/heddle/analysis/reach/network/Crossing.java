@@ -8,7 +8,6 @@ import io.heddle.analysis.reach.sets.PacketSpace;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.feature.acl.Filters;
-import io.heddle.framework.pipeline.StrictFilters;
 import io.heddle.framework.pipeline.UntrackedGroups;
 import io.heddle.framework.rule.RuleSet;
 import io.heddle.framework.topology.Routing.RouterPortBehind;
@@ -102,7 +101,7 @@ public final class Crossing {
       return doubtingInvalid(rules);
     }
     if (!network.ask(new Filters.DropsInvalid())) {
-      return StrictFilters.in(network) ? doubtingInvalid(rules) : rules;
+      return doubtingInvalid(rules);
     }
     if (common.stateless() || model.tracksAll()) {
       return rules;
@@ -165,10 +164,6 @@ public final class Crossing {
       known = request.or(untracked).not();
       first = tracked(request, untracked, entering);
     }
-    if (server.type() == PortClass.Type.LINK && !StrictFilters.in(network)) {
-      // A reply keeps its mark from the switch beyond the router.
-      known = Estimate.atMost(space.all());
-    }
     if (maySkipTracking(server)) {
       known = known.doubted();
       first = first.doubting(entering.sure().not());
@@ -188,9 +183,7 @@ public final class Crossing {
           tracks(client) && !maySkipTracking(client)
               ? stateless(client, RuleSet.LEAVING, uplink.identity(), reply).not()
               : passing(client, RuleSet.LEAVING, uplink.identity(), reply);
-      if (namesPorts() || StrictFilters.in(network)) {
-        again = again.and(known.or(passing(uplink, RuleSet.LEAVING, server.identity(), reply)));
-      }
+      again = again.and(known.or(passing(uplink, RuleSet.LEAVING, server.identity(), reply)));
       last =
           new Estimate(last.sure().and(rules(uplink, reply).sure()).and(again.sure()), space.all());
     }
@@ -236,9 +229,6 @@ public final class Crossing {
    * @param known the replies that the server's port has recognised
    */
   private Estimate exempt(Estimate known, PortClass exit) {
-    if (!StrictFilters.in(network)) {
-      return known;
-    }
     if (!network.ask(new SwitchRules.Of(logicalSwitch)).stateful()) {
       return Estimate.exactly(space.none());
     }
