@@ -44,7 +44,7 @@ class CommitHistoryTest {
 
   @Test
   void historyStartsAtTheStoresRevision() {
-    commit(3, "");
+    commit(2, "");
     try (var history = new CommitHistory(store, 10)) {
       assertEquals(3, history.newest());
       assertTrue(history.reaches(3));
@@ -76,7 +76,7 @@ class CommitHistoryTest {
   @Test
   void theOldestCommitsAreForgottenFirst() {
     try (var history = new CommitHistory(store, 4)) {
-      commit(9, "");
+      commit(8, "");
       assertEquals(9, history.newest());
       assertTrue(history.reaches(5));
       assertFalse(history.reaches(4));
@@ -111,10 +111,10 @@ class CommitHistoryTest {
       var seen = new ArrayList<Long>();
       try (var listening = history.listen(() -> seen.add(history.newest()))) {
         commit(2, "");
-        assertEquals(List.of(1L, 2L), seen, listening.toString());
+        assertEquals(List.of(2L, 3L), seen, listening.toString());
       }
       commit(1, "");
-      assertEquals(List.of(1L, 2L), seen);
+      assertEquals(List.of(2L, 3L), seen);
     }
   }
 }
