@@ -6,14 +6,13 @@ import io.heddle.analysis.explain.LiveCheck;
 import io.heddle.analysis.explain.Question;
 import io.heddle.analysis.explain.UnboundPorts;
 import io.heddle.analysis.trace.TraceText;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.packet.Packet;
-import io.heddle.framework.topology.Addressing;
 import io.heddle.model.analysis.Forecast;
 import io.heddle.model.analysis.Reachability;
 import io.heddle.model.analysis.Reachability.Answer;
 import io.heddle.model.analysis.Reachability.Watch;
 import io.heddle.model.counter.LivePath;
+import io.heddle.model.net.Address;
 import io.heddle.v1.BgpPeer;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Transaction;
@@ -112,13 +111,12 @@ public final class Reach implements Reachability.Source {
         hosts.snapshot(), hosts.fabric(), question, address -> isAnnounced(network, address));
   }
 
-  private static boolean isAnnounced(Network network, IpAddress address) {
+  private static boolean isAnnounced(Network network, Address address) {
     return !network.snapshot().rows(BgpPeer.class).isEmpty()
         && network.announcements().stream()
             .flatMap(route -> route.nlri().subject().stream())
-            .filter(subnet -> subnet.network().bits() == address.family().width())
-            .anyMatch(
-                subnet -> Addressing.ip(subnet.network()).equals(address.network(subnet.length())));
+            .filter(subnet -> subnet.network().bits() == address.bits())
+            .anyMatch(subnet -> subnet.network().equals(address.network(subnet.length())));
   }
 
   private static String flows(AssumedHosts hosts, Explanation explanation) {

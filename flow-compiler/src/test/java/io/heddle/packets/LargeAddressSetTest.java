@@ -5,10 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.compiler.Network;
 import io.heddle.framework.flow.Bits;
-import io.heddle.framework.flow.IpAddress;
+import io.heddle.framework.flow.Family;
 import io.heddle.model.Depth;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.Rotation;
+import io.heddle.model.net.Address;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
 import io.heddle.packets.TestScene.Witness;
@@ -47,28 +48,28 @@ class LargeAddressSetTest {
   private final Random random = Rotation.random(1);
 
   /** A prefix, which may have host bits. */
-  private record Prefix(IpAddress address, int length) {
-    boolean contains(IpAddress other) {
-      return address.family() == other.family()
+  private record Prefix(Address address, int length) {
+    boolean contains(Address other) {
+      return Family.of(address) == Family.of(other)
           && address.network(length).equals(other.network(length));
     }
 
     @Override
     public String toString() {
-      return address.text() + "/" + length;
+      return address.toString() + "/" + length;
     }
   }
 
   /** An address in 10.0.0.0/8 or fd00::/104. */
-  private IpAddress address(IpAddress.Family family) {
-    boolean v4 = family == IpAddress.Family.IPV4;
-    return new IpAddress(
-        family, new Bits(v4 ? 0 : 0xfdL << 56, (v4 ? 10 << 24 : 0) | random.nextInt(1 << 24)));
+  private Address address(Family family) {
+    boolean v4 = family == Family.IPV4;
+    return family.address(
+        new Bits(v4 ? 0 : 0xfdL << 56, (v4 ? 10 << 24 : 0) | random.nextInt(1 << 24)));
   }
 
   private List<Prefix> prefixes(int count, int spread) {
     var prefixes = new ArrayList<Prefix>();
-    for (var family : IpAddress.Family.values()) {
+    for (var family : Family.values()) {
       for (int i = 0; i < count / 2; i++) {
         var prefix = new Prefix(address(family), family.width() - random.nextInt(spread));
         prefixes.add(i % 50 == 0 && i > 0 ? prefixes.get(prefixes.size() - 1) : prefix);
@@ -104,22 +105,22 @@ class LargeAddressSetTest {
         .sum();
   }
 
-  private boolean passes(IpAddress from, String port) {
-    boolean v4 = from.family() == IpAddress.Family.IPV4;
+  private boolean passes(Address from, String port) {
+    boolean v4 = from.isIpv4();
     var answer =
         scene.perform(
             "send a eth 0a:0a > 0a:0b ip%s %s > %s %s"
-                .formatted(v4 ? "" : "6", from.text(), v4 ? "10.0.0.2" : "fd00::2", port));
+                .formatted(v4 ? "" : "6", from.toString(), v4 ? "10.0.0.2" : "fd00::2", port));
     return answer.get(0).startsWith("hv1 b: ");
   }
 
   /** The addresses of some members and some others. */
-  private List<IpAddress> samples(List<Prefix> prefixes) {
+  private List<Address> samples(List<Prefix> prefixes) {
     return IntStream.range(0, PACKETS)
         .mapToObj(
             i ->
                 i % 2 == 0
-                    ? address(IpAddress.Family.values()[i / 2 % 2])
+                    ? address(Family.values()[i / 2 % 2])
                     : prefixes.get(random.nextInt(prefixes.size())).address())
         .toList();
   }
@@ -139,7 +140,7 @@ class LargeAddressSetTest {
     assertTrue(flows < MEMBERS + 100, flows + " flows");
     for (var from : samples(members)) {
       boolean member = members.stream().anyMatch(prefix -> prefix.contains(from));
-      assertEquals(member, passes(from, "udp 4000 > 402"), from::text);
+      assertEquals(member, passes(from, "udp 4000 > 402"), from::toString);
     }
     assertEquals(false, passes(members.get(0).address(), "udp 4000 > 403"));
 
@@ -166,13 +167,13 @@ class LargeAddressSetTest {
     network();
     int before = flows();
     var members = prefixes(2 * MEMBERS, 8);
-    for (var family : IpAddress.Family.values()) {
+    for (var family : Family.values()) {
       var all =
           members.stream()
-              .filter(prefix -> prefix.address().family() == family)
+              .filter(prefix -> Family.of(prefix.address()) == family)
               .map(Prefix::toString)
               .collect(Collectors.joining(", ", "{", "}"));
-      var field = family == IpAddress.Family.IPV4 ? "ip4.src" : "ip6.src";
+      var field = family == Family.IPV4 ? "ip4.src" : "ip6.src";
       rule(100, "allow", field + " == " + all + " && udp.dst == {1, 2}");
     }
     assertEquals(List.of(), scene.network().problems());
@@ -180,7 +181,7 @@ class LargeAddressSetTest {
     assertTrue(flows < 2 * MEMBERS + 100, flows + " flows");
     for (var from : samples(members)) {
       boolean member = members.stream().anyMatch(prefix -> prefix.contains(from));
-      assertEquals(member, passes(from, "udp 4000 > 2"), from::text);
+      assertEquals(member, passes(from, "udp 4000 > 2"), from::toString);
     }
   }
 
@@ -195,9 +196,9 @@ class LargeAddressSetTest {
     int flows = flows() - before;
     assertTrue(flows < 3 * MEMBERS, flows + " flows");
     for (int i = 0; i < PACKETS; i++) {
-      var from =
-          new IpAddress(IpAddress.Family.IPV4, Bits.of(0x0a07_0000L | random.nextInt(1 << 16)));
-      assertEquals(!members.contains(from.text()), passes(from, "udp 4000 > 2"), from::text);
+      var from = Family.IPV4.address(Bits.of(0x0a07_0000L | random.nextInt(1 << 16)));
+      assertEquals(
+          !members.contains(from.toString()), passes(from, "udp 4000 > 2"), from::toString);
     }
   }
 
@@ -212,7 +213,7 @@ class LargeAddressSetTest {
     int flows = flows() - before;
     long passing =
         IntStream.range(0, 256)
-            .mapToObj(i -> new IpAddress(IpAddress.Family.IPV4, Bits.of(0xcb00_7100L | i)))
+            .mapToObj(i -> Family.IPV4.address(Bits.of(0xcb00_7100L | i)))
             .filter(from -> passes(from, "udp 1 > 2"))
             .count();
     assertEquals(217, passing);

@@ -10,9 +10,9 @@ import io.heddle.analysis.trace.TracedNetwork;
 import io.heddle.framework.flow.Action;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flow;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.flow.Table;
 import io.heddle.framework.packet.Packet;
+import io.heddle.model.net.Address;
 import io.heddle.model.observation.Mark;
 import io.heddle.model.observation.ObservationOptions;
 import io.heddle.packets.Script.Entry;
@@ -60,7 +60,7 @@ final class ObservedReplay extends Replay {
     public void sentByVtep(
         TestScene scene,
         TracedNetwork.Host host,
-        IpAddress vtep,
+        Address vtep,
         int vni,
         Packet packet,
         Trace trace) {

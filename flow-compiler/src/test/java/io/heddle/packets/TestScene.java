@@ -12,16 +12,15 @@ import io.heddle.analysis.trace.Tracer;
 import io.heddle.compiler.Network;
 import io.heddle.feature.Features;
 import io.heddle.framework.flow.ConnectionState;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.packet.Packet;
 import io.heddle.framework.packet.WordReader;
 import io.heddle.framework.punt.Injection;
 import io.heddle.framework.punt.PacketInReceiver;
 import io.heddle.framework.punt.PuntedPacket;
-import io.heddle.framework.topology.Addressing;
 import io.heddle.model.FirstRows;
 import io.heddle.model.analysis.Reachability;
 import io.heddle.model.gateway.GatewayLink.Path;
+import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Outcome;
@@ -134,7 +133,7 @@ public final class TestScene {
     default void sentByVtep(
         TestScene scene,
         TracedNetwork.Host host,
-        IpAddress vtep,
+        Address vtep,
         int vni,
         Packet packet,
         Trace trace) {}
@@ -322,7 +321,7 @@ public final class TestScene {
   }
 
   private List<String> sendFromVtep(WordReader words, String command) {
-    var vtep = Addressing.ip(AddressText.address(words.word("an address")).orElseThrow());
+    var vtep = AddressText.address(words.word("an address")).orElseThrow();
     words.expect("vni");
     int vni = words.number("a VNI", 24);
     words.expect("at");

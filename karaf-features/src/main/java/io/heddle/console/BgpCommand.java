@@ -7,8 +7,8 @@ import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
 import io.heddle.model.bgp.BgpState;
 import io.heddle.model.cluster.Membership;
+import io.heddle.model.net.Prefix;
 import io.heddle.model.net.Quoted;
-import io.heddle.model.net.Subnet;
 import io.heddle.northbound.view.BgpView;
 import io.heddle.northbound.view.BgpView.Subject;
 import io.heddle.northbound.view.Terminal;
@@ -51,7 +51,7 @@ public final class BgpCommand extends QueryCommand {
           () -> BgpView.sessions(List.of(own), Terminal.CONSOLE),
           () -> json(own.getBgpSessionsList()));
     }
-    var within = Subnet.parse(network);
+    var within = Prefix.parseNetwork(network);
     if (within.isEmpty() && !network.isEmpty()) {
       throw new IllegalArgumentException(Quoted.of(network) + " is not an IP address or network");
     }

@@ -1,7 +1,7 @@
 package io.heddle.web;
 
 import io.heddle.model.activity.ActivityReport;
-import io.heddle.model.net.Subnet;
+import io.heddle.model.net.Prefix;
 import io.heddle.model.observation.RowNames;
 import io.heddle.model.schema.Row;
 import io.heddle.northbound.page.Page;
@@ -30,7 +30,7 @@ final class BgpData {
   /** Parameters: "received" for other than the announced routes, and an address or "network". */
   static CompletableFuture<BgpPaths> routes(WebSources sources, Request request) {
     var typed = request.text("network").strip();
-    var network = Subnet.parse(typed);
+    var network = Prefix.parseNetwork(typed);
     if (network.isEmpty() && !typed.isEmpty()) {
       throw new IllegalArgumentException("the filter must be an IP address or a network");
     }

@@ -149,7 +149,7 @@ final class Search {
 
   /** Compares numbers, because the library's addresses are too slow for all ports. */
   private static Predicate<Entry> within(Prefix prefix) {
-    var first = Address.of(prefix.network());
+    var first = prefix.network();
     int rest = first.bits() - prefix.length();
     long high = rest >= 2 * Long.SIZE ? 0 : -1L << Math.max(0, rest - Long.SIZE);
     long low = rest >= Long.SIZE ? 0 : -1L << rest;

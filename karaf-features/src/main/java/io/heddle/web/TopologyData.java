@@ -1,6 +1,5 @@
 package io.heddle.web;
 
-import io.heddle.model.net.Address;
 import io.heddle.model.net.Prefix;
 import io.heddle.model.observation.RowNames;
 import io.heddle.model.schema.Row;
@@ -122,7 +121,7 @@ final class TopologyData {
         sum.subnets.stream()
             .findFirst()
             .flatMap(Prefix::parse)
-            .map(prefix -> Address.of(prefix.network()) + "/" + prefix.length());
+            .map(prefix -> prefix.network() + "/" + prefix.length());
     var detail = sum.physical.isEmpty() ? subnet.orElse("") : sum.physical;
     return Page.Node.newBuilder()
         .setId(row.uuid().toString())

@@ -21,9 +21,10 @@ import com.tngtech.archunit.lang.ArchRule;
 import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import io.heddle.framework.flow.Bits;
-import io.heddle.framework.flow.IpAddress;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.plan.Layer;
 import io.heddle.model.Thorough;
+import io.heddle.model.net.Address;
 import io.heddle.northbound.migration.follower.OvnConnections;
 import io.heddle.northbound.migration.follower.OvnNetwork;
 import java.io.File;
@@ -165,7 +166,7 @@ class ArchitectureTest {
             .dependOnClassesThat(
                 resideInAnyPackage(COMPILER)
                     .and(not(resideInAnyPackage("io.heddle.framework.topology..")))
-                    .and(not(belongToAnyOf(IpAddress.class, Bits.class, Layer.class))));
+                    .and(not(belongToAnyOf(Family.class, Bits.class, Layer.class))));
     rule.check(CLASSES);
   }
 
@@ -262,8 +263,9 @@ class ArchitectureTest {
             .that()
             .resideInAPackage("io.heddle.framework.flow..")
             .should()
-            .dependOnClassesThat()
-            .resideInAnyPackage("io.heddle.model..", "io.heddle.engine..", "io.heddle.v1..");
+            .dependOnClassesThat(
+                resideInAnyPackage("io.heddle.model..", "io.heddle.engine..", "io.heddle.v1..")
+                    .and(not(belongToAnyOf(Address.class))));
     rule.check(CLASSES);
   }
 

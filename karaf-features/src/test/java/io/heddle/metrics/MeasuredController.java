@@ -7,7 +7,7 @@ import io.heddle.model.activity.LossyTunnels;
 import io.heddle.model.bgp.BgpState;
 import io.heddle.model.counter.CounterReport;
 import io.heddle.model.counter.RowCount;
-import io.heddle.model.net.Subnet;
+import io.heddle.model.net.Prefix;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.progress.Progress;
@@ -131,7 +131,7 @@ final class MeasuredController implements AutoCloseable {
     }
 
     @Override
-    public BgpPaths paths(boolean received, Optional<Subnet> network, int limit) {
+    public BgpPaths paths(boolean received, Optional<Prefix> network, int limit) {
       return BgpPaths.getDefaultInstance();
     }
   }

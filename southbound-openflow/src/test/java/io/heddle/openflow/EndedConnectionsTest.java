@@ -10,7 +10,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.heddle.framework.flow.Action;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flow;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.Stage;
 import io.heddle.framework.flow.StatefulActions.BackendUse;
@@ -19,6 +18,7 @@ import io.heddle.framework.flow.Table;
 import io.heddle.framework.flow.Translation;
 import io.heddle.framework.plan.Unit;
 import io.heddle.model.Needs;
+import io.heddle.model.net.Address;
 import io.heddle.openflow.message.Protocol;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -34,8 +34,8 @@ import org.junit.jupiter.api.Test;
 /** The connections with a back end end when no flow declares it any more. */
 class EndedConnectionsTest {
   private static final int UDP = 17;
-  private static final IpAddress SERVICE = ip(2);
-  private static final IpAddress BACKEND = ip(3);
+  private static final Address SERVICE = ip(2);
+  private static final Address BACKEND = ip(3);
 
   /** The zone of a port in datapath 1, and another one. */
   private static final int OWN = 5;
@@ -49,8 +49,8 @@ class EndedConnectionsTest {
   private OpenflowSide controller;
   private UUID chassis;
 
-  private static IpAddress ip(int last) {
-    return IpAddress.of(new byte[] {10, 0, 0, (byte) last});
+  private static Address ip(int last) {
+    return Address.ip(new byte[] {10, 0, 0, (byte) last});
   }
 
   EndedConnectionsTest() {
@@ -200,13 +200,13 @@ class EndedConnectionsTest {
     assertEquals(List.of(), controller.problems.list());
   }
 
-  private static BackendUse ofSources(int length, Optional<IpAddress> to) {
+  private static BackendUse ofSources(int length, Optional<Address> to) {
     var network = ip(0).network(length);
     return BackendUse.ofRule(
         new NatRule(OWN, true, true, network, length, Optional.empty(), length, 0, to, 0));
   }
 
-  private static BackendUse rule(int rank, IpAddress to) {
+  private static BackendUse rule(int rank, Address to) {
     return BackendUse.ofRule(
         new NatRule(OWN, true, false, SERVICE, 32, Optional.empty(), rank, 0, Optional.of(to), 0));
   }

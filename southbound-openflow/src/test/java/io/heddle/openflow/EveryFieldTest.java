@@ -6,14 +6,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.framework.flow.Action;
 import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flow;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.Prerequisites;
 import io.heddle.framework.flow.StatefulActions.Zone;
 import io.heddle.framework.flow.Table;
 import io.heddle.framework.flow.Translation;
+import io.heddle.model.net.Address;
 import io.heddle.openflow.message.FlowBytes;
 import io.heddle.openflow.message.MessageBuffer;
 import java.util.ArrayList;
@@ -131,8 +132,8 @@ class EveryFieldTest {
 
   /** The packet that began a connection. */
   private void original() {
-    var ipv4 = IpAddress.Family.IPV4.packets().and(Field.CT_STATE, 0x21);
-    var ipv6 = IpAddress.Family.IPV6.packets().and(Field.CT_STATE, 0x21);
+    var ipv4 = Family.IPV4.packets().and(Field.CT_STATE, 0x21);
+    var ipv6 = Family.IPV6.packets().and(Field.CT_STATE, 0x21);
     var proto = ipv4.and(Field.CT_PROTO, 17);
     field(Field.CT_PROTO, "NXM_NX_CT_NW_PROTO", proto, "ct_state=0x21,ct_nw_proto=17,ip");
     var from4 = ipv4.and(Field.CT_IPV4_SRC, 0x0a010203);
@@ -164,7 +165,7 @@ class EveryFieldTest {
     var next = Optional.of(Table.TRANSMIT);
     int table = Table.TRANSMIT.number();
     ct("table=%d,zone=7,nat".formatted(table), false, new Zone.Number(7), next, EXISTING);
-    var outside = IpAddress.of(new byte[] {10, 0, 0, 1});
+    var outside = Address.ip(new byte[] {10, 0, 0, 1});
     ct(
         "commit,table=%d,zone=NXM_NX_REG10[16..31],nat(src=10.0.0.1),exec(load:7->NXM_NX_CT_MARK[])"
             .formatted(table),
@@ -173,7 +174,7 @@ class EveryFieldTest {
         next,
         Translation.source(outside),
         Action.load(Field.CT_MARK, 7));
-    var inside = new IpAddress(IpAddress.Family.IPV6, ADDRESS6);
+    var inside = Family.IPV6.address(ADDRESS6);
     ct(
         "commit,table=%d,zone=7,nat(dst=[2001:db8::1122:3344:5566:7788]:80)".formatted(table),
         true,

@@ -178,8 +178,8 @@ final class AddressConflicts {
     return session
         .identity()
         .address()
-        .flatMap(AddressText::ip)
-        .filter(ip -> Arrays.equals(ip.getBytes(), peer))
+        .flatMap(AddressText::address)
+        .filter(ip -> Arrays.equals(ip.bytes(), peer))
         .isPresent();
   }
 

@@ -98,7 +98,7 @@ public record OvsdbSettings(
           "an OpenFlow port must be from 1 to 65535: " + openFlowPort);
     }
     openFlowAddress
-        .filter(a -> AddressText.ip(a).isEmpty())
+        .filter(a -> AddressText.address(a).isEmpty())
         .ifPresent(
             a -> {
               throw new IllegalArgumentException("hosts need an IP address, not \"" + a + "\"");

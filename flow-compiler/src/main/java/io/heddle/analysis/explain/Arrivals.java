@@ -2,8 +2,8 @@ package io.heddle.analysis.explain;
 
 import io.heddle.analysis.trace.Trace.Delivery;
 import io.heddle.framework.flow.Field;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.packet.Packet;
+import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
 import io.heddle.model.net.Prefix;
 import io.heddle.model.state.Snapshot;
@@ -30,8 +30,8 @@ final class Arrivals {
   }
 
   /** A router answered the ping. */
-  String answered(IpAddress address) {
-    var ip = AddressText.ip(address.text()).orElseThrow();
+  String answered(Address address) {
+    var ip = AddressText.address(address.toString()).orElseThrow();
     var router =
         snapshot
             .values(LogicalRouterPort.class)
@@ -54,20 +54,20 @@ final class Arrivals {
   /**
    * @param unknownWayBack whether the packet has left with a source that only Heddle has a route to
    */
-  String reached(Delivery at, Destination to, IpAddress destination, boolean unknownWayBack) {
+  String reached(Delivery at, Destination to, Address destination, boolean unknownWayBack) {
     var network = physical.of(at);
     if (network.isPresent()) {
       var replies =
           unknownWayBack
               ? "but replies return only if that network has a route to %s, which no SNAT rule translates"
-                  .formatted(Probe.source(at.packet()).text())
+                  .formatted(Probe.source(at.packet()).toString())
               : "and replies return" + condition(at);
       return "%s reaches the physical network %s on %s, on the way to %s (%s), %s%s"
           .formatted(
               question.from(),
               network.get(),
               at.host().name(),
-              destination.text(),
+              destination.toString(),
               question.service(),
               replies,
               ServedAddress.find(snapshot, destination)
@@ -76,7 +76,7 @@ final class Arrivals {
     }
     return sentence(
         question.to(),
-        to.port().isPresent() ? destination.text() : "port " + at.to().logicalPort());
+        to.port().isPresent() ? destination.toString() : "port " + at.to().logicalPort());
   }
 
   private String sentence(String to, String what) {
@@ -86,7 +86,7 @@ final class Arrivals {
 
   private String condition(Delivery at) {
     return needsRoute(at)
-        ? " if that network has a route to " + Probe.source(at.packet()).text()
+        ? " if that network has a route to " + Probe.source(at.packet()).toString()
         : "";
   }
 
@@ -102,8 +102,8 @@ final class Arrivals {
   }
 
   /** Whether an address is in a network that a router has in the switch. */
-  private boolean isLocal(Delivery at, IpAddress source) {
-    var ip = AddressText.ip(source.text()).orElseThrow();
+  private boolean isLocal(Delivery at, Address source) {
+    var ip = AddressText.address(source.toString()).orElseThrow();
     return port(at.to().logicalPort()).stream()
         .flatMap(
             port ->

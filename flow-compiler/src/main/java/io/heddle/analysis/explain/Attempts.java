@@ -11,11 +11,10 @@ import io.heddle.analysis.trace.LearnedState;
 import io.heddle.analysis.trace.Trace;
 import io.heddle.analysis.trace.TracedNetwork;
 import io.heddle.framework.flow.Action;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.flow.Translation;
 import io.heddle.framework.packet.Packet;
-import io.heddle.framework.topology.Addressing;
 import io.heddle.model.host.RemoteChassis;
+import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
 import io.heddle.model.observation.Conversations;
 import io.heddle.model.observation.Entrances.Entrance;
@@ -137,8 +136,8 @@ final class Attempts {
     return hops.get(ends);
   }
 
-  private static IpAddress ip(String text) {
-    return Addressing.ip(AddressText.address(text).orElseThrow());
+  private static Address ip(String text) {
+    return AddressText.address(text).orElseThrow();
   }
 
   /** One connection with one choice of back end. */
@@ -146,8 +145,8 @@ final class Attempts {
     private final ObservedConnection line;
     private final Optional<Entrance> entrance;
     private final LearnedState first;
-    private final IpAddress source;
-    private final IpAddress destination;
+    private final Address source;
+    private final Address destination;
     private final Optional<Protocol> protocol;
     private final Question question;
     private final List<Explanation.Leg> legs = new ArrayList<>();
@@ -168,7 +167,7 @@ final class Attempts {
           Stream.of(Protocol.values())
               .filter(one -> one.word().equals(target.protocol()))
               .findAny();
-      var from = entrance.isPresent() ? source.text() : line.getSource().getRow().getName();
+      var from = entrance.isPresent() ? source.toString() : line.getSource().getRow().getName();
       this.question =
           new Question(from, target.address(), protocol.orElse(Protocol.ICMP), target.port(), 0);
       this.path = new PacketPath(snapshot, network, places, question, legs);
@@ -285,7 +284,7 @@ final class Attempts {
           && Probe.source(at.packet()).equals(source)) {
         throw new Obstacle(
             "it leaves without SNAT, so replies need a route to %s outside"
-                .formatted(source.text()));
+                .formatted(source.toString()));
       }
     }
 
@@ -304,7 +303,8 @@ final class Attempts {
       var replier = Probe.source(returned.at().packet());
       if (!replier.equals(destination)) {
         throw new Obstacle(
-            "the reply comes from %s instead of %s".formatted(replier.text(), destination.text()));
+            "the reply comes from %s instead of %s"
+                .formatted(replier.toString(), destination.toString()));
       }
       return returned.learned();
     }
@@ -344,7 +344,7 @@ final class Attempts {
           .flatMap(step -> ((Trace.Tracked) step).action().translation().stream())
           .filter(translation -> translation.kind() == Translation.Kind.DESTINATION)
           .flatMap(translation -> translation.addresses().stream())
-          .map(range -> range.first().text())
+          .map(range -> range.first().toString())
           .findFirst()
           .orElse("");
     }

@@ -1,6 +1,6 @@
 package io.heddle.analysis.explain;
 
-import io.heddle.framework.flow.IpAddress;
+import io.heddle.model.net.Address;
 import java.util.List;
 import java.util.Optional;
 
@@ -9,12 +9,12 @@ import java.util.Optional;
  *
  * @param port the port that must receive the packets; empty if only their address is known
  */
-record Destination(Optional<PortEnd> port, List<IpAddress> addresses) {
+record Destination(Optional<PortEnd> port, List<Address> addresses) {
   static Destination of(PortEnd port) {
     return new Destination(Optional.of(port), port.held().stream().map(PortEnd.Held::ip).toList());
   }
 
-  static Destination of(List<IpAddress> addresses) {
+  static Destination of(List<Address> addresses) {
     return new Destination(Optional.empty(), addresses);
   }
 }

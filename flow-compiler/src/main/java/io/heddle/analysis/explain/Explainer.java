@@ -9,10 +9,11 @@ import io.heddle.analysis.trace.LearnedState;
 import io.heddle.analysis.trace.Trace;
 import io.heddle.analysis.trace.TraceText;
 import io.heddle.analysis.trace.TracedNetwork;
-import io.heddle.framework.flow.IpAddress;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.packet.Packet;
 import io.heddle.model.analysis.Reachability.Step;
 import io.heddle.model.host.RemoteChassis;
+import io.heddle.model.net.Address;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.PortBinding;
 import java.util.ArrayList;
@@ -39,11 +40,11 @@ public final class Explainer {
   private final Arrivals arrivals;
   private final List<Explanation.Leg> legs = new ArrayList<>();
   private final Set<String> assumptions = new LinkedHashSet<>();
-  private final Predicate<IpAddress> announced;
+  private final Predicate<Address> announced;
   private String networks = "";
 
   private Explainer(
-      Snapshot snapshot, TracedNetwork network, Question question, Predicate<IpAddress> announced) {
+      Snapshot snapshot, TracedNetwork network, Question question, Predicate<Address> announced) {
     this.announced = announced;
     this.snapshot = snapshot;
     this.network = network;
@@ -64,7 +65,7 @@ public final class Explainer {
    * @param announced whether physical networks learn a route to an address by BGP
    */
   public static Explanation explain(
-      Snapshot snapshot, TracedNetwork network, Question question, Predicate<IpAddress> announced) {
+      Snapshot snapshot, TracedNetwork network, Question question, Predicate<Address> announced) {
     var explainer = new Explainer(snapshot, network, question, announced);
     var found = explainer.decide();
     var words = new TraceWords(explainer.places, network, explainer.physical);
@@ -125,7 +126,7 @@ public final class Explainer {
         .orElse(what + " is not delivered");
   }
 
-  private record Route(PortEnd.Held source, IpAddress destination) {}
+  private record Route(PortEnd.Held source, Address destination) {}
 
   private String connect() throws Obstacle, Departure {
     var names = new Names(snapshot);
@@ -198,10 +199,10 @@ public final class Explainer {
       throw new Obstacle(
           "the reply comes from %s instead of %s, so %s ignores it: it does not pass the translation again; add an SNAT rule for %s"
               .formatted(
-                  replier.text(),
-                  route.destination().text(),
+                  replier.toString(),
+                  route.destination().toString(),
                   from.name(),
-                  route.source().ip().text()));
+                  route.source().ip().toString()));
     }
     return returned.learned();
   }
@@ -224,19 +225,20 @@ public final class Explainer {
         .flatMap(
             held ->
                 to.addresses().stream()
-                    .filter(ip -> ip.family() == held.ip().family())
+                    .filter(ip -> Family.of(ip) == Family.of(held.ip()))
                     .map(ip -> new Route(held, ip)))
         .min(
-            Comparator.comparing((Route route) -> route.destination().family())
+            Comparator.comparing((Route route) -> Family.of(route.destination()))
                 .thenComparing(
                     route -> !routes.shareSubnet(route.source().ip(), route.destination())))
         .orElseThrow(() -> new Obstacle(mismatch(from, to)));
   }
 
   private String mismatch(PortEnd from, Destination to) {
-    boolean six = to.addresses().get(0).family() == IpAddress.Family.IPV6;
+    boolean six = to.addresses().get(0).isIpv6();
     return "%s has no %s address, but %s has only %s"
-        .formatted(from.name(), six ? "IPv6" : "IPv4", question.to(), to.addresses().get(0).text());
+        .formatted(
+            from.name(), six ? "IPv6" : "IPv4", question.to(), to.addresses().get(0).toString());
   }
 
   /**

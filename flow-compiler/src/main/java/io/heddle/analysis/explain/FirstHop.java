@@ -9,10 +9,9 @@ import io.heddle.analysis.trace.LearnedState;
 import io.heddle.analysis.trace.Trace;
 import io.heddle.analysis.trace.TracedNetwork;
 import io.heddle.analysis.trace.Tracer;
-import io.heddle.framework.flow.IpAddress;
-import io.heddle.framework.flow.IpAddress.Family;
 import io.heddle.framework.flow.Punt;
 import io.heddle.framework.packet.Packet;
+import io.heddle.model.net.Address;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.LogicalRouter;
 import java.util.ArrayList;
@@ -54,7 +53,7 @@ final class FirstHop {
   /**
    * @param received for a reply, the MAC address from which its request came
    */
-  Hop towards(IpAddress destination, Optional<Long> received) throws Obstacle {
+  Hop towards(Address destination, Optional<Long> received) throws Obstacle {
     var way = routes.to(asker.source(), destination, received);
     if (received.isPresent()
         && way.origin() == Origin.UNKNOWN
@@ -63,9 +62,7 @@ final class FirstHop {
       return new Hop(gatewayOfNode().orElse(received.get()), Optional.empty(), List.of(assumption));
     }
     var assumptions = new ArrayList<>(way.assumption().stream().toList());
-    if (destination.family() == Family.IPV4
-        && vm.port().hasDhcpv4Options()
-        && routes.lease().isEmpty()) {
+    if (destination.isIpv4() && vm.port().hasDhcpv4Options() && routes.lease().isEmpty()) {
       assumptions.add(
           "%s has its address without DHCP, because its DHCP options give it none"
               .formatted(vm.name()));
@@ -74,7 +71,7 @@ final class FirstHop {
     var result = new NeighbourSearch(snapshot, network, asker, way.via()).run();
     if (result instanceof Found found) {
       if (found.assumed() && known.isEmpty()) {
-        assumptions.add("a machine without a row has the address " + way.via().text());
+        assumptions.add("a machine without a row has the address " + way.via().toString());
       }
       long mac = found.assumed() ? known.orElse(found.mac()) : found.mac();
       return new Hop(mac, withoutLease(way, destination), assumptions);
@@ -85,7 +82,7 @@ final class FirstHop {
     }
     var sentence =
         "%s does not learn the MAC address of %s: %s"
-            .formatted(vm.name(), way.via().text(), loss(lost.what(), lost.trace()));
+            .formatted(vm.name(), way.via().toString(), loss(lost.what(), lost.trace()));
     // A VM keeps MAC addresses for a while, and also takes them from the requests of others.
     var unheard = "%s does not know that MAC address from other packets".formatted(vm.name());
     return new Hop(
@@ -112,7 +109,7 @@ final class FirstHop {
   }
 
   /** ACLs apply to the requests of DHCP, but not to its answers. */
-  private Optional<Failure> withoutLease(Way way, IpAddress destination) {
+  private Optional<Failure> withoutLease(Way way, Address destination) {
     boolean six = routes.isFromDhcpv6(asker.source().ip());
     boolean leased = six || routes.lease(asker.source()).isPresent();
     if (!leased && !routes.needsLease(asker.source().ip(), way, destination)) {
@@ -123,7 +120,8 @@ final class FirstHop {
         Packet.parse(
             six
                 ? Probe.ethernet(mac, "33:33:00:01:00:02", vm.tag())
-                    + "ip6 %s > ff02::1:2 udp 546 > 547".formatted(VmRoutes.linkLocal(mac).text())
+                    + "ip6 %s > ff02::1:2 udp 546 > 547"
+                        .formatted(VmRoutes.linkLocal(mac).toString())
                 : Probe.ethernet(mac, "broadcast", vm.tag())
                     + "ip 0.0.0.0 > 255.255.255.255 udp 68 > 67");
     var trace =
@@ -140,19 +138,19 @@ final class FirstHop {
   }
 
   /** No port answers for the next hop. */
-  private String absent(Way way, IpAddress destination) {
+  private String absent(Way way, Address destination) {
     if (way.origin() == Origin.UNKNOWN) {
       return "%s has no router port whose networks contain %s, the address of %s"
-          .formatted(segment, asker.source().ip().text(), vm.name());
+          .formatted(segment, asker.source().ip().toString(), vm.name());
     }
-    var absent = "no port of %s has the address %s".formatted(segment, way.via().text());
+    var absent = "no port of %s has the address %s".formatted(segment, way.via().toString());
     return way.via().equals(destination)
         ? absent + served(destination)
         : "%s, which DHCP names as the gateway of %s".formatted(absent, vm.name());
   }
 
   /** The remedy if a service has an address in a network of its clients. */
-  private String served(IpAddress destination) {
+  private String served(Address destination) {
     var router =
         segment.routers().stream()
             .filter(one -> one.fault().isEmpty() && one.network(destination).isPresent())

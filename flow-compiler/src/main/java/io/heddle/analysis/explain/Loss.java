@@ -9,8 +9,8 @@ import io.heddle.analysis.trace.TraceText;
 import io.heddle.analysis.trace.TracedNetwork;
 import io.heddle.analysis.trace.Tracer;
 import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Field;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.packet.Packet;
 import io.heddle.model.analysis.Reachability.StepKind;
 import io.heddle.model.gateway.PhysicalNetworks;
@@ -221,7 +221,8 @@ final class Loss {
               .orElseGet(
                   () ->
                       "%s refuses %s: %s is its own address, and it only answers pings"
-                          .formatted(router, question.service(), Probe.destination(packet).text()));
+                          .formatted(
+                              router, question.service(), Probe.destination(packet).toString()));
       case ICMPV4_UNREACHABLE_HOST, ICMPV6_UNREACHABLE_HOST, ICMPV6_PROHIBITED ->
           refusals.noBackend(at.host(), trace).orElseGet(() -> unresolved(at, next));
       case RESOLVE_IPV4, RESOLVE_IPV6 ->
@@ -245,10 +246,8 @@ final class Loss {
   private static String next(Map<Field, Bits> registers) {
     return registers.containsKey(Field.NEXTHOP_IPV4)
             && !registers.get(Field.NEXTHOP_IPV4).equals(Field.NEXTHOP_IPV4.all())
-        ? new IpAddress(IpAddress.Family.IPV4, registers.get(Field.NEXTHOP_IPV4)).text()
-        : new IpAddress(
-                IpAddress.Family.IPV6, registers.getOrDefault(Field.NEXTHOP_IPV6, Bits.ZERO))
-            .text();
+        ? Family.IPV4.address(registers.get(Field.NEXTHOP_IPV4)).toString()
+        : Family.IPV6.address(registers.getOrDefault(Field.NEXTHOP_IPV6, Bits.ZERO)).toString();
   }
 
   private String unresolved(Handover at, String next) {

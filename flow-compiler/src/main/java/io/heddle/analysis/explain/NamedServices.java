@@ -1,7 +1,6 @@
 package io.heddle.analysis.explain;
 
-import io.heddle.framework.flow.IpAddress;
-import io.heddle.framework.topology.Addressing;
+import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Snapshot;
@@ -30,7 +29,7 @@ final class NamedServices {
    *
    * @throws Obstacle if the load balancers do not serve the port
    */
-  static List<IpAddress> addresses(Snapshot snapshot, Question question) throws Obstacle {
+  static List<Address> addresses(Snapshot snapshot, Question question) throws Obstacle {
     var serving = new TreeSet<String>();
     var others = new TreeSet<String>();
     var preferred = new HashSet<String>();
@@ -58,7 +57,6 @@ final class NamedServices {
     return serving.stream()
         .sorted(Comparator.comparing(text -> !preferred.contains(text)))
         .flatMap(text -> AddressText.address(text).stream())
-        .map(Addressing::ip)
         .toList();
   }
 }

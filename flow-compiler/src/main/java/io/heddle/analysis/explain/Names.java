@@ -1,9 +1,9 @@
 package io.heddle.analysis.explain;
 
-import io.heddle.framework.flow.IpAddress;
-import io.heddle.framework.topology.Addressing;
+import io.heddle.framework.flow.Family;
 import io.heddle.model.analysis.KubernetesMarks;
 import io.heddle.model.host.ProviderPort;
+import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
 import io.heddle.model.net.Prefix;
 import io.heddle.model.net.SimilarNames;
@@ -38,7 +38,7 @@ final class Names {
   /** The port of the VM that sends. */
   PortEnd sender(String name) throws Obstacle {
     var exact = port(name);
-    if (exact.isEmpty() && AddressText.ip(name).isPresent()) {
+    if (exact.isEmpty() && AddressText.address(name).isPresent()) {
       throw new Obstacle(name + " is an address; name the port that sends" + holders(name));
     }
     var port = exact.isPresent() ? exact : called(name).or(() -> machine(name));
@@ -61,7 +61,7 @@ final class Names {
   }
 
   private String holders(String address) {
-    var ip = IpAddress.of(AddressText.ip(address).orElseThrow().getBytes());
+    var ip = AddressText.address(address).orElseThrow();
     var names =
         ports()
             .filter(
@@ -79,7 +79,7 @@ final class Names {
     if (port.isPresent()) {
       return destination(port.get());
     }
-    var address = AddressText.address(name).map(Addressing::ip);
+    var address = AddressText.address(name);
     if (address.isPresent()) {
       requireMachine(name);
       return Destination.of(List.of(address.get()));
@@ -112,8 +112,8 @@ final class Names {
   }
 
   private static void requireMachine(String address) throws Obstacle {
-    var ip = AddressText.ip(address).orElseThrow();
-    if (ip.isMulticast() || ip.isMax()) {
+    var ip = AddressText.address(address).orElseThrow();
+    if (ip.isMulticast() || ip.isAllOnes()) {
       throw new Obstacle(address + " is a group of machines; trace a packet to it with --packet");
     }
     if (ip.isLoopback() || ip.isZero()) {
@@ -138,12 +138,12 @@ final class Names {
     };
   }
 
-  private List<IpAddress> routerPort(String name) {
+  private List<Address> routerPort(String name) {
     return snapshot
         .values(LogicalRouterPort.class, "name", name)
         .flatMap(port -> port.getNetworksList().stream())
         .flatMap(network -> Prefix.parse(network).stream())
-        .map(prefix -> IpAddress.of(prefix.address().getBytes()))
+        .map(prefix -> prefix.address())
         .toList();
   }
 
@@ -191,7 +191,7 @@ final class Names {
   }
 
   /** The addresses that the sender's switch returns for a name. */
-  private List<IpAddress> resolved(String name, PortEnd from) throws Obstacle {
+  private List<Address> resolved(String name, PortEnd from) throws Obstacle {
     var wanted = name.endsWith(".") ? name.substring(0, name.length() - 1) : name;
     var addresses =
         snapshot.get(LogicalSwitch.class, from.logicalSwitch()).stream()
@@ -201,15 +201,14 @@ final class Names {
             .filter(record -> record.getKey().equalsIgnoreCase(wanted))
             .flatMap(record -> Stream.of(record.getValue().split("[ ,]+", -1)))
             .flatMap(text -> AddressText.address(text).stream())
-            .map(Addressing::ip)
             .distinct()
             .toList();
-    var families = addresses.stream().collect(Collectors.groupingBy(IpAddress::family));
+    var families = addresses.stream().collect(Collectors.groupingBy(Family::of));
     for (var same : families.values()) {
       if (same.size() > 1) {
         throw new Obstacle(
             "%s has several addresses; name one of them: %s"
-                .formatted(name, some(same.stream().map(IpAddress::text).toList())));
+                .formatted(name, some(same.stream().map(Address::toString).toList())));
       }
     }
     return addresses;

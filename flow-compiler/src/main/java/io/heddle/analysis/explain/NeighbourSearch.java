@@ -7,8 +7,6 @@ import io.heddle.analysis.trace.TracedNetwork;
 import io.heddle.analysis.trace.Tracer;
 import io.heddle.framework.flow.Bits;
 import io.heddle.framework.flow.Field;
-import io.heddle.framework.flow.IpAddress;
-import io.heddle.framework.flow.IpAddress.Family;
 import io.heddle.framework.flow.Punt;
 import io.heddle.framework.flow.Stage;
 import io.heddle.framework.packet.Packet;
@@ -52,9 +50,9 @@ final class NeighbourSearch {
   private final TracedNetwork network;
   private final PhysicalNetwork physical;
   private final Asker asker;
-  private final IpAddress target;
+  private final Address target;
 
-  NeighbourSearch(Snapshot snapshot, TracedNetwork network, Asker asker, IpAddress target) {
+  NeighbourSearch(Snapshot snapshot, TracedNetwork network, Asker asker, Address target) {
     this.snapshot = snapshot;
     this.network = network;
     this.physical = new PhysicalNetwork(snapshot, network);
@@ -95,7 +93,7 @@ final class NeighbourSearch {
   }
 
   /** The MAC address with which flows answer for an address, by themselves or by the controller. */
-  static Optional<Long> answeredByFlows(Trace trace, IpAddress target) {
+  static Optional<Long> answeredByFlows(Trace trace, Address target) {
     return Stream.concat(
             trace.arrivals().stream().map(Delivery::packet).filter(one -> isAnswer(one, target)),
             trace.handovers().stream()
@@ -193,9 +191,9 @@ final class NeighbourSearch {
     return isAnswer(packet, target);
   }
 
-  private static boolean isAnswer(Packet packet, IpAddress target) {
-    var sender = target.family() == Family.IPV4 ? Field.ARP_SPA : Field.IPV6_SRC;
-    return packet.get(sender).equals(Optional.of(target.bits()));
+  private static boolean isAnswer(Packet packet, Address target) {
+    var sender = target.isIpv4() ? Field.ARP_SPA : Field.IPV6_SRC;
+    return packet.get(sender).equals(Optional.of(Bits.of(target)));
   }
 
   private static long mac(Packet packet) {
@@ -207,39 +205,39 @@ final class NeighbourSearch {
   }
 
   private String requestName() {
-    return target.family() == Family.IPV4 ? "the ARP request" : "the neighbour solicitation";
+    return target.isIpv4() ? "the ARP request" : "the neighbour solicitation";
   }
 
   private String answerName() {
-    return target.family() == Family.IPV4 ? "the ARP reply" : "the neighbour advertisement";
+    return target.isIpv4() ? "the ARP reply" : "the neighbour advertisement";
   }
 
   private Packet ask() {
     return question(asker.source().mac(), asker.vm().tag(), asker.source().ip(), target);
   }
 
-  static Packet question(long mac, int tag, IpAddress source, IpAddress target) {
-    if (target.family() == Family.IPV4) {
+  static Packet question(long mac, int tag, Address source, Address target) {
+    if (target.isIpv4()) {
       return Packet.parse(
           Probe.ethernet(mac, "broadcast", tag)
-              + "arp request who-has %s tell %s".formatted(target.text(), source.text()));
+              + "arp request who-has %s tell %s".formatted(target.toString(), source.toString()));
     }
     // The group of all nodes with these last 24 bits (RFC 4291 section 2.7.1).
-    long last = target.bits().low() & 0xff_ffff;
+    long last = target.low() & 0xff_ffff;
     var group = Address.mac(0x3333_ff00_0000L | last).toString();
     return Packet.parse(
         Probe.ethernet(mac, group, tag)
             + "ip6 %s > ff02::1:ff%02x:%04x icmp solicit %s"
-                .formatted(source.text(), last >> 16, last & 0xffff, target.text()));
+                .formatted(source.toString(), last >> 16, last & 0xffff, target.toString()));
   }
 
   private Trace answer(Delivery at, Trace question, long mac) {
-    var to = asker.source().ip().text();
+    var to = asker.source().ip().toString();
     var text =
         Probe.ethernet(mac, Address.mac(asker.source().mac()).toString(), tag(at.packet()))
-            + (target.family() == Family.IPV4
-                ? "arp reply %s is-at %s to %s".formatted(target.text(), Address.mac(mac), to)
-                : "ip6 %1$s > %2$s icmp advertise %1$s".formatted(target.text(), to));
+            + (target.isIpv4()
+                ? "arp reply %s is-at %s to %s".formatted(target.toString(), Address.mac(mac), to)
+                : "ip6 %1$s > %2$s icmp advertise %1$s".formatted(target.toString(), to));
     return Tracer.trace(
         network, question.learned(), at.host().chassis(), at.ofport(), Packet.parse(text));
   }

@@ -5,10 +5,10 @@ import io.heddle.analysis.trace.Trace;
 import io.heddle.analysis.trace.Trace.Delivery;
 import io.heddle.analysis.trace.TracedNetwork;
 import io.heddle.analysis.trace.Tracer;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.flow.Table;
 import io.heddle.framework.packet.Packet;
 import io.heddle.model.host.ProviderPort;
+import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.GatewayChassis;
@@ -105,14 +105,14 @@ final class PhysicalNetwork {
   }
 
   /** The host of the VM that has an address as its distributed floating IP. */
-  Optional<UUID> holder(IpAddress address) {
+  Optional<UUID> holder(Address address) {
     return snapshot
         .values(Nat.class)
         .filter(nat -> nat.hasExternalMac() && nat.hasLogicalPort())
         .filter(
             nat ->
-                AddressText.ip(nat.getExternalIp())
-                    .filter(ip -> IpAddress.of(ip.getBytes()).equals(address))
+                AddressText.address(nat.getExternalIp())
+                    .filter(ip -> ip.equals(address))
                     .isPresent())
         .flatMap(nat -> bindings(nat.getLogicalPort()))
         .map(binding -> UUID.fromString(binding.getChassis()))

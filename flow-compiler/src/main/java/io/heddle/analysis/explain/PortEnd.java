@@ -3,10 +3,9 @@ package io.heddle.analysis.explain;
 import io.heddle.analysis.trace.Trace.Delivery;
 import io.heddle.framework.flow.Bits;
 import io.heddle.framework.flow.Field;
-import io.heddle.framework.flow.IpAddress;
-import io.heddle.framework.topology.Addressing;
 import io.heddle.model.host.PortClaims;
 import io.heddle.model.host.VirtualPort;
+import io.heddle.model.net.Address;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.model.net.PortAddresses.Known;
 import io.heddle.model.schema.Row;
@@ -26,7 +25,7 @@ import java.util.stream.Stream;
  */
 record PortEnd(LogicalSwitchPort port, List<Held> held, String carrier) {
   /** An address of a port, and the MAC address that belongs to it. */
-  record Held(IpAddress ip, long mac) {}
+  record Held(Address ip, long mac) {}
 
   static PortEnd of(Snapshot snapshot, LogicalSwitchPort port) {
     if (!VirtualPort.is(port)) {
@@ -58,20 +57,17 @@ record PortEnd(LogicalSwitchPort port, List<Held> held, String carrier) {
   }
 
   static Stream<Held> held(Known known) {
-    return known.ips().stream().map(ip -> new Held(Addressing.ip(ip), known.mac()));
+    return known.ips().stream().map(ip -> new Held(ip, known.mac()));
   }
 
   /** The address of a virtual port, with the MAC address of the VM that has it now. */
   private static Stream<Held> shared(LogicalSwitchPort port, LogicalSwitchPort vm) {
     return addresses(vm)
         .limit(1)
-        .flatMap(
-            known ->
-                VirtualPort.address(port).stream()
-                    .map(ip -> new Held(IpAddress.of(ip.getBytes()), known.mac())));
+        .flatMap(known -> VirtualPort.address(port).stream().map(ip -> new Held(ip, known.mac())));
   }
 
-  boolean has(IpAddress address) {
+  boolean has(Address address) {
     return held.stream().anyMatch(one -> one.ip().equals(address));
   }
 

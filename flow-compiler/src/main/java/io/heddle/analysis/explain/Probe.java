@@ -2,9 +2,8 @@ package io.heddle.analysis.explain;
 
 import io.heddle.analysis.explain.Question.Protocol;
 import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Field;
-import io.heddle.framework.flow.IpAddress;
-import io.heddle.framework.flow.IpAddress.Family;
 import io.heddle.framework.packet.HeaderOffsets;
 import io.heddle.framework.packet.Packet;
 import io.heddle.model.net.Address;
@@ -25,7 +24,7 @@ final class Probe {
    * @param tag the VLAN of a container, or 0
    */
   static Packet request(
-      Question question, long mac, long hop, int tag, IpAddress source, IpAddress destination) {
+      Question question, long mac, long hop, int tag, Address source, Address destination) {
     return packet(
         question,
         mac,
@@ -40,7 +39,7 @@ final class Probe {
 
   /** The first packet of an IP protocol that questions do not have, such as GRE. */
   static Packet other(
-      int protocol, long mac, long hop, int tag, IpAddress source, IpAddress destination) {
+      int protocol, long mac, long hop, int tag, Address source, Address destination) {
     return packet(Question.ANY, mac, hop, tag, source, destination, "proto " + protocol);
   }
 
@@ -98,11 +97,11 @@ final class Probe {
         || packet.get(Field.ICMPV6_TYPE).filter(type -> type.low() == REPLY_IPV6).isPresent();
   }
 
-  static IpAddress source(Packet packet) {
+  static Address source(Packet packet) {
     return packet.address(Family::source).orElseThrow();
   }
 
-  static IpAddress destination(Packet packet) {
+  static Address destination(Packet packet) {
     return packet.address(Family::destination).orElseThrow();
   }
 
@@ -115,16 +114,16 @@ final class Probe {
       long from,
       long to,
       int tag,
-      IpAddress source,
-      IpAddress destination,
+      Address source,
+      Address destination,
       String rest) {
     var text =
         "%s%s %s > %s %s"
             .formatted(
                 ethernet(from, Address.mac(to).toString(), tag),
-                source.family() == Family.IPV4 ? "ip" : "ip6",
-                source.text(),
-                destination.text(),
+                source.isIpv4() ? "ip" : "ip6",
+                source.toString(),
+                destination.toString(),
                 rest);
     var packet = Packet.parse(text);
     int missing = question.size() - (packet.length() - packet.headers().l3());

@@ -1,7 +1,6 @@
 package io.heddle.analysis.explain;
 
-import io.heddle.framework.flow.IpAddress;
-import io.heddle.framework.topology.Addressing;
+import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
 import io.heddle.model.net.DomainPattern;
 import io.heddle.model.state.Snapshot;
@@ -18,7 +17,7 @@ final class ResolvedNames {
    *
    * @throws Obstacle if a set covers the name but has no address for it
    */
-  static List<IpAddress> addresses(Snapshot snapshot, PortEnd client, String written)
+  static List<Address> addresses(Snapshot snapshot, PortEnd client, String written)
       throws Obstacle {
     var name = DomainPattern.name(written).orElse("");
     var sets =
@@ -35,7 +34,6 @@ final class ResolvedNames {
             .map(ResolvedAddress::getIp)
             .sorted()
             .flatMap(text -> AddressText.address(text).stream())
-            .map(Addressing::ip)
             .toList();
     if (addresses.isEmpty() && !sets.isEmpty()) {
       var servers =

@@ -1,6 +1,6 @@
 package io.heddle.analysis.explain;
 
-import io.heddle.framework.flow.IpAddress;
+import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
 import io.heddle.model.net.Prefix;
 import io.heddle.model.schema.Row;
@@ -78,11 +78,11 @@ final class RouterFaults {
    *
    * @param ofTable whether the packets use another route table than the main one
    */
-  Optional<String> unused(UUID router, boolean ofTable, IpAddress destination) {
+  Optional<String> unused(UUID router, boolean ofTable, Address destination) {
     return ofTable ? Optional.empty() : unusedRoute(router, destination);
   }
 
-  private Optional<String> unusedRoute(UUID router, IpAddress destination) {
+  private Optional<String> unusedRoute(UUID router, Address destination) {
     return snapshot
         .values(StaticRoute.class, "logical_router", router.toString())
         .filter(route -> !route.getPolicy().equals("src-ip") && route.getRouteTable().isEmpty())
@@ -107,8 +107,8 @@ final class RouterFaults {
             .isPresent();
   }
 
-  static boolean has(String network, IpAddress address) {
-    var ip = AddressText.ip(address.text()).orElseThrow();
+  static boolean has(String network, Address address) {
+    var ip = AddressText.address(address.toString()).orElseThrow();
     return Prefix.parse(network).filter(prefix -> prefix.contains(ip)).isPresent();
   }
 }

@@ -5,11 +5,11 @@ import io.heddle.analysis.trace.TracedNetwork;
 import io.heddle.feature.l3.Routes;
 import io.heddle.framework.flow.Bits;
 import io.heddle.framework.flow.Field;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.flow.Register;
 import io.heddle.framework.plan.UnitKey;
 import io.heddle.model.gateway.GatewayChoice;
 import io.heddle.model.host.ProviderPort;
+import io.heddle.model.net.Address;
 import io.heddle.model.net.Prefix;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
@@ -48,13 +48,13 @@ final class RouterLoss {
   }
 
   /** No route matches, or a route drops the packets. */
-  String unrouted(Optional<UnitKey> by, Map<Field, Bits> registers, IpAddress destination) {
+  String unrouted(Optional<UnitKey> by, Map<Field, Bits> registers, Address destination) {
     var router = places.datapath(registers);
     var name = router.map(Places.Place::toString).orElse("a router");
     if (by.map(UnitKey::subject).orElse("") instanceof Routes.Key route) {
       return "%s discards packets %s %s/%d: the static route has the next hop discard"
           .formatted(
-              name, route.bySource() ? "from" : "to", route.network().text(), route.length());
+              name, route.bySource() ? "from" : "to", route.network().toString(), route.length());
     }
     return "%s has no route %sto %s%s"
         .formatted(
@@ -78,14 +78,14 @@ final class RouterLoss {
   }
 
   /** The network that a router has and that contains the address, or else the address. */
-  private String network(IpAddress address) {
+  private String network(Address address) {
     return snapshot.rows(LogicalRouterPort.class).values().stream()
         .flatMap(row -> row.as(LogicalRouterPort.class).getNetworksList().stream())
         .filter(network -> RouterFaults.has(network, address))
         .flatMap(text -> Prefix.parse(text).stream())
         .findFirst()
-        .map(prefix -> prefix.network().toCanonicalString() + "/" + prefix.length())
-        .orElse(address.text());
+        .map(prefix -> prefix.network().toString() + "/" + prefix.length())
+        .orElse(address.toString());
   }
 
   /** A policy dropped the packet. */
@@ -112,14 +112,14 @@ final class RouterLoss {
   }
 
   /** The packet is for an address of a load balancer, but for none of its services. */
-  Optional<String> unserved(Drop drop, IpAddress destination) {
+  Optional<String> unserved(Drop drop, Address destination) {
     return ServedAddress.find(snapshot, destination)
         .map(
             service ->
                 "%s: %s is no address of a port, and %s"
                     .formatted(
                         refusals.on("dropped", drop.host()),
-                        destination.text(),
+                        destination.toString(),
                         service.missed(question)));
   }
 

@@ -5,9 +5,8 @@ import io.heddle.analysis.trace.Trace.Handover;
 import io.heddle.analysis.trace.TracedNetwork;
 import io.heddle.analysis.trace.Tracer;
 import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Field;
-import io.heddle.framework.flow.IpAddress;
-import io.heddle.framework.flow.IpAddress.Family;
 import io.heddle.framework.flow.Punt;
 import io.heddle.framework.flow.Stage;
 import io.heddle.framework.flow.Table;
@@ -44,9 +43,9 @@ record RouterSearch(TracedNetwork network, PhysicalNetwork physical) {
     if (source.isEmpty()) {
       return Optional.empty();
     }
-    var target = new IpAddress(family, at.registers().getOrDefault(family.nexthop(), Bits.ZERO));
+    var target = family.address(at.registers().getOrDefault(family.nexthop(), Bits.ZERO));
     long mac = at.packet().get(Field.ETH_SRC).orElseThrow().low();
-    var question = NeighbourSearch.question(mac, 0, new IpAddress(family, source.get()), target);
+    var question = NeighbourSearch.question(mac, 0, family.address(source.get()), target);
     var first = physical.holder(target).orElse(at.host().chassis());
     return inject(at, Stage.LOOKUP, question, trace).arrivals().stream()
         .filter(left -> physical.of(left).isPresent())

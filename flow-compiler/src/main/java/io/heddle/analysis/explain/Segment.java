@@ -1,7 +1,8 @@
 package io.heddle.analysis.explain;
 
-import io.heddle.framework.flow.IpAddress;
+import io.heddle.framework.flow.Family;
 import io.heddle.model.host.ProviderPort;
+import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.model.net.Prefix;
@@ -32,11 +33,11 @@ final class Segment {
       return port.getNetworksList().stream().flatMap(network -> Prefix.parse(network).stream());
     }
 
-    Optional<Prefix> network(IpAddress member) {
+    Optional<Prefix> network(Address member) {
       return networks().filter(network -> contains(network, member)).findFirst();
     }
 
-    boolean has(IpAddress address) {
+    boolean has(Address address) {
       return networks().map(Segment::address).anyMatch(address::equals);
     }
   }
@@ -62,14 +63,14 @@ final class Segment {
     }
   }
 
-  static boolean contains(Prefix network, IpAddress address) {
+  static boolean contains(Prefix network, Address address) {
     var own = address(network);
-    return own.family() == address.family()
+    return Family.of(own) == Family.of(address)
         && own.network(network.length()).equals(address.network(network.length()));
   }
 
-  static IpAddress address(Prefix prefix) {
-    return IpAddress.of(prefix.address().getBytes());
+  static Address address(Prefix prefix) {
+    return prefix.address();
   }
 
   private Optional<UUID> linked(LogicalSwitchPort link) {
@@ -101,7 +102,7 @@ final class Segment {
   }
 
   /** The MAC address that rows have for an address. */
-  Optional<Long> mac(IpAddress address) {
+  Optional<Long> mac(Address address) {
     return ports.stream()
         .flatMap(port -> PortEnd.of(snapshot, port).held().stream())
         .filter(held -> held.ip().equals(address))
@@ -111,9 +112,9 @@ final class Segment {
         .or(() -> announced(address));
   }
 
-  private Optional<Long> announced(IpAddress address) {
+  private Optional<Long> announced(Address address) {
     return snapshot
-        .values(EvpnRoute.class, "ip", address.text())
+        .values(EvpnRoute.class, "ip", address.toString())
         .filter(route -> route.getLogicalSwitch().equals(logicalSwitch.toString()))
         .max(Comparator.comparingLong(route -> Integer.toUnsignedLong(route.getSequence())))
         .flatMap(route -> AddressText.mac(route.getMac()))

@@ -1,8 +1,8 @@
 package io.heddle.analysis.explain;
 
 import io.heddle.analysis.explain.Question.Protocol;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.topology.Endpoint;
+import io.heddle.model.net.Address;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.LoadBalancer;
@@ -23,14 +23,14 @@ record ServedAddress(
   private static final int SHOWN = 4;
 
   /** Finds the load balancer that has an address, if there is one. */
-  static Optional<ServedAddress> find(Snapshot snapshot, IpAddress address) {
+  static Optional<ServedAddress> find(Snapshot snapshot, Address address) {
     return snapshot.rows(LoadBalancer.class).values().stream()
         .map(row -> of(row, address))
         .filter(found -> !found.ports().isEmpty())
         .findFirst();
   }
 
-  private static ServedAddress of(Row row, IpAddress address) {
+  private static ServedAddress of(Row row, Address address) {
     var balancer = row.as(LoadBalancer.class);
     var protocol = balancer.getProtocol().isEmpty() ? "tcp" : balancer.getProtocol();
     return new ServedAddress(
@@ -40,7 +40,7 @@ record ServedAddress(
         ports(balancer, address));
   }
 
-  private static SortedMap<Integer, String> ports(LoadBalancer balancer, IpAddress address) {
+  private static SortedMap<Integer, String> ports(LoadBalancer balancer, Address address) {
     var ports = new TreeMap<Integer, String>();
     balancer
         .getVipsMap()

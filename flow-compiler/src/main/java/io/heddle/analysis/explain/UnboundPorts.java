@@ -2,6 +2,7 @@ package io.heddle.analysis.explain;
 
 import io.heddle.analysis.trace.Trace;
 import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Field;
 import io.heddle.model.host.PortClaims;
 import io.heddle.model.host.ProviderPort;
@@ -62,7 +63,7 @@ public final class UnboundPorts {
         || PortEnd.addresses(port).anyMatch(known -> known.mac() == mac)
         || PortEnd.of(snapshot, port).held().stream()
             .map(PortEnd.Held::ip)
-            .anyMatch(ip -> ip.bits().equals(registers.get(ip.family().nexthop())));
+            .anyMatch(ip -> Bits.of(ip).equals(registers.get(Family.of(ip).nexthop())));
   }
 
   private Stream<LogicalSwitchPort> port(String name) {

@@ -4,9 +4,7 @@ import io.heddle.analysis.explain.Segment.Router;
 import io.heddle.feature.dhcp.Dhcp;
 import io.heddle.feature.dhcp.LeasedRoutes;
 import io.heddle.feature.ra.RouterAdvertisement;
-import io.heddle.framework.flow.IpAddress;
-import io.heddle.framework.flow.IpAddress.Family;
-import io.heddle.framework.topology.Addressing;
+import io.heddle.framework.flow.Family;
 import io.heddle.model.analysis.KubernetesMarks;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.Prefix;
@@ -39,7 +37,7 @@ final class VmRoutes {
    * @param via the gateway, or the destination itself
    * @param assumption what rows do not determine about this choice
    */
-  record Way(IpAddress via, Origin origin, Optional<String> assumption) {}
+  record Way(Address via, Origin origin, Optional<String> assumption) {}
 
   private final Snapshot snapshot;
   private final Segment segment;
@@ -57,12 +55,12 @@ final class VmRoutes {
    * @param preferred the MAC address of the router to take if rows leave the choice
    * @throws Obstacle if the VM has no route, or its only router does not work
    */
-  Way to(PortEnd.Held source, IpAddress destination, Optional<Long> preferred) throws Obstacle {
-    var onLink = onLinkGateway(destination.family());
+  Way to(PortEnd.Held source, Address destination, Optional<Long> preferred) throws Obstacle {
+    var onLink = onLinkGateway(Family.of(destination));
     if (onLink.isPresent()) {
       return new Way(onLink.get(), Origin.ROUTER, Optional.empty());
     }
-    var lease = destination.family() == Family.IPV4 ? lease() : Optional.<LeasedRoutes>empty();
+    var lease = destination.isIpv4() ? lease() : Optional.<LeasedRoutes>empty();
     var leased = lease.flatMap(routes -> routes.to(destination));
     if (leased.filter(route -> route.length() > 0).isEmpty() && inOtherSubnet(destination)) {
       return direct(destination);
@@ -72,7 +70,7 @@ final class VmRoutes {
               () ->
                   new Obstacle(
                       "%s has no route to %s, because its DHCP options name no router"
-                          .formatted(vm.name(), destination.text())));
+                          .formatted(vm.name(), destination.toString())));
       return new Way(route.via().orElse(destination), Origin.DHCP, Optional.empty());
     }
     var advertised = advertised(destination, preferred);
@@ -80,12 +78,12 @@ final class VmRoutes {
   }
 
   /** A pod with fixed addresses sends all packets to the router of its node. */
-  private Optional<IpAddress> onLinkGateway(Family family) {
+  private Optional<Address> onLinkGateway(Family family) {
     return routers.stream()
         .filter(any -> vm.port().containsExternalIds(KubernetesMarks.FIXED))
         .flatMap(Router::networks)
         .map(Segment::address)
-        .filter(ip -> ip.family() == family)
+        .filter(ip -> Family.of(ip) == family)
         .findFirst();
   }
 
@@ -110,38 +108,38 @@ final class VmRoutes {
    * Whether a static address has a way only by DHCP. One in the port's row has its subnet without
    * that, but others may have a /32, as keepalived adds them.
    */
-  boolean needsLease(IpAddress own, Way way, IpAddress destination) {
+  boolean needsLease(Address own, Way way, Address destination) {
     boolean near =
         routers.isEmpty() ? way.via().equals(destination) : shareSubnet(own, destination);
     return way.origin() == Origin.DHCP && !(near && segment.mac(own).isPresent());
   }
 
-  boolean isFromDhcpv6(IpAddress address) {
+  boolean isFromDhcpv6(Address address) {
     return Optional.of(vm.port())
-        .filter(port -> port.hasDhcpv6Options() && address.family() == Family.IPV6)
+        .filter(port -> port.hasDhcpv6Options() && address.isIpv6())
         .flatMap(port -> snapshot.get(DhcpOptions.class, UUID.fromString(port.getDhcpv6Options())))
         .filter(options -> Segment.contains(Prefix.of(options.getCidr()), address))
         .filter(Dhcp::isStateful)
         .isPresent();
   }
 
-  static IpAddress linkLocal(long mac) {
-    return Addressing.ip(Address.eui64(LINK_LOCAL, Address.mac(mac)));
+  static Address linkLocal(long mac) {
+    return Address.eui64(LINK_LOCAL, Address.mac(mac));
   }
 
   /** Whether an address is in the subnet of an address that the VM does not get by DHCP. */
-  private boolean inOtherSubnet(IpAddress destination) {
+  private boolean inOtherSubnet(Address destination) {
     return vm.held().stream()
         .anyMatch(held -> lease(held).isEmpty() && shareSubnet(held.ip(), destination));
   }
 
-  boolean shareSubnet(IpAddress own, IpAddress other) {
+  boolean shareSubnet(Address own, Address other) {
     return routers.stream()
         .flatMap(Router::networks)
         .anyMatch(network -> Segment.contains(network, own) && Segment.contains(network, other));
   }
 
-  private Way direct(IpAddress destination) throws Obstacle {
+  private Way direct(Address destination) throws Obstacle {
     var owners = routers.stream().filter(router -> router.has(destination)).toList();
     if (!owners.isEmpty() && owners.stream().allMatch(router -> router.fault().isPresent())) {
       throw new Obstacle(owners.get(0).fault().orElseThrow());
@@ -150,8 +148,8 @@ final class VmRoutes {
   }
 
   /** Routes in advertisements do not count, because Linux ignores them by default. */
-  private Optional<Way> advertised(IpAddress destination, Optional<Long> preferred) {
-    if (destination.family() == Family.IPV4) {
+  private Optional<Way> advertised(Address destination, Optional<Long> preferred) {
+    if (destination.isIpv4()) {
       return Optional.empty();
     }
     var all =
@@ -159,7 +157,7 @@ final class VmRoutes {
             .filter(router -> router.fault().isEmpty())
             .flatMap(router -> RouterAdvertisement.of(router.port(), (key, why) -> {}).stream())
             .toList();
-    if (destination.linkLocal()
+    if (destination.isIpv6LinkLocal()
         || all.stream()
             .flatMap(one -> one.prefixes().stream())
             .anyMatch(prefix -> Segment.contains(prefix, destination))) {
@@ -183,7 +181,7 @@ final class VmRoutes {
             });
   }
 
-  private Way configured(PortEnd.Held source, IpAddress destination, Optional<Long> preferred)
+  private Way configured(PortEnd.Held source, Address destination, Optional<Long> preferred)
       throws Obstacle {
     var router =
         routers.stream()
@@ -192,18 +190,18 @@ final class VmRoutes {
                 Comparator.comparing((Router one) -> one.fault().isPresent())
                     .thenComparing(one -> !preferred.equals(Optional.of(one.mac()))));
     if (router.isEmpty()) {
-      var assumption = "%s is in the subnet of %s".formatted(destination.text(), vm.name());
+      var assumption = "%s is in the subnet of %s".formatted(destination.toString(), vm.name());
       return new Way(destination, Origin.UNKNOWN, Optional.of(assumption));
     } else if (router.get().fault().isPresent()) {
       throw new Obstacle(router.get().fault().get());
     }
     var via = Segment.address(router.get().network(source.ip()).orElseThrow());
-    var protocol = via.family() == Family.IPV4 ? "DHCP option" : "router advertisement";
+    var protocol = via.isIpv4() ? "DHCP option" : "router advertisement";
     return new Way(
         via, Origin.ROUTER, Optional.of(gateway(via, "which no " + protocol + " names")));
   }
 
-  private String gateway(IpAddress via, String remark) {
-    return "%s has the gateway %s, %s".formatted(vm.name(), via.text(), remark);
+  private String gateway(Address via, String remark) {
+    return "%s has the gateway %s, %s".formatted(vm.name(), via.toString(), remark);
   }
 }

@@ -29,7 +29,7 @@ record WayBack(Snapshot snapshot, TracedNetwork network, Places places, Physical
     if (outside.isPresent()) {
       var assumption =
           "%s answers, and the physical network %s returns its replies"
-              .formatted(address.text(), outside.get());
+              .formatted(address.toString(), outside.get());
       return new Hop(routerBehind(at, request, received), Optional.empty(), List.of(assumption));
     }
     var ends = PortEnd.behind(snapshot, at).toList();
@@ -46,7 +46,7 @@ record WayBack(Snapshot snapshot, TracedNetwork network, Places places, Physical
     if (vm.isEmpty()) {
       assumptions.add(
           "%s has the address %s, which its row lacks"
-              .formatted(at.to().logicalPort(), address.text()));
+              .formatted(at.to().logicalPort(), address.toString()));
     }
     return new Hop(hop.mac(), hop.failure(), assumptions);
   }

@@ -13,7 +13,7 @@ import io.heddle.analysis.reach.sets.HeaderField;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.feature.Features;
-import io.heddle.framework.flow.IpAddress.Family;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.plan.Coverage;
 import io.heddle.framework.topology.Nodes;
 import io.heddle.model.host.RemoteChassis;
@@ -173,7 +173,8 @@ record Caveats(Claim claim) implements Query<Optional<Cause>> {
                             || senders.stream()
                                 .anyMatch(
                                     port ->
-                                        port.ips().stream().anyMatch(ip -> ip.family() == family)))
+                                        port.ips().stream()
+                                            .anyMatch(ip -> Family.of(ip) == family)))
                 .map(space::of)
                 .toList());
     var reached = destinations.and(families);

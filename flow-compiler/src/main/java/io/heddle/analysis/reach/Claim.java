@@ -18,8 +18,8 @@ import io.heddle.analysis.reach.sets.HeaderField;
 import io.heddle.analysis.reach.sets.PacketSet;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.rule.WrittenMatch;
+import io.heddle.model.net.Address;
 import io.heddle.v1.LogicalSwitchPort;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,7 +40,7 @@ record Claim(
     boolean always,
     boolean forges,
     String match,
-    List<IpAddress> via,
+    List<Address> via,
     Relay relay) {
   /** The end that stands for the outside, because it forwards the packets of addresses there. */
   enum Relay {
@@ -82,7 +82,7 @@ record Claim(
     return best;
   }
 
-  Claim between(Party senders, Party receivers, List<IpAddress> destinations) {
+  Claim between(Party senders, Party receivers, List<Address> destinations) {
     return new Claim(senders, receivers, always, forges, match, destinations, relay);
   }
 

@@ -13,8 +13,7 @@ import io.heddle.analysis.reach.sets.PacketSet;
 import io.heddle.analysis.reach.sets.PacketSpace;
 import io.heddle.engine.Reads;
 import io.heddle.framework.flow.Bits;
-import io.heddle.framework.flow.IpAddress;
-import io.heddle.framework.flow.IpAddress.Family;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.topology.Addressing;
 import io.heddle.framework.topology.Routing.RouterPortOf;
 import io.heddle.model.net.Address;
@@ -89,7 +88,7 @@ final class Examples {
   static ExamplePacket of(UUID sender, Header packet, Passage passage, Reads network) {
     var port = network.ask(new PortEnd.Of(sender));
     var receiver = receiver(passage, network);
-    boolean ipv4 = packet.source().family() == Family.IPV4;
+    boolean ipv4 = packet.source().isIpv4();
     var text =
         "eth %s > %s %s%s %s > %s %s"
             .formatted(
@@ -97,8 +96,8 @@ final class Examples {
                 Address.mac(nextHop(sender, packet.destination(), passage, network)),
                 port.tag() == 0 ? "" : "vlan " + port.tag() + " ",
                 ipv4 ? "ip" : "ip6",
-                packet.source().text(),
-                packet.destination().text(),
+                packet.source().toString(),
+                packet.destination().toString(),
                 transport(packet));
     return ExamplePacket.newBuilder()
         .setPort(port.name())
@@ -113,9 +112,9 @@ final class Examples {
         .map(cause -> network.ask(new PortEnd.Of(cause.row().uuid())));
   }
 
-  private static long nextHop(UUID sender, IpAddress destination, Passage passage, Reads network) {
+  private static long nextHop(UUID sender, Address destination, Passage passage, Reads network) {
     var from = PortClass.of(sender, network);
-    var address = new Addressing.Address(from.logicalSwitch(), destination);
+    var address = new Addressing.SwitchAddress(from.logicalSwitch(), destination);
     return passage
         .first(Role.ENTERS)
         .map(
@@ -138,7 +137,7 @@ final class Examples {
   }
 
   /** The MAC address of a floating IP that the host of its VM translates. */
-  private static Optional<Long> floating(IpAddress destination, Passage passage, Reads network) {
+  private static Optional<Long> floating(Address destination, Passage passage, Reads network) {
     var router =
         network
             .ask(new RouterPortOf(passage.first(Role.ENTERS).orElseThrow().row().uuid()))

@@ -99,7 +99,7 @@ final class GuardText {
     var via =
         guard.getViaList().stream()
             .map(Prefix::of)
-            .map(prefix -> Packets.subnet(prefix).ip())
+            .map(prefix -> Packets.subnet(prefix).address())
             .toList();
     if (always) {
       var claim =

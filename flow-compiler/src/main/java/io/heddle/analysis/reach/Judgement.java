@@ -125,7 +125,7 @@ record Judgement(GuardResult result, Optional<Finding> finding, List<Cause> trai
                     verb,
                     receiver,
                     ServiceText.of(packet),
-                    forged ? " with the forged source " + packet.source().text() : "",
+                    forged ? " with the forged source " + packet.source().toString() : "",
                     cause.map(Cause::text).orElse(unexplained)))
         .setExample(example)
         .setRow(
@@ -154,8 +154,10 @@ record Judgement(GuardResult result, Optional<Finding> finding, List<Cause> trai
         .map(
             port ->
                 port.name()
-                    + (port.ips().isEmpty() || port.ips().contains(ip) ? "" : " at " + ip.text()))
-        .orElse(ip.text());
+                    + (port.ips().isEmpty() || port.ips().contains(ip)
+                        ? ""
+                        : " at " + ip.toString()))
+        .orElse(ip.toString());
   }
 
   /** The last ACL that accepts a packet that arrives or, without one, the receiver's switch. */

@@ -12,7 +12,7 @@ import io.heddle.analysis.reach.sets.HeaderField;
 import io.heddle.analysis.reach.sets.PacketSet;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
-import io.heddle.framework.flow.IpAddress;
+import io.heddle.model.net.Address;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalSwitch;
 import java.util.ArrayList;
@@ -58,7 +58,7 @@ record Obligations(Claim claim) implements Query<List<Claim>> {
       targets.add(new Party.Listed(ports(outside, network)));
     }
     if (vms.size() > 1) {
-      var addresses = HashMultiset.<IpAddress>create();
+      var addresses = HashMultiset.<Address>create();
       vms.forEach(port -> addresses.addAll(port.ips()));
       var translated = network.ask(new Translated());
       vms.stream()

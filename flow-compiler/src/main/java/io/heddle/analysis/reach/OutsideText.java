@@ -3,8 +3,8 @@ package io.heddle.analysis.reach;
 import io.heddle.analysis.reach.network.PartAddresses;
 import io.heddle.analysis.reach.sets.HeaderField;
 import io.heddle.analysis.reach.sets.PacketSet;
-import io.heddle.analysis.reach.sets.PacketSpace.Subnet;
 import io.heddle.engine.Reads;
+import io.heddle.model.net.Prefix;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -28,14 +28,14 @@ final class OutsideText {
     while (!rest.isEmpty()) {
       var ip = field == HeaderField.SOURCE ? rest.first().source() : rest.first().destination();
       int length = 0;
-      while (space.subnets(field, List.of(new Subnet(ip, length))).overlaps(others)) {
+      while (space.subnets(field, List.of(new Prefix(ip, length))).overlaps(others)) {
         length++;
       }
       if (length == 0 || names.size() == NETWORKS) {
         return List.of();
       }
-      names.add(ip.network(length).text() + (length == ip.family().width() ? "" : "/" + length));
-      rest = rest.minus(space.subnets(field, List.of(new Subnet(ip, length))));
+      names.add(ip.network(length).toString() + (length == ip.bits() ? "" : "/" + length));
+      rest = rest.minus(space.subnets(field, List.of(new Prefix(ip, length))));
     }
     return names;
   }

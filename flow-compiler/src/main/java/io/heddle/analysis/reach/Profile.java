@@ -27,17 +27,17 @@ import io.heddle.analysis.reach.network.Walk.Mode;
 import io.heddle.analysis.reach.sets.Estimate;
 import io.heddle.analysis.reach.sets.HeaderField;
 import io.heddle.analysis.reach.sets.PacketSet;
-import io.heddle.analysis.reach.sets.PacketSpace.Subnet;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.feature.nat.Nats;
 import io.heddle.framework.expression.Member;
 import io.heddle.framework.expression.Value;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.rule.AddressSets;
 import io.heddle.framework.rule.RuleSet;
 import io.heddle.framework.topology.Addressing;
 import io.heddle.framework.topology.Routing;
+import io.heddle.model.net.Address;
+import io.heddle.model.net.Prefix;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalSwitch;
@@ -260,7 +260,7 @@ record Profile(
           network.ask(new NatRewrites.RulesOf(uuid)).stream()
               .map(NatRewrites.Placed::rule)
               .filter(Nats.Rule::ofSources)
-              .map(rule -> new Subnet(rule.logical(), rule.length()))
+              .map(rule -> new Prefix(rule.logical(), rule.length()))
               .toList();
       sets.put(gate, leaving.and(Packets.space(network).subnets(HeaderField.DESTINATION, servers)));
     }
@@ -290,9 +290,11 @@ record Profile(
     }
 
     /** The port that has the address of a next hop. */
-    private static Optional<UUID> owner(UUID port, Optional<IpAddress> via, Reads network) {
+    private static Optional<UUID> owner(UUID port, Optional<Address> via, Reads network) {
       return via.flatMap(
-              ip -> Routing.switchBehind(port, network).map(in -> new Addressing.Address(in, ip)))
+              ip ->
+                  Routing.switchBehind(port, network)
+                      .map(in -> new Addressing.SwitchAddress(in, ip)))
           .flatMap(address -> network.first(Addressing.PORTS_WITH_IP, address))
           .map(Addressing.Claim::port);
     }

@@ -19,8 +19,8 @@ import io.heddle.analysis.reach.network.Walk.Mode;
 import io.heddle.analysis.reach.sets.Header;
 import io.heddle.analysis.reach.sets.HeaderField;
 import io.heddle.analysis.reach.sets.PacketSet;
-import io.heddle.analysis.reach.sets.PacketSpace.Subnet;
 import io.heddle.engine.Reads;
+import io.heddle.model.net.Prefix;
 import io.heddle.v1.AccessChange;
 import io.heddle.v1.AccessReport;
 import java.util.ArrayList;
@@ -109,7 +109,7 @@ final class Sentences {
             HeaderField.DESTINATION,
             receivers.stream()
                 .flatMap(port -> port.further().stream())
-                .filter(one -> one.equals(Subnet.of(one.ip())))
+                .filter(one -> one.equals(Prefix.host(one.address())))
                 .toList());
     if (type != AccessChange.Type.NOT_DECIDED
         && open.isEmpty()
@@ -135,7 +135,7 @@ final class Sentences {
       var some = rest.and(packets.space.address(HeaderField.DESTINATION, address));
       example(ends.to(), having(ports(ends.from()), HeaderField.SOURCE, some), some)
           .flatMap(example -> Examples.receiver(example.passage(), network))
-          .ifPresent(port -> add(ends, Set.of(port.uuid()), " at " + address.text(), some));
+          .ifPresent(port -> add(ends, Set.of(port.uuid()), " at " + address.toString(), some));
       rest = rest.minus(some);
     }
     truncated |= !rest.isEmpty();

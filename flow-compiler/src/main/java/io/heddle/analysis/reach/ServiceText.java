@@ -4,7 +4,6 @@ import io.heddle.analysis.reach.network.Packets;
 import io.heddle.analysis.reach.sets.Header;
 import io.heddle.analysis.reach.sets.HeaderField;
 import io.heddle.analysis.reach.sets.PacketSet;
-import io.heddle.framework.flow.IpAddress.Family;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -28,8 +27,7 @@ final class ServiceText {
   }
 
   static boolean isIcmp(Header packet) {
-    return packet.protocol()
-        == (packet.source().family() == Family.IPV4 ? Packets.ICMP : Packets.ICMPV6);
+    return packet.protocol() == (packet.source().isIpv4() ? Packets.ICMP : Packets.ICMPV6);
   }
 
   static boolean isPing(Header packet) {

@@ -8,7 +8,7 @@ import io.heddle.analysis.reach.sets.PacketSet;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.feature.nat.Nats;
-import io.heddle.framework.flow.IpAddress;
+import io.heddle.model.net.Address;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,7 +42,7 @@ record StatelessRules(UUID router) implements Query<Map<Object, PacketSet>> {
   }
 
   /** Whether a service or a stateful rule of the router leads to an address. */
-  private boolean isTarget(IpAddress ip, List<Nats.Rule> rules, Reads network) {
+  private boolean isTarget(Address ip, List<Nats.Rule> rules, Reads network) {
     var services = network.ask(network.ask(new RouterModel.Of(router)).services());
     return services.targets().has(HeaderField.DESTINATION, ip)
         || rules.stream()

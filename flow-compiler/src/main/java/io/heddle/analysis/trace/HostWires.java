@@ -3,12 +3,12 @@ package io.heddle.analysis.trace;
 import com.google.common.base.Suppliers;
 import io.heddle.analysis.trace.TracedNetwork.Host;
 import io.heddle.analysis.trace.TracedNetwork.Wire;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.model.bgp.EvpnHost;
 import io.heddle.model.gateway.GatewayLink;
 import io.heddle.model.host.RemoteChassis;
 import io.heddle.model.host.TunnelPlan;
 import io.heddle.model.host.WatchedHosts;
+import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
 import io.heddle.model.net.TunnelPort;
 import io.heddle.model.net.TunnelProtocol;
@@ -46,7 +46,7 @@ final class HostWires {
   private final Failures failures;
   private final Map<UUID, Set<TunnelType>> types = new ConcurrentHashMap<>();
   private final Map<UUID, Map<String, Integer>> keptPorts = new ConcurrentHashMap<>();
-  private final Supplier<Map<IpAddress, UUID>> receivers = Suppliers.memoize(this::byAddress);
+  private final Supplier<Map<Address, UUID>> receivers = Suppliers.memoize(this::byAddress);
 
   HostWires(Snapshot snapshot, Failures failures) {
     this.snapshot = snapshot;
@@ -105,7 +105,7 @@ final class HostWires {
         && plan.separate(host, other) != TunnelPlan.Separate.REPLACED;
   }
 
-  private Optional<Wire.Tunnel> fromSharedPort(UUID from, TunnelProtocol protocol, IpAddress to) {
+  private Optional<Wire.Tunnel> fromSharedPort(UUID from, TunnelProtocol protocol, Address to) {
     var receiver = receivers.get().get(to);
     if (receiver == null) {
       return Optional.empty();
@@ -204,12 +204,11 @@ final class HostWires {
         .filter(encap -> RemoteChassis.allows(encap, snapshot));
   }
 
-  private Optional<IpAddress> address(UUID chassis) {
+  private Optional<Address> address(UUID chassis) {
     return encaps(chassis)
         .map(Encap::getIp)
         .min(Comparator.naturalOrder())
-        .flatMap(AddressText::ip)
-        .map(ip -> IpAddress.of(ip.getBytes()));
+        .flatMap(AddressText::address);
   }
 
   /** The protocols for which a host has a port that leads to all others. */
@@ -225,8 +224,8 @@ final class HostWires {
             .map(Map.Entry::getKey));
   }
 
-  private Map<IpAddress, UUID> byAddress() {
-    var hosts = new HashMap<IpAddress, UUID>();
+  private Map<Address, UUID> byAddress() {
+    var hosts = new HashMap<Address, UUID>();
     for (var chassis : snapshot.rows(Chassis.class).keySet()) {
       address(chassis).ifPresent(address -> hosts.put(address, chassis));
     }

@@ -1,11 +1,12 @@
 package io.heddle.analysis.trace;
 
 import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Field;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.packet.HeaderOffsets;
 import io.heddle.framework.packet.Packet;
 import io.heddle.framework.packet.QuotedPacket;
+import io.heddle.model.net.Address;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Optional;
@@ -20,7 +21,7 @@ import java.util.stream.IntStream;
  * @param destinationPort for ICMP requests the type; for replies the identifier
  */
 record PacketEndpoints(
-    int protocol, IpAddress source, IpAddress destination, int sourcePort, int destinationPort) {
+    int protocol, Address source, Address destination, int sourcePort, int destinationPort) {
   /** Types of ICMP replies and their requests. */
   private static final Map<Integer, Integer> REPLIES = Map.of(0, 8, 14, 13, 16, 15);
 
@@ -51,11 +52,11 @@ record PacketEndpoints(
     return new PacketEndpoints(protocol, destination, source, destinationPort, sourcePort);
   }
 
-  PacketEndpoints from(IpAddress other, int port) {
+  PacketEndpoints from(Address other, int port) {
     return new PacketEndpoints(protocol, other, destination, port, destinationPort);
   }
 
-  PacketEndpoints to(IpAddress other, int port) {
+  PacketEndpoints to(Address other, int port) {
     return new PacketEndpoints(protocol, source, other, sourcePort, port);
   }
 
@@ -162,23 +163,20 @@ record PacketEndpoints(
    * @param before the conversation that the error quotes
    */
   Packet quotedIn(Packet error, PacketEndpoints before) {
-    int width = source.family().width() / Byte.SIZE;
+    int width = source.bits() / Byte.SIZE;
     var quoted = QuotedPacket.in(error).orElseThrow();
     if (!source.equals(before.source)) {
-      quoted = quoted.withSource(source.bits().bytes(width));
+      quoted = quoted.withSource(Bits.of(source).bytes(width));
     }
     if (!destination.equals(before.destination)) {
-      quoted = quoted.withDestination(destination.bits().bytes(width));
+      quoted = quoted.withDestination(Bits.of(destination).bytes(width));
     }
     return (hasPorts() ? quoted.withPorts(sourcePort, destinationPort) : quoted).error();
   }
 
   private static Optional<PacketEndpoints> ends(
       Packet packet, int sourcePort, int destinationPort) {
-    var family =
-        packet.headers().etherType() == HeaderOffsets.IPV6
-            ? IpAddress.Family.IPV6
-            : IpAddress.Family.IPV4;
+    var family = packet.headers().etherType() == HeaderOffsets.IPV6 ? Family.IPV6 : Family.IPV4;
     return packet
         .get(family.source())
         .flatMap(
@@ -189,23 +187,23 @@ record PacketEndpoints(
                         destination ->
                             new PacketEndpoints(
                                 packet.headers().ipProto(),
-                                new IpAddress(family, source),
-                                new IpAddress(family, destination),
+                                family.address(source),
+                                family.address(destination),
                                 sourcePort,
                                 destinationPort)));
   }
 
   /** The fields by which later packets of a connection show this conversation, its first. */
   Map<Field, Bits> original() {
-    boolean ipv4 = source.family() == IpAddress.Family.IPV4;
+    boolean ipv4 = source.isIpv4();
     boolean icmp = protocol == (ipv4 ? HeaderOffsets.ICMP : HeaderOffsets.ICMPV6);
     return Map.of(
         Field.CT_PROTO,
         Bits.of(protocol),
         ipv4 ? Field.CT_IPV4_SRC : Field.CT_IPV6_SRC,
-        source.bits(),
+        Bits.of(source),
         ipv4 ? Field.CT_IPV4_DST : Field.CT_IPV6_DST,
-        destination.bits(),
+        Bits.of(destination),
         Field.CT_PORT_SRC,
         Bits.of(icmp ? destinationPort : sourcePort),
         Field.CT_PORT_DST,
@@ -214,9 +212,11 @@ record PacketEndpoints(
 
   /** Returns the packet with this conversation's addresses and ports. */
   Packet rewrite(Packet packet) {
-    var family = source.family();
+    var family = Family.of(source);
     var rewritten =
-        packet.with(family.source(), source.bits()).with(family.destination(), destination.bits());
+        packet
+            .with(family.source(), Bits.of(source))
+            .with(family.destination(), Bits.of(destination));
     return switch (protocol) {
       case HeaderOffsets.TCP -> ported(rewritten, Field.TCP_SRC, Field.TCP_DST);
       case HeaderOffsets.UDP -> ported(rewritten, Field.UDP_SRC, Field.UDP_DST);

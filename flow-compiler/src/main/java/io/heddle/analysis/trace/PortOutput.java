@@ -6,9 +6,9 @@ import io.heddle.analysis.trace.Trace.Step;
 import io.heddle.analysis.trace.Trace.Suppressed;
 import io.heddle.analysis.trace.Trace.Tunnelled;
 import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Field;
-import io.heddle.framework.flow.IpAddress;
-import io.heddle.framework.flow.IpAddress.Family;
+import io.heddle.model.net.Address;
 import io.heddle.model.net.TunnelProtocol;
 
 /** Finds out where a packet goes that a host sends to an OpenFlow port. */
@@ -45,15 +45,15 @@ final class PortOutput {
     return new Lost(port);
   }
 
-  private static IpAddress receiver(PacketState state) {
+  private static Address receiver(PacketState state) {
     return address(state, Field.TUNNEL_DST_IPV4, Field.TUNNEL_DST_IPV6);
   }
 
-  private static IpAddress address(PacketState state, Field asIpv4, Field asIpv6) {
+  private static Address address(PacketState state, Field asIpv4, Field asIpv6) {
     var ipv4 = state.get(asIpv4).orElseThrow();
     return ipv4.isZero()
-        ? new IpAddress(Family.IPV6, state.get(asIpv6).orElseThrow())
-        : new IpAddress(Family.IPV4, ipv4);
+        ? Family.IPV6.address(state.get(asIpv6).orElseThrow())
+        : Family.IPV4.address(ipv4);
   }
 
   private static Tunnelled tunnelled(

@@ -1,10 +1,12 @@
 package io.heddle.analysis.trace;
 
-import io.heddle.framework.flow.IpAddress;
+import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Priority;
 import io.heddle.framework.plan.Unit;
 import io.heddle.framework.plan.UnitKey;
 import io.heddle.framework.topology.UserspaceDatapath;
+import io.heddle.model.net.Address;
 import io.heddle.model.net.DatapathCapability;
 import io.heddle.model.net.TunnelProtocol;
 import io.heddle.model.net.WatchPort;
@@ -49,9 +51,9 @@ public final class TracedNetwork {
     /** The tunnel port to all VTEPs of EVPN, where traces end. */
     record Vteps(int udpPort) implements Wire {
       /** The place of a delivery to a VTEP. */
-      public static Interface end(IpAddress from, IpAddress to, long vni) {
+      public static Interface end(Address from, Address to, long vni) {
         return new Interface(
-            "to VTEP %s from %s, VNI %d".formatted(to.text(), from.text(), vni), "");
+            "to VTEP %s from %s, VNI %d".formatted(to.toString(), from.toString(), vni), "");
       }
     }
 
@@ -64,7 +66,7 @@ public final class TracedNetwork {
      * @param remote whether another controller manages that host, so that traces end here
      * @param source the sender's address, if the port at the other end leads to all hosts
      */
-    record Tunnel(String type, UUID chassis, int ofport, boolean remote, Optional<IpAddress> source)
+    record Tunnel(String type, UUID chassis, int ofport, boolean remote, Optional<Address> source)
         implements Wire {
       public Tunnel(String type, UUID chassis, int ofport) {
         this(type, chassis, ofport, false, Optional.empty());
@@ -78,7 +80,7 @@ public final class TracedNetwork {
      * @param tunnels finds the tunnel to the host with an address
      */
     record SharedTunnel(
-        TunnelProtocol protocol, IpAddress own, Function<IpAddress, Optional<Tunnel>> tunnels)
+        TunnelProtocol protocol, Address own, Function<Address, Optional<Tunnel>> tunnels)
         implements Wire {}
   }
 
@@ -232,6 +234,9 @@ public final class TracedNetwork {
     }
     if (subject instanceof Long number) {
       return "0x" + Long.toHexString(number);
+    }
+    if (subject instanceof Address ip && !ip.isMac()) {
+      return Family.of(ip) + "/" + describe(Bits.of(ip));
     }
     if (subject instanceof Priority priority) {
       return Integer.toString(priority.value());

@@ -4,10 +4,10 @@ import io.heddle.analysis.trace.Trace.Hop;
 import io.heddle.analysis.trace.Trace.Tunnelled;
 import io.heddle.framework.flow.Bits;
 import io.heddle.framework.flow.Field;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.flow.Table;
 import io.heddle.framework.packet.Packet;
 import io.heddle.model.bgp.EvpnHost;
+import io.heddle.model.net.Address;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,13 +53,13 @@ public final class Tracer {
       TracedNetwork fabric,
       LearnedState learned,
       UUID chassis,
-      IpAddress vtep,
+      Address vtep,
       int vni,
       Packet packet) {
     var state = new PacketState(packet, EvpnHost.OFPORT);
     state.set(Field.TUNNEL_ID, Bits.of(vni));
-    boolean ipv4 = vtep.family() == IpAddress.Family.IPV4;
-    state.set(ipv4 ? Field.TUNNEL_SRC_IPV4 : Field.TUNNEL_SRC_IPV6, vtep.bits());
+    boolean ipv4 = vtep.isIpv4();
+    state.set(ipv4 ? Field.TUNNEL_SRC_IPV4 : Field.TUNNEL_SRC_IPV6, Bits.of(vtep));
     return new Tracer(fabric, learned).trace(fabric.host(chassis), FIRST, EvpnHost.OFPORT, state);
   }
 
@@ -102,8 +102,8 @@ public final class Tracer {
     state.set(Field.TUNNEL_PORTS, Bits.of(tunnelled.ports()));
     var source = tunnelled.tunnel().source();
     if (source.isPresent()) {
-      boolean ipv4 = source.get().family() == IpAddress.Family.IPV4;
-      state.set(ipv4 ? Field.TUNNEL_SRC_IPV4 : Field.TUNNEL_SRC_IPV6, source.get().bits());
+      boolean ipv4 = source.get().isIpv4();
+      state.set(ipv4 ? Field.TUNNEL_SRC_IPV4 : Field.TUNNEL_SRC_IPV6, Bits.of(source.get()));
     }
     var host = fabric.host(tunnelled.tunnel().chassis());
     var visit = new PipelineRun(fabric, host, learned, state);

@@ -1,11 +1,12 @@
 package io.heddle.analysis.trace;
 
 import io.heddle.framework.flow.Action;
+import io.heddle.framework.flow.Bits;
 import io.heddle.framework.flow.Field;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.flow.Translation.Kind;
 import io.heddle.framework.packet.MisplacedChecksum;
 import io.heddle.framework.packet.Packet;
+import io.heddle.model.net.Address;
 
 /**
  * The ways in which the datapaths' connection tracking differs. Where a host has not reported its
@@ -54,9 +55,9 @@ record TrackingDatapath(boolean userspace, boolean linux) {
    *
    * @param protocol that of the connection
    */
-  Packet translate(Packet error, Field address, IpAddress to, int protocol) {
+  Packet translate(Packet error, Field address, Address to, int protocol) {
     return linux
-        ? error.with(address, to.bits())
-        : MisplacedChecksum.translate(error, address, to.bits(), protocol);
+        ? error.with(address, Bits.of(to))
+        : MisplacedChecksum.translate(error, address, Bits.of(to), protocol);
   }
 }

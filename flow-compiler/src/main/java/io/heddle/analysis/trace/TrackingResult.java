@@ -5,6 +5,7 @@ import io.heddle.analysis.trace.TrackedConnections.Connection;
 import io.heddle.framework.flow.Action;
 import io.heddle.framework.flow.Bits;
 import io.heddle.framework.flow.ConnectionState;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.packet.Packet;
 import java.util.EnumSet;
@@ -160,7 +161,7 @@ record TrackingResult(
     var seen = isReply ? connection.reply() : connection.original();
     var after = connection.translate(isReply);
     var outer = error;
-    var family = after.source().family();
+    var family = Family.of(after.source());
     if (!seen.source().equals(after.source())) {
       states.add(ConnectionState.SOURCE_TRANSLATED);
       outer = datapath.translate(outer, family.source(), after.source(), seen.protocol());

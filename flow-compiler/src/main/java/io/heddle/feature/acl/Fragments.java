@@ -6,9 +6,9 @@ import io.heddle.framework.flow.Action;
 import io.heddle.framework.flow.Bits;
 import io.heddle.framework.flow.ConnectionState;
 import io.heddle.framework.flow.EgressTables.SessionBands;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flow;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.Priority;
 import io.heddle.framework.flow.Stage;
@@ -68,7 +68,7 @@ final class Fragments {
    */
   static void emit(Match here, boolean leaving, boolean passes, Layer layer, Emission.Sink out) {
     var decision = Decision.without("fragment that follows the first one of its datagram");
-    for (var family : IpAddress.Family.values()) {
+    for (var family : Family.values()) {
       var later =
           state(family.of(here), ConnectionState.TRACKED).and(Field.IP_FRAG, NOT_FIRST, NOT_FIRST);
       var follows =
@@ -90,14 +90,14 @@ final class Fragments {
   /** Emits what is the same in all switches. */
   static void emit(Emission.Sink out) {
     for (boolean leaving : List.of(false, true)) {
-      for (var family : IpAddress.Family.values()) {
+      for (var family : Family.values()) {
         emitStoring(leaving, family, out);
         emitSearch(leaving, family, out);
       }
     }
   }
 
-  private static void emitStoring(boolean leaving, IpAddress.Family family, Emission.Sink out) {
+  private static void emitStoring(boolean leaving, Family family, Emission.Sink out) {
     var layer = new Layer.Pipeline();
     var table = Tables.session(leaving);
     var fragment =
@@ -130,8 +130,8 @@ final class Fragments {
    * Learns the number of the rule that decided. A connection is found by its first packet, because
    * load balancers may have changed the addresses of this one.
    */
-  private static Action learn(boolean leaving, IpAddress.Family family, int idle) {
-    boolean ipv4 = family == IpAddress.Family.IPV4;
+  private static Action learn(boolean leaving, Family family, int idle) {
+    boolean ipv4 = family == Family.IPV4;
     var source = ipv4 ? Field.CT_IPV4_SRC : Field.CT_IPV6_SRC;
     var destination = ipv4 ? Field.CT_IPV4_DST : Field.CT_IPV6_DST;
     int established = ConnectionState.ESTABLISHED.bit();
@@ -155,7 +155,7 @@ final class Fragments {
   }
 
   /** Later fragments of a reply pass with its first one, because they may lack the ports. */
-  private static void emitSearch(boolean leaving, IpAddress.Family family, Emission.Sink out) {
+  private static void emitSearch(boolean leaving, Family family, Emission.Sink out) {
     var replies = Sessions.replies(family.packets()).and(Field.IP_FRAG, Bits.ZERO, NOT_FIRST);
     var stored = Sessions.storedWith(NUMBER, !leaving, replies);
     var search =

@@ -1,8 +1,8 @@
 package io.heddle.feature.acl;
 
 import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Field;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.packet.HeaderOffsets;
 import io.heddle.framework.packet.Packet;
 import io.heddle.model.net.Quoted;
@@ -74,12 +74,12 @@ final class LogLine {
     }
     add(parts, packet, "dl_src", Field.ETH_SRC, bits -> MAC.formatHex(bits.bytes(6)));
     add(parts, packet, "dl_dst", Field.ETH_DST, bits -> MAC.formatHex(bits.bytes(6)));
-    address(parts, packet, Field.IPV4_SRC, IpAddress.Family.IPV4);
-    address(parts, packet, Field.IPV4_DST, IpAddress.Family.IPV4);
-    address(parts, packet, Field.IPV6_SRC, IpAddress.Family.IPV6);
-    address(parts, packet, Field.IPV6_DST, IpAddress.Family.IPV6);
-    address(parts, packet, Field.ARP_SPA, IpAddress.Family.IPV4);
-    address(parts, packet, Field.ARP_TPA, IpAddress.Family.IPV4);
+    address(parts, packet, Field.IPV4_SRC, Family.IPV4);
+    address(parts, packet, Field.IPV4_DST, Family.IPV4);
+    address(parts, packet, Field.IPV6_SRC, Family.IPV6);
+    address(parts, packet, Field.IPV6_DST, Family.IPV6);
+    address(parts, packet, Field.ARP_SPA, Family.IPV4);
+    address(parts, packet, Field.ARP_TPA, Family.IPV4);
     number(parts, packet, "arp_op", Field.ARP_OP);
     if (parts.get(0).startsWith("ip")) {
       number(parts, packet, "nw_proto", Field.IP_PROTO);
@@ -135,9 +135,8 @@ final class LogLine {
     return packet.get(field).orElse(Bits.ZERO).low();
   }
 
-  private static void address(
-      List<String> parts, Packet packet, Field field, IpAddress.Family family) {
-    add(parts, packet, field.toString(), field, bits -> new IpAddress(family, bits).text());
+  private static void address(List<String> parts, Packet packet, Field field, Family family) {
+    add(parts, packet, field.toString(), field, bits -> family.address(bits).toString());
   }
 
   private static void number(List<String> parts, Packet packet, String name, Field field) {

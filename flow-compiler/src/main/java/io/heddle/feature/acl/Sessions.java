@@ -7,11 +7,11 @@ import io.heddle.framework.flow.Action;
 import io.heddle.framework.flow.Bits;
 import io.heddle.framework.flow.ConnectionState;
 import io.heddle.framework.flow.EgressTables.SessionBands;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.FilterTables.TrackBands;
 import io.heddle.framework.flow.Flag;
 import io.heddle.framework.flow.Flow;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.Register;
 import io.heddle.framework.flow.Table;
@@ -210,7 +210,7 @@ final class Sessions {
     var table = Tables.session(leaving);
     var decided = here.and(Tables.rule(leaving), rule.number());
     if (label != 0) {
-      for (var family : IpAddress.Family.values()) {
+      for (var family : Family.values()) {
         var tracked = state(family.of(decided), Set.of(ConnectionState.TRACKED), Set.of());
         out.flow(
             layer,
@@ -282,12 +282,11 @@ final class Sessions {
     out.flow(layer, Tables.untracked(Flow.of(table, TrackBands.OTHERS, here), leaving));
 
     for (int type = 133; type <= 136; type++) {
-      var neighbours =
-          IpAddress.Family.IPV6.of(here).and(Field.IP_PROTO, 58).and(Field.ICMPV6_TYPE, type);
+      var neighbours = Family.IPV6.of(here).and(Field.IP_PROTO, 58).and(Field.ICMPV6_TYPE, type);
       out.flow(layer, Tables.untracked(Flow.of(table, TrackBands.NEIGHBOURS, neighbours), leaving));
     }
     var track = Transport.track(Tables.replies(leaving), leaving && balances);
-    for (var family : IpAddress.Family.values()) {
+    for (var family : Family.values()) {
       var unicast = family.of(here).and(Field.ETH_DST, Bits.ZERO, Bits.of(0x0100_0000_0000L));
       out.flow(layer, Flow.of(table, TrackBands.TRACKED, unicast, track));
     }
@@ -322,7 +321,7 @@ final class Sessions {
             drops.in(table)));
     var begun = Set.of(ConnectionState.TRACKED, ConnectionState.ESTABLISHED);
     var valid = Set.of(ConnectionState.TRACKED);
-    for (var family : IpAddress.Family.values()) {
+    for (var family : Family.values()) {
       var end = new ArrayList<>(drops.in(table));
       end.add(store(leaving, Tables.REFUSED));
       out.flow(

@@ -9,10 +9,9 @@ import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
 import io.heddle.framework.pipeline.ProviderAddresses;
-import io.heddle.framework.topology.Addressing;
-import io.heddle.framework.topology.Addressing.Address;
 import io.heddle.framework.topology.Addressing.Claim;
 import io.heddle.framework.topology.Addressing.Mac;
+import io.heddle.framework.topology.Addressing.SwitchAddress;
 import io.heddle.model.gateway.AnnouncedAddresses;
 import io.heddle.model.gateway.RouterClaims;
 import io.heddle.model.host.ProviderPort;
@@ -57,7 +56,7 @@ final class AnnouncedPorts {
                   .map(LogicalSwitchPort::getLogicalSwitch)
                   .stream());
 
-  /** Enabled ports by the addresses in their rows: an {@link Address} or a {@link Mac}. */
+  /** Enabled ports by the addresses in their rows: a {@link SwitchAddress} or a {@link Mac}. */
   private static final Relation<Record, Claim> LISTED =
       Relation.inOrder(
           new Relation<Record, Claim>("LISTED", Domain.portsOf(UPLINKS), AnnouncedPorts::listed));
@@ -130,11 +129,9 @@ final class AnnouncedPorts {
     var mac = new Mac(in, one.mac());
     var self = one.switchPort();
     var listed = rows.first(LISTED, mac);
-    var ip = one.ip().filter(address -> !address.linkLocal());
-    var listedIp = ip.flatMap(address -> rows.first(LISTED, new Address(in, address)));
-    if (!one.ofVm()
-        && ip.filter(own -> RouterClaims.isInvalid(in, self, ProviderAddresses.parsed(own), rows))
-            .isPresent()) {
+    var ip = one.ip().filter(address -> !address.isIpv6LinkLocal());
+    var listedIp = ip.flatMap(address -> rows.first(LISTED, new SwitchAddress(in, address)));
+    if (!one.ofVm() && ip.filter(own -> RouterClaims.isInvalid(in, self, own, rows)).isPresent()) {
       return false;
     }
     if (listed.isEmpty()
@@ -143,9 +140,7 @@ final class AnnouncedPorts {
       // The only router of a switch has no rival.
       return true;
     }
-    var held =
-        ip.map(address -> RouterClaims.of(in, ProviderAddresses.parsed(address), rows))
-            .orElse(List.of());
+    var held = ip.map(address -> RouterClaims.of(in, address, rows)).orElse(List.of());
     return ProviderAddresses.rival(self, listed, RouterClaims.of(in, one.mac(), rows), rows)
             .isEmpty()
         && ProviderAddresses.rival(self, listedIp, held, rows).isEmpty();
@@ -164,7 +159,7 @@ final class AnnouncedPorts {
       var claim = new Claim(row.created(), uuid);
       for (var known : PortAddresses.known(port).toList()) {
         pairs.add(new Pair<>(new Mac(in, known.mac()), claim));
-        known.ips().forEach(ip -> pairs.add(new Pair<>(new Address(in, Addressing.ip(ip)), claim)));
+        known.ips().forEach(ip -> pairs.add(new Pair<>(new SwitchAddress(in, ip), claim)));
       }
     }
     return pairs;

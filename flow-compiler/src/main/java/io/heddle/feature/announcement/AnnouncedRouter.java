@@ -1,7 +1,5 @@
 package io.heddle.feature.announcement;
 
-import io.heddle.framework.flow.IpAddress;
-import io.heddle.framework.topology.Addressing;
 import io.heddle.model.gateway.AnnouncedAddresses;
 import io.heddle.model.gateway.AnnouncedAddresses.Resident;
 import io.heddle.model.gateway.AnnouncementPeriod;
@@ -50,9 +48,9 @@ record AnnouncedRouter(UUID switchPort, LogicalSwitchPort port, Row end, AllRows
                 Stream.of(AnnouncementSchedule.PERIOD).filter(usual -> lasting))
             .min(Comparator.naturalOrder());
     var alone =
-        Stream.of(Optional.<IpAddress>empty())
+        Stream.of(Optional.<Address>empty())
             .filter(none -> announced.ips().stream().noneMatch(Address::isIpv4));
-    return Stream.concat(announced.ips().stream().map(Addressing::ip).map(Optional::of), alone)
+    return Stream.concat(announced.ips().stream().map(Optional::of), alone)
         .map(ip -> new Announcement(place.chassis(), switchPort, false, place.mac(), ip, period));
   }
 

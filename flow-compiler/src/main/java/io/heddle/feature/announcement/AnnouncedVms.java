@@ -2,11 +2,9 @@ package io.heddle.feature.announcement;
 
 import io.heddle.framework.flow.Bits;
 import io.heddle.framework.flow.Field;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.flow.Stage;
 import io.heddle.framework.packet.Packet;
 import io.heddle.framework.punt.Injection;
-import io.heddle.framework.topology.Addressing;
 import io.heddle.framework.topology.PortVlans;
 import io.heddle.model.gateway.AnnouncementPeriod;
 import io.heddle.model.gateway.PhysicalNetworks;
@@ -55,8 +53,8 @@ final class AnnouncedVms {
     return PortAddresses.known(port).findFirst();
   }
 
-  private static Optional<IpAddress> ipv4(PortAddresses.Known known) {
-    return known.ips().stream().filter(Address::isIpv4).findFirst().map(Addressing::ip);
+  private static Optional<Address> ipv4(PortAddresses.Known known) {
+    return known.ips().stream().filter(Address::isIpv4).findFirst();
   }
 
   /**

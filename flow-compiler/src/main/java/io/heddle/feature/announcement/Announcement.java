@@ -1,6 +1,6 @@
 package io.heddle.feature.announcement;
 
-import io.heddle.framework.flow.IpAddress;
+import io.heddle.model.net.Address;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.UUID;
@@ -17,5 +17,5 @@ record Announcement(
     UUID switchPort,
     boolean ofVm,
     long mac,
-    Optional<IpAddress> ip,
+    Optional<Address> ip,
     Optional<Duration> period) {}

@@ -1,10 +1,9 @@
 package io.heddle.feature.announcement;
 
 import io.heddle.framework.flow.Bits;
-import io.heddle.framework.flow.IpAddress;
-import io.heddle.framework.flow.IpAddress.Family;
 import io.heddle.framework.packet.HeaderOffsets;
 import io.heddle.framework.packet.Packet;
+import io.heddle.model.net.Address;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 
@@ -40,12 +39,12 @@ final class AnnouncementFrames {
    * advertisement (RFC 4861 section 7.2.6). Without an IP address it makes a RARP request (RFC
    * 903).
    */
-  static Packet of(long mac, Optional<IpAddress> ip) {
+  static Packet of(long mac, Optional<Address> ip) {
     if (ip.isEmpty()) {
       return arp(RARP, REVERSE_REQUEST, mac, mac, new byte[4]);
     }
-    return ip.get().family() == Family.IPV4
-        ? arp(HeaderOffsets.ARP, REQUEST, mac, 0, ip.get().bits().bytes(4))
+    return ip.get().isIpv4()
+        ? arp(HeaderOffsets.ARP, REQUEST, mac, 0, Bits.of(ip.get()).bytes(4))
         : advertisement(mac, ip.get());
   }
 
@@ -57,8 +56,8 @@ final class AnnouncementFrames {
     return Packet.corrected(out);
   }
 
-  private static Packet advertisement(long mac, IpAddress ip) {
-    var address = ip.bits().bytes(16);
+  private static Packet advertisement(long mac, Address ip) {
+    var address = Bits.of(ip).bytes(16);
     int length = HeaderOffsets.IPV6_HEADER + ADVERTISEMENT_LENGTH;
     var out = frame(ALL_NODES_MAC, mac, HeaderOffsets.IPV6, length);
     out.putInt(6 << 28).putShort((short) ADVERTISEMENT_LENGTH);

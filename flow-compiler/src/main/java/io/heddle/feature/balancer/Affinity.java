@@ -5,6 +5,7 @@ import static io.heddle.framework.flow.Action.load;
 import com.google.common.hash.Hashing;
 import io.heddle.framework.flow.Action;
 import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flow;
 import io.heddle.framework.flow.StatefulActions.Learn;
@@ -71,7 +72,7 @@ final class Affinity {
 
   private static Action learn(Service service, long name, int seconds) {
     var frontend = service.frontend();
-    var family = frontend.endpoint().ip().family();
+    var family = Family.of(frontend.endpoint().ip());
     var specs = new ArrayList<Spec>();
     specs.add(new Spec.MatchField(Field.DATAPATH, Field.DATAPATH));
     specs.add(constant(service, Field.ETH_TYPE));

@@ -4,17 +4,17 @@ import io.heddle.feature.balancer.Services.Use;
 import io.heddle.framework.flow.Action;
 import io.heddle.framework.flow.Bits;
 import io.heddle.framework.flow.ConnectionState;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.FilterTables.HairpinBands;
 import io.heddle.framework.flow.FilterTables.TrackBands;
 import io.heddle.framework.flow.Flow;
-import io.heddle.framework.flow.IpAddress;
-import io.heddle.framework.flow.IpAddress.Family;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.Stage;
 import io.heddle.framework.flow.Table;
 import io.heddle.framework.flow.Translation;
 import io.heddle.framework.pipeline.Transport;
+import io.heddle.model.net.Address;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -50,7 +50,7 @@ final class DatagramHairpins {
   private DatagramHairpins() {}
 
   /** Whether a use of the back end with this address has datagrams whose source changes. */
-  static boolean applyTo(Use use, IpAddress backend) {
+  static boolean applyTo(Use use, Address backend) {
     int protocol = use.service().protocol();
     return (protocol == 0 || protocol == Services.UDP) && !use.client().equals(backend);
   }
@@ -64,8 +64,8 @@ final class DatagramHairpins {
    * @param here packets from the back end
    * @param client the source address that its connections to itself get
    */
-  static List<Flow> flows(Match here, IpAddress backend, IpAddress client) {
-    var family = backend.family();
+  static List<Flow> flows(Match here, Address backend, Address client) {
+    var family = Family.of(backend);
     var store = translate(true, Translation.source(client), Optional.empty());
     var request = new ArrayList<>(List.of(FORGET, Action.clone(store)));
     request.addAll(Hairpins.back());
@@ -78,21 +78,21 @@ final class DatagramHairpins {
       var datagrams = here.and(Field.IP_PROTO, protocol);
       var toItself =
           datagrams
-              .and(family.destination(), backend.bits())
-              .and(Field.HAIRPIN_ADDRESS, client.bits(), Bits.ones(family.width()));
+              .and(family.destination(), Bits.of(backend))
+              .and(Field.HAIRPIN_ADDRESS, Bits.of(client), Bits.ones(family.width()));
       flows.add(
           Flow.of(Table.SWITCH_IN_HAIRPIN, HairpinBands.TO_ITSELF.plus(1), toItself, request)
               .then(Stage.AFTER_LOOKUP));
-      var toClient = replies(datagrams.and(family.destination(), client.bits()));
+      var toClient = replies(datagrams.and(family.destination(), Bits.of(client)));
       flows.add(Flow.of(Table.SWITCH_IN_SERVICE_TRACK, REPLIES, toClient, reply));
     }
     // A reply can have the port of a service.
     flows.add(
         Transport.untranslated(
             TrackBands.SERVICES,
-            here.and(Field.IP_PROTO, Services.UDP).and(family.destination(), client.bits())));
+            here.and(Field.IP_PROTO, Services.UDP).and(family.destination(), Bits.of(client))));
     // A router's SNAT can give other clients this address too. Replies to them stay untranslated.
-    var untranslated = replies(here.and(family.destination(), client.bits()));
+    var untranslated = replies(here.and(family.destination(), Bits.of(client)));
     flows.add(
         Flow.of(Table.SWITCH_IN_OWN_REPLY, OTHER_CLIENTS, untranslated)
             .then(Table.SWITCH_IN_CHOOSE));

@@ -9,10 +9,10 @@ import io.heddle.feature.balancer.Services.Source;
 import io.heddle.framework.flow.Action;
 import io.heddle.framework.flow.Bits;
 import io.heddle.framework.flow.ConnectionState;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flag;
 import io.heddle.framework.flow.Flow;
-import io.heddle.framework.flow.IpAddress.Family;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.Table;
 import io.heddle.framework.flow.Translation;
@@ -80,7 +80,8 @@ final class DirectConnections {
     }
     var ip = backend.ip();
     var to =
-        ip.in(ip.family().destination(), Service.here(backend.source(), network))
+        Service.here(backend.source(), network)
+            .andDestination(ip)
             .and(Field.SERVICE_SOURCE, network.ask(new KeyOf(backend.source())))
             .and(Field.SERVICE, 0)
             .and(Flag.SWITCH_SEARCHES, true)
@@ -98,7 +99,7 @@ final class DirectConnections {
     }
     var layer = Balancing.SWITCH.layer(backend);
     int priority = PRIORITY + (backend.chassis().isPresent() ? 1 : 0);
-    var found = List.of(load(Field.SERVICE, Choice.DIRECT), Hairpins.keep(ip.family()));
+    var found = List.of(load(Field.SERVICE, Choice.DIRECT), Hairpins.keep(Family.of(ip)));
     packets.forEach(match -> out.flow(layer, Flow.of(Table.SERVICE_OF, priority, match, found)));
   }
 }

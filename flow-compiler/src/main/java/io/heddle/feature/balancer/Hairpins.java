@@ -9,12 +9,12 @@ import io.heddle.feature.balancer.Services.Backend;
 import io.heddle.feature.balancer.Services.Source;
 import io.heddle.feature.balancer.Services.Use;
 import io.heddle.framework.flow.Action;
+import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.FilterTables.HairpinBands;
 import io.heddle.framework.flow.Flag;
 import io.heddle.framework.flow.Flow;
-import io.heddle.framework.flow.IpAddress;
-import io.heddle.framework.flow.IpAddress.Family;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.Stage;
 import io.heddle.framework.flow.Table;
@@ -25,6 +25,7 @@ import io.heddle.framework.topology.BoundPorts;
 import io.heddle.framework.topology.BoundPorts.Placed;
 import io.heddle.framework.topology.BoundPorts.WhereaboutsOf;
 import io.heddle.framework.topology.UserspaceDatapath;
+import io.heddle.model.net.Address;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -63,8 +64,8 @@ final class Hairpins {
         ? List.of()
         : Backends.offers(offer, network)
             .hairpin(frontend)
-            .map(ip -> Action.loadWide(Field.HAIRPIN_ADDRESS, ip.bits()))
-            .orElse(List.of(keep(frontend.endpoint().ip().family())));
+            .map(ip -> Action.loadWide(Field.HAIRPIN_ADDRESS, Bits.of(ip)))
+            .orElse(List.of(keep(Family.of(frontend.endpoint().ip()))));
   }
 
   /** Restores the destination from before {@link #keep}. */
@@ -114,7 +115,7 @@ final class Hairpins {
     return network.related(Services.SOURCES_IN, placed.port().logicalSwitch());
   }
 
-  static Stream<IpAddress> addresses(UUID port, Reads network) {
+  static Stream<Address> addresses(UUID port, Reads network) {
     return network.ask(new AddressesOf(port)).held().stream()
         .flatMap(held -> held.ips().stream())
         .distinct();
@@ -148,15 +149,14 @@ final class Hairpins {
   }
 
   private static void emit(
-      Placed placed, IpAddress ip, Iterable<Use> uses, boolean userspace, Emission.Sink out) {
+      Placed placed, Address ip, Iterable<Use> uses, boolean userspace, Emission.Sink out) {
     var layer = new Layer.Host(placed.binding().chassis());
-    var family = ip.family();
+    var family = Family.of(ip);
     var here =
-        ip.in(
-            family.source(),
-            Match.of(Field.DATAPATH, placed.port().datapath())
-                .and(Field.INPORT, placed.port().key()));
-    var requests = here.and(family.destination(), ip.bits());
+        Match.of(Field.DATAPATH, placed.port().datapath())
+            .and(Field.INPORT, placed.port().key())
+            .andIp(family.source(), ip);
+    var requests = here.and(family.destination(), Bits.of(ip));
     var unbalanced = requests.and(Field.SERVICE, 0);
     out.flow(
         layer, Flow.of(Table.SWITCH_IN_SERVICE_TRACK, 101, unbalanced, keep(family)).proceed());

@@ -2,11 +2,11 @@ package io.heddle.feature.balancer;
 
 import io.heddle.framework.flow.Action;
 import io.heddle.framework.flow.ConnectionState;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.FilterTables.TrackBands;
 import io.heddle.framework.flow.Flag;
 import io.heddle.framework.flow.Flow;
-import io.heddle.framework.flow.IpAddress.Family;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.Table;
 import io.heddle.framework.pipeline.Transport;

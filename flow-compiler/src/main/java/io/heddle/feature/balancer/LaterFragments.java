@@ -8,9 +8,9 @@ import io.heddle.feature.balancer.Services.Offer;
 import io.heddle.feature.balancer.Services.Source;
 import io.heddle.framework.flow.Action;
 import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flow;
-import io.heddle.framework.flow.IpAddress.Family;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.Table;
 import io.heddle.framework.plan.Decision;
@@ -53,7 +53,7 @@ final class LaterFragments {
               offers.services().get(offer.frontend()).size(), offers.options(offer.frontend()));
       found.addAll(Hairpins.source(offer, network));
     } else if (!ofRouter) {
-      found.add(Hairpins.keep(address.ip().family()));
+      found.add(Hairpins.keep(Family.of(address.ip())));
     }
     found.add(load(Field.SERVICE, service.number(number)));
     var sought = match(address, network).and(Field.SERVICE_SOURCE, service.key());
@@ -99,10 +99,9 @@ final class LaterFragments {
   }
 
   private static Match match(DatagramAddress address, Reads network) {
-    var family = address.ip().family();
-    return address
-        .ip()
-        .in(family.destination(), Service.here(address.source(), network))
+    var family = Family.of(address.ip());
+    return Service.here(address.source(), network)
+        .andIp(family.destination(), address.ip())
         .and(Field.IP_PROTO, family == Family.IPV4 ? Services.UDP : IPV6_FRAGMENT)
         .and(Field.IP_FRAG, NOT_FIRST, NOT_FIRST);
   }

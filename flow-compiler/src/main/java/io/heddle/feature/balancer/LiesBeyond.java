@@ -4,10 +4,11 @@ import com.google.protobuf.Message;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.feature.l3.Routes;
-import io.heddle.framework.flow.IpAddress;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.topology.Routing.PortTowards;
 import io.heddle.framework.topology.Routing.RouterPort;
 import io.heddle.model.bgp.RoutingOptions;
+import io.heddle.model.net.Address;
 import io.heddle.model.net.Prefix;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPolicy;
@@ -23,7 +24,7 @@ import java.util.stream.Stream;
  * Whether a router sends packets for an address by no other port than this one, whatever their
  * source and the state of its next hops.
  */
-record LiesBeyond(RouterPort port, IpAddress ip) implements Query<Boolean> {
+record LiesBeyond(RouterPort port, Address ip) implements Query<Boolean> {
   @Override
   public Boolean answer(Reads network) {
     var towards = network.ask(new PortTowards(port.router(), ip));
@@ -44,8 +45,8 @@ record LiesBeyond(RouterPort port, IpAddress ip) implements Query<Boolean> {
             .noneMatch(route -> isIn(route.network(), route.bySource() ? 0 : route.length()));
   }
 
-  private boolean isIn(IpAddress prefix, int length) {
-    return ip.family() == prefix.family() && ip.network(length).equals(prefix.network(length));
+  private boolean isIn(Address prefix, int length) {
+    return Family.of(ip) == Family.of(prefix) && ip.network(length).equals(prefix.network(length));
   }
 
   /** The static routes by other ports, and whether policies or learned routes may use these. */
@@ -85,7 +86,7 @@ record LiesBeyond(RouterPort port, IpAddress ip) implements Query<Boolean> {
       return Optional.of(nexthop)
           .filter(text -> !text.isEmpty())
           .flatMap(Prefix::parse)
-          .map(prefix -> IpAddress.of(prefix.address().getBytes()))
+          .map(prefix -> prefix.address())
           .filter(via -> !Routes.portTowards(router, via, network).equals(Optional.of(port)))
           .isPresent();
     }

@@ -10,7 +10,6 @@ import io.heddle.feature.gateway.Gateways.PlaceOf;
 import io.heddle.feature.gateway.Passages;
 import io.heddle.feature.nat.Gate;
 import io.heddle.feature.nat.Gate.At;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.plan.Layer;
 import io.heddle.framework.topology.BoundPorts.Site;
 import io.heddle.framework.topology.Endpoint;
@@ -20,6 +19,7 @@ import io.heddle.framework.topology.Routing;
 import io.heddle.framework.topology.Routing.RouterPortOf;
 import io.heddle.framework.topology.Topology;
 import io.heddle.framework.topology.Uplinks;
+import io.heddle.model.net.Address;
 import io.heddle.v1.LoadBalancer;
 import io.heddle.v1.LogicalRouterPort;
 import java.util.Collection;
@@ -48,8 +48,8 @@ public final class LocalBackends {
   }
 
   /** The names of the back ends' ports. Unlike a health check, this needs no source address. */
-  private static Map<IpAddress, String> ports(LoadBalancer row) {
-    var ports = new HashMap<IpAddress, String>();
+  private static Map<Address, String> ports(LoadBalancer row) {
+    var ports = new HashMap<Address, String>();
     row.getIpPortMappingsMap()
         .forEach(
             (backend, place) ->
@@ -59,10 +59,10 @@ public final class LocalBackends {
   }
 
   /** The hosts of the back ends whose ports are bound. */
-  private record HostsOf(UUID loadBalancer) implements Query<Map<IpAddress, UUID>> {
+  private record HostsOf(UUID loadBalancer) implements Query<Map<Address, UUID>> {
     @Override
-    public Map<IpAddress, UUID> answer(Reads network) {
-      var hosts = new HashMap<IpAddress, UUID>();
+    public Map<Address, UUID> answer(Reads network) {
+      var hosts = new HashMap<Address, UUID>();
       ports(network.get(LoadBalancer.class, loadBalancer).orElseThrow())
           .forEach(
               (backend, port) ->
@@ -97,7 +97,7 @@ public final class LocalBackends {
             ip ->
                 faults.add(
                     "back end "
-                        + ip.text()
+                        + ip.toString()
                         + " gets no connections: ip_port_mappings do not contain it, which "
                         + "options:distributed needs; add it"));
   }

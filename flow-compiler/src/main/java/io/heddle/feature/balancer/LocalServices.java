@@ -16,7 +16,6 @@ import io.heddle.framework.flow.EgressTables.ExitBands;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flag;
 import io.heddle.framework.flow.Flow;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.RouterInTables.RouterLocalBands;
 import io.heddle.framework.flow.RoutingTables.ToGatewayBands;
@@ -26,10 +25,10 @@ import io.heddle.framework.flow.TransmissionTables.LocateBands;
 import io.heddle.framework.pipeline.SwitchNeeds.Need;
 import io.heddle.framework.plan.Emission;
 import io.heddle.framework.plan.Feature.Rule;
-import io.heddle.framework.topology.Addressing;
 import io.heddle.framework.topology.BoundPorts.Site;
 import io.heddle.framework.topology.Endpoint;
 import io.heddle.framework.topology.Uplinks;
+import io.heddle.model.net.Address;
 import io.heddle.v1.LoadBalancer;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,7 +46,7 @@ final class LocalServices {
   private LocalServices() {}
 
   /** An address of services, at a gateway port on a host with a back end. */
-  private record Entrance(At at, IpAddress ip) {}
+  private record Entrance(At at, Address ip) {}
 
   /** What such a back end sends to clients. */
   private record Reply(At at, Endpoint from, int protocol) {}
@@ -105,7 +104,7 @@ final class LocalServices {
         .ifPresent(
             gate -> {
               var ip = entrance.ip();
-              var to = ip.in(ip.family().destination(), arriving(gate));
+              var to = arriving(gate).andDestination(ip);
               var entering = RouterEntrance.by(gate.port(), network);
               out.flow(
                   gate.layer(),
@@ -114,7 +113,7 @@ final class LocalServices {
                               Table.LOCATE, LocateBands.LOCAL_SERVICES, to, clear(Flag.FROM_TUNNEL))
                           .then(Stage.EGRESS)
                       : Flow.of(Table.LOCATE, LocateBands.LOCAL_SERVICES, to, entering));
-              var entered = ip.in(ip.family().destination(), gate.entered());
+              var entered = gate.entered().andDestination(ip);
               out.flow(
                   gate.layer(),
                   Flow.of(Table.ROUTER_IN_LOCAL, RouterLocalBands.UNCLAIMED, entered));
@@ -174,7 +173,6 @@ final class LocalServices {
             .orElseThrow()
             .key();
     gate.port().addresses().ips().stream()
-        .map(Addressing::ip)
         .distinct()
         .forEach(ip -> out.flow(gate.layer(), reply.toNetwork(ip, uplink)));
   }

@@ -9,11 +9,10 @@ import io.heddle.feature.balancer.Services.Offer;
 import io.heddle.feature.balancer.Services.Source;
 import io.heddle.feature.nat.Gate.At;
 import io.heddle.feature.nat.Gate.GatesOf;
+import io.heddle.framework.flow.AddressActions;
 import io.heddle.framework.flow.ControlTables.ErrorBands;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flow;
-import io.heddle.framework.flow.IpAddress;
-import io.heddle.framework.flow.IpAddress.Family;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.Punt;
 import io.heddle.framework.flow.Stage;
@@ -23,6 +22,7 @@ import io.heddle.framework.plan.Feature.Rule;
 import io.heddle.framework.plan.Layer;
 import io.heddle.framework.topology.Routing.RouterOf;
 import io.heddle.framework.topology.UserspaceDatapath;
+import io.heddle.model.net.Address;
 import java.util.Comparator;
 import java.util.List;
 import java.util.UUID;
@@ -46,8 +46,7 @@ final class LongRequests {
   private LongRequests() {}
 
   private static List<Pair<Receiver, Offer>> receivers(Offer offer, Reads network) {
-    if (offer.source() instanceof Source.Own
-        || offer.frontend().endpoint().ip().family() != Family.IPV6) {
+    if (offer.source() instanceof Source.Own || offer.frontend().endpoint().ip().isIpv4()) {
       return List.of();
     }
     return network.related(BalancingRouters.ROUTERS, offer.source()).stream()
@@ -74,7 +73,7 @@ final class LongRequests {
     var service =
         network.related(RECEIVERS, receiver).stream()
             .map(offer -> offer.frontend().endpoint().ip())
-            .min(Comparator.comparing(IpAddress::text))
+            .min(Comparator.comparing(Address::toString))
             .orElseThrow();
     var tooLong =
         Match.of(Field.DATAPATH, network.ask(new RouterOf(receiver.router())).datapath())
@@ -82,7 +81,11 @@ final class LongRequests {
     var priority = ErrorBands.SERVICES.plus(receiver.backend().protocol() == 0 ? 0 : 1);
     out.flow(
         new Layer.Host(receiver.chassis()),
-        Flow.of(Table.ROUTER_ERROR, priority, receiver.backend().in(tooLong), service.asNexthop())
+        Flow.of(
+                Table.ROUTER_ERROR,
+                priority,
+                receiver.backend().in(tooLong),
+                AddressActions.nexthop(service))
             .then(Stage.CONTROL));
   }
 }

@@ -7,13 +7,14 @@ import io.heddle.feature.balancer.ServiceSources.Own;
 import io.heddle.feature.nat.Gate;
 import io.heddle.feature.nat.Nats;
 import io.heddle.feature.nat.Selection;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Flag;
 import io.heddle.framework.flow.Flow;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.RoutingTables.GatewayBands;
 import io.heddle.framework.flow.Table;
 import io.heddle.framework.plan.Emission;
+import io.heddle.model.net.Address;
 import io.heddle.v1.Nat;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -50,21 +51,21 @@ final class NeighbouringClients {
   static void emit(Gate gate, Reads network, Emission.Sink out) {
     var networks = new LinkedHashMap<Match, Own>();
     for (var own : Own.of(gate.port())) {
-      var source = own.ip().family().source();
-      networks.putIfAbsent(own.ip().in(source, own.length(), gate.leaving()), own);
-      var itself = own.ip().in(source, gate.leaving()).and(Flag.BALANCED, true);
+      var source = Family.of(own.ip()).source();
+      networks.putIfAbsent(gate.leaving().andIp(source, own.ip(), own.length()), own);
+      var itself = gate.leaving().andIp(source, own.ip()).and(Flag.BALANCED, true);
       out.flow(
           gate.layer(), Flow.of(Table.GATEWAY, GatewayBands.SAME_NETWORK.top(), itself).proceed());
     }
 
-    var exempted = new LinkedHashMap<Match, IpAddress>();
+    var exempted = new LinkedHashMap<Match, Address>();
     networks.forEach(
         (from, own) -> {
           ServiceSources.emitForced(gate, GatewayBands.UNTRANSLATED_CLIENTS, from, own.ip(), out);
           boolean several =
               networks.values().stream()
                   .anyMatch(
-                      other -> !other.equals(own) && other.ip().family() == own.ip().family());
+                      other -> !other.equals(own) && Family.of(other.ip()) == Family.of(own.ip()));
           if (several) {
             emitBetweenNetworks(gate, own, from, out);
           }
@@ -87,10 +88,7 @@ final class NeighbouringClients {
   }
 
   private static Match to(Own own, Match packets) {
-    return own.ip()
-        .in(own.ip().family().destination(), own.length(), Match.ALL)
-        .intersection(packets)
-        .orElseThrow();
+    return Match.ALL.andDestination(own.ip(), own.length()).intersection(packets).orElseThrow();
   }
 
   private static Stream<Match> unchanged(Gate gate, Reads network) {

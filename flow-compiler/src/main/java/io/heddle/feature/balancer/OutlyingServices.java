@@ -19,9 +19,9 @@ import io.heddle.feature.nat.Gate.GatesOf;
 import io.heddle.feature.nat.HeldAddress;
 import io.heddle.feature.nat.HeldAddress.Reason;
 import io.heddle.framework.flow.Action;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flow;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.RouterInTables.RouterNatBands;
 import io.heddle.framework.flow.RoutingTables.GatewayBands;
@@ -38,6 +38,7 @@ import io.heddle.framework.topology.Routing.PortTowards;
 import io.heddle.framework.topology.Routing.RouterPort;
 import io.heddle.framework.topology.Routing.RouterPortOf;
 import io.heddle.model.gateway.GatewayChoice;
+import io.heddle.model.net.Address;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -80,7 +81,7 @@ final class OutlyingServices {
   }
 
   /** Empty if a gateway port holds the address for the service ({@link ServiceAddresses}). */
-  static Optional<RouterPort> port(UUID router, IpAddress ip, Reads network) {
+  static Optional<RouterPort> port(UUID router, Address ip, Reads network) {
     var ports = network.ask(new GatesOf(router)).stream().map(At::port).distinct().toList();
     var towards = network.ask(new PortTowards(router, ip)).filter(ports::contains);
     if (towards.isPresent() && !network.ask(new OwnAddress(router, ip))) {
@@ -89,7 +90,7 @@ final class OutlyingServices {
     return towards.map(List::of).orElse(ports).stream()
         .flatMap(port -> network.ask(new RouterPortOf(port)).stream())
         .filter(port -> Routing.attached(port.name(), network).isPresent())
-        .filter(port -> ServiceSources.first(port, ip.family()).isPresent())
+        .filter(port -> ServiceSources.first(port, Family.of(ip)).isPresent())
         .min(
             Comparator.comparing((RouterPort port) -> !Gate.hasOwnGateway(port.uuid(), network))
                 .thenComparing(RouterPort::name));
@@ -98,7 +99,7 @@ final class OutlyingServices {
   private static void emit(Held held, Reads network, Emission.Sink out) {
     var port = network.ask(new RouterPortOf(held.port())).orElseThrow();
     var at = Routing.attached(port.name(), network).orElseThrow();
-    var family = held.ip().family();
+    var family = Family.of(held.ip());
     var source = ServiceSources.first(port, family).orElseThrow();
     var gates =
         network.ask(new PlaceOf(held.port())).chassis(network).stream()

@@ -19,12 +19,11 @@ import io.heddle.feature.nat.Gate.At;
 import io.heddle.feature.nat.NatKeys;
 import io.heddle.framework.flow.Action;
 import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flag;
 import io.heddle.framework.flow.Flow;
 import io.heddle.framework.flow.IcmpErrors;
-import io.heddle.framework.flow.IpAddress;
-import io.heddle.framework.flow.IpAddress.Family;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.RouterInTables.RouterPortBands;
 import io.heddle.framework.flow.RoutingTables.RouteBands;
@@ -40,6 +39,7 @@ import io.heddle.framework.topology.Routing.PortTowards;
 import io.heddle.framework.topology.Routing.RouterPort;
 import io.heddle.framework.topology.Routing.RouterPortOf;
 import io.heddle.framework.topology.Topology.ChassisKey;
+import io.heddle.model.net.Address;
 import io.heddle.v1.LogicalRouterPort;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -70,7 +70,7 @@ final class OutsideBackends {
       new Relation<>(
           "PORTS_WITH_BACKENDS",
           Domain.keys(BACKENDS),
-          (backend, network) -> List.of(new Pair<>(backend.port(), backend.ip().family())));
+          (backend, network) -> List.of(new Pair<>(backend.port(), Family.of(backend.ip()))));
 
   static final List<Relation<?, ?>> RELATIONS = List.of(SERVICES, BACKENDS, PORTS);
 
@@ -110,7 +110,7 @@ final class OutsideBackends {
   }
 
   /** Includes failed back ends, so that health checks do not change the way of connections. */
-  private static List<IpAddress> addresses(Offer offer, Reads network) {
+  private static List<Address> addresses(Offer offer, Reads network) {
     return Backends.offers(offer, network).backends().get(offer.frontend()).stream()
         .map(Endpoint::ip)
         .distinct()
@@ -126,7 +126,7 @@ final class OutsideBackends {
   }
 
   /** Whether packets for an address return into the router, apart from services. */
-  private static boolean isShared(RouterPort port, IpAddress ip, Reads network) {
+  private static boolean isShared(RouterPort port, Address ip, Reads network) {
     return network.ask(new OwnAddress(port.router(), ip))
         || !network.related(NatKeys.EXTERNALS, new NatKeys.External(port.uuid(), ip)).isEmpty();
   }
@@ -160,15 +160,15 @@ final class OutsideBackends {
         .sorted(
             Comparator.comparingInt(Frontend::protocol)
                 .thenComparingInt(service -> service.endpoint().port()))
-        .forEach(service -> emitRequests(port, service.in(Match.ALL), ip.family(), network, out));
+        .forEach(service -> emitRequests(port, service.in(Match.ALL), Family.of(ip), network, out));
     if (others.isEmpty()) {
-      IcmpErrors.among(ip.in(ip.family().destination(), Match.ALL))
-          .forEach(error -> emitRequests(port, error, ip.family(), network, out));
+      IcmpErrors.among(Match.ALL.andDestination(ip))
+          .forEach(error -> emitRequests(port, error, Family.of(ip), network, out));
     }
     if (outside.stream().anyMatch(service -> service.protocol() == Services.UDP)) {
       var later =
           Match.of(Field.IP_PROTO, Services.UDP).and(Field.IP_FRAG, LATER_FRAGMENT, LATER_FRAGMENT);
-      emitRequests(port, ip.in(ip.family().destination(), later), ip.family(), network, out);
+      emitRequests(port, later.andDestination(ip), Family.of(ip), network, out);
     }
   }
 
@@ -213,7 +213,7 @@ final class OutsideBackends {
   private static void emitBackend(Held backend, Reads network, Emission.Sink out) {
     var ip = backend.ip();
     for (var gate : gates(backend.port(), network)) {
-      var from = ip.in(ip.family().source(), gate.entered()).and(Field.SERVICE, 0);
+      var from = gate.entered().andSource(ip).and(Field.SERVICE, 0);
       out.flow(
           gate.layer(),
           Flow.of(

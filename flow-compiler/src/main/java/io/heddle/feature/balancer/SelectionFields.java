@@ -1,8 +1,8 @@
 package io.heddle.feature.balancer;
 
 import io.heddle.feature.balancer.Services.Frontend;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.GroupActions.Multipath.Hash;
-import io.heddle.framework.flow.IpAddress.Family;
 import java.util.Optional;
 import java.util.Set;
 
@@ -54,7 +54,7 @@ public record SelectionFields(Set<String> names) {
 
   /** The hash that chooses a back end of a service, if not the usual one. */
   public Optional<Hash> hash(Frontend service) {
-    var family = service.endpoint().ip().family();
+    var family = Family.of(service.endpoint().ip());
     if (!concerns(family)) {
       return NONE;
     }

@@ -15,9 +15,9 @@ import io.heddle.feature.nat.Gate.GatesOf;
 import io.heddle.feature.nat.HeldAddress;
 import io.heddle.feature.nat.HeldAddress.Reason;
 import io.heddle.feature.nat.NatKeys;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flow;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.RouterInTables.RouterLocalBands;
 import io.heddle.framework.flow.RoutingTables.GatewayBands;
@@ -26,7 +26,7 @@ import io.heddle.framework.plan.Emission;
 import io.heddle.framework.plan.Feature.Rule;
 import io.heddle.framework.rule.Templates;
 import io.heddle.framework.topology.Addressing;
-import io.heddle.framework.topology.Addressing.Address;
+import io.heddle.framework.topology.Addressing.SwitchAddress;
 import io.heddle.framework.topology.ConnectedDatapaths.RouterDomain;
 import io.heddle.framework.topology.Routing;
 import io.heddle.framework.topology.Routing.OwnAddress;
@@ -34,6 +34,7 @@ import io.heddle.framework.topology.Routing.PortTowards;
 import io.heddle.framework.topology.Routing.RouterAddress;
 import io.heddle.framework.topology.Routing.RouterPortOf;
 import io.heddle.model.gateway.GatewayChoice;
+import io.heddle.model.net.Address;
 import io.heddle.v1.LoadBalancer;
 import io.heddle.v1.LogicalRouterPort;
 import java.util.ArrayList;
@@ -56,7 +57,7 @@ final class ServiceAddresses {
   private ServiceAddresses() {}
 
   /** An address of services, at a router's port. */
-  record Held(UUID port, IpAddress ip) {}
+  record Held(UUID port, Address ip) {}
 
   /**
    * What a load balancer requires of the port.
@@ -67,9 +68,9 @@ final class ServiceAddresses {
   private record Need(boolean replies, boolean routed) {}
 
   /** One of a gateway port's own addresses, with the length of its network's prefix. */
-  private record Place(UUID router, UUID port, IpAddress own, int length) {
-    boolean contains(IpAddress ip) {
-      return ip.family() == own.family() && ip.network(length).equals(own.network(length));
+  private record Place(UUID router, UUID port, Address own, int length) {
+    boolean contains(Address ip) {
+      return Family.of(ip) == Family.of(own) && ip.network(length).equals(own.network(length));
     }
   }
 
@@ -86,19 +87,13 @@ final class ServiceAddresses {
           .flatMap(
               port ->
                   port.networks().stream()
-                      .map(
-                          n ->
-                              new Place(
-                                  port.router(),
-                                  port.uuid(),
-                                  IpAddress.of(n.address().getBytes()),
-                                  n.length())))
+                      .map(n -> new Place(port.router(), port.uuid(), n.address(), n.length())))
           .toList();
     }
   }
 
   /** The ports on all chassis by which hosts ask a router for an address. */
-  private static Stream<UUID> inner(UUID router, IpAddress ip, String mode, Reads network) {
+  private static Stream<UUID> inner(UUID router, Address ip, String mode, Reads network) {
     if (mode.equals("none") || network.ask(new OwnAddress(router, ip))) {
       return Stream.empty();
     }
@@ -144,7 +139,7 @@ final class ServiceAddresses {
   }
 
   /** The addresses of a load balancer's services; those of a template differ between chassis. */
-  private static List<IpAddress> addresses(Stream<Scope> scopes, Reads network) {
+  private static List<Address> addresses(Stream<Scope> scopes, Reads network) {
     return scopes
         .flatMap(scope -> network.ask(new OffersOf(scope)).services().keySet().stream())
         .map(frontend -> frontend.endpoint().ip())
@@ -155,7 +150,7 @@ final class ServiceAddresses {
   /** Where a load balancer's addresses are to be reachable: its two options. */
   private record Wanted(String mode, boolean routed) {
     void hold(
-        List<IpAddress> addresses,
+        List<Address> addresses,
         Set<UUID> routers,
         List<Place> places,
         Set<Pair<Held, Need>> pairs,
@@ -183,7 +178,7 @@ final class ServiceAddresses {
    * @param everywhere all gateway ports in any case
    */
   private static List<Place> at(
-      IpAddress ip, List<Place> places, boolean anywhere, boolean everywhere) {
+      Address ip, List<Place> places, boolean anywhere, boolean everywhere) {
     var found = new ArrayList<Place>();
     int next = 0;
     for (int i = 0; i < places.size(); i = next) {
@@ -212,13 +207,12 @@ final class ServiceAddresses {
   private static boolean isOwn(Held held, Reads network) {
     return network
         .ask(new RouterPortOf(held.port()))
-        .filter(
-            port -> port.addresses().ips().stream().map(Addressing::ip).anyMatch(held.ip()::equals))
+        .filter(port -> port.addresses().ips().stream().anyMatch(held.ip()::equals))
         .isPresent();
   }
 
   /** The router ports that have an address in a switch, normally one. */
-  private static final Relation<Address, UUID> HOLDERS =
+  private static final Relation<SwitchAddress, UUID> HOLDERS =
       new Relation<>(
           "SERVICE_ADDRESS_HOLDERS",
           Domain.keys(HELD),
@@ -227,7 +221,9 @@ final class ServiceAddresses {
                   .ask(new RouterPortOf(held.port()))
                   .filter(port -> !isOwn(held, network))
                   .flatMap(port -> Routing.attached(port.name(), network))
-                  .map(at -> new Pair<>(new Address(at.logicalSwitch(), held.ip()), held.port()))
+                  .map(
+                      at ->
+                          new Pair<>(new SwitchAddress(at.logicalSwitch(), held.ip()), held.port()))
                   .stream()
                   .toList());
 
@@ -254,7 +250,7 @@ final class ServiceAddresses {
                   HeldAddress.emitRoute(ROUTES, to, Reason.SERVICE, network, out)));
 
   /** Only one router of a switch gets the frames for an address. */
-  private static void emit(Address address, Reads network, Emission.Sink out) {
+  private static void emit(SwitchAddress address, Reads network, Emission.Sink out) {
     var ports =
         network.related(HOLDERS, address).stream()
             .flatMap(uuid -> network.row(LogicalRouterPort.class, uuid).stream())
@@ -279,7 +275,7 @@ final class ServiceAddresses {
                     "LogicalRouterPort",
                     other.name(),
                     "service address "
-                        + address.ip().text()
+                        + address.ip().toString()
                         + " belongs to port "
                         + first.name()
                         + " already; remove the load balancer from one of the routers"));
@@ -309,7 +305,7 @@ final class ServiceAddresses {
           .ifPresent(
               gate -> {
                 // No service has the packet's port. Routed further, it would return.
-                var entered = ip.in(ip.family().destination(), gate.entered());
+                var entered = gate.entered().andDestination(ip);
                 out.flow(
                     gate.layer(),
                     Flow.of(Table.ROUTER_IN_LOCAL, RouterLocalBands.UNCLAIMED.plus(1), entered));
@@ -331,7 +327,7 @@ final class ServiceAddresses {
       return;
     }
     var ip = held.ip();
-    var address = new Address(at.get().logicalSwitch(), ip);
+    var address = new SwitchAddress(at.get().logicalSwitch(), ip);
     if (network.related(Addressing.PORTS_WITH_IP, address).isEmpty()) {
       var entered =
           Match.of(Field.DATAPATH, port.get().datapath()).and(Field.INPORT, port.get().key());
@@ -340,7 +336,7 @@ final class ServiceAddresses {
           Flow.of(
               Table.ROUTER_IN_LOCAL,
               RouterLocalBands.UNCLAIMED.plus(1),
-              ip.in(ip.family().destination(), entered)));
+              entered.andDestination(ip)));
     }
   }
 
@@ -348,9 +344,9 @@ final class ServiceAddresses {
    * Packets from the inside of a distributed router enter by the gateway port as well. Replies have
    * to return there.
    */
-  private static void emitFromInside(IpAddress ip, Gate gate, Emission.Sink out) {
-    var leaving = ip.in(ip.family().destination(), gate.leaving());
-    ServiceSources.first(gate.port(), ip.family())
+  private static void emitFromInside(Address ip, Gate gate, Emission.Sink out) {
+    var leaving = gate.leaving().andDestination(ip);
+    ServiceSources.first(gate.port(), Family.of(ip))
         .ifPresent(
             source ->
                 out.flow(

@@ -3,6 +3,7 @@ package io.heddle.feature.balancer;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.feature.balancer.Services.Frontend;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.rule.Templates;
 import io.heddle.framework.topology.GlobalOptions;
 import io.heddle.v1.LoadBalancer;
@@ -81,7 +82,7 @@ public record ServiceOptions(
     boolean rejects = isTrue(row, "reject");
     var selection = new SelectionFields(Set.copyOf(row.getSelectionFieldsList()));
     services.stream()
-        .map(service -> service.endpoint().ip().family())
+        .map(service -> Family.of(service.endpoint().ip()))
         .distinct()
         .forEach(family -> selection.fault(family).ifPresent(faults::add));
     return new ServiceOptions(

@@ -1,9 +1,10 @@
 package io.heddle.feature.balancer;
 
 import io.heddle.feature.balancer.Services.Frontend;
-import io.heddle.framework.flow.IpAddress;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.rule.Templates;
 import io.heddle.framework.topology.Endpoint;
+import io.heddle.model.net.Address;
 import io.heddle.v1.LoadBalancer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -57,9 +58,9 @@ public final class ServiceRow {
   }
 
   /** Reads the source addresses of connections from a back end to itself. */
-  static List<IpAddress> hairpins(LoadBalancer row, List<String> faults) {
+  static List<Address> hairpins(LoadBalancer row, List<String> faults) {
     var text = row.getOptionsOrDefault(HAIRPIN, "");
-    var hairpins = new ArrayList<IpAddress>();
+    var hairpins = new ArrayList<Address>();
     for (var word : text.isBlank() ? new String[0] : text.strip().split("[\\s,]+", -1)) {
       var ip = Endpoint.parse(word).filter(endpoint -> endpoint.port() == 0);
       if (ip.isEmpty()) {
@@ -95,7 +96,7 @@ public final class ServiceRow {
             "vips: back end \""
                 + word.strip()
                 + "\" is not IP or IP:PORT; write it in one of these forms");
-      } else if (backend.get().ip().family() != service.ip().family()) {
+      } else if (Family.of(backend.get().ip()) != Family.of(service.ip())) {
         faults.add(
             service
                 + " and its back end "

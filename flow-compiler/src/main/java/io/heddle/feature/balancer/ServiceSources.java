@@ -13,11 +13,10 @@ import io.heddle.feature.nat.SourceAddresses;
 import io.heddle.framework.flow.Action;
 import io.heddle.framework.flow.Bits;
 import io.heddle.framework.flow.ConnectionState;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flag;
 import io.heddle.framework.flow.Flow;
-import io.heddle.framework.flow.IpAddress;
-import io.heddle.framework.flow.IpAddress.Family;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.Priority;
 import io.heddle.framework.flow.RouterInTables.RouterLocalBands;
@@ -27,7 +26,7 @@ import io.heddle.framework.flow.RoutingTables.GatewayBands;
 import io.heddle.framework.flow.Table;
 import io.heddle.framework.plan.Emission;
 import io.heddle.framework.topology.Addressing;
-import io.heddle.framework.topology.Addressing.Address;
+import io.heddle.framework.topology.Addressing.SwitchAddress;
 import io.heddle.framework.topology.Routing;
 import io.heddle.framework.topology.Routing.OwnAddress;
 import io.heddle.framework.topology.Routing.PortTowards;
@@ -36,6 +35,7 @@ import io.heddle.framework.topology.Routing.RouterName;
 import io.heddle.framework.topology.Routing.RouterPort;
 import io.heddle.framework.topology.UserspaceDatapath;
 import io.heddle.model.gateway.GatewayChoice;
+import io.heddle.model.net.Address;
 import io.heddle.model.problem.Impact;
 import io.heddle.v1.LogicalRouter;
 import java.util.ArrayList;
@@ -103,7 +103,7 @@ final class ServiceSources {
                     emitForced(
                         gate,
                         GatewayBands.FORCED_BY_SERVICES,
-                        ip.family().of(gate.leaving()),
+                        Family.of(ip).of(gate.leaving()),
                         ip,
                         out));
       }
@@ -136,18 +136,17 @@ final class ServiceSources {
   }
 
   /** An address of a port, with the length of its network's prefix. */
-  record Own(IpAddress ip, int length) {
+  record Own(Address ip, int length) {
     static Set<Own> of(RouterPort port) {
       var all = new LinkedHashSet<Own>();
-      port.networks()
-          .forEach(n -> all.add(new Own(IpAddress.of(n.address().getBytes()), n.length())));
+      port.networks().forEach(n -> all.add(new Own(n.address(), n.length())));
       return all;
     }
   }
 
   /** Returns the port's first address for an IP version. */
-  static Optional<IpAddress> first(RouterPort port, Family family) {
-    return Own.of(port).stream().map(Own::ip).filter(ip -> ip.family() == family).findFirst();
+  static Optional<Address> first(RouterPort port, Family family) {
+    return Own.of(port).stream().map(Own::ip).filter(ip -> Family.of(ip) == family).findFirst();
   }
 
   /** A port with several addresses uses the one in the network of the back end. */
@@ -155,12 +154,12 @@ final class ServiceSources {
     for (var family : Family.values()) {
       var networks = new HashSet<Match>();
       for (var own : Own.of(gate.port())) {
-        if (own.ip().family() == family) {
+        if (Family.of(own.ip()) == family) {
           boolean first = networks.isEmpty();
           var to =
               first
                   ? family.of(gate.leaving())
-                  : own.ip().in(family.destination(), own.length(), gate.leaving());
+                  : gate.leaving().andIp(family.destination(), own.ip(), own.length());
           if (networks.add(to)) {
             emitForced(
                 gate, GatewayBands.FORCED_BY_SERVICES.plus(first ? 0 : 1), to, own.ip(), out);
@@ -171,7 +170,7 @@ final class ServiceSources {
   }
 
   static void emitForced(
-      Gate gate, Priority priority, Match packets, IpAddress source, Emission.Sink out) {
+      Gate gate, Priority priority, Match packets, Address source, Emission.Sink out) {
     out.flow(
         gate.layer(),
         Flow.of(
@@ -182,11 +181,11 @@ final class ServiceSources {
   }
 
   /** Passes packets that have the forced source already ({@link UserspaceDatapath}). */
-  private static void emitUnchanged(Gate gate, Stream<IpAddress> sources, Emission.Sink out) {
+  private static void emitUnchanged(Gate gate, Stream<Address> sources, Emission.Sink out) {
     sources
         .filter(ip -> gate.userspace())
         .distinct()
-        .map(ip -> ip.in(ip.family().source(), gate.leaving()).and(Flag.BALANCED, true))
+        .map(ip -> gate.leaving().andSource(ip).and(Flag.BALANCED, true))
         .forEach(
             from ->
                 out.flow(
@@ -196,13 +195,13 @@ final class ServiceSources {
   }
 
   /** Replies to a router that is on one chassis may enter by any port. */
-  private static void emitReplies(List<Gate> gates, List<IpAddress> more, Emission.Sink out) {
+  private static void emitReplies(List<Gate> gates, List<Address> more, Emission.Sink out) {
     var done = new HashSet<Match>();
     for (var gate : gates) {
       var ips = new LinkedHashSet<>(more);
       Own.of(gate.port()).forEach(own -> ips.add(own.ip()));
       for (var ip : ips) {
-        var to = ip.in(ip.family().destination(), Match.of(Field.DATAPATH, gate.port().datapath()));
+        var to = Match.of(Field.DATAPATH, gate.port().datapath()).andDestination(ip);
         if (done.add(to)) {
           out.flow(
               gate.layer(),
@@ -217,19 +216,19 @@ final class ServiceSources {
   }
 
   /** The addresses that the option names, in switches, with the port towards them. */
-  static final Relation<Address, UUID> HOLDERS =
+  static final Relation<SwitchAddress, UUID> HOLDERS =
       new Relation<>(
           "SERVICE_SOURCES", Domain.keys(BalancingRouters.SOURCES), ServiceSources::holders);
 
-  private static Collection<Pair<Address, UUID>> holders(UUID router, Reads network) {
-    var pairs = new ArrayList<Pair<Address, UUID>>();
+  private static Collection<Pair<SwitchAddress, UUID>> holders(UUID router, Reads network) {
+    var pairs = new ArrayList<Pair<SwitchAddress, UUID>>();
     for (var ip : addresses(option(router, network)).all()) {
       var towards = network.ask(new PortTowards(router, ip));
       if (!network.ask(new OwnAddress(router, ip))) {
         Gate.all(router, network).stream()
             .filter(gate -> towards.equals(Optional.of(gate.port().uuid())))
             .flatMap(gate -> gate.inSwitch().stream())
-            .map(at -> new Address(at.logicalSwitch(), ip))
+            .map(at -> new SwitchAddress(at.logicalSwitch(), ip))
             .distinct()
             .forEach(address -> pairs.add(new Pair<>(address, towards.get())));
       }
@@ -238,7 +237,7 @@ final class ServiceSources {
   }
 
   /** The router has the address in the network that contains it. */
-  static void emitHolder(Address address, Reads network, Emission.Sink out) {
+  static void emitHolder(SwitchAddress address, Reads network, Emission.Sink out) {
     var granted = new ArrayList<UUID>();
     for (var holder : network.related(HOLDERS, address)) {
       if (HeldAddress.isGranted(holder, address.ip(), network)) {
@@ -265,12 +264,12 @@ final class ServiceSources {
    */
   private static void emitOwn(List<Gate> gates, Reads network, Emission.Sink out) {
     var shared = new HashSet<RouterAddress>();
-    var held = new HashSet<Address>();
+    var held = new HashSet<SwitchAddress>();
     for (var gate : gates) {
       var port = gate.port();
       for (var own : Own.of(port)) {
         var ip = own.ip();
-        var to = ip.in(ip.family().destination(), gate.entered());
+        var to = gate.entered().andDestination(ip);
         out.flow(
             gate.layer(),
             Flow.of(
@@ -292,7 +291,7 @@ final class ServiceSources {
         if (shared.add(address)) {
           HeldAddress.emitShared(address, network, out);
         }
-        var inSwitch = new Address(gate.attached().logicalSwitch(), ip);
+        var inSwitch = new SwitchAddress(gate.attached().logicalSwitch(), ip);
         var owner = Addressing.owner(network, Addressing.PORTS_WITH_IP, inSwitch);
         if (owner.equals(Optional.of(gate.attached()))
             && HeldAddress.isGranted(port.uuid(), ip, network)

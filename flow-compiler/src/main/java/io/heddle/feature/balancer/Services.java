@@ -7,11 +7,13 @@ import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
 import io.heddle.feature.health.HealthChecks;
+import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Field;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.rule.Templates;
 import io.heddle.framework.topology.Endpoint;
+import io.heddle.model.net.Address;
 import io.heddle.v1.LoadBalancer;
 import io.heddle.v1.LoadBalancerGroup;
 import io.heddle.v1.LogicalSwitch;
@@ -58,7 +60,7 @@ public final class Services {
     /** Adds the packets' headers to a match. */
     public Match in(Match here) {
       var ip = endpoint.ip();
-      var packets = ip.in(ip.family().destination(), here);
+      var packets = here.andDestination(ip);
       return protocol == 0
           ? packets
           : packets.and(Field.IP_PROTO, protocol).and(port(false), endpoint.port());
@@ -77,7 +79,7 @@ public final class Services {
 
   /** Matches what a back end sends to clients of a service with this protocol. */
   public static Match from(Endpoint backend, int protocol, Match here) {
-    var packets = backend.ip().in(backend.ip().family().source(), here);
+    var packets = here.andSource(backend.ip());
     return protocol == 0
         ? packets
         : packets
@@ -118,7 +120,7 @@ public final class Services {
       Map<Frontend, List<Endpoint>> services,
       Map<Frontend, List<Endpoint>> backends,
       Set<Frontend> elsewhere,
-      List<IpAddress> hairpins,
+      List<Address> hairpins,
       ServiceOptions options,
       List<String> faults) {
     /** The options for a service. Only a service without any back end has an answer. */
@@ -127,9 +129,9 @@ public final class Services {
     }
 
     /** The source address of these connections, if it is not that of the service. */
-    public Optional<IpAddress> hairpin(Frontend frontend) {
-      var family = frontend.endpoint().ip().family();
-      return hairpins.stream().filter(ip -> ip.family() == family).findFirst();
+    public Optional<Address> hairpin(Frontend frontend) {
+      var family = Family.of(frontend.endpoint().ip());
+      return hairpins.stream().filter(ip -> Family.of(ip) == family).findFirst();
     }
   }
 
@@ -243,7 +245,7 @@ public final class Services {
    *
    * @param chassis the only chassis where it has them; empty for all
    */
-  public record DatagramAddress(Source source, IpAddress ip, Optional<UUID> chassis) {}
+  public record DatagramAddress(Source source, Address ip, Optional<UUID> chassis) {}
 
   /** These services. Only the first fragment of a datagram shows which one it is for. */
   public static final Relation<DatagramAddress, Frontend> DATAGRAMS =
@@ -263,7 +265,7 @@ public final class Services {
    *
    * @param chassis the only chassis where it is one; empty for all
    */
-  public record Backend(Source source, IpAddress ip, Optional<UUID> chassis) {}
+  public record Backend(Source source, Address ip, Optional<UUID> chassis) {}
 
   /**
    * A use of a back end.
@@ -271,10 +273,10 @@ public final class Services {
    * @param client the source address of its connections to itself
    * @param service its port there, if the service has one
    */
-  public record Use(IpAddress client, Frontend service, int port) {
+  public record Use(Address client, Frontend service, int port) {
     /** Adds to a match of packets from the back end that they may be replies to itself. */
     public Match replies(Match here) {
-      var to = here.and(client.family().destination(), client.bits());
+      var to = here.and(Family.of(client).destination(), Bits.of(client));
       return service.protocol() == 0
           ? to
           : to.and(Field.IP_PROTO, service.protocol()).and(service.port(true), port);
@@ -313,7 +315,7 @@ public final class Services {
                               source instanceof Source.Own own
                                   ? Optional.of(own.logicalSwitch())
                                   : Optional.empty(),
-                              backend.ip().family(),
+                              Family.of(backend.ip()),
                               frontend.protocol(),
                               backend.of(frontend.endpoint()).port()))
                   .map(port -> new Pair<>(port, source)));

@@ -13,6 +13,8 @@ import io.heddle.feature.nat.Gate;
 import io.heddle.feature.nat.Gate.At;
 import io.heddle.feature.nat.Gate.GatesOf;
 import io.heddle.framework.flow.Action;
+import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flow;
 import io.heddle.framework.flow.GroupActions.Multipath.Hash;
@@ -135,10 +137,10 @@ final class StatelessServices {
 
   /** Writes an address and, if the service has one, a port. */
   private static List<Action> rewrite(Frontend service, Endpoint end, boolean source) {
-    var family = end.ip().family();
+    var family = Family.of(end.ip());
     var actions =
         new ArrayList<>(
-            Action.loadWide(source ? family.source() : family.destination(), end.ip().bits()));
+            Action.loadWide(source ? family.source() : family.destination(), Bits.of(end.ip())));
     if (service.protocol() != 0 && end.port() != 0) {
       actions.add(load(service.port(source), end.port()));
     }

@@ -11,11 +11,10 @@ import io.heddle.feature.balancer.Services.KeyOf;
 import io.heddle.feature.balancer.Services.Source;
 import io.heddle.feature.balancer.Services.Use;
 import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.FilterTables.HairpinBands;
 import io.heddle.framework.flow.Flow;
-import io.heddle.framework.flow.IpAddress;
-import io.heddle.framework.flow.IpAddress.Family;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.Stage;
 import io.heddle.framework.flow.Table;
@@ -24,6 +23,7 @@ import io.heddle.framework.plan.Feature.Rule;
 import io.heddle.framework.plan.Layer;
 import io.heddle.framework.topology.Addressing.AddressesOf;
 import io.heddle.framework.topology.Topology.DatapathKey;
+import io.heddle.model.net.Address;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -46,7 +46,7 @@ final class UnlistedHairpins {
    * @param logicalSwitch empty for the services of groups, whose packets only their source address
    *     identifies
    */
-  private record Loop(IpAddress backend, IpAddress client, Optional<UUID> logicalSwitch) {}
+  private record Loop(Address backend, Address client, Optional<UUID> logicalSwitch) {}
 
   private static final Relation<Loop, Backend> LOOPS =
       new Relation<>("UNLISTED_LOOPS", Domain.keys(Services.BACKENDS), UnlistedHairpins::loops);
@@ -102,13 +102,14 @@ final class UnlistedHairpins {
 
   private static void emitRequests(Loop loop, Reads network, Emission.Sink out) {
     var ip = loop.backend();
-    var family = ip.family();
+    var family = Family.of(ip);
     var in = loop.logicalSwitch();
     var here = in.map(own -> Match.of(Field.DATAPATH, network.ask(new DatapathKey(own))));
     var packets =
-        ip.in(family.source(), here.orElse(Match.ALL))
-            .and(family.destination(), ip.bits())
-            .and(Field.HAIRPIN_ADDRESS, loop.client().bits(), Bits.ones(family.width()));
+        here.orElse(Match.ALL)
+            .andIp(family.source(), ip)
+            .and(family.destination(), Bits.of(ip))
+            .and(Field.HAIRPIN_ADDRESS, Bits.of(loop.client()), Bits.ones(family.width()));
     var layer = in.<Layer>map(Layer.Datapath::new).orElseGet(Layer.Pipeline::new);
     out.flow(layer, Hairpins.exempt(packets));
     out.flow(
@@ -138,10 +139,10 @@ final class UnlistedHairpins {
     }
     var source = backend.source();
     var ip = backend.ip();
-    var family = ip.family();
+    var family = Family.of(ip);
     int key = network.ask(new KeyOf(source));
     int order = backend.chassis().isPresent() ? 1 : 0;
-    var sent = ip.in(family.source(), Service.here(source, network));
+    var sent = Service.here(source, network).andIp(family.source(), ip);
     var balanced = Service.ofSource(key, sent);
     var flows = new LinkedHashSet<Flow>();
     for (var use : uses) {

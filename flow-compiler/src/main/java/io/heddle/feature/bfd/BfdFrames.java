@@ -1,15 +1,15 @@
 package io.heddle.feature.bfd;
 
-import inet.ipaddr.IPAddress;
 import io.heddle.feature.neighbour.Links.Link;
 import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Field;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.flow.Stage;
 import io.heddle.framework.packet.HeaderOffsets;
 import io.heddle.framework.packet.Packet;
 import io.heddle.framework.punt.Injection;
 import io.heddle.framework.punt.PuntedPacket;
+import io.heddle.model.net.Address;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Map;
@@ -41,7 +41,7 @@ final class BfdFrames {
    * @param datapath the key of the router
    * @param port the key of the router port
    */
-  record ReceivedDatagram(long datapath, long port, IpAddress from, byte[] datagram) {
+  record ReceivedDatagram(long datapath, long port, Address from, byte[] datagram) {
     private static final int FIXED = Integer.BYTES + Integer.BYTES + 1;
 
     /**
@@ -49,7 +49,7 @@ final class BfdFrames {
      * address and the payload.
      */
     byte[] bytes() {
-      var ip = from.bits().bytes(from.family().width() / Byte.SIZE);
+      var ip = from.bytes();
       return ByteBuffer.allocate(FIXED + ip.length + datagram.length)
           .putInt((int) datapath)
           .putInt((int) port)
@@ -75,7 +75,7 @@ final class BfdFrames {
       in.get(ip);
       var datagram = new byte[in.remaining()];
       in.get(datagram);
-      return Optional.of(new ReceivedDatagram(datapath, port, IpAddress.of(ip), datagram));
+      return Optional.of(new ReceivedDatagram(datapath, port, Address.ip(ip), datagram));
     }
   }
 
@@ -95,7 +95,7 @@ final class BfdFrames {
       return Optional.empty();
     }
     return packet
-        .address(IpAddress.Family::source)
+        .address(Family::source)
         .map(
             source ->
                 new ReceivedDatagram(
@@ -112,27 +112,27 @@ final class BfdFrames {
    * @param session selects the UDP source port
    */
   static Injection out(
-      Link link, IPAddress source, IpAddress target, int session, ControlPacket packet) {
+      Link link, Address source, Address target, int session, ControlPacket packet) {
     var registers =
         Map.of(
             Field.DATAPATH,
             Bits.of(link.routerDatapath()),
             Field.OUTPORT,
             Bits.of(link.routerPort()),
-            target.family().nexthop(),
-            target.bits());
+            Family.of(target).nexthop(),
+            Bits.of(target));
     return new Injection(
         frame(link.mac(), source, target, session, packet), registers, Stage.ROUTER_EGRESS);
   }
 
   private static Packet frame(
-      long mac, IPAddress source, IpAddress target, int session, ControlPacket packet) {
-    boolean v4 = target.family() == IpAddress.Family.IPV4;
+      long mac, Address source, Address target, int session, ControlPacket packet) {
+    boolean v4 = target.isIpv4();
     int header = v4 ? HeaderOffsets.IPV4_HEADER : HeaderOffsets.IPV6_HEADER;
     var out = ByteBuffer.allocate(HeaderOffsets.ETHERNET + header + UDP_LENGTH);
     // The switch sets the next hop's MAC address.
     out.put(new byte[6]).put(Bits.of(mac).bytes(6));
-    var to = target.bits().bytes(target.family().width() / Byte.SIZE);
+    var to = target.bytes();
     if (v4) {
       out.putShort((short) HeaderOffsets.IPV4).put((byte) 0x45).put((byte) CLASS);
       out.putShort((short) (header + UDP_LENGTH)).putShort((short) 0);
@@ -142,7 +142,7 @@ final class BfdFrames {
       out.putShort((short) HeaderOffsets.IPV6).putInt(6 << 28 | CLASS << 20);
       out.putShort((short) UDP_LENGTH).put((byte) HeaderOffsets.UDP).put((byte) HOPS);
     }
-    out.put(source.getBytes()).put(to);
+    out.put(source.bytes()).put(to);
     out.putShort((short) (FIRST_SOURCE + Math.floorMod(session, SOURCES))).putShort((short) PORT);
     // Any checksum but 0, which would mean that the packet has none. It is corrected below.
     out.putShort((short) UDP_LENGTH).putShort((short) 1).put(packet.bytes());

@@ -1,8 +1,7 @@
 package io.heddle.feature.bfd;
 
-import inet.ipaddr.IPAddress;
 import io.heddle.feature.neighbour.Links.Link;
-import io.heddle.framework.flow.IpAddress;
+import io.heddle.model.net.Address;
 import java.util.UUID;
 
 /** The session that a row asks for, if any. */
@@ -19,6 +18,6 @@ sealed interface DesiredSession {
    * @param source the address of the router port from which packets are sent
    * @param chassis the chassis whose switch sends the packets
    */
-  record Watch(Link link, IPAddress source, IpAddress peer, UUID chassis, BfdTiming timing)
+  record Watch(Link link, Address source, Address peer, UUID chassis, BfdTiming timing)
       implements DesiredSession {}
 }

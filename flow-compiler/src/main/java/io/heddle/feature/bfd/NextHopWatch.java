@@ -6,7 +6,6 @@ import io.heddle.engine.LiveQuery;
 import io.heddle.feature.bfd.BfdFrames.ReceivedDatagram;
 import io.heddle.feature.bfd.DesiredSession.Watch;
 import io.heddle.feature.bfd.DesiredSessions.Desired;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.punt.ConnectedSwitches;
 import io.heddle.framework.punt.Injector;
 import io.heddle.framework.punt.PacketInHandler;
@@ -14,6 +13,7 @@ import io.heddle.framework.punt.PacketInServices;
 import io.heddle.framework.punt.PuntedPacket;
 import io.heddle.model.cluster.MemberMessenger;
 import io.heddle.model.cluster.Ownership;
+import io.heddle.model.net.Address;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.state.Snapshot;
@@ -57,7 +57,7 @@ public final class NextHopWatch implements PacketInHandler {
   private static final Duration AGAIN = Duration.ofMillis(100);
 
   /** The source of received packets: the router port that they came by, and their address. */
-  private record PacketSource(long datapath, long port, IpAddress from) {}
+  private record PacketSource(long datapath, long port, Address from) {}
 
   /** A session that this member keeps. */
   private record RunningSession(Watch watch, BfdSession session, FlapDamping damping) {

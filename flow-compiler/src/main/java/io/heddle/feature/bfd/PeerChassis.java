@@ -4,12 +4,11 @@ import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.feature.neighbour.Links;
-import io.heddle.framework.flow.IpAddress;
-import io.heddle.framework.topology.Addressing;
 import io.heddle.framework.topology.LinkedSwitches;
 import io.heddle.model.gateway.GatewayChoice;
 import io.heddle.model.gateway.PhysicalNetworks;
 import io.heddle.model.host.PortClaims;
+import io.heddle.model.net.Address;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.model.schema.Row;
 import io.heddle.v1.Bfd;
@@ -29,7 +28,7 @@ final class PeerChassis {
   /**
    * @param ip empty for unknown addresses
    */
-  private record Host(String logicalSwitch, Optional<IpAddress> ip) {}
+  private record Host(String logicalSwitch, Optional<Address> ip) {}
 
   /** The switches in which the peer of each session can be. */
   private static final Relation<String, UUID> WATCHED =
@@ -51,7 +50,7 @@ final class PeerChassis {
 
   private PeerChassis() {}
 
-  static Optional<UUID> of(Links.Link link, IpAddress ip, Reads rows) {
+  static Optional<UUID> of(Links.Link link, Address ip, Reads rows) {
     var owner = ports(link, Optional.of(ip), rows).findFirst();
     if (owner.isPresent()) {
       return PortClaims.of(owner.get(), rows).chassis();
@@ -73,18 +72,14 @@ final class PeerChassis {
     if (!port.getType().isEmpty()) {
       return Stream.of();
     }
-    var own =
-        PortAddresses.known(port)
-            .flatMap(known -> known.ips().stream())
-            .map(Addressing::ip)
-            .map(Optional::of);
+    var own = PortAddresses.known(port).flatMap(known -> known.ips().stream()).map(Optional::of);
     var unknown =
-        Stream.of(Optional.<IpAddress>empty()).filter(any -> PortAddresses.takesUnknown(port));
+        Stream.of(Optional.<Address>empty()).filter(any -> PortAddresses.takesUnknown(port));
     return Stream.concat(own, unknown).map(ip -> new Host(port.getLogicalSwitch(), ip));
   }
 
   private static Stream<LogicalSwitchPort> ports(
-      Links.Link link, Optional<IpAddress> ip, Reads rows) {
+      Links.Link link, Optional<Address> ip, Reads rows) {
     return segment(link, rows)
         .flatMap(in -> rows.related(PORTS, new Host(in, ip)).stream())
         .flatMap(uuid -> rows.row(LogicalSwitchPort.class, uuid).stream())

@@ -7,9 +7,9 @@ import io.heddle.engine.Relation.Pair;
 import io.heddle.feature.l3.PolicyLabel;
 import io.heddle.feature.l3.Routes;
 import io.heddle.feature.neighbour.NeighbourMacs.Neighbour;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flow;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.Meter;
 import io.heddle.framework.flow.Punt;
@@ -21,7 +21,6 @@ import io.heddle.framework.plan.Coverage;
 import io.heddle.framework.plan.Emission;
 import io.heddle.framework.plan.Feature;
 import io.heddle.framework.punt.PacketIns;
-import io.heddle.framework.topology.Addressing;
 import io.heddle.framework.topology.ConnectedDatapaths.EntryLayer;
 import io.heddle.framework.topology.ConnectedDatapaths.RouterDomain;
 import io.heddle.framework.topology.Routing;
@@ -86,13 +85,11 @@ public final class WatchedNextHops implements Feature {
 
   private static void emit(RouterPort port, Neighbour neighbour, Reads network, Emission.Sink out) {
     var layer = network.ask(new EntryLayer(port.uuid()));
-    var family = neighbour.ip().family();
+    var family = Family.of(neighbour.ip());
     var said =
-        neighbour
-            .ip()
-            .in(
-                family.source(),
-                Match.of(Field.DATAPATH, port.datapath()).and(Field.INPORT, port.key()))
+        Match.of(Field.DATAPATH, port.datapath())
+            .and(Field.INPORT, port.key())
+            .andIp(family.source(), neighbour.ip())
             .and(Field.IP_PROTO, UDP)
             .and(Field.UDP_DST, CONTROL);
     var share = Meter.share(port.datapath(), port.key());
@@ -114,20 +111,14 @@ public final class WatchedNextHops implements Feature {
         .flatMap(
             port ->
                 port.addresses().ips().stream()
-                    .map(
-                        ip ->
-                            new Pair<>(
-                                new RouterAddress(port.router(), Addressing.ip(ip)), port.uuid())))
+                    .map(ip -> new Pair<>(new RouterAddress(port.router(), ip), port.uuid())))
         .toList();
   }
 
   private static void emitSilence(RouterAddress own, Reads network, Emission.Sink out) {
     var here = Match.of(Field.DATAPATH, network.ask(new Routing.RouterOf(own.router())).datapath());
     var packets =
-        own.ip()
-            .in(own.ip().family().destination(), here)
-            .and(Field.IP_PROTO, UDP)
-            .and(Field.UDP_DST, CONTROL);
+        here.andDestination(own.ip()).and(Field.IP_PROTO, UDP).and(Field.UDP_DST, CONTROL);
     out.flow(
         network.ask(new RouterDomain(own.router())),
         Flow.of(Table.ROUTER_IN_OWN, RouterOwnBands.UNKNOWN_BFD, packets));
@@ -165,8 +156,8 @@ public final class WatchedNextHops implements Feature {
       return Optional.of(
           session.getDstIp() + " is the router's own address; set dst_ip to the next hop");
     }
-    boolean v4 = peer.family() == IpAddress.Family.IPV4;
-    return v4 && port.get().networks().stream().noneMatch(n -> n.address().isIPv4())
+    boolean v4 = peer.isIpv4();
+    return v4 && port.get().networks().stream().noneMatch(n -> n.address().isIpv4())
         ? Optional.of("router port " + name + " has no IPv4 address for BFD to send from; add one")
         : Optional.empty();
   }

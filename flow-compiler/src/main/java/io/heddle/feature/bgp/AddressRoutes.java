@@ -11,7 +11,6 @@ import io.heddle.feature.bgp.Announcers.Beside;
 import io.heddle.feature.bgp.Announcers.Through;
 import io.heddle.feature.nat.Translations;
 import io.heddle.feature.nat.Translations.Scope;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.plan.Emission;
 import io.heddle.framework.plan.Feature.Rule;
 import io.heddle.framework.rule.Templates;
@@ -20,6 +19,7 @@ import io.heddle.framework.topology.Routing.RouterPort;
 import io.heddle.model.bgp.RouteKind;
 import io.heddle.model.bgp.RoutingOptions;
 import io.heddle.model.gateway.GatewayChoice;
+import io.heddle.model.net.Address;
 import io.heddle.v1.LoadBalancer;
 import io.heddle.v1.Nat;
 import java.util.Comparator;
@@ -146,7 +146,7 @@ final class AddressRoutes {
   }
 
   /** The addresses of a template are those on the router's gateways. */
-  private static Stream<IpAddress> addresses(
+  private static Stream<Address> addresses(
       UUID balancer, LoadBalancer row, UUID router, Reads network) {
     var chassis =
         Templates.is(row)
@@ -162,7 +162,7 @@ final class AddressRoutes {
                     .stream())
         .map(frontend -> frontend.endpoint().ip())
         .distinct()
-        .sorted(Comparator.comparing(IpAddress::text));
+        .sorted(Comparator.comparing(Address::toString));
   }
 
   private static void emitService(

@@ -14,11 +14,9 @@ import io.heddle.framework.topology.Routing;
 import io.heddle.framework.topology.Topology;
 import io.heddle.model.bgp.RouteKind;
 import io.heddle.model.bgp.RoutingOptions;
-import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
 import io.heddle.model.net.Community;
 import io.heddle.model.net.Prefix;
-import io.heddle.model.net.Subnet;
 import io.heddle.model.problem.Impact;
 import io.heddle.v1.BgpRoute;
 import io.heddle.v1.LogicalSwitchPort;
@@ -80,7 +78,7 @@ final class NetworkRoutes {
     if (asHosts.isPresent()) {
       for (var peer : network.ask(new Routing.PeerOf(uuid)).stream().toList()) {
         for (var own : peer.networks()) {
-          OfferedRoute.of(Subnet.of(Address.of(own.address())), RouteKind.CONNECTED_AS_HOST)
+          OfferedRoute.of(Prefix.host(own.address()), RouteKind.CONNECTED_AS_HOST)
               .behind(peer.uuid(), network)
               .through(port.orElseThrow().router(), asHosts.get().localOnly(), network, out);
         }
@@ -88,7 +86,7 @@ final class NetworkRoutes {
     } else if (options(uuid, RouteKind.CONNECTED, network).isPresent()
         && !leadsOut(port.orElseThrow(), network)) {
       for (var own : port.orElseThrow().networks()) {
-        OfferedRoute.of(Subnet.of(own), RouteKind.CONNECTED)
+        OfferedRoute.of(own.masked(), RouteKind.CONNECTED)
             .through(port.get().router(), false, network, out);
       }
     }
@@ -127,7 +125,7 @@ final class NetworkRoutes {
         && options(hop.port().uuid(), RouteKind.STATIC, network).isPresent()
         && !leadsOut(hop.port(), network)) {
       Prefix.parse(row.getIpPrefix())
-          .map(prefix -> OfferedRoute.of(Subnet.of(prefix), RouteKind.STATIC))
+          .map(prefix -> OfferedRoute.of(prefix.masked(), RouteKind.STATIC))
           .ifPresent(route -> route.through(hop.port().router(), false, network, out));
     }
   }
@@ -139,7 +137,7 @@ final class NetworkRoutes {
     if (dynamic.isEmpty()) {
       return;
     }
-    var subnet = Subnet.parse(row.getIpPrefix()).orElseThrow();
+    var subnet = Prefix.parseNetwork(row.getIpPrefix()).orElseThrow();
     var route =
         new OfferedRoute(
             subnet,

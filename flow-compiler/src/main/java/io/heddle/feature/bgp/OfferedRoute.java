@@ -4,7 +4,6 @@ import io.heddle.engine.Reads;
 import io.heddle.feature.bgp.DynamicRouters.Entrance;
 import io.heddle.feature.evpn.EvpnRouting;
 import io.heddle.feature.gateway.Gateways;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.plan.Emission;
 import io.heddle.framework.topology.Addressing;
 import io.heddle.framework.topology.Routing;
@@ -16,7 +15,7 @@ import io.heddle.model.bgp.Nlri;
 import io.heddle.model.bgp.RouteKind;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.Community;
-import io.heddle.model.net.Subnet;
+import io.heddle.model.net.Prefix;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -32,7 +31,7 @@ import java.util.stream.Stream;
  * @param holders the chassis that have it; empty if it is on all
  */
 record OfferedRoute(
-    Subnet subnet, String source, Optional<Set<UUID>> holders, List<Community> communities) {
+    Prefix subnet, String source, Optional<Set<UUID>> holders, List<Community> communities) {
   /** The metrics that OVN gives to routes in a host's VRF. */
   private static final int HOLDER = 100;
 
@@ -41,12 +40,12 @@ record OfferedRoute(
   /** For peers that ignore the community of RFC 8326. */
   private static final int DRAINED = 10_000;
 
-  static OfferedRoute of(Subnet subnet, RouteKind kind) {
+  static OfferedRoute of(Prefix subnet, RouteKind kind) {
     return new OfferedRoute(subnet, kind.text(), Optional.empty(), List.of());
   }
 
-  static OfferedRoute of(IpAddress ip, RouteKind kind) {
-    return of(Subnet.of(new Address(ip.family().width(), ip.bits().high(), ip.bits().low())), kind);
+  static OfferedRoute of(Address ip, RouteKind kind) {
+    return of(Prefix.host(new Address(ip.bits(), ip.high(), ip.low())), kind);
   }
 
   /** The same on certain chassis. */
@@ -157,7 +156,7 @@ record OfferedRoute(
     if (!isWithin(port)) {
       return false;
     }
-    return port.networks().stream().anyMatch(own -> subnet.contains(Address.of(own.address())))
+    return port.networks().stream().anyMatch(own -> subnet.contains(own.address()))
         || Routing.switchBehind(port.uuid(), network)
             .filter(to -> isHost())
             .flatMap(
@@ -165,7 +164,7 @@ record OfferedRoute(
                     Addressing.owner(
                         network,
                         Addressing.PORTS_WITH_IP,
-                        new Addressing.Address(to, Addressing.ip(subnet.network()))))
+                        new Addressing.SwitchAddress(to, subnet.network())))
             .filter(Topology.Port::router)
             .isPresent();
   }
@@ -185,9 +184,9 @@ record OfferedRoute(
   /** The address of a port that can be the next hop; for IPv4 one of either version (RFC 8950). */
   private Optional<Address> address(RouterPort port) {
     return port.networks().stream()
-        .map(own -> Address.of(own.address()))
+        .map(own -> own.address())
         .filter(own -> subnet.network().isIpv4() || own.isIpv6())
-        .min(Comparator.comparing(Subnet::of));
+        .min(Comparator.comparing(Prefix::host));
   }
 
   /** Whether it is a single address in a network of the port, so that neighbours can ask for it. */
@@ -200,7 +199,7 @@ record OfferedRoute(
   }
 
   private boolean isWithin(RouterPort port) {
-    return port.networks().stream().anyMatch(own -> Subnet.of(own).contains(subnet));
+    return port.networks().stream().anyMatch(own -> own.masked().contains(subnet));
   }
 
   private void announce(String vrf, Address nextHop, int metric, String router, Emission.Sink out) {

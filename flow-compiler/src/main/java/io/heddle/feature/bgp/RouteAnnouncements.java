@@ -105,7 +105,7 @@ public final class RouteAnnouncements implements Feature {
   }
 
   private static boolean hasIpv6(RouterPort port) {
-    return port.networks().stream().anyMatch(own -> own.address().isIPv6());
+    return port.networks().stream().anyMatch(own -> own.address().isIpv6());
   }
 
   private static boolean lacksGateway(Routing.RouterPort port, Reads network) {

@@ -6,7 +6,6 @@ import io.heddle.feature.l3.LearnedRoutes;
 import io.heddle.feature.nat.Translations;
 import io.heddle.framework.topology.Routing.RouterPort;
 import io.heddle.model.net.AddressText;
-import io.heddle.model.net.Subnet;
 import io.heddle.v1.LearnedNextHops;
 import io.heddle.v1.LearnedRoute;
 import io.heddle.v1.Nat;
@@ -59,7 +58,7 @@ public final class SpareExits {
   private static boolean leavesBy(StaticRoute route, RouterPort port) {
     return route.getOutputPort().equals(port.name())
         || AddressText.address(route.getNexthop())
-            .filter(hop -> port.networks().stream().anyMatch(own -> Subnet.of(own).contains(hop)))
+            .filter(hop -> port.networks().stream().anyMatch(own -> own.masked().contains(hop)))
             .isPresent();
   }
 }

@@ -1,8 +1,8 @@
 package io.heddle.feature.delegation;
 
-import inet.ipaddr.ipv6.IPv6Address;
 import io.heddle.feature.dhcp.Message6;
 import io.heddle.feature.dhcp.Message6.Option;
+import io.heddle.model.net.Address;
 import io.heddle.model.net.Prefix;
 import java.nio.ByteBuffer;
 import java.util.Comparator;
@@ -31,7 +31,7 @@ record Grant(Prefix prefix, long renew, long rebind, long valid) {
                 ByteBuffer.allocate(PREFIX)
                     .putLong(0)
                     .put((byte) some.length())
-                    .put(some.network().getBytes())
+                    .put(some.network().bytes())
                     .array());
     var inner = wanted.map(data -> new Option(Message6.PREFIX, data).bytes()).orElse(new byte[0]);
     return Option.of(Message6.PREFIXES, head, inner);
@@ -78,9 +78,8 @@ record Grant(Prefix prefix, long renew, long rebind, long valid) {
     long preferred = seconds(data, 0) == 0 ? valid : seconds(data, 0);
     var address = new byte[ADDRESS];
     data.get(PREFIX - ADDRESS, address);
-    var given = new Prefix(new IPv6Address(address), length(data));
     return new Grant(
-        new Prefix(given.network(), given.length()),
+        Prefix.containing(Address.ip(address), length(data)),
         Math.max(1, renew == 0 || renew >= valid ? preferred / 2 : renew),
         Math.max(1, rebind == 0 || rebind >= valid ? preferred * 4 / 5 : rebind),
         valid);
@@ -103,6 +102,6 @@ record Grant(Prefix prefix, long renew, long rebind, long valid) {
 
   /** The prefix as in the column ipv6_prefix. */
   String text() {
-    return prefix.address().toCanonicalString() + "/" + prefix.length();
+    return prefix.address().toString() + "/" + prefix.length();
   }
 }

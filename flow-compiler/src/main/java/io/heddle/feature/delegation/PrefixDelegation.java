@@ -3,9 +3,9 @@ package io.heddle.feature.delegation;
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.framework.flow.Action;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flow;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.Meter;
 import io.heddle.framework.flow.Punt;
@@ -75,7 +75,7 @@ public final class PrefixDelegation implements Feature {
     return Flow.of(
         Table.ROUTER_IN_OWN,
         RouterOwnBands.ANSWERED,
-        IpAddress.Family.IPV6.of(here).and(Field.IP_PROTO, UDP).and(Field.UDP_DST, CLIENT_PORT),
+        Family.IPV6.of(here).and(Field.IP_PROTO, UDP).and(Field.UDP_DST, CLIENT_PORT),
         Action.punt(Punt.PREFIX_DELEGATION, Meter.share(port.datapath(), port.key())));
   }
 }

@@ -1,6 +1,5 @@
 package io.heddle.feature.delegation;
 
-import inet.ipaddr.mac.MACAddress;
 import io.heddle.engine.Domain;
 import io.heddle.engine.LiveQuery;
 import io.heddle.engine.Reads;
@@ -17,6 +16,7 @@ import io.heddle.framework.punt.Injector;
 import io.heddle.framework.punt.PacketInHandler;
 import io.heddle.framework.punt.PacketInServices;
 import io.heddle.framework.punt.PuntedPacket;
+import io.heddle.model.net.Address;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.model.net.Prefix;
 import io.heddle.model.problem.Impact;
@@ -168,7 +168,7 @@ final class PrefixRequests implements PacketInHandler {
     var former =
         row.getIpv6PrefixList().stream()
             .map(Prefix::of)
-            .filter(prefix -> prefix.address().isIPv6())
+            .filter(prefix -> prefix.address().isIpv6())
             .findFirst();
     return new Lease(client.mac(), client.name().hashCode(), former, now);
   }
@@ -179,7 +179,7 @@ final class PrefixRequests implements PacketInHandler {
         new Datagram(
             Bits.of(link.mac()).bytes(MAC_BYTES),
             Bits.of(SERVERS_MAC).bytes(MAC_BYTES),
-            new MACAddress(link.mac()).toLinkLocalIPv6().getBytes(),
+            Address.linkLocal(link.mac()).bytes(),
             SERVERS.bytes(IPV6_BYTES),
             PrefixDelegation.CLIENT_PORT,
             PrefixDelegation.SERVER_PORT,

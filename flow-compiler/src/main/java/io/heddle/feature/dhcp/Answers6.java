@@ -1,9 +1,9 @@
 package io.heddle.feature.dhcp;
 
-import inet.ipaddr.mac.MACAddress;
 import io.heddle.feature.dhcp.Message6.Option;
 import io.heddle.framework.flow.Bits;
 import io.heddle.framework.packet.Datagram;
+import io.heddle.model.net.Address;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -51,7 +51,7 @@ final class Answers6 {
                 new Datagram(
                     Bits.of(settings.serverMac()).bytes(6),
                     question.fromMac(),
-                    new MACAddress(settings.serverMac()).toLinkLocalIPv6().getBytes(),
+                    Address.linkLocal(settings.serverMac()).bytes(),
                     question.from(),
                     SERVER_PORT,
                     CLIENT_PORT,

@@ -2,7 +2,6 @@ package io.heddle.feature.dhcp;
 
 import com.google.common.collect.Iterables;
 import io.heddle.framework.flow.Bits;
-import io.heddle.framework.topology.Addressing;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.model.net.PortAddresses.Known;
@@ -46,13 +45,11 @@ final class ClientAddresses {
   }
 
   static boolean contains(Prefix network, Address ip) {
-    var other = Address.of(network.address());
+    var other = network.address();
     if (other.isIpv4() && ip.isIpv4()) {
       return (other.low() ^ ip.low()) >>> (ip.bits() - network.length()) == 0;
     }
     return other.bits() == ip.bits()
-        && Addressing.ip(ip)
-            .network(network.length())
-            .equals(Addressing.ip(other).network(network.length()));
+        && ip.network(network.length()).equals(other.network(network.length()));
   }
 }

@@ -5,10 +5,9 @@ import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.framework.flow.Action;
 import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flow;
-import io.heddle.framework.flow.IpAddress;
-import io.heddle.framework.flow.IpAddress.Family;
 import io.heddle.framework.flow.LookupTables.QuestionBands;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.Punt;
@@ -53,11 +52,11 @@ import java.util.UUID;
  */
 public final class Dhcp implements Feature {
   private static final int UDP = 17;
-  private static final IpAddress EVERYWHERE = IpAddress.of(new byte[] {-1, -1, -1, -1});
+  private static final Address EVERYWHERE = Address.ip(new byte[] {-1, -1, -1, -1});
 
   /** ff02::1:2, all servers and relays (RFC 8415 section 7.1). */
-  public static final IpAddress SERVERS =
-      IpAddress.of(new byte[] {-1, 2, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1, 0, 2});
+  public static final Address SERVERS =
+      Address.ip(new byte[] {-1, 2, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1, 0, 2});
 
   @Override
   public List<PacketIns> packetIns() {
@@ -99,7 +98,7 @@ public final class Dhcp implements Feature {
 
     /** Questions to all servers. */
     Match broadcast() {
-      return questions(Family.IPV4, 68, 67).and(Field.IPV4_DST, EVERYWHERE.bits());
+      return questions(Family.IPV4, 68, 67).and(Field.IPV4_DST, Bits.of(EVERYWHERE));
     }
 
     private Match questions(Family family, int from, int to) {
@@ -112,7 +111,7 @@ public final class Dhcp implements Feature {
   }
 
   /** The network of a row of options, and the address of its server for IPv4. */
-  private record Served(Prefix network, Optional<IpAddress> server) {}
+  private record Served(Prefix network, Optional<Address> server) {}
 
   /** Parses a row of options once for all its ports. */
   private record ServedBy(String options) implements Query<Served> {
@@ -121,7 +120,7 @@ public final class Dhcp implements Feature {
       var row = network.require(DhcpOptions.class, options);
       return new Served(
           Prefix.of(row.getCidr()),
-          Settings4.of(row).settings().map(settings -> IpAddress.of(settings.server())));
+          Settings4.of(row).settings().map(settings -> Address.ip(settings.server())));
     }
   }
 
@@ -145,10 +144,10 @@ public final class Dhcp implements Feature {
     var port = network.ask(new Topology.PortOf(uuid)).orElseThrow();
     var left = row;
     for (var held : network.ask(new AddressesOf(uuid)).held()) {
-      for (var ip : held.mac() == mac ? held.ips() : List.<IpAddress>of()) {
+      for (var ip : held.mac() == mac ? held.ips() : List.<Address>of()) {
         if (isTaken(port, mac, ip, network) && isLeased(row, mac, ip, network)) {
           var fewer = left.toBuilder();
-          boolean ipv4 = ip.family() == Family.IPV4;
+          boolean ipv4 = ip.isIpv4();
           left = (ipv4 ? fewer.clearDhcpv4Options() : fewer.clearDhcpv6Options()).build();
         }
       }
@@ -157,8 +156,8 @@ public final class Dhcp implements Feature {
   }
 
   /** A port with the owner's MAC address is the same client, as during a migration. */
-  private static boolean isTaken(Topology.Port port, long mac, IpAddress ip, Reads network) {
-    var address = new Addressing.Address(port.logicalSwitch(), ip);
+  private static boolean isTaken(Topology.Port port, long mac, Address ip, Reads network) {
+    var address = new Addressing.SwitchAddress(port.logicalSwitch(), ip);
     return Addressing.owner(network, Addressing.PORTS_WITH_IP, address)
             .filter(owner -> !port.inVlans() && Addressing.mac(network, owner, ip) != mac)
             .filter(owner -> !owner.equals(port))
@@ -166,12 +165,12 @@ public final class Dhcp implements Feature {
         || ProviderAddresses.rival(port, ip, network).filter(Topology.Port::router).isPresent();
   }
 
-  private static boolean isLeased(LogicalSwitchPort row, long mac, IpAddress ip, Reads network) {
-    var options = ip.family() == Family.IPV4 ? row.getDhcpv4Options() : row.getDhcpv6Options();
+  private static boolean isLeased(LogicalSwitchPort row, long mac, Address ip, Reads network) {
+    var options = ip.isIpv4() ? row.getDhcpv4Options() : row.getDhcpv6Options();
     return !options.isEmpty()
         && ClientAddresses.of(
                 row, Bits.of(mac).bytes(6), network.ask(new ServedBy(options)).network())
-            .map(IpAddress::of)
+            .map(Address::ip)
             .equals(Optional.of(ip));
   }
 
@@ -182,10 +181,10 @@ public final class Dhcp implements Feature {
     }
     var ips = network.ask(new AddressesOf(uuid)).held().get(0).ips();
     return !ips.isEmpty()
-        && ips.get(0).family() == Family.IPV4
+        && ips.get(0).isIpv4()
         && ClientAddresses.contains(
             network.ask(new ServedBy(row.getDhcpv4Options())).network(),
-            Address.ipv4(ips.get(0).bits().low()));
+            Address.ipv4(ips.get(0).low()));
   }
 
   /** Whether clients get their addresses from a row for IPv6, and not only other settings. */
@@ -238,19 +237,19 @@ public final class Dhcp implements Feature {
       network
           .ask(new ServedBy(row.getDhcpv4Options()))
           .server()
-          .map(server -> client.questions(Family.IPV4, 68, 67).and(Field.IPV4_DST, server.bits()))
+          .map(server -> client.questions(Family.IPV4, 68, 67).and(Field.IPV4_DST, Bits.of(server)))
           .ifPresent(renewals -> client.emit(renewals, limit, network, out));
     }
     if (row.hasDhcpv6Options()) {
       var questions = client.questions(Family.IPV6, 546, 547);
       var limit = new ProtocolLimit(logicalSwitch, Protocol.DHCPV6_OPTS);
-      client.emit(questions.and(Field.IPV6_DST, SERVERS.bits()), limit, network, out);
+      client.emit(questions.and(Field.IPV6_DST, Bits.of(SERVERS)), limit, network, out);
     }
   }
 
   private static void report(UUID uuid, Reads network, Emission.Sink out) {
     var row = network.get(DhcpOptions.class, uuid).orElseThrow();
-    boolean ipv4 = Prefix.of(row.getCidr()).address().isIPv4();
+    boolean ipv4 = Prefix.of(row.getCidr()).address().isIpv4();
     var read = ipv4 ? Settings4.of(row) : Settings6.of(row);
     var impact = read.settings().isPresent() ? Impact.DEGRADED : Impact.FAILURE;
     read.faults().forEach(fault -> out.problem(impact, "DhcpOptions", row.getCidr(), fault));

@@ -1,6 +1,6 @@
 package io.heddle.feature.dhcp;
 
-import io.heddle.framework.flow.IpAddress;
+import io.heddle.model.net.Address;
 import io.heddle.v1.DhcpOptions;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -14,13 +14,13 @@ import java.util.Optional;
  */
 public record OfferedRoutes(int length, List<Route> routes) {
   private static final int CLASSLESS = 121;
-  private static final IpAddress ZERO = IpAddress.of(new byte[4]);
+  private static final Address ZERO = Address.ip(new byte[4]);
 
   /**
    * @param via empty if the network is on the client's link
    * @param certain whether all clients install it
    */
-  public record Route(IpAddress network, int length, Optional<IpAddress> via, boolean certain) {}
+  public record Route(Address network, int length, Optional<Address> via, boolean certain) {}
 
   /** Empty if the row is not valid, so that clients get no answers. */
   public static Optional<OfferedRoutes> of(DhcpOptions row) {
@@ -57,9 +57,9 @@ public record OfferedRoutes(int length, List<Route> routes) {
     }
   }
 
-  private static IpAddress address(ByteBuffer data, int length) {
+  private static Address address(ByteBuffer data, int length) {
     var bytes = new byte[4];
     data.get(bytes, 0, Math.min(length, data.remaining()));
-    return IpAddress.of(bytes);
+    return Address.ip(bytes);
   }
 }

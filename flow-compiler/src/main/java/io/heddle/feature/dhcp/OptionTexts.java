@@ -20,7 +20,7 @@ final class OptionTexts {
   private final List<String> faults = new ArrayList<>();
 
   OptionTexts(DhcpOptions row) {
-    ipv4 = Prefix.of(row.getCidr()).address().isIPv4();
+    ipv4 = Prefix.of(row.getCidr()).address().isIpv4();
     texts = new TreeMap<>(row.getOptionsMap());
   }
 

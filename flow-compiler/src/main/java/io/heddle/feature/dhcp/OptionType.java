@@ -1,6 +1,6 @@
 package io.heddle.feature.dhcp;
 
-import inet.ipaddr.IPAddress;
+import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
 import io.heddle.model.net.Prefix;
 import java.io.ByteArrayOutputStream;
@@ -90,11 +90,11 @@ enum OptionType {
         var network = words.get(i);
         var prefix =
             Prefix.parse(network)
-                .filter(p -> p.address().isIPv4())
+                .filter(p -> p.address().isIpv4())
                 .orElseThrow(() -> new IllegalArgumentException("contains " + network));
         out.write(prefix.length());
         // Only the bytes that the prefix covers.
-        out.write(prefix.network().getBytes(), 0, (prefix.length() + 7) / Byte.SIZE);
+        out.write(prefix.network().bytes(), 0, (prefix.length() + 7) / Byte.SIZE);
         out.writeBytes(address(words.get(i + 1), true));
       }
       return out.toByteArray();
@@ -149,9 +149,9 @@ enum OptionType {
   }
 
   static byte[] address(String word, boolean ipv4) {
-    return AddressText.ip(word)
-        .filter(ip -> ip.isIPv4() == ipv4)
-        .map(IPAddress::getBytes)
+    return AddressText.address(word)
+        .filter(ip -> ip.isIpv4() == ipv4)
+        .map(Address::bytes)
         .orElseThrow(
             () ->
                 new IllegalArgumentException(

@@ -1,6 +1,5 @@
 package io.heddle.feature.dhcp;
 
-import inet.ipaddr.IPAddress;
 import io.heddle.framework.flow.Bits;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Stage;
@@ -132,13 +131,13 @@ record Relay(
     return port.getNetworksList().stream()
         .flatMap(text -> Prefix.parse(text).stream())
         .map(Prefix::address)
-        .filter(IPAddress::isIPv4)
-        .map(IPAddress::getBytes)
+        .filter(Address::isIpv4)
+        .map(Address::bytes)
         .filter(
             ip ->
                 selected.isEmpty()
-                    || AddressText.ip(selected)
-                        .filter(other -> Arrays.equals(other.getBytes(), ip))
+                    || AddressText.address(selected)
+                        .filter(other -> Arrays.equals(other.bytes(), ip))
                         .isPresent())
         .findFirst();
   }
@@ -153,9 +152,9 @@ record Relay(
 
   /** The server's address, if the row has a valid one. */
   static Optional<byte[]> server(DhcpRelay row) {
-    return AddressText.ip(row.getServers().strip())
-        .filter(IPAddress::isIPv4)
-        .map(IPAddress::getBytes);
+    return AddressText.address(row.getServers().strip())
+        .filter(Address::isIpv4)
+        .map(Address::bytes);
   }
 
   /** Sends a client's question to the server, or the server's answer to the client. */

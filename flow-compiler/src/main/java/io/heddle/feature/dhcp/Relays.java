@@ -6,10 +6,11 @@ import static io.heddle.framework.flow.Action.load;
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.framework.flow.ArrivalTables.TunnelInBands;
+import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flag;
 import io.heddle.framework.flow.Flow;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.Meter;
 import io.heddle.framework.flow.Punt;
@@ -93,11 +94,11 @@ public final class Relays implements Feature {
     int share = Meter.share(relay.switchKey(), relay.attachment());
     var answers =
         Match.of(Field.DATAPATH, relay.routerKey())
-            .and(Field.IPV4_SRC, IpAddress.of(relay.server()).bits())
-            .and(Field.IPV4_DST, IpAddress.of(relay.address()).bits())
+            .and(Field.IPV4_SRC, Bits.of(relay.server()))
+            .and(Field.IPV4_DST, Bits.of(relay.address()))
             .and(Field.IP_PROTO, UDP)
             .and(Field.UDP_DST, SERVER_PORT);
-    var arrived = IpAddress.Family.IPV4.of(answers);
+    var arrived = Family.IPV4.of(answers);
     var from = load(Field.INPORT, relay.attachment());
     var to = load(Field.OUTPORT, 0);
     var punt = limit.punt(Punt.DHCP, share, network);

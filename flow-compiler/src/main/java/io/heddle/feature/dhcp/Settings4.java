@@ -1,5 +1,6 @@
 package io.heddle.feature.dhcp;
 
+import io.heddle.framework.flow.Family;
 import io.heddle.model.net.Prefix;
 import io.heddle.v1.DhcpOptions;
 import java.util.Map;
@@ -50,7 +51,9 @@ record Settings4(
   }
 
   private static byte[] netmask(Prefix network) {
-    return network.address().getNetwork().getNetworkMask(network.length(), false).getBytes();
+    return Family.of(network.address())
+        .mask(network.length())
+        .bytes(network.address().bits() / Byte.SIZE);
   }
 
   /** The boot file for a client. */

@@ -7,7 +7,7 @@ import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
 import io.heddle.feature.gateway.LocalRouting.OwnMac;
-import io.heddle.framework.flow.IpAddress;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.topology.BoundPorts.Site;
 import io.heddle.framework.topology.GlobalOptions;
 import io.heddle.framework.topology.Nodes;
@@ -17,6 +17,7 @@ import io.heddle.framework.topology.Topology;
 import io.heddle.framework.topology.Topology.DatapathKey;
 import io.heddle.framework.topology.Topology.PortOf;
 import io.heddle.framework.topology.Uplinks;
+import io.heddle.model.net.Address;
 import io.heddle.model.net.Prefix;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPolicy;
@@ -135,19 +136,16 @@ final class DirectLinks {
    * @param routes prefixes of static routes by destination
    * @param others next hops of static routes by source and of policies
    */
-  record Detours(Set<Prefix> routes, Set<IpAddress> others) {
+  record Detours(Set<Prefix> routes, Set<Address> others) {
     /** Whether packets to some addresses of a network may have another next hop there. */
     boolean affect(RouterNetwork to) {
       return others.stream().anyMatch(hop -> contains(to, hop))
           || routes.stream()
-              .anyMatch(
-                  route ->
-                      route.length() > to.length()
-                          && contains(to, IpAddress.of(route.address().getBytes())));
+              .anyMatch(route -> route.length() > to.length() && contains(to, route.address()));
     }
 
-    private static boolean contains(RouterNetwork to, IpAddress ip) {
-      return ip.family() == to.ip().family() && ip.network(to.length()).equals(to.ip());
+    private static boolean contains(RouterNetwork to, Address ip) {
+      return Family.of(ip) == Family.of(to.ip()) && ip.network(to.length()).equals(to.ip());
     }
   }
 
@@ -155,7 +153,7 @@ final class DirectLinks {
     @Override
     public Detours answer(Reads network) {
       var routes = new HashSet<Prefix>();
-      var others = new HashSet<IpAddress>();
+      var others = new HashSet<Address>();
       for (var uuid : network.index(StaticRoute.class, "logical_router", router.toString())) {
         var row = network.get(StaticRoute.class, uuid).orElseThrow();
         if (row.getPolicy().equals("src-ip")) {
@@ -175,8 +173,8 @@ final class DirectLinks {
     }
 
     /** Empty for "discard" and for routes to directly connected destinations. */
-    private static Stream<IpAddress> ip(String text) {
-      return Prefix.parse(text).map(hop -> IpAddress.of(hop.address().getBytes())).stream();
+    private static Stream<Address> ip(String text) {
+      return Prefix.parse(text).map(hop -> hop.address()).stream();
     }
   }
 }

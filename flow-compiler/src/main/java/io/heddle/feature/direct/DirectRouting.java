@@ -19,10 +19,10 @@ import io.heddle.feature.gateway.Gateways.PlaceOf;
 import io.heddle.feature.gateway.LocalRouting.OwnMac;
 import io.heddle.framework.flow.Action;
 import io.heddle.framework.flow.ArrivalTables.PhysicalInBands;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flag;
 import io.heddle.framework.flow.Flow;
-import io.heddle.framework.flow.IpAddress.Family;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.ReservedPorts;
 import io.heddle.framework.flow.RoutingTables.RouteBands;
@@ -175,7 +175,7 @@ public final class DirectRouting implements Feature {
           "LogicalRouter",
           router.getName(),
           "packets to %s/%d take tunnels, because routes or policies have next hops there; put these next hops into another network"
-              .formatted(to.ip().text(), to.length()));
+              .formatted(to.ip().toString(), to.length()));
       return;
     }
     var leaving =
@@ -190,19 +190,19 @@ public final class DirectRouting implements Feature {
             .sorted(Comparator.naturalOrder())
             .<Action>map(by -> new Action.Conjunction(by, 1, 2))
             .toList();
-    var destination = to.ip().family().destination();
+    var destination = Family.of(to.ip()).destination();
     out.flow(
         network.ask(new RouterDomain(to.router())),
         Flow.of(
             Table.TUNNEL_OUT,
             TunnelOutBands.DIRECT,
-            to.ip().in(destination, to.length(), leaving),
+            leaving.andIp(destination, to.ip(), to.length()),
             clauses));
   }
 
   /** Gives a packet the headers and registers that it would have after a VXLAN tunnel. */
   private static void emitArrival(RouterNetwork to, RouterPort port, Port at, Emission.Sink out) {
-    var family = to.ip().family();
+    var family = Family.of(to.ip());
     var arriving = Match.of(Field.DATAPATH, port.datapath());
     var actions = new ArrayList<>(NextHopMacs.ofDestination(family));
     actions.add(load(Field.ETH_SRC, port.mac()));
@@ -216,7 +216,7 @@ public final class DirectRouting implements Feature {
         Flow.of(
                 Table.DIRECT_IN,
                 RouteBands.connected(to.length()).value(),
-                to.ip().in(family.destination(), to.length(), arriving),
+                arriving.andIp(family.destination(), to.ip(), to.length()),
                 actions)
             .then(Stage.TUNNEL_ARRIVAL));
   }

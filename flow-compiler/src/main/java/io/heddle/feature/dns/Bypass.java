@@ -2,14 +2,14 @@ package io.heddle.feature.dns;
 
 import io.heddle.framework.flow.Action;
 import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Field;
-import io.heddle.framework.flow.IpAddress;
-import io.heddle.framework.flow.IpAddress.Family;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.Stage;
 import io.heddle.framework.packet.Datagram;
 import io.heddle.framework.packet.Packet;
 import io.heddle.framework.punt.Injection;
+import io.heddle.model.net.Address;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +21,7 @@ import java.util.Map;
  * @param address ignored for {@link Scope#PORT}
  * @param udpPort 0 unless the scope is {@link Scope#SOCKET}
  */
-record Bypass(Scope scope, IpAddress address, int udpPort) {
+record Bypass(Scope scope, Address address, int udpPort) {
   /** The narrowest scope comes first. */
   enum Scope {
     SOCKET(4),
@@ -66,10 +66,10 @@ record Bypass(Scope scope, IpAddress address, int udpPort) {
     }
   }
 
-  static final Bypass WHOLE_PORT = new Bypass(Scope.PORT, new IpAddress(Family.IPV4, Bits.ZERO), 0);
+  static final Bypass WHOLE_PORT = new Bypass(Scope.PORT, Family.IPV4.address(Bits.ZERO), 0);
 
   static Bypass ofSocket(Datagram query) {
-    return new Bypass(Scope.SOCKET, IpAddress.of(query.from()), query.fromPort());
+    return new Bypass(Scope.SOCKET, Address.ip(query.from()), query.fromPort());
   }
 
   Bypass ofAddress() {
@@ -86,15 +86,15 @@ record Bypass(Scope scope, IpAddress address, int udpPort) {
 
   private Packet packet() {
     var mac = new byte[Field.ETH_SRC.length()];
-    var from = address.bits().bytes(address.family().source().length());
+    var from = Bits.of(address).bytes(Family.of(address).source().length());
     return new Datagram(mac, mac, from, from, udpPort, DnsQueries.PORT, new byte[0]).packet();
   }
 
   /** The queries in words. */
   String text() {
     return switch (scope) {
-      case SOCKET -> "those of the busiest sockets of " + address.text();
-      case ADDRESS -> "those from " + address.text();
+      case SOCKET -> "those of the busiest sockets of " + address.toString();
+      case ADDRESS -> "those from " + address.toString();
       case PORT -> "all of them";
     };
   }

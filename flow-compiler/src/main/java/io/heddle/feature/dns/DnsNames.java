@@ -1,5 +1,6 @@
 package io.heddle.feature.dns;
 
+import inet.ipaddr.IPAddressNetwork.IPAddressGenerator;
 import io.heddle.model.net.AddressText;
 import io.heddle.v1.Dns;
 import java.net.InetAddress;
@@ -62,9 +63,9 @@ record DnsNames(Map<String, Entry> byName, boolean owned, List<String> faults) {
     var addresses = new ArrayList<InetAddress>();
     for (var word : value.split("[,\\s]+", -1)) {
       if (!word.isEmpty()) {
-        AddressText.ip(word)
+        AddressText.address(word)
             .ifPresentOrElse(
-                ip -> addresses.add(ip.toInetAddress()),
+                ip -> addresses.add(new IPAddressGenerator().from(ip.bytes()).toInetAddress()),
                 () -> faults.add(name + ": \"" + word + "\" is no IP address"));
       }
     }

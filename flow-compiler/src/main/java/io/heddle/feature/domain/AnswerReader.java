@@ -1,7 +1,6 @@
 package io.heddle.feature.domain;
 
 import io.heddle.framework.flow.Field;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.packet.Datagram;
 import io.heddle.framework.packet.HeaderOffsets;
 import io.heddle.framework.packet.IpFragments;
@@ -12,6 +11,7 @@ import io.heddle.framework.punt.Injector;
 import io.heddle.framework.punt.PacketInHandler;
 import io.heddle.framework.punt.PacketInServices;
 import io.heddle.framework.punt.PuntedPacket;
+import io.heddle.model.net.Address;
 import io.heddle.model.schema.DerivedIndexes;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.SwitchPorts;
@@ -161,7 +161,7 @@ final class AnswerReader implements PacketInHandler {
 
   /** The sets of a client that trust the sender of a packet. */
   private static Stream<Row> sets(Row client, Packet packet, Snapshot snapshot) {
-    var server = IpAddress.of(new ReceivedPacket(packet).source());
+    var server = Address.ip(new ReceivedPacket(packet).source());
     return client.as(LogicalSwitchPort.class).getPortGroupsList().stream()
         .flatMap(group -> snapshot.index(DomainSet.class, "clients", group).stream())
         .distinct()

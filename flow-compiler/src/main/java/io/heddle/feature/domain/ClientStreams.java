@@ -1,9 +1,9 @@
 package io.heddle.feature.domain;
 
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.packet.HeaderOffsets;
 import io.heddle.framework.packet.Packet;
 import io.heddle.framework.packet.ReceivedPacket;
+import io.heddle.model.net.Address;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -14,7 +14,7 @@ import java.util.Map;
 final class ClientStreams {
   private static final int SYN = 2;
 
-  private record Ends(IpAddress server, IpAddress client, int clientPort) {}
+  private record Ends(Address server, Address client, int clientPort) {}
 
   /** The one that has been silent for longest is first. */
   private final Map<Ends, AnswerStream> streams = new LinkedHashMap<>(4, 0.75f, true);
@@ -33,8 +33,8 @@ final class ClientStreams {
     var addresses = new ReceivedPacket(segment);
     var ends =
         new Ends(
-            IpAddress.of(addresses.source()),
-            IpAddress.of(addresses.destination()),
+            Address.ip(addresses.source()),
+            Address.ip(addresses.destination()),
             HeaderOffsets.word(frame, tcp + 2));
     boolean opens = (frame[tcp + 13] & SYN) != 0;
     int sequence = ByteBuffer.wrap(frame).getInt(tcp + 4) + (opens ? 1 : 0);

@@ -12,9 +12,9 @@ import io.heddle.framework.flow.Action;
 import io.heddle.framework.flow.Bits;
 import io.heddle.framework.flow.ConnectionState;
 import io.heddle.framework.flow.EgressTables.ExitBands;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flow;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.flow.LookupTables.PresenceBands;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.Punt;
@@ -32,10 +32,10 @@ import io.heddle.framework.punt.Injection;
 import io.heddle.framework.punt.PacketIns;
 import io.heddle.framework.punt.PuntedPacket;
 import io.heddle.framework.rule.AddressSets;
-import io.heddle.framework.topology.Addressing;
 import io.heddle.framework.topology.BoundPorts.Placed;
 import io.heddle.framework.topology.BoundPorts.WhereaboutsOf;
 import io.heddle.framework.topology.PortGroups;
+import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
 import io.heddle.model.net.DomainPattern;
 import io.heddle.model.net.Quoted;
@@ -67,7 +67,7 @@ public final class DomainAnswers implements Feature {
           Packet.of(new byte[Packet.SHORTEST]), Map.of(Field.HEARTBEAT, READING), Stage.PRESENCE);
 
   /** The trusted servers of each port group. */
-  private static final Relation<UUID, IpAddress> SERVERS =
+  private static final Relation<UUID, Address> SERVERS =
       new Relation<>(
           "DNS_SERVERS_OF_GROUPS",
           DomainSet.class,
@@ -119,10 +119,8 @@ public final class DomainAnswers implements Feature {
         Rule.forEach(Domain.rows(DomainSet.class), DomainAnswers::report));
   }
 
-  static Stream<IpAddress> servers(DomainSet set) {
-    return set.getServersList().stream()
-        .flatMap(text -> AddressText.address(text).stream())
-        .map(Addressing::ip);
+  static Stream<Address> servers(DomainSet set) {
+    return set.getServersList().stream().flatMap(text -> AddressText.address(text).stream());
   }
 
   /** Sends a packet out of the port that an answer was for. */
@@ -205,14 +203,14 @@ public final class DomainAnswers implements Feature {
     out.flow(layer, Flow.of(Table.DNS_ANSWER, 2, leaving, Ports.leave(placed, network)));
   }
 
-  private static Stream<Match> answers(IpAddress server, Match leaving) {
+  private static Stream<Match> answers(Address server, Match leaving) {
     var reply =
         Bits.of(
             ConnectionState.TRACKED.bit()
                 | ConnectionState.ESTABLISHED.bit()
                 | ConnectionState.REPLY.bit());
-    var family = server.family();
-    var replies = server.in(family.source(), leaving).and(Field.CT_STATE, reply, reply);
+    var family = Family.of(server);
+    var replies = leaving.andIp(family.source(), server).and(Field.CT_STATE, reply, reply);
     return Stream.of(
         replies.and(Field.IP_PROTO, HeaderOffsets.UDP).and(Field.UDP_SRC, PORT),
         replies.and(Field.IP_PROTO, HeaderOffsets.TCP).and(Field.TCP_SRC, PORT));

@@ -1,6 +1,6 @@
 package io.heddle.feature.domain;
 
-import io.heddle.framework.flow.IpAddress;
+import io.heddle.model.net.Address;
 import io.heddle.model.net.DomainPattern;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -86,7 +86,7 @@ record Resolution(List<Cached> chain, List<Cached> addresses) {
     return message.getSection(Section.ANSWER).stream()
         .filter(one -> one instanceof ARecord || one instanceof AAAARecord)
         .filter(one -> one.getDClass() == DClass.IN && one.getName().equals(owner))
-        .map(one -> new Cached(IpAddress.of(one.rdataToWireCanonical()).text(), one.getTTL()))
+        .map(one -> new Cached(Address.ip(one.rdataToWireCanonical()).toString(), one.getTTL()))
         .toList();
   }
 }

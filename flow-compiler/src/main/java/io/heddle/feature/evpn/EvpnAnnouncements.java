@@ -6,7 +6,6 @@ import io.heddle.feature.evpn.OwnVteps.Own;
 import io.heddle.feature.evpn.OwnVteps.OwnAt;
 import io.heddle.feature.gateway.Gateways;
 import io.heddle.feature.neighbour.SecondMac;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.plan.Coverage;
 import io.heddle.framework.plan.Emission;
 import io.heddle.framework.plan.Feature;
@@ -97,7 +96,7 @@ public final class EvpnAnnouncements implements Feature {
    */
   private static void emitPort(
       Port port, Own own, boolean moves, EvpnSwitch settings, Reads network, Emission.Sink out) {
-    BiConsumer<Long, Optional<IpAddress>> announce =
+    BiConsumer<Long, Optional<Address>> announce =
         (mac, ip) -> {
           var communities = new ArrayList<Long>();
           if (port.router()) {
@@ -119,8 +118,8 @@ public final class EvpnAnnouncements implements Feature {
       if (settings.announcesMacs() || port.router()) {
         announce.accept(held.mac(), Optional.empty());
       }
-      for (var ip : settings.announcesIps() ? held.ips() : List.<IpAddress>of()) {
-        var address = new Addressing.Address(port.logicalSwitch(), ip);
+      for (var ip : settings.announcesIps() ? held.ips() : List.<Address>of()) {
+        var address = new Addressing.SwitchAddress(port.logicalSwitch(), ip);
         if (Addressing.owner(network, Addressing.PORTS_WITH_IP, address)
             .equals(Optional.of(port))) {
           announce.accept(held.mac(), Optional.of(ip));
@@ -163,7 +162,7 @@ public final class EvpnAnnouncements implements Feature {
                 "LogicalSwitchPort",
                 port.name(),
                 "is not announced by EVPN, because the VTEP %s has %s as a static address; change one of the two"
-                    .formatted(one.vtep().address().text(), Address.mac(mac))));
+                    .formatted(one.vtep().address().toString(), Address.mac(mac))));
     return route.isPresent();
   }
 
@@ -171,9 +170,8 @@ public final class EvpnAnnouncements implements Feature {
     return network.ask(new Vteps.DialectOf(logicalSwitch)).tags(own.vni());
   }
 
-  private static EvpnNlri machine(Own own, long tag, long mac, Optional<IpAddress> ip) {
-    var address =
-        ip.map(one -> new Address(one.family().width(), one.bits().high(), one.bits().low()));
+  private static EvpnNlri machine(Own own, long tag, long mac, Optional<Address> ip) {
+    var address = ip.map(one -> new Address(one.bits(), one.high(), one.low()));
     return new EvpnNlri.Machine(
         own.distinguisher(), tag, Address.mac(mac), address, own.vni(), OptionalInt.empty());
   }

@@ -10,13 +10,14 @@ import io.heddle.feature.evpn.Vteps.Route;
 import io.heddle.feature.evpn.Vteps.Vtep;
 import io.heddle.feature.fabric.NextHopMacs;
 import io.heddle.framework.flow.Action;
+import io.heddle.framework.flow.AddressActions;
 import io.heddle.framework.flow.ArrivalTables.PhysicalInBands;
 import io.heddle.framework.flow.Bits;
 import io.heddle.framework.flow.EgressTables.ExitBands;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flag;
 import io.heddle.framework.flow.Flow;
-import io.heddle.framework.flow.IpAddress.Family;
 import io.heddle.framework.flow.LookupTables.LookupBands;
 import io.heddle.framework.flow.LookupTables.UnknownBands;
 import io.heddle.framework.flow.Match;
@@ -169,7 +170,7 @@ public final class EvpnBridging implements Feature {
         here(site.logicalSwitch(), network).and(Field.CHASSIS, ReservedPorts.VTEP_CHASSIS);
     for (boolean escaped : List.of(false, true)) {
       for (boolean rejection : List.of(false, true)) {
-        var actions = new ArrayList<>(Addressing.ip(own.address()).fromTunnelSource());
+        var actions = new ArrayList<>(AddressActions.tunnelSource(own.address()));
         actions.add(load(Field.OUTPORT, ReservedPorts.VTEPS));
         if (escaped) {
           actions.add(NextHopMacs.UNESCAPE);
@@ -194,12 +195,12 @@ public final class EvpnBridging implements Feature {
         .ifPresent(
             settings ->
                 out.flow(
-                    layer(uuid, vtep.address().family()),
+                    layer(uuid, Family.of(vtep.address())),
                     Flow.of(
                             Table.VTEP_IN,
                             100,
-                            vtep.address()
-                                .asTunnelSource(Match.of(Field.TUNNEL_ID, settings.vni())),
+                            Match.of(Field.TUNNEL_ID, settings.vni())
+                                .andTunnelSource(vtep.address()),
                             load(Field.DATAPATH, network.ask(new Topology.DatapathKey(uuid))),
                             load(Field.INPORT, ReservedPorts.VTEPS),
                             Action.set(Flag.FROM_TUNNEL))
@@ -215,7 +216,7 @@ public final class EvpnBridging implements Feature {
     for (var family : Family.values()) {
       var copies =
           used.stream()
-              .filter(route -> route.vtep().address().family() == family)
+              .filter(route -> Family.of(route.vtep().address()) == family)
               .flatMap(route -> route.send().stream())
               .toList();
       if (!copies.isEmpty()) {
@@ -248,13 +249,14 @@ public final class EvpnBridging implements Feature {
             : Flow.of(Table.SWITCH_IN_LOOKUP, LookupBands.VTEPS, own, toFabric);
     out.flow(new Layer.Datapath(uuid), found.then(Stage.AFTER_LOOKUP));
     out.flow(
-        layer(uuid, route.vtep().address().family()),
+        layer(uuid, Family.of(route.vtep().address())),
         Flow.of(Table.VTEP_OUT, 100, frames, route.send()),
         Decision.of(route.row()));
   }
 
   /** Lets the switch's routers send to an address without asking for it. */
-  private static void emitNeighbour(Addressing.Address address, Reads network, Emission.Sink out) {
+  private static void emitNeighbour(
+      Addressing.SwitchAddress address, Reads network, Emission.Sink out) {
     var uuid = address.logicalSwitch();
     var settings = EvpnSwitches.of(uuid, network);
     if (settings.isEmpty() || !network.ask(new ConnectedDatapaths.Routed(uuid))) {

@@ -30,7 +30,7 @@ import io.heddle.model.bgp.EvpnNlri;
 import io.heddle.model.bgp.EvpnSwitch;
 import io.heddle.model.bgp.RoutingOptions;
 import io.heddle.model.net.Community;
-import io.heddle.model.net.Subnet;
+import io.heddle.model.net.Prefix;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitchPort;
@@ -79,7 +79,7 @@ public final class EvpnRouting implements Feature {
 
     /** The route that leads a network to one of the {@link #entrances}. */
     public Announcement route(
-        Subnet prefix,
+        Prefix prefix,
         UUID chassis,
         long metric,
         List<Community> communities,

@@ -142,7 +142,7 @@ final class OwnVteps {
 
     private Own own(EvpnSwitch settings, Reads network) {
       var ip = network.ask(new Underlay.Addresses(site.chassis())).get(0);
-      var tunnels = new Address(ip.family().width(), ip.bits().high(), ip.bits().low());
+      var tunnels = new Address(ip.bits(), ip.high(), ip.low());
       int vni = settings.vni();
       var address =
           network.ask(new SettingsOf(site.chassis())).address(OptionalInt.of(vni), tunnels);

@@ -7,13 +7,14 @@ import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
 import io.heddle.framework.flow.Action;
+import io.heddle.framework.flow.AddressActions;
 import io.heddle.framework.flow.Field;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.topology.Addressing;
 import io.heddle.framework.topology.Addressing.Mac;
 import io.heddle.model.bgp.EvpnCommunities;
 import io.heddle.model.bgp.EvpnHost;
 import io.heddle.model.bgp.EvpnSwitch;
+import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
 import io.heddle.v1.EvpnRoute;
 import java.util.ArrayList;
@@ -29,7 +30,7 @@ final class Vteps {
   private Vteps() {}
 
   /** A VTEP in the network of a switch. */
-  record Vtep(UUID logicalSwitch, IpAddress address) {}
+  record Vtep(UUID logicalSwitch, Address address) {}
 
   /**
    * One row. Of several for an address, the first in this order is right (RFC 7432 section 15.1).
@@ -41,7 +42,7 @@ final class Vteps {
       Vtep vtep,
       int vni,
       Optional<Long> mac,
-      Optional<IpAddress> ip,
+      Optional<Address> ip,
       long sequence,
       boolean sticky,
       boolean lastResort,
@@ -51,13 +52,13 @@ final class Vteps {
         Comparator.<Route, Boolean>comparing(route -> !route.sticky)
             .thenComparingLong(route -> -route.sequence)
             .thenComparing(Route::lastResort)
-            .thenComparing(route -> route.vtep.address().bits().high(), Long::compareUnsigned)
-            .thenComparing(route -> route.vtep.address().bits().low(), Long::compareUnsigned)
+            .thenComparing(route -> route.vtep.address().high(), Long::compareUnsigned)
+            .thenComparing(route -> route.vtep.address().low(), Long::compareUnsigned)
             .thenComparing(Route::row);
 
     /** The actions that send a frame to the VTEP. */
     List<Action> send() {
-      var actions = new ArrayList<>(vtep.address().asTunnelDestination());
+      var actions = new ArrayList<>(AddressActions.tunnelDestination(vtep.address()));
       actions.add(Action.load(Field.TUNNEL_ID, vni));
       actions.add(Action.output(EvpnHost.OFPORT));
       return actions;
@@ -113,8 +114,8 @@ final class Vteps {
               row.getTagged(), EvpnCommunities.target(row.getDerivedTarget()).stream().toList()));
     }
 
-    private static Optional<IpAddress> ip(String text) {
-      return AddressText.address(text).map(Addressing::ip);
+    private static Optional<Address> ip(String text) {
+      return AddressText.address(text);
     }
   }
 
@@ -136,14 +137,14 @@ final class Vteps {
           "VTEPS_WITH_MAC",
           route -> route.mac().map(mac -> new Mac(route.vtep().logicalSwitch(), mac)));
 
-  static final Relation<Addressing.Address, Route> WITH_IP =
+  static final Relation<Addressing.SwitchAddress, Route> WITH_IP =
       by(
           "VTEPS_WITH_IP",
           route ->
               route
                   .ip()
                   .filter(ip -> route.mac().isPresent())
-                  .map(ip -> new Addressing.Address(route.vtep().logicalSwitch(), ip)));
+                  .map(ip -> new Addressing.SwitchAddress(route.vtep().logicalSwitch(), ip)));
 
   static final List<Relation<?, ?>> RELATIONS = List.of(KNOWN, FLOODED, WITH_MAC, WITH_IP);
 

@@ -4,9 +4,9 @@ import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.framework.flow.Action;
 import io.heddle.framework.flow.ArrivalTables.PhysicalInBands;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flow;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.Priority;
 import io.heddle.framework.flow.Table;
@@ -20,6 +20,7 @@ import io.heddle.framework.topology.Remotes;
 import io.heddle.framework.topology.Topology.ChassisKey;
 import io.heddle.framework.topology.Underlay;
 import io.heddle.model.host.TunnelPlan;
+import io.heddle.model.net.Address;
 import io.heddle.model.net.TunnelProtocol;
 import io.heddle.model.net.TunnelType;
 import io.heddle.model.problem.Impact;
@@ -80,7 +81,7 @@ public final class SharedTunnels implements Feature {
       var band = way.preferred() ? TunnelOutBands.PREFERRED_TUNNELS : TunnelOutBands.SPARE_TUNNELS;
       var priority = band.top().plus(-i);
       var there = Match.of(Field.CHASSIS, key);
-      var layer = new Layer.Addressed(way.layer(), addresses.get(0).family());
+      var layer = new Layer.Addressed(way.layer(), Family.of(addresses.get(0)));
       TunnelPeers.emit(
           chassis, layer, sent(way.protocol(), addresses.get(0), there, priority), network, out);
     }
@@ -91,7 +92,7 @@ public final class SharedTunnels implements Feature {
 
   /** Sends the probes of trials by the tunnel that they name, whichever one is in use. */
   private static void emitTrials(
-      UUID chassis, int key, IpAddress address, Reads network, Emission.Sink out) {
+      UUID chassis, int key, Address address, Reads network, Emission.Sink out) {
     for (var protocol : network.related(Underlay.SHARED, new Domain.Once())) {
       var probes = TunnelProbes.from(TunnelProbes.by(protocol)).and(Field.CHASSIS, key);
       TunnelPeers.emit(
@@ -119,21 +120,21 @@ public final class SharedTunnels implements Feature {
     }
   }
 
-  private static Layer layer(TunnelProtocol protocol, IpAddress other) {
-    return new Layer.Addressed(new Layer.Tunnels(protocol.toString()), other.family());
+  private static Layer layer(TunnelProtocol protocol, Address other) {
+    return new Layer.Addressed(new Layer.Tunnels(protocol.toString()), Family.of(other));
   }
 
-  private static Flow sent(TunnelProtocol protocol, IpAddress to, Match match, Priority priority) {
+  private static Flow sent(TunnelProtocol protocol, Address to, Match match, Priority priority) {
     var actions = Tunnels.through(protocol.type(), Optional.of(to), protocol.ofport());
     return Flow.of(
         Table.TUNNEL_OUT, priority, TunnelMarks.fitting(protocol.type(), match), actions);
   }
 
-  private static Flow received(TunnelProtocol protocol, IpAddress from, int key) {
+  private static Flow received(TunnelProtocol protocol, Address from, int key) {
     var actions = new ArrayList<>(TunnelHeader.read(protocol.type(), key));
     // The packet may go on to another chassis by the same port.
     actions.add(Action.mayReturn());
-    var match = from.asTunnelSource(Match.of(Field.IN_PORT, protocol.ofport()));
+    var match = Match.of(Field.IN_PORT, protocol.ofport()).andTunnelSource(from);
     return Flow.of(Table.PHYSICAL_IN, PhysicalInBands.INTERFACES, match, actions)
         .then(TunnelHeader.next(protocol.type()));
   }

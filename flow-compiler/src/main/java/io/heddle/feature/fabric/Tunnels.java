@@ -5,10 +5,10 @@ import static io.heddle.framework.flow.Action.output;
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.framework.flow.Action;
+import io.heddle.framework.flow.AddressActions;
 import io.heddle.framework.flow.ArrivalTables.PhysicalInBands;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flow;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.Priority;
 import io.heddle.framework.flow.Stage;
@@ -22,6 +22,7 @@ import io.heddle.framework.plan.Feature;
 import io.heddle.framework.plan.Layer;
 import io.heddle.framework.topology.Topology.ChassisKey;
 import io.heddle.framework.topology.Underlay;
+import io.heddle.model.net.Address;
 import io.heddle.model.net.TunnelType;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.Encap;
@@ -109,9 +110,9 @@ public final class Tunnels implements Feature {
   /**
    * @param to the receiver, if the port leads to all chassis
    */
-  static List<Action> through(TunnelType type, Optional<IpAddress> to, int ofport) {
+  static List<Action> through(TunnelType type, Optional<Address> to, int ofport) {
     var actions = new ArrayList<>(TunnelHeader.written(type));
-    to.ifPresent(address -> actions.addAll(address.asTunnelDestination()));
+    to.ifPresent(address -> actions.addAll(AddressActions.tunnelDestination(address)));
     actions.add(TunnelHeader.UNMARKED);
     actions.add(output(ofport));
     return actions;

@@ -13,11 +13,10 @@ import io.heddle.feature.gateway.Gateways.PlaceOf;
 import io.heddle.feature.gateway.Passages.Exit;
 import io.heddle.feature.neighbour.NeighbourReply;
 import io.heddle.framework.flow.Action;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flag;
 import io.heddle.framework.flow.Flow;
-import io.heddle.framework.flow.IpAddress;
-import io.heddle.framework.flow.IpAddress.Family;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.RoutingTables.ActiveGatewayBands;
 import io.heddle.framework.flow.RoutingTables.ToGatewayBands;
@@ -39,6 +38,7 @@ import io.heddle.framework.topology.Routing.RouterPortOf;
 import io.heddle.framework.topology.Topology.ChassisKey;
 import io.heddle.framework.topology.Topology.DatapathKey;
 import io.heddle.framework.topology.Topology.Port;
+import io.heddle.model.net.Address;
 import io.heddle.v1.LogicalRouterPort;
 import java.util.ArrayList;
 import java.util.List;
@@ -258,14 +258,13 @@ public final class GatewayPorts implements Feature {
       RouterPort port, Port at, int uplink, Layer layer, Reads network, Emission.Sink out) {
     var reply = new NeighbourReply(at.datapath(), at.key(), port.mac(), true);
     port.addresses().ips().stream()
-        .map(Addressing::ip)
         .distinct()
-        .filter((IpAddress ip) -> owns(at, ip, network))
-        .forEach((IpAddress ip) -> out.flow(layer, reply.toNetwork(ip, uplink)));
+        .filter((Address ip) -> owns(at, ip, network))
+        .forEach((Address ip) -> out.flow(layer, reply.toNetwork(ip, uplink)));
   }
 
-  private static boolean owns(Port at, IpAddress ip, Reads network) {
-    var address = new Addressing.Address(at.logicalSwitch(), ip);
+  private static boolean owns(Port at, Address ip, Reads network) {
+    var address = new Addressing.SwitchAddress(at.logicalSwitch(), ip);
     return Addressing.owner(network, Addressing.PORTS_WITH_IP, address)
             .filter(first -> first.equals(at) || Addressing.isReserved(first, at, network))
             .isPresent()

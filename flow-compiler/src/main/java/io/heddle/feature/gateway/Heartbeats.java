@@ -11,11 +11,12 @@ import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
 import io.heddle.feature.gateway.Gateways.Watched;
 import io.heddle.framework.flow.Action;
+import io.heddle.framework.flow.AddressActions;
 import io.heddle.framework.flow.ArrivalTables.PhysicalInBands;
 import io.heddle.framework.flow.ArrivalTables.TunnelInBands;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flow;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.Stage;
 import io.heddle.framework.flow.Table;
@@ -199,8 +200,10 @@ public final class Heartbeats implements Feature {
       var protocol = ways.get(i).protocol();
       if (protocol.type().carriesPorts()) {
         var address = network.ask(new Addresses(gateway)).get(0);
-        var layer = new Layer.Addressed(ways.get(i).layer(), address.family());
-        var flow = toOtherLink(key, SHARED - i, address.asTunnelDestination(), protocol.ofport());
+        var layer = new Layer.Addressed(ways.get(i).layer(), Family.of(address));
+        var flow =
+            toOtherLink(
+                key, SHARED - i, AddressActions.tunnelDestination(address), protocol.ofport());
         out.flow(layer, flow);
       }
     }
@@ -208,7 +211,7 @@ public final class Heartbeats implements Feature {
     if (!replaced && network.ask(new Encapsulations(gateway)).contains(GENEVE.toString())) {
       for (var way : network.ask(new OwnWaysTo(gateway))) {
         if (way.type() == GENEVE) {
-          var receiver = way.address().map(IpAddress::asTunnelDestination).orElse(List.of());
+          var receiver = way.address().map(AddressActions::tunnelDestination).orElse(List.of());
           out.flow(way.layer(), toOtherLink(key, SEPARATE, receiver, way.ofport()));
         }
       }

@@ -1,7 +1,8 @@
 package io.heddle.feature.health;
 
-import io.heddle.framework.flow.IpAddress;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.topology.Endpoint;
+import io.heddle.model.net.Address;
 import io.heddle.v1.LoadBalancer;
 import java.util.HashMap;
 import java.util.List;
@@ -15,10 +16,10 @@ import java.util.TreeMap;
  * @param port name of the back end's switch port
  * @param ip the source address of the probes
  */
-record CheckSource(String port, IpAddress ip) {
+record CheckSource(String port, Address ip) {
   /** The mappings of a load balancer, by the address of the back end. */
-  static Map<IpAddress, CheckSource> in(LoadBalancer row, List<String> faults) {
-    var sources = new HashMap<IpAddress, CheckSource>();
+  static Map<Address, CheckSource> in(LoadBalancer row, List<String> faults) {
+    var sources = new HashMap<Address, CheckSource>();
     new TreeMap<>(row.getIpPortMappingsMap())
         .forEach(
             (key, text) -> {
@@ -29,7 +30,7 @@ record CheckSource(String port, IpAddress ip) {
               } else if (source.isEmpty()) {
                 faults.add(
                     "ip_port_mappings: \"" + text + "\" is not PORT:IP; write it in this form");
-              } else if (source.get().ip().family() != backend.get().family()) {
+              } else if (Family.of(source.get().ip()) != Family.of(backend.get())) {
                 faults.add(
                     "ip_port_mappings: "
                         + key

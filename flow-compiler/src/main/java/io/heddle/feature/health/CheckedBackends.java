@@ -11,8 +11,6 @@ import io.heddle.framework.flow.Action;
 import io.heddle.framework.flow.Bits;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flow;
-import io.heddle.framework.flow.IpAddress;
-import io.heddle.framework.flow.IpAddress.Family;
 import io.heddle.framework.flow.LookupTables.ReplyBands;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.Meter;
@@ -28,11 +26,12 @@ import io.heddle.framework.plan.Feature;
 import io.heddle.framework.plan.Layer;
 import io.heddle.framework.punt.PacketIns;
 import io.heddle.framework.topology.Addressing;
-import io.heddle.framework.topology.Addressing.Address;
+import io.heddle.framework.topology.Addressing.SwitchAddress;
 import io.heddle.framework.topology.BoundPorts.WhereaboutsOf;
 import io.heddle.framework.topology.Topology.DatapathKey;
 import io.heddle.framework.topology.Topology.Port;
 import io.heddle.framework.topology.Topology.PortOf;
+import io.heddle.model.net.Address;
 import io.heddle.v1.ChassisTemplateVar;
 import io.heddle.v1.LoadBalancer;
 import io.heddle.v1.LogicalSwitchPort;
@@ -66,7 +65,7 @@ public final class CheckedBackends implements Feature {
    *
    * @param ping whether the probes are pings, and not segments or datagrams
    */
-  private record Probe(IpAddress source, boolean ping) {}
+  private record Probe(Address source, boolean ping) {}
 
   /** Ports with back ends that are checked. */
   private static final Relation<UUID, Probe> OF_SERVICES =
@@ -99,23 +98,23 @@ public final class CheckedBackends implements Feature {
   }
 
   /** The source addresses of probes in each switch, each mapped to itself. */
-  private static final Relation<Address, Address> SOURCES_OF_SERVICES =
+  private static final Relation<SwitchAddress, SwitchAddress> SOURCES_OF_SERVICES =
       new Relation<>(
           "PROBE_SOURCES_OF_SERVICES",
           Domain.keys(OF_SERVICES),
           (port, network) -> sources(OF_SERVICES, port, network));
 
-  private static final Relation<Address, Address> SOURCES_OF_PORTS =
+  private static final Relation<SwitchAddress, SwitchAddress> SOURCES_OF_PORTS =
       new Relation<>(
           "PROBE_SOURCES_OF_PORTS",
           Domain.keys(OF_PORTS),
           (port, network) -> sources(OF_PORTS, port, network));
 
-  private static Collection<Pair<Address, Address>> sources(
+  private static Collection<Pair<SwitchAddress, SwitchAddress>> sources(
       Relation<UUID, Probe> probes, UUID port, Reads network) {
     var in = network.ask(new PortOf(port)).orElseThrow().logicalSwitch();
     return network.related(probes, port).stream()
-        .map(probe -> new Address(in, probe.source()))
+        .map(probe -> new SwitchAddress(in, probe.source()))
         .distinct()
         .map(source -> new Pair<>(source, source))
         .toList();
@@ -172,8 +171,8 @@ public final class CheckedBackends implements Feature {
     probes.addAll(network.related(OF_PORTS, uuid));
     for (var probe : probes) {
       var source = probe.source();
-      boolean v4 = source.family() == Family.IPV4;
-      var answer = source.in(source.family().destination(), here);
+      boolean v4 = source.isIpv4();
+      var answer = here.andDestination(source);
       if (!probe.ping()) {
         for (var whole : List.of(segments(answer), datagrams(answer))) {
           out.flow(
@@ -192,7 +191,7 @@ public final class CheckedBackends implements Feature {
       // about a packet that the router has translated.
       out.flow(
           layer,
-          held(new Address(port.logicalSwitch(), source), network)
+          held(new SwitchAddress(port.logicalSwitch(), source), network)
               ? Flow.of(
                       Table.SWITCH_IN_ADMISSION,
                       AdmissionBands.FOR_CHASSIS,
@@ -241,25 +240,25 @@ public final class CheckedBackends implements Feature {
   }
 
   /** Whether a port of the switch has the address. */
-  private static boolean held(Address address, Reads network) {
+  private static boolean held(SwitchAddress address, Reads network) {
     return !network.related(Addressing.PORTS_WITH_IP, address).isEmpty();
   }
 
   /** Emits the reply about an address from which no back end is probed. */
-  private static void emitOtherReply(Address source, Reads network, Emission.Sink out) {
+  private static void emitOtherReply(SwitchAddress source, Reads network, Emission.Sink out) {
     if (network.related(SOURCES_OF_SERVICES, source).isEmpty()) {
       emitReply(source, network, out);
     }
   }
 
-  private static void emitReply(Address source, Reads network, Emission.Sink out) {
+  private static void emitReply(SwitchAddress source, Reads network, Emission.Sink out) {
     if (!held(source, network)) {
       int datapath = network.ask(new DatapathKey(source.logicalSwitch()));
       var ip = source.ip();
       out.flow(
           new Layer.Datapath(source.logicalSwitch()),
           new NeighbourReply(datapath, 0, Addressing.CONTROLLER_MAC, false)
-              .flow(ReplyBands.HELD_ADDRESSES.plus(2), ip, ip.family().width()));
+              .flow(ReplyBands.HELD_ADDRESSES.plus(2), ip, ip.bits()));
     }
   }
 

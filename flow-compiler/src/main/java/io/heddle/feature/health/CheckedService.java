@@ -149,7 +149,7 @@ record CheckedService(Check check, Optional<Place> place, String type, List<UUID
 
   /** The MAC address that belongs to the IP address, or else the port's first one; 0 if unknown. */
   private static long mac(Check check, LogicalSwitchPort port, PortBinding binding) {
-    var ip = check.target().backend().ip().text();
+    var ip = check.target().backend().ip().toString();
     long first = 0;
     for (var addresses : PortAddresses.of(port)) {
       if (addresses instanceof PortAddresses.Known known) {
@@ -173,11 +173,11 @@ record CheckedService(Check check, Optional<Place> place, String type, List<UUID
     var row =
         ServiceMonitor.newBuilder()
             .setLogicalPort(target.port())
-            .setIp(target.backend().ip().text())
+            .setIp(target.backend().ip().toString())
             .setPort(target.backend().port())
             .setProtocol(target.protocol())
             .setType(type)
-            .setSrcIp(check.source().text())
+            .setSrcIp(check.source().toString())
             .setChassisName(place.map(Place::chassisName).orElse(""));
     status.ifPresent(row::setStatus);
     return row.build();

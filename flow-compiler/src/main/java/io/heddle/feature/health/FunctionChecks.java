@@ -4,9 +4,10 @@ import io.heddle.engine.Reads;
 import io.heddle.feature.function.FunctionGroups;
 import io.heddle.feature.health.HealthChecks.Check;
 import io.heddle.feature.health.HealthChecks.Target;
-import io.heddle.framework.flow.IpAddress;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.topology.Endpoint;
 import io.heddle.framework.topology.GlobalOptions;
+import io.heddle.model.net.Address;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.RowSource;
 import io.heddle.v1.NetworkFunction;
@@ -22,9 +23,9 @@ import java.util.function.Function;
  */
 public record FunctionChecks(Optional<Check> check, List<String> faults) {
   /** Link-local addresses (RFC 3927), which no router forwards. */
-  private static final IpAddress SOURCE = Endpoint.address("169.254.0.10").orElseThrow();
+  private static final Address SOURCE = Endpoint.address("169.254.0.10").orElseThrow();
 
-  private static final IpAddress DESTINATION = Endpoint.address("169.254.0.11").orElseThrow();
+  private static final Address DESTINATION = Endpoint.address("169.254.0.11").orElseThrow();
 
   private static final String ADDRESSES =
       "probes have the addresses %s and %s, because the options svc_monitor_ip and"
@@ -48,9 +49,8 @@ public record FunctionChecks(Optional<Check> check, List<String> faults) {
     var timing = CheckTiming.of(row.get().getOptionsMap(), "its health check ", faults);
     var source = address(options.apply("svc_monitor_ip"), SOURCE);
     var destination = address(options.apply("svc_monitor_ip_dst"), DESTINATION);
-    if (source.isEmpty()
-        || !destination.map(IpAddress::family).equals(source.map(IpAddress::family))) {
-      faults.add(ADDRESSES.formatted(SOURCE.text(), DESTINATION.text()));
+    if (source.isEmpty() || !destination.map(Family::of).equals(source.map(Family::of))) {
+      faults.add(ADDRESSES.formatted(SOURCE.toString(), DESTINATION.toString()));
       source = Optional.of(SOURCE);
       destination = Optional.of(DESTINATION);
     }
@@ -66,7 +66,7 @@ public record FunctionChecks(Optional<Check> check, List<String> faults) {
         network);
   }
 
-  private static Optional<IpAddress> address(Optional<String> text, IpAddress usual) {
+  private static Optional<Address> address(Optional<String> text, Address usual) {
     return text.isEmpty() ? Optional.of(usual) : Endpoint.address(text.get());
   }
 }

@@ -2,11 +2,12 @@ package io.heddle.feature.health;
 
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
-import io.heddle.framework.flow.IpAddress;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.rule.Templates;
 import io.heddle.framework.topology.BoundPorts;
 import io.heddle.framework.topology.Endpoint;
 import io.heddle.model.host.ServiceMonitors;
+import io.heddle.model.net.Address;
 import io.heddle.model.schema.RowSource;
 import io.heddle.v1.ChassisTemplateVar;
 import io.heddle.v1.LoadBalancer;
@@ -46,7 +47,7 @@ public final class HealthChecks {
 
     /** The key of the row in the index {@link #KEY}. */
     private String key() {
-      return String.join(",", port, backend.ip().text(), "" + backend.port(), protocol);
+      return String.join(",", port, backend.ip().toString(), "" + backend.port(), protocol);
     }
   }
 
@@ -55,7 +56,7 @@ public final class HealthChecks {
    *
    * @param source the source address of the probes
    */
-  public record Check(Target target, IpAddress source, CheckTiming timing) {}
+  public record Check(Target target, Address source, CheckTiming timing) {}
 
   /**
    * The health checks of a load balancer.
@@ -149,7 +150,7 @@ public final class HealthChecks {
       String vip,
       Map<String, String> vips,
       String protocol,
-      Map<IpAddress, CheckSource> sources,
+      Map<Address, CheckSource> sources,
       Map<Endpoint, Map<Endpoint, Check>> services,
       List<String> faults) {
     var checked = services(vip, vips);
@@ -198,12 +199,12 @@ public final class HealthChecks {
       Endpoint service,
       String backends,
       String protocol,
-      Map<IpAddress, CheckSource> sources,
+      Map<Address, CheckSource> sources,
       CheckTiming timing,
       List<String> faults) {
     var checks = new LinkedHashMap<Endpoint, Check>();
     for (var word : backends.split(",", -1)) {
-      var backend = Endpoint.parse(word).filter(b -> b.ip().family() == service.ip().family());
+      var backend = Endpoint.parse(word).filter(b -> Family.of(b.ip()) == Family.of(service.ip()));
       if (backend.isEmpty()) {
         continue;
       }
@@ -214,7 +215,7 @@ public final class HealthChecks {
             "back end "
                 + backend.get()
                 + " gets no connections: ip_port_mappings do not contain "
-                + ip.text()
+                + ip.toString()
                 + ", which the health check needs; add it");
         continue;
       }

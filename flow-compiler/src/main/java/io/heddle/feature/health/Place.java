@@ -1,7 +1,7 @@
 package io.heddle.feature.health;
 
 import io.heddle.feature.health.ServiceProbes.Sender;
-import io.heddle.framework.flow.IpAddress;
+import io.heddle.model.net.Address;
 import java.util.UUID;
 
 /**
@@ -14,7 +14,7 @@ import java.util.UUID;
  *     port of the sender
  */
 record Place(
-    UUID chassis, String chassisName, Sender sender, long mac, IpAddress source, long entrance) {
+    UUID chassis, String chassisName, Sender sender, long mac, Address source, long entrance) {
   /** The same place for a network function that gets the probes by another port. */
   Place through(long port) {
     return new Place(chassis, chassisName, sender, ServiceProbes.BEYOND, source, port);

@@ -2,8 +2,9 @@ package io.heddle.feature.health;
 
 import io.heddle.feature.health.HealthChecks.Check;
 import io.heddle.feature.health.HealthChecks.Target;
-import io.heddle.framework.flow.IpAddress;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.topology.Endpoint;
+import io.heddle.model.net.Address;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.model.schema.RowSource;
 import io.heddle.v1.LogicalSwitchPort;
@@ -38,7 +39,7 @@ public record PortChecks(List<Check> checks, List<String> faults) {
     if (!icmp && row.getPort() == 0) {
       faults.add("has no effect: " + row.getProtocol() + " needs a port; set port");
     } else if (address.isPresent() && source.isPresent()) {
-      if (address.get().family() == source.get().family()) {
+      if (Family.of(address.get()) == Family.of(source.get())) {
         var backend = new Endpoint(address.get(), icmp ? 0 : row.getPort());
         return new PortChecks(checks(row, backend, source.get(), timing, rows, faults), faults);
       }
@@ -48,7 +49,7 @@ public record PortChecks(List<Check> checks, List<String> faults) {
     return new PortChecks(List.of(), faults);
   }
 
-  private static Optional<IpAddress> address(String column, String text, List<String> faults) {
+  private static Optional<Address> address(String column, String text, List<String> faults) {
     var ip = Endpoint.address(text);
     if (ip.isEmpty()) {
       faults.add("has no effect: " + column + " \"" + text + "\" is not an IP address; set one");
@@ -59,7 +60,7 @@ public record PortChecks(List<Check> checks, List<String> faults) {
   private static List<Check> checks(
       LogicalSwitchPortHealthCheck row,
       Endpoint backend,
-      IpAddress source,
+      Address source,
       CheckTiming timing,
       RowSource rows,
       List<String> faults) {
@@ -75,15 +76,15 @@ public record PortChecks(List<Check> checks, List<String> faults) {
       } else {
         faults.add(
             "has no effect: port %s does not have the address %s; set an address of the port"
-                .formatted(port.getName(), backend.ip().text()));
+                .formatted(port.getName(), backend.ip().toString()));
       }
     }
     return checks;
   }
 
-  private static boolean has(LogicalSwitchPort port, IpAddress ip) {
+  private static boolean has(LogicalSwitchPort port, Address ip) {
     return PortAddresses.known(port)
         .flatMap(known -> known.ips().stream())
-        .anyMatch(own -> own.toString().equals(ip.text()));
+        .anyMatch(own -> own.toString().equals(ip.toString()));
   }
 }

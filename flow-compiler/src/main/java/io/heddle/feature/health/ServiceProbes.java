@@ -1,9 +1,9 @@
 package io.heddle.feature.health;
 
 import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flag;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.flow.Stage;
 import io.heddle.framework.packet.HeaderOffsets;
 import io.heddle.framework.packet.IpPackets;
@@ -12,6 +12,7 @@ import io.heddle.framework.packet.QuotedPacket;
 import io.heddle.framework.punt.Injection;
 import io.heddle.framework.punt.PuntedPacket;
 import io.heddle.framework.topology.Addressing;
+import io.heddle.model.net.Address;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Optional;
@@ -59,7 +60,7 @@ final class ServiceProbes {
    * @param protocol "tcp", "udp" or "icmp"
    * @param port its TCP or UDP port; 0 for ICMP
    */
-  record Sender(long datapath, long inport, IpAddress ip, String protocol, int port) {
+  record Sender(long datapath, long inport, Address ip, String protocol, int port) {
     boolean tcp() {
       return protocol.equals(TCP);
     }
@@ -68,8 +69,7 @@ final class ServiceProbes {
     private int number() {
       return switch (protocol) {
         case TCP -> HeaderOffsets.TCP;
-        case ICMP ->
-            ip.family() == IpAddress.Family.IPV4 ? HeaderOffsets.ICMP : HeaderOffsets.ICMPV6;
+        case ICMP -> ip.isIpv4() ? HeaderOffsets.ICMP : HeaderOffsets.ICMPV6;
         default -> HeaderOffsets.UDP;
       };
     }
@@ -109,7 +109,7 @@ final class ServiceProbes {
   }
 
   private static boolean v4(Sender sender) {
-    return sender.ip().family() == IpAddress.Family.IPV4;
+    return sender.ip().isIpv4();
   }
 
   /** Ends the connection that a service has accepted. */
@@ -274,15 +274,11 @@ final class ServiceProbes {
 
   private static Sender sender(PuntedPacket punted, String protocol, Bits port) {
     Packet packet = punted.packet();
-    var family =
-        packet.headers().etherType() == HeaderOffsets.IPV4
-            ? IpAddress.Family.IPV4
-            : IpAddress.Family.IPV6;
+    var family = packet.headers().etherType() == HeaderOffsets.IPV4 ? Family.IPV4 : Family.IPV6;
     return new Sender(
         punted.register(Field.DATAPATH).low(),
         punted.register(Field.INPORT).low(),
-        new IpAddress(
-            family,
+        family.address(
             packet.get(isForwarded(packet) ? family.destination() : family.source()).orElseThrow()),
         protocol,
         (int) port.low());

@@ -12,7 +12,6 @@ import io.heddle.framework.flow.Action;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flag;
 import io.heddle.framework.flow.Flow;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.flow.LookupTables.LookupBands;
 import io.heddle.framework.flow.LookupTables.ReplyBands;
 import io.heddle.framework.flow.Match;
@@ -26,14 +25,15 @@ import io.heddle.framework.plan.Emission;
 import io.heddle.framework.plan.Feature;
 import io.heddle.framework.plan.Layer;
 import io.heddle.framework.topology.Addressing;
-import io.heddle.framework.topology.Addressing.Address;
 import io.heddle.framework.topology.Addressing.Mac;
+import io.heddle.framework.topology.Addressing.SwitchAddress;
 import io.heddle.framework.topology.BoundPorts.WhereaboutsOf;
 import io.heddle.framework.topology.ConnectedDatapaths.Routed;
 import io.heddle.framework.topology.Topology.ChassisName;
 import io.heddle.framework.topology.Topology.DatapathKey;
 import io.heddle.framework.topology.Topology.Port;
 import io.heddle.framework.topology.Topology.PortOf;
+import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
 import io.heddle.model.problem.Impact;
 import io.heddle.v1.ForwardingGroup;
@@ -64,8 +64,8 @@ public final class ForwardingGroups implements Feature {
   private static final Relation<Mac, Group> MACS =
       ofGroups("FORWARDED_MACS", row -> to -> new Mac(to, mac(row)));
 
-  private static final Relation<Address, Group> IPS =
-      ofGroups("FORWARDED_IPS", row -> to -> new Address(to, ip(row)));
+  private static final Relation<SwitchAddress, Group> IPS =
+      ofGroups("FORWARDED_IPS", row -> to -> new SwitchAddress(to, ip(row)));
 
   private static <K> Relation<K, Group> ofGroups(
       String name, Function<ForwardingGroup, Function<UUID, K>> key) {
@@ -87,8 +87,8 @@ public final class ForwardingGroups implements Feature {
     return AddressText.mac(row.getVmac()).orElseThrow().low();
   }
 
-  private static IpAddress ip(ForwardingGroup row) {
-    return IpAddress.of(AddressText.ip(row.getVip()).orElseThrow().getBytes());
+  private static Address ip(ForwardingGroup row) {
+    return AddressText.address(row.getVip()).orElseThrow();
   }
 
   @Override
@@ -109,7 +109,7 @@ public final class ForwardingGroups implements Feature {
         Rule.forEach(Domain.rows(ForwardingGroup.class), ForwardingGroups::report));
   }
 
-  private static void emitReply(Address vip, Reads network, Emission.Sink out) {
+  private static void emitReply(SwitchAddress vip, Reads network, Emission.Sink out) {
     var group = network.first(IPS, vip).orElseThrow();
     var row = network.get(ForwardingGroup.class, group.uuid()).orElseThrow();
     int datapath = network.ask(new DatapathKey(vip.logicalSwitch()));
@@ -117,7 +117,7 @@ public final class ForwardingGroups implements Feature {
     out.flow(
         new Layer.Datapath(vip.logicalSwitch()),
         new NeighbourReply(datapath, 0, mac(row), false)
-            .flow(ReplyBands.HELD_ADDRESSES.plus(1), ip, ip.family().width()));
+            .flow(ReplyBands.HELD_ADDRESSES.plus(1), ip, ip.bits()));
     if (!network.ask(new Routed(vip.logicalSwitch()))) {
       return;
     }

@@ -5,9 +5,9 @@ import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
 import io.heddle.framework.flow.Action;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flow;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.RoutingTables.RouteBands;
 import io.heddle.framework.flow.Stage;
@@ -18,6 +18,7 @@ import io.heddle.framework.topology.Routing;
 import io.heddle.framework.topology.Routing.DisabledPortOf;
 import io.heddle.framework.topology.Routing.RouterNetwork;
 import io.heddle.framework.topology.Routing.RouterPort;
+import io.heddle.model.net.Address;
 import io.heddle.v1.LogicalRouterPort;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -59,7 +60,7 @@ public final class DisabledPorts {
   private DisabledPorts() {}
 
   /** A disabled port whose network contains an address. */
-  static Optional<UUID> towards(UUID router, IpAddress ip, Reads network) {
+  static Optional<UUID> towards(UUID router, Address ip, Reads network) {
     return network.related(OF_ROUTER, router).stream()
         .filter(port -> networks(port).anyMatch(own -> contains(own, ip)))
         .min(BY_KEY)
@@ -85,21 +86,18 @@ public final class DisabledPorts {
         Flow.of(
                 Table.ROUTER_IN_ROUTING,
                 RouteBands.connected(to.length()),
-                to.ip().in(to.ip().family().destination(), to.length(), here),
+                here.andDestination(to.ip(), to.length()),
                 actions)
             .then(Stage.AFTER_ROUTING));
   }
 
-  private static boolean contains(RouterNetwork own, IpAddress ip) {
-    return own.ip().family() == ip.family() && ip.network(own.length()).equals(own.ip());
+  private static boolean contains(RouterNetwork own, Address ip) {
+    return Family.of(own.ip()) == Family.of(ip) && ip.network(own.length()).equals(own.ip());
   }
 
   private static Stream<RouterNetwork> networks(RouterPort port) {
     return port.networks().stream()
-        .map(
-            own ->
-                new RouterNetwork(
-                    port.router(), IpAddress.of(own.network().getBytes()), own.length()))
+        .map(own -> new RouterNetwork(port.router(), own.network(), own.length()))
         .distinct();
   }
 }

@@ -29,7 +29,7 @@ final class InterchangeableHops {
   private static boolean isLogicalRouter(Hop.Out hop, Reads network) {
     return !hop.port().peer().isEmpty()
         || Routing.switchBehind(hop.port().uuid(), network)
-            .flatMap(in -> hop.nexthop().map(ip -> new Addressing.Address(in, ip)))
+            .flatMap(in -> hop.nexthop().map(ip -> new Addressing.SwitchAddress(in, ip)))
             .flatMap(address -> Addressing.owner(network, Addressing.PORTS_WITH_IP, address))
             .flatMap(port -> network.ask(new Routing.RouterPortBehind(port.uuid())))
             .isPresent();

@@ -9,10 +9,9 @@ import io.heddle.feature.gateway.Gateways;
 import io.heddle.feature.l3.Routes.Hop;
 import io.heddle.feature.l3.Routes.HopIpv6;
 import io.heddle.framework.flow.Action;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flow;
-import io.heddle.framework.flow.IpAddress;
-import io.heddle.framework.flow.IpAddress.Family;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.Register;
 import io.heddle.framework.flow.RoutingTables.RouteBands;
@@ -24,14 +23,13 @@ import io.heddle.framework.plan.Emission;
 import io.heddle.framework.plan.Feature;
 import io.heddle.framework.plan.Feature.Rule;
 import io.heddle.framework.plan.Layer;
-import io.heddle.framework.topology.Addressing;
 import io.heddle.framework.topology.ConnectedDatapaths.RouterDomain;
 import io.heddle.framework.topology.Routing;
 import io.heddle.model.gateway.ExitState;
 import io.heddle.model.gateway.WatchedExits;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
-import io.heddle.model.net.Subnet;
+import io.heddle.model.net.Prefix;
 import io.heddle.v1.LearnedNextHops;
 import io.heddle.v1.LearnedRoute;
 import java.util.ArrayList;
@@ -80,7 +78,7 @@ public final class LearnedRoutes implements Feature {
                 .toList();
           });
 
-  private static final Relation<MixedHops.Place, IpAddress> MIXED =
+  private static final Relation<MixedHops.Place, Address> MIXED =
       MixedHops.ALL.part(
           new Relation<>(
               "MIXED_LEARNED_ROUTES",
@@ -145,8 +143,8 @@ public final class LearnedRoutes implements Feature {
 
   private static void emitRoute(UUID uuid, Reads network, Emission.Sink out) {
     var row = network.get(LearnedRoute.class, uuid).orElseThrow();
-    var subnet = Subnet.parse(row.getIpPrefix()).orElseThrow();
-    var ip = Addressing.ip(subnet.network());
+    var subnet = Prefix.parseNetwork(row.getIpPrefix()).orElseThrow();
+    var ip = subnet.network();
     network
         .ask(new TargetOf(UUID.fromString(row.getNexthops())))
         .filter(to -> !isStatic(to.router(), ip, subnet.length(), network))
@@ -157,7 +155,7 @@ public final class LearnedRoutes implements Feature {
                   Flow.of(
                       Table.ROUTER_IN_ROUTING,
                       RouteBands.byDestination(subnet.length()),
-                      ip.in(ip.family().destination(), subnet.length(), main),
+                      main.andDestination(ip, subnet.length()),
                       Action.load(Field.ECMP_GROUP, to.key()),
                       Action.decTtl());
               out.flow(to.layer(), flow.then(Table.ROUTER_IN_HASH), Decision.of(uuid));
@@ -165,7 +163,7 @@ public final class LearnedRoutes implements Feature {
   }
 
   /** Whether a static route with this prefix is in use. */
-  private static boolean isStatic(UUID router, IpAddress ip, int length, Reads network) {
+  private static boolean isStatic(UUID router, Address ip, int length, Reads network) {
     var key = new Routes.Key(new Routing.RouteTable(router, ""), false, ip, length);
     return network.related(Routes.ROUTES, key).stream()
         .map(route -> network.ask(new Routes.HopOf(route)))
@@ -210,7 +208,7 @@ public final class LearnedRoutes implements Feature {
     var ip = hop.nexthop().orElseThrow();
     return network
         .ask(new Gateways.StateOf(hop.port().uuid()))
-        .towards(new Address(ip.family().width(), ip.bits().high(), ip.bits().low()));
+        .towards(new Address(ip.bits(), ip.high(), ip.low()));
   }
 
   private static Optional<UUID> gateway(Hop.Out hop, Reads network) {
@@ -229,10 +227,7 @@ public final class LearnedRoutes implements Feature {
       for (var port : ports) {
         network
             .ask(new Routing.RouterPortNamed(port))
-            .flatMap(
-                uuid ->
-                    Hop.Out.by(
-                        uuid, router, row.getRouteKey(), address.map(Addressing::ip), network))
+            .flatMap(uuid -> Hop.Out.by(uuid, router, row.getRouteKey(), address, network))
             .filter(hop -> hop.nexthop().isPresent() && !hop.deadEnd())
             .ifPresent(hops::add);
       }

@@ -1,14 +1,14 @@
 package io.heddle.feature.l3;
 
 import io.heddle.engine.Reads;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.topology.Addressing;
-import io.heddle.framework.topology.Addressing.Address;
+import io.heddle.framework.topology.Addressing.SwitchAddress;
 import io.heddle.framework.topology.Routing;
 import io.heddle.framework.topology.Routing.PeerOf;
 import io.heddle.framework.topology.Routing.RouterPort;
 import io.heddle.framework.topology.Routing.RouterPortOf;
 import io.heddle.framework.topology.Uplinks;
+import io.heddle.model.net.Address;
 import io.heddle.v1.LogicalRouterPort;
 import java.util.List;
 import java.util.Optional;
@@ -23,7 +23,7 @@ final class LinkLocalHops {
    * Returns the port whose neighbours list the address, or else the port into a physical network.
    * Empty if there is none or several.
    */
-  static Optional<UUID> port(UUID router, IpAddress nexthop, Reads network) {
+  static Optional<UUID> port(UUID router, Address nexthop, Reads network) {
     var ports =
         network.index(LogicalRouterPort.class, "logical_router", router.toString()).stream()
             .flatMap(uuid -> network.ask(new RouterPortOf(uuid)).stream())
@@ -40,14 +40,16 @@ final class LinkLocalHops {
     return ports.stream().filter(condition).map(RouterPort::uuid).toList();
   }
 
-  private static boolean has(RouterPort port, IpAddress ip) {
-    return port.addresses().ips().stream().map(Addressing::ip).anyMatch(ip::equals);
+  private static boolean has(RouterPort port, Address ip) {
+    return port.addresses().ips().stream().anyMatch(ip::equals);
   }
 
-  private static boolean lists(RouterPort port, IpAddress ip, Reads network) {
+  private static boolean lists(RouterPort port, Address ip, Reads network) {
     return network.ask(new PeerOf(port.uuid())).filter(peer -> has(peer, ip)).isPresent()
         || Routing.switchBehind(port.uuid(), network)
-            .filter(in -> !network.related(Addressing.PORTS_WITH_IP, new Address(in, ip)).isEmpty())
+            .filter(
+                in ->
+                    !network.related(Addressing.PORTS_WITH_IP, new SwitchAddress(in, ip)).isEmpty())
             .isPresent();
   }
 }

@@ -1,8 +1,8 @@
 package io.heddle.feature.l3;
 
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flow;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.RouterInTables.RouterLocalBands;
 import io.heddle.framework.flow.Table;
@@ -52,8 +52,8 @@ public final class Martians implements Feature {
 
   private static Match in(String text, boolean source) {
     var prefix = Prefix.of(text);
-    var ip = IpAddress.of(prefix.address().getBytes());
-    Field field = source ? ip.family().source() : ip.family().destination();
-    return ip.in(field, prefix.length(), Match.ALL);
+    var ip = prefix.address();
+    Field field = source ? Family.of(ip).source() : Family.of(ip).destination();
+    return Match.ALL.andIp(field, ip, prefix.length());
   }
 }

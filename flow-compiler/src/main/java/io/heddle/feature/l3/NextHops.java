@@ -6,9 +6,9 @@ import static io.heddle.framework.flow.Action.move;
 import io.heddle.engine.Reads;
 import io.heddle.feature.l3.Routes.Hop;
 import io.heddle.framework.flow.Action;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flow;
-import io.heddle.framework.flow.IpAddress.Family;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.Priority;
 import io.heddle.framework.flow.RouterInTables.RouterPortBands;
@@ -163,9 +163,9 @@ record NextHops(Table table, Table hashes, Table members, Table next, List<Actio
                     ip ->
                         MixedHops.set(
                             ip,
-                            group.families().contains(ip.family().other())
-                                ? ip.family().other()
-                                : ip.family()))
+                            group.families().contains(Family.of(ip).other())
+                                ? Family.of(ip).other()
+                                : Family.of(ip)))
                 .orElseGet(() -> List.of(move(any.destination(), any.nexthop()))));
     actions.add(load(Field.OUTPORT, hop.port().key()));
     return actions;

@@ -11,8 +11,7 @@ import io.heddle.feature.l3.Routes.HopIpv6;
 import io.heddle.framework.expression.BadExpression;
 import io.heddle.framework.expression.Expression;
 import io.heddle.framework.expression.Product;
-import io.heddle.framework.flow.IpAddress;
-import io.heddle.framework.flow.IpAddress.Family;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.pipeline.MixedHops;
 import io.heddle.framework.plan.Conjunctions;
 import io.heddle.framework.rule.RouterNames;
@@ -21,6 +20,7 @@ import io.heddle.framework.rule.RulePlaces;
 import io.heddle.framework.rule.WrittenMatch;
 import io.heddle.framework.topology.ConnectedDatapaths.RouterDomain;
 import io.heddle.framework.topology.Routing;
+import io.heddle.model.net.Address;
 import io.heddle.model.schema.Row;
 import io.heddle.v1.LogicalRouterPolicy;
 import java.util.ArrayList;
@@ -280,7 +280,7 @@ public final class Policies {
           (hop, packets, network) ->
               hop.ipv6(packets).map(to -> new Pair<>(to, hop.key())).stream());
 
-  static final Relation<MixedHops.Place, IpAddress> MIXED =
+  static final Relation<MixedHops.Place, Address> MIXED =
       MixedHops.ALL.part(ofHops("MIXED_POLICIES", Hop.Out::mixed));
 
   private interface HopPair<K, V> {

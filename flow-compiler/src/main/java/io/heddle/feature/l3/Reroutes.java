@@ -5,9 +5,9 @@ import io.heddle.engine.Reads;
 import io.heddle.feature.l3.Policies.Verdict;
 import io.heddle.feature.l3.Routes.Hop;
 import io.heddle.framework.expression.Product;
-import io.heddle.framework.flow.IpAddress;
-import io.heddle.framework.flow.IpAddress.Family;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Match;
+import io.heddle.model.net.Address;
 import io.heddle.v1.LogicalRouterPolicy;
 import java.util.Arrays;
 import java.util.List;
@@ -46,8 +46,8 @@ final class Reroutes {
               + "; remove some");
       return Optional.empty();
     }
-    var family = nexthops.get(0).family();
-    if (nexthops.stream().anyMatch(ip -> ip.family() != family)) {
+    var family = Family.of(nexthops.get(0));
+    if (nexthops.stream().anyMatch(ip -> Family.of(ip) != family)) {
       faults.add("its next hops mix IPv4 and IPv6; make a policy for each");
       return Optional.empty();
     }
@@ -64,7 +64,7 @@ final class Reroutes {
   }
 
   private static Optional<Hop.Out> hop(
-      LogicalRouterPolicy row, int place, IpAddress nexthop, Reads network, List<String> faults) {
+      LogicalRouterPolicy row, int place, Address nexthop, Reads network, List<String> faults) {
     var router = UUID.fromString(row.getLogicalRouter());
     int key = (place + 1) << PLACE_SHIFT | row.getPolicyKey();
     var port =
@@ -81,27 +81,27 @@ final class Reroutes {
       faults.add(
           row.hasOutputPort()
               ? "output_port is no working port of the router; set another or enable it"
-              : nexthop.linkLocal()
-                  ? "next hop " + nexthop.text() + " is link-local; set output_port"
+              : nexthop.isIpv6LinkLocal()
+                  ? "next hop " + nexthop.toString() + " is link-local; set output_port"
                   : "next hop "
-                      + nexthop.text()
+                      + nexthop.toString()
                       + " is in no network of the router; set an address in the network of one of"
                       + " its ports");
     }
     return hop;
   }
 
-  private static List<IpAddress> nexthops(LogicalRouterPolicy row) {
+  private static List<Address> nexthops(LogicalRouterPolicy row) {
     var texts = row.getNexthopsCount() > 0 ? row.getNexthopsList() : List.of(row.getNexthop());
     return texts.stream()
         .filter(text -> !text.isEmpty())
-        .map(text -> IpAddress.of(new IPAddressString(text).getAddress().getBytes()))
+        .map(text -> Address.ip(new IPAddressString(text).getAddress().getBytes()))
         .distinct()
         .toList();
   }
 
   /** Whether a session watches the next hop and says that it is down. */
-  private static boolean down(LogicalRouterPolicy row, IpAddress nexthop, Reads network) {
+  private static boolean down(LogicalRouterPolicy row, Address nexthop, Reads network) {
     return row.getBfdSessionsList().stream()
         .map(session -> network.ask(new SessionState(UUID.fromString(session))))
         .anyMatch(state -> state.peer().equals(nexthop) && !state.up());
@@ -110,7 +110,7 @@ final class Reroutes {
   /** Whether a policy sends packets to next hops of the other IP version. */
   static boolean mixes(LogicalRouterPolicy row, Product packets) {
     return row.getAction().equals("reroute")
-        && nexthops(row).stream().anyMatch(ip -> !admits(packets, ip.family().packets()));
+        && nexthops(row).stream().anyMatch(ip -> !admits(packets, Family.of(ip).packets()));
   }
 
   /** The IP versions that matching packets can have. */

@@ -4,11 +4,11 @@ import static io.heddle.framework.flow.Action.load;
 
 import io.heddle.framework.flow.Action;
 import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flow;
 import io.heddle.framework.flow.GroupActions.Multipath;
 import io.heddle.framework.flow.GroupActions.Multipath.Hash;
-import io.heddle.framework.flow.IpAddress.Family;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.PacketActions.Move;
 import io.heddle.framework.flow.Table;

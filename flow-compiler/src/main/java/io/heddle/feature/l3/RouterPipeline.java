@@ -7,14 +7,15 @@ import io.heddle.engine.Domain;
 import io.heddle.engine.Relation;
 import io.heddle.feature.fabric.NextHopMacs;
 import io.heddle.framework.flow.Action;
+import io.heddle.framework.flow.AddressActions;
 import io.heddle.framework.flow.ArrivalTables.TunnelInBands;
 import io.heddle.framework.flow.Bits;
 import io.heddle.framework.flow.ControlTables.ErrorBands;
 import io.heddle.framework.flow.EgressTables.DeliverBands;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flag;
 import io.heddle.framework.flow.Flow;
-import io.heddle.framework.flow.IpAddress.Family;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.PacketActions.Move;
 import io.heddle.framework.flow.Priority;
@@ -236,7 +237,7 @@ public final class RouterPipeline implements Feature {
     var fromEth = new Move(Field.ETH_DST, 0, Field.NEXTHOP_IPV4, 0, 32);
     out.flow(layer, arrived(Family.IPV4.of(ipv4Marked), List.of(fromEth)));
     out.flow(layer, arrived(ipv6Marked, List.of(move(Field.IPV6_DST, Field.NEXTHOP_IPV6))));
-    var mixed = new ArrayList<>(MixedHops.none(Family.IPV6).asNexthop());
+    var mixed = new ArrayList<>(AddressActions.nexthop(MixedHops.none(Family.IPV6)));
     mixed.add(fromEth);
     out.flow(layer, arrived(Family.IPV6.of(ipv4Marked), mixed));
   }

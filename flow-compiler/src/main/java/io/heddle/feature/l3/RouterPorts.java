@@ -12,14 +12,15 @@ import io.heddle.feature.gateway.GatewayList;
 import io.heddle.feature.gateway.Gateways.PlaceOf;
 import io.heddle.feature.gateway.LocalRouting.RoutersAt;
 import io.heddle.framework.flow.Action;
+import io.heddle.framework.flow.AddressActions;
 import io.heddle.framework.flow.ArrivalTables.TunnelInBands;
 import io.heddle.framework.flow.Bits;
 import io.heddle.framework.flow.ControlTables.ErrorBands;
 import io.heddle.framework.flow.EgressTables.ExitBands;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flag;
 import io.heddle.framework.flow.Flow;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.RouterInTables.RouterLocalBands;
 import io.heddle.framework.flow.RouterInTables.RouterPortBands;
@@ -33,7 +34,6 @@ import io.heddle.framework.plan.Coverage;
 import io.heddle.framework.plan.Emission;
 import io.heddle.framework.plan.Feature;
 import io.heddle.framework.plan.Layer;
-import io.heddle.framework.topology.Addressing;
 import io.heddle.framework.topology.ConnectedDatapaths;
 import io.heddle.framework.topology.ConnectedDatapaths.EntryLayer;
 import io.heddle.framework.topology.ConnectedDatapaths.RouterDomain;
@@ -48,6 +48,7 @@ import io.heddle.framework.topology.Routing.RouterPortOf;
 import io.heddle.framework.topology.Topology;
 import io.heddle.framework.topology.Topology.Port;
 import io.heddle.framework.topology.Topology.PortOf;
+import io.heddle.model.net.Address;
 import io.heddle.v1.LogicalRouterPort;
 import java.util.EnumMap;
 import java.util.LinkedHashSet;
@@ -68,8 +69,7 @@ public final class RouterPorts implements Feature {
       Relation.union("SHARED_ROUTER_ADDRESSES");
 
   /** fe80::/64, which every port has. */
-  private static final IpAddress LINK =
-      new IpAddress(IpAddress.Family.IPV6, Bits.of(0xfe80).shiftLeft(112));
+  private static final Address LINK = Family.IPV6.address(Bits.of(0xfe80).shiftLeft(112));
 
   private static final int LINK_LENGTH = 64;
 
@@ -201,14 +201,14 @@ public final class RouterPorts implements Feature {
   private static void emitLinkLocal(RouterPort port, Reads network, Emission.Sink out) {
     var layer = network.ask(new EntryLayer(port.uuid()));
     var here = Match.of(Field.DATAPATH, port.datapath()).and(Field.INPORT, port.key());
-    var addresses = new LinkedHashSet<IpAddress>(2);
+    var addresses = new LinkedHashSet<Address>(2);
     var links = new LinkedHashSet<RouterNetwork>(2);
     for (var own : port.linkLocals()) {
-      var ip = IpAddress.of(own.address().getBytes());
+      var ip = own.address();
       addresses.add(ip);
       links.add(new RouterNetwork(port.router(), ip.network(own.length()), own.length()));
     }
-    addresses.forEach(own -> emitAddress(layer, own.in(Field.IPV6_DST, here), out));
+    addresses.forEach(own -> emitAddress(layer, here.andIp(Field.IPV6_DST, own), out));
     links.remove(new RouterNetwork(port.router(), LINK, LINK_LENGTH));
     var back = load(Field.OUTPORT, port.key());
     links.forEach(link -> out.flow(layer, route(link.ip(), link.length(), here, back)));
@@ -220,14 +220,12 @@ public final class RouterPorts implements Feature {
    */
   private static void emitErrors(RouterPort port, Layer layer, Emission.Sink out) {
     var here = Match.of(Field.DATAPATH, port.datapath()).and(Field.INPORT, port.key());
-    var sources = new EnumMap<IpAddress.Family, IpAddress>(IpAddress.Family.class);
-    port.addresses().ips().stream()
-        .map(Addressing::ip)
-        .forEach(ip -> sources.putIfAbsent(ip.family(), ip));
+    var sources = new EnumMap<Family, Address>(Family.class);
+    port.addresses().ips().stream().forEach(ip -> sources.putIfAbsent(Family.of(ip), ip));
     // Every port has an IPv6 address, and each version has its own register.
-    var packets =
-        sources.containsKey(IpAddress.Family.IPV4) ? here : IpAddress.Family.IPV6.of(here);
-    var actions = sources.values().stream().flatMap(ip -> ip.asNexthop().stream()).toList();
+    var packets = sources.containsKey(Family.IPV4) ? here : Family.IPV6.of(here);
+    var actions =
+        sources.values().stream().flatMap(ip -> AddressActions.nexthop(ip).stream()).toList();
     out.flow(
         layer, Flow.of(Table.ROUTER_ERROR, ErrorBands.PORTS, packets, actions).then(Stage.CONTROL));
   }
@@ -236,7 +234,7 @@ public final class RouterPorts implements Feature {
     var port = Routing.owner(network, Routing.ROUTER_ADDRESSES, own, out::problem);
     var here = Match.of(Field.DATAPATH, port.datapath());
     var layer = network.ask(new RouterDomain(own.router()));
-    var to = own.ip().in(own.ip().family().destination(), here);
+    var to = here.andDestination(own.ip());
     if (network.related(SHARED, own).isEmpty()) {
       emitAddress(layer, to, out);
     } else {
@@ -262,12 +260,12 @@ public final class RouterPorts implements Feature {
         layer, route(connected.ip(), connected.length(), here, load(Field.OUTPORT, port.key())));
   }
 
-  private static Flow route(IpAddress ip, int length, Match here, Action toPort) {
-    var family = ip.family();
+  private static Flow route(Address ip, int length, Match here, Action toPort) {
+    var family = Family.of(ip);
     return Flow.of(
             Table.ROUTER_IN_ROUTING,
             RouteBands.connected(length),
-            ip.in(family.destination(), length, here),
+            here.andIp(family.destination(), ip, length),
             move(family.destination(), family.nexthop()),
             toPort,
             Action.decTtl())

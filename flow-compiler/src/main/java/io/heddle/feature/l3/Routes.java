@@ -6,9 +6,8 @@ import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
-import io.heddle.framework.flow.IpAddress;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.pipeline.MixedHops;
-import io.heddle.framework.topology.Addressing;
 import io.heddle.framework.topology.Routing;
 import io.heddle.framework.topology.Routing.DisabledPortOf;
 import io.heddle.framework.topology.Routing.PortTowards;
@@ -16,6 +15,7 @@ import io.heddle.framework.topology.Routing.RouteTable;
 import io.heddle.framework.topology.Routing.RouterPort;
 import io.heddle.framework.topology.Routing.RouterPortNamed;
 import io.heddle.framework.topology.Routing.RouterPortOf;
+import io.heddle.model.net.Address;
 import io.heddle.model.net.Prefix;
 import io.heddle.v1.StaticRoute;
 import java.util.Collection;
@@ -30,10 +30,10 @@ public final class Routes {
   private Routes() {}
 
   /** The packets that a route applies to. Routes with the same key share these packets. */
-  public record Key(RouteTable table, boolean bySource, IpAddress network, int length) {
+  public record Key(RouteTable table, boolean bySource, Address network, int length) {
     /** The key of routes that discard packets, but have an invalid prefix. */
     private static Key unknown(RouteTable table) {
-      return new Key(table, false, IpAddress.of(new byte[Integer.BYTES]), -1);
+      return new Key(table, false, Address.ip(new byte[Integer.BYTES]), -1);
     }
 
     public boolean isUnknown() {
@@ -50,11 +50,11 @@ public final class Routes {
      * @param nexthop address of another router; empty if packets go directly to their destination
      * @param disabled whether the port is disabled
      */
-    record Out(int key, RouterPort port, Optional<IpAddress> nexthop, boolean disabled)
+    record Out(int key, RouterPort port, Optional<Address> nexthop, boolean disabled)
         implements Hop {
       /** Empty if the port is not one of the router's. */
       static Optional<Out> by(
-          UUID port, UUID router, int key, Optional<IpAddress> nexthop, Reads network) {
+          UUID port, UUID router, int key, Optional<Address> nexthop, Reads network) {
         return network
             .ask(new RouterPortOf(port))
             .map(to -> new Out(key, to, nexthop, false))
@@ -72,21 +72,19 @@ public final class Routes {
        */
       boolean deadEnd() {
         return disabled
-            || port.addresses().ips().stream()
-                .map(Addressing::ip)
-                .anyMatch(own -> nexthop.equals(Optional.of(own)));
+            || port.addresses().ips().stream().anyMatch(own -> nexthop.equals(Optional.of(own)));
       }
 
       /** The next hop of packets of one version, if it is an IPv6 address. */
-      Optional<HopIpv6> ipv6(IpAddress.Family packets) {
+      Optional<HopIpv6> ipv6(Family packets) {
         return nexthop
-            .filter(ip -> ip.family() == IpAddress.Family.IPV6 && !deadEnd())
+            .filter(ip -> ip.isIpv6() && !deadEnd())
             .map(ip -> new HopIpv6(port.uuid(), ip, packets));
       }
 
       /** The next hop in its switch, if its version is not that of the packets. */
-      Stream<Pair<MixedHops.Place, IpAddress>> mixed(IpAddress.Family packets, Reads network) {
-        return nexthop.filter(ip -> ip.family() != packets && !deadEnd()).stream()
+      Stream<Pair<MixedHops.Place, Address>> mixed(Family packets, Reads network) {
+        return nexthop.filter(ip -> Family.of(ip) != packets && !deadEnd()).stream()
             .flatMap(
                 ip ->
                     Routing.switchBehind(port.uuid(), network).stream()
@@ -129,7 +127,7 @@ public final class Routes {
   }
 
   private static Key key(StaticRoute row, RouteTable table, Prefix prefix) {
-    var ip = IpAddress.of(prefix.address().getBytes()).network(prefix.length());
+    var ip = prefix.address().network(prefix.length());
     return new Key(table, row.getPolicy().equals("src-ip"), ip, prefix.length());
   }
 
@@ -175,7 +173,7 @@ public final class Routes {
       var nexthop =
           Optional.of(row.getNexthop())
               .filter(text -> !text.isEmpty())
-              .map(text -> IpAddress.of(new IPAddressString(text).getAddress().getBytes()));
+              .map(text -> Address.ip(new IPAddressString(text).getAddress().getBytes()));
       var hop =
           row.getOutputPort().isEmpty()
               ? towards(row, nexthop, network)
@@ -183,7 +181,7 @@ public final class Routes {
       return hop instanceof Hop.Out && down(row, nexthop, network) ? new Hop.Down() : hop;
     }
 
-    private static boolean down(StaticRoute row, Optional<IpAddress> nexthop, Reads network) {
+    private static boolean down(StaticRoute row, Optional<Address> nexthop, Reads network) {
       return Optional.of(row.getBfd())
           .filter(session -> !session.isEmpty())
           .map(session -> network.ask(new SessionState(UUID.fromString(session))))
@@ -191,7 +189,7 @@ public final class Routes {
           .isPresent();
     }
 
-    private Hop towards(StaticRoute row, Optional<IpAddress> nexthop, Reads network) {
+    private Hop towards(StaticRoute row, Optional<Address> nexthop, Reads network) {
       if (nexthop.isEmpty()) {
         return new Hop.Nowhere(
             "it has neither a next hop nor an output port; set nexthop or output_port");
@@ -202,14 +200,14 @@ public final class Routes {
           .orElseGet(
               () ->
                   new Hop.Nowhere(
-                      nexthop.get().linkLocal()
+                      nexthop.get().isIpv6LinkLocal()
                           ? "next hop " + row.getNexthop() + " is link-local; set output_port"
                           : "next hop "
                               + row.getNexthop()
                               + " is in no network of the router; set an address in one of them, or output_port"));
     }
 
-    private Hop by(StaticRoute row, Optional<IpAddress> nexthop, Reads network) {
+    private Hop by(StaticRoute row, Optional<Address> nexthop, Reads network) {
       var router = UUID.fromString(row.getLogicalRouter());
       return network
           .ask(new RouterPortNamed(row.getOutputPort()))
@@ -224,19 +222,19 @@ public final class Routes {
   }
 
   /** The port whose network contains a next hop; a disabled one only if there is no other. */
-  public static Optional<UUID> portTowards(UUID router, IpAddress nexthop, Reads network) {
+  public static Optional<UUID> portTowards(UUID router, Address nexthop, Reads network) {
     return network
         .ask(new PortTowards(router, nexthop))
         .or(() -> DisabledPorts.towards(router, nexthop, network))
         .or(
             () ->
-                nexthop.linkLocal()
+                nexthop.isIpv6LinkLocal()
                     ? LinkLocalHops.port(router, nexthop, network)
                     : Optional.empty());
   }
 
   /** An IPv6 next hop of a router's port, for packets of one version. */
-  public record HopIpv6(UUID routerPort, IpAddress nexthop, IpAddress.Family packets) {}
+  public record HopIpv6(UUID routerPort, Address nexthop, Family packets) {}
 
   /** Keys of the routes with this next hop. */
   public static final Relation<HopIpv6, Integer> HOPS_IPV6 =
@@ -249,7 +247,7 @@ public final class Routes {
                       .toList()
                   : List.of());
 
-  static final Relation<MixedHops.Place, IpAddress> MIXED =
+  static final Relation<MixedHops.Place, Address> MIXED =
       MixedHops.ALL.part(
           new Relation<>(
               "MIXED_ROUTES",
@@ -260,8 +258,8 @@ public final class Routes {
                       : List.of()));
 
   /** The version of a route's packets. */
-  private static IpAddress.Family family(UUID route, Reads network) {
-    return key(network.get(StaticRoute.class, route).orElseThrow()).network().family();
+  private static Family family(UUID route, Reads network) {
+    return Family.of(key(network.get(StaticRoute.class, route).orElseThrow()).network());
   }
 
   /** Label of a route for people, such as "r1 10.0.0.0/8 via 10.1.1.1". */

@@ -10,9 +10,9 @@ import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
 import io.heddle.framework.flow.Action;
 import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flow;
-import io.heddle.framework.flow.IpAddress.Family;
 import io.heddle.framework.flow.LookupTables.LookupBands;
 import io.heddle.framework.flow.LookupTables.ReplyBands;
 import io.heddle.framework.flow.Match;
@@ -181,28 +181,28 @@ public final class RoutingDaemons implements Feature {
             Action.clone(toDaemon, Action.resubmit(Stage.AFTER_LOOKUP)),
             load(Field.OUTPORT, link.key()));
     boolean ownBfd = !network.index(Bfd.class, "logical_port", port.name()).isEmpty();
-    for (var ip : port.addresses().ips().stream().map(Addressing::ip).distinct().toList()) {
-      var address = new Addressing.Address(link.logicalSwitch(), ip);
+    for (var ip : port.addresses().ips().stream().distinct().toList()) {
+      var address = new Addressing.SwitchAddress(link.logicalSwitch(), ip);
       if (!Addressing.owner(network, Addressing.PORTS_WITH_IP, address).equals(Optional.of(link))) {
         continue;
       }
-      var packets = ip.in(ip.family().destination(), here);
+      var packets = here.andDestination(ip);
       for (var protocol : redirect.protocols()) {
         var actions = protocol == Protocol.BFD && ownBfd ? toBoth : List.of(toDaemon);
         protocol.among(packets).forEach(match -> out.flow(layer, redirected(match, actions)));
       }
       var replies =
-          ip.family() == Family.IPV4
-              ? arpReplies(here).and(Field.ARP_TPA, ip.bits())
-              : discovery(here, NEIGHBOUR_ADVERTISEMENT).and(Field.IPV6_DST, ip.bits());
+          ip.isIpv4()
+              ? arpReplies(here).and(Field.ARP_TPA, Bits.of(ip))
+              : discovery(here, NEIGHBOUR_ADVERTISEMENT).and(Field.IPV6_DST, Bits.of(ip));
       out.flow(layer, redirected(replies, toBoth));
-      if (ip.family() == Family.IPV6) {
+      if (ip.isIpv6()) {
         // The daemon's kernel would give the address up if the router answered (RFC 4862 section
         // 5.4).
         var probe =
             discovery(here.and(Field.INPORT, redirect.daemon().key()), NEIGHBOUR_SOLICITATION)
                 .and(Field.IPV6_SRC, Bits.ZERO)
-                .and(Field.ND_TARGET, ip.bits());
+                .and(Field.ND_TARGET, Bits.of(ip));
         out.flow(layer, Flow.of(Table.SWITCH_IN_ADMISSION, AdmissionBands.ROUTING_DAEMONS, probe));
         out.flow(
             layer, Flow.of(Table.SWITCH_IN_NEIGHBOURS, ReplyBands.FOR_DAEMONS, replies).proceed());

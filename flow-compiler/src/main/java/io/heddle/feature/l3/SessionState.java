@@ -3,7 +3,7 @@ package io.heddle.feature.l3;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.feature.neighbour.NeighbourMacs.Neighbour;
-import io.heddle.framework.flow.IpAddress;
+import io.heddle.model.net.Address;
 import io.heddle.v1.Bfd;
 import java.util.UUID;
 
@@ -12,7 +12,7 @@ import java.util.UUID;
  * them.
  */
 public record SessionState(UUID session) implements Query<SessionState.Verdict> {
-  public record Verdict(IpAddress peer, boolean up) {}
+  public record Verdict(Address peer, boolean up) {}
 
   @Override
   public Verdict answer(Reads network) {

@@ -6,6 +6,7 @@ import io.heddle.engine.Relation;
 import io.heddle.feature.l3.Routes.Hop;
 import io.heddle.feature.l3.Routes.HopOf;
 import io.heddle.framework.flow.Action;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flow;
 import io.heddle.framework.flow.Match;
@@ -79,9 +80,9 @@ public final class StaticRoutes implements Feature {
           .forEach(uuid -> out.problem("StaticRoute", Routes.label(uuid, network), fault));
       return;
     }
-    var family = key.network().family();
+    var family = Family.of(key.network());
     var field = key.bySource() ? family.source() : family.destination();
-    var match = key.network().in(field, key.length(), here);
+    var match = here.andIp(field, key.network(), key.length());
     var priority =
         key.bySource() ? RouteBands.bySource(key.length()) : RouteBands.byDestination(key.length());
     var outs =

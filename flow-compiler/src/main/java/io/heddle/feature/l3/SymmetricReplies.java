@@ -15,11 +15,12 @@ import io.heddle.feature.l3.Routes.HopOf;
 import io.heddle.feature.neighbour.MonitoredNextHops;
 import io.heddle.feature.neighbour.NeighbourMacs;
 import io.heddle.framework.flow.Action;
+import io.heddle.framework.flow.AddressActions;
 import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flag;
 import io.heddle.framework.flow.Flow;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.Register;
 import io.heddle.framework.flow.RoutingTables.NeighbourBands;
@@ -37,6 +38,7 @@ import io.heddle.framework.topology.Routing;
 import io.heddle.framework.topology.Routing.RouterPort;
 import io.heddle.framework.topology.Routing.RouterPortOf;
 import io.heddle.framework.topology.Routing.TableNumber;
+import io.heddle.model.net.Address;
 import io.heddle.model.problem.Impact;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.Nat;
@@ -73,18 +75,18 @@ public final class SymmetricReplies implements Feature {
   private static final int HAS_MIXED_HOP = 1 << 17;
 
   /** Packets of one router that a symmetric route is about, whatever its table. */
-  private record Range(UUID router, boolean bySource, IpAddress network, int length) {
+  private record Range(UUID router, boolean bySource, Address network, int length) {
     private Field field(boolean leaving) {
-      var family = network.family();
+      var family = Family.of(network);
       return leaving == bySource ? family.source() : family.destination();
     }
 
     Match leaving(Match others) {
-      return network.in(field(true), length, others);
+      return others.andIp(field(true), network, length);
     }
 
     Match arriving(Match others) {
-      return network.in(field(false), length, others);
+      return others.andIp(field(false), network, length);
     }
   }
 
@@ -251,7 +253,7 @@ public final class SymmetricReplies implements Feature {
 
   private static void emitReturn(Routes.Key key, Reads network, Emission.Sink out) {
     var table = network.ask(new TableNumber(key.table()));
-    var family = key.network().family();
+    var family = Family.of(key.network());
     var field = key.bySource() ? family.source() : family.destination();
     for (var port : ports(key, network)) {
       var layer = layer(port, network);
@@ -260,12 +262,12 @@ public final class SymmetricReplies implements Feature {
       }
       var here = Match.of(Field.DATAPATH, port.datapath()).and(Register.ROUTE_TABLE, table.get());
       emitNextHops(
-          key, port, key.network().in(field, key.length(), here), layer.get(), network, out);
-      var actions = new ArrayList<Action>(none(family).asNexthop());
+          key, port, here.andIp(field, key.network(), key.length()), layer.get(), network, out);
+      var actions = new ArrayList<Action>(AddressActions.nexthop(none(family)));
       actions.add(new Action.Move(Field.CT_LABEL, 0, Field.ETH_DST, 0, MAC));
       actions.add(load(Field.OUTPORT, port.key()));
       actions.add(Action.decTtl());
-      var match = key.network().in(field, key.length(), here.and(Field.CT_MARK, port.key()));
+      var match = here.and(Field.CT_MARK, port.key()).andIp(field, key.network(), key.length());
       for (var from : senders(key, port, match, network)) {
         out.flow(
             layer.get(),
@@ -301,7 +303,7 @@ public final class SymmetricReplies implements Feature {
   }
 
   /** The next hops of the symmetric routes that leave by a port. */
-  private static List<IpAddress> hops(Routes.Key key, RouterPort port, Reads network) {
+  private static List<Address> hops(Routes.Key key, RouterPort port, Reads network) {
     return network.related(Routes.ROUTES, key).stream()
         .filter(route -> network.ask(new WayOf(route)).port().equals(Optional.of(port)))
         .flatMap(route -> ((Hop.Out) network.ask(new HopOf(route))).nexthop().stream())
@@ -313,13 +315,13 @@ public final class SymmetricReplies implements Feature {
   private static void emitNextHops(
       Routes.Key key, RouterPort port, Match match, Layer layer, Reads network, Emission.Sink out) {
     for (var hop : hops(key, port, network)) {
-      var actions = new ArrayList<>(MixedHops.set(hop, key.network().family()));
+      var actions = new ArrayList<>(MixedHops.set(hop, Family.of(key.network())));
       actions.add(load(Field.OUTPORT, port.key()));
       actions.add(Action.decTtl());
       var kept =
           match
-              .and(Field.CT_MARK, mark(port, key.network().family(), hop.family()))
-              .and(Field.CT_LABEL, hop.bits(), Bits.ones(hop.family().width()));
+              .and(Field.CT_MARK, mark(port, Family.of(key.network()), Family.of(hop)))
+              .and(Field.CT_LABEL, Bits.of(hop), Bits.ones(hop.bits()));
       out.flow(
           layer,
           Flow.of(
@@ -332,8 +334,8 @@ public final class SymmetricReplies implements Feature {
   }
 
   /** The next hop of packets that have its MAC address already. */
-  private static IpAddress none(IpAddress.Family family) {
-    return IpAddress.of(new byte[family.width() / Byte.SIZE]);
+  private static Address none(Family family) {
+    return Address.ip(new byte[family.width() / Byte.SIZE]);
   }
 
   private static void emitKnown(UUID uuid, Reads network, Emission.Sink out) {
@@ -344,7 +346,7 @@ public final class SymmetricReplies implements Feature {
       return;
     }
     var leaving = Match.of(Field.DATAPATH, at.get().datapath()).and(Field.ETH_SRC, port.mac());
-    for (var family : IpAddress.Family.values()) {
+    for (var family : Family.values()) {
       emitKeeping(port, family, family, layer.get(), network, out);
       if (MixedHops.anyIn(at.get().logicalSwitch(), network)) {
         emitKeeping(port, family, family.other(), layer.get(), network, out);
@@ -354,7 +356,7 @@ public final class SymmetricReplies implements Feature {
           Flow.of(
                   Table.NEIGHBOUR,
                   NeighbourBands.SYMMETRIC_REPLIES,
-                  none(family).in(family.nexthop(), leaving),
+                  leaving.andIp(family.nexthop(), none(family)),
                   clear(Flag.FROM_TUNNEL))
               .then(SwitchNeeds.afterRouters(at.get().logicalSwitch(), network)));
     }
@@ -362,12 +364,7 @@ public final class SymmetricReplies implements Feature {
 
   /** Keeps the next hop of connections that do not have one yet. */
   private static void emitKeeping(
-      RouterPort port,
-      IpAddress.Family family,
-      IpAddress.Family hop,
-      Layer layer,
-      Reads network,
-      Emission.Sink out) {
+      RouterPort port, Family family, Family hop, Layer layer, Reads network, Emission.Sink out) {
     var row = network.get(LogicalRouter.class, port.router()).orElseThrow();
     var nexthop = new Action.Move(hop.nexthop(), 0, Field.CT_LABEL, 0, hop.width());
     var way = List.<Action>of(load(Field.CT_MARK, mark(port, family, hop)), nexthop);
@@ -383,7 +380,7 @@ public final class SymmetricReplies implements Feature {
     out.flow(layer, flow.then(Stage.AFTER_ROUTING));
   }
 
-  private static int mark(RouterPort port, IpAddress.Family packets, IpAddress.Family hop) {
+  private static int mark(RouterPort port, Family packets, Family hop) {
     return port.key() | (packets == hop ? HAS_NEXT_HOP : HAS_MIXED_HOP);
   }
 }

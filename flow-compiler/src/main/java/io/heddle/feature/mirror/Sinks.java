@@ -8,10 +8,11 @@ import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
 import io.heddle.framework.flow.Action;
+import io.heddle.framework.flow.AddressActions;
 import io.heddle.framework.flow.ArrivalTables.TunnelInBands;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flow;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.Table;
 import io.heddle.framework.pipeline.KeptPorts;
@@ -25,6 +26,7 @@ import io.heddle.framework.topology.GlobalOptions;
 import io.heddle.framework.topology.Topology.ChassisName;
 import io.heddle.framework.topology.Underlay;
 import io.heddle.model.host.MirrorTunnel;
+import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
 import io.heddle.model.net.TunnelType;
 import io.heddle.v1.LogicalSwitchPort;
@@ -84,7 +86,7 @@ final class Sinks {
           });
 
   /** The mirrors with a tunnel to an address. */
-  static final Relation<IpAddress, UUID> TUNNELLED =
+  static final Relation<Address, UUID> TUNNELLED =
       new Relation<>(
           "TUNNELLED_MIRRORS",
           Mirror.class,
@@ -92,10 +94,7 @@ final class Sinks {
             var row = network.get(Mirror.class, uuid).orElseThrow();
             return MirrorTunnel.of(row).isEmpty()
                 ? List.of()
-                : List.of(
-                    new Pair<>(
-                        IpAddress.of(AddressText.ip(row.getSink()).orElseThrow().getBytes()),
-                        uuid));
+                : List.of(new Pair<>(AddressText.address(row.getSink()).orElseThrow(), uuid));
           });
 
   /** The hosts of the ports that get copies, which may come from any network. */
@@ -109,8 +108,8 @@ final class Sinks {
                       .map(sink -> sink.binding().chassis())));
 
   /** Keeps the packets of GRE and ERSPAN tunnels to a sink from being copied themselves. */
-  static void emitOwnPackets(IpAddress sink, Reads network, Emission.Sink out) {
-    var packets = sink.in(sink.family().destination(), Match.ALL).and(Field.IP_PROTO, GRE);
+  static void emitOwnPackets(Address sink, Reads network, Emission.Sink out) {
+    var packets = Match.ALL.andDestination(sink).and(Field.IP_PROTO, GRE);
     out.flow(new Layer.Pipeline(), Flow.of(Table.MIRROR_FILTER, OWN, packets));
   }
 
@@ -157,7 +156,7 @@ final class Sinks {
               way.type() == TunnelType.GENEVE ? BY_GENEVE : BY_VXLAN,
               mirror,
               way.type(),
-              way.address().map(IpAddress::asTunnelDestination).orElse(List.of()),
+              way.address().map(AddressActions::tunnelDestination).orElse(List.of()),
               way.ofport()));
     }
     network
@@ -172,12 +171,12 @@ final class Sinks {
     for (int i = 0; i < ways.size() && !addresses.isEmpty(); i++) {
       var protocol = ways.get(i).protocol();
       out.flow(
-          new Layer.Addressed(ways.get(i).layer(), addresses.get(0).family()),
+          new Layer.Addressed(ways.get(i).layer(), Family.of(addresses.get(0))),
           sent(
               (ways.get(i).preferred() ? PREFERRED : SPARE) - i,
               mirror,
               protocol.type(),
-              addresses.get(0).asTunnelDestination(),
+              AddressActions.tunnelDestination(addresses.get(0)),
               protocol.ofport()));
     }
   }

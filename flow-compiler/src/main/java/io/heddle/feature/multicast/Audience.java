@@ -3,11 +3,11 @@ package io.heddle.feature.multicast;
 import io.heddle.engine.Reads;
 import io.heddle.framework.flow.EgressTables.DeliverBands;
 import io.heddle.framework.flow.Field;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.Priority;
 import io.heddle.framework.flow.ReservedPorts;
 import io.heddle.framework.topology.Topology.DatapathKey;
+import io.heddle.model.net.Address;
 import java.util.Optional;
 import java.util.UUID;
 
@@ -17,11 +17,11 @@ import java.util.UUID;
  * @param outport {@link ReservedPorts#MEMBERS} or {@link ReservedPorts#REPORTS}
  * @param group the packets' destination; empty for all groups without an audience of their own
  */
-record Audience(UUID logicalSwitch, int outport, Optional<IpAddress> group) {
+record Audience(UUID logicalSwitch, int outport, Optional<Address> group) {
   /** An audience on one chassis. */
   record Part(Audience audience, UUID chassis) {}
 
-  static Audience ofGroup(UUID logicalSwitch, IpAddress group) {
+  static Audience ofGroup(UUID logicalSwitch, Address group) {
     return new Audience(logicalSwitch, ReservedPorts.MEMBERS, Optional.of(group));
   }
 
@@ -53,6 +53,6 @@ record Audience(UUID logicalSwitch, int outport, Optional<IpAddress> group) {
   Match packets(Reads network) {
     int datapath = network.ask(new DatapathKey(logicalSwitch));
     var all = Match.of(Field.DATAPATH, datapath).and(Field.OUTPORT, outport);
-    return group.map(ip -> ip.in(ip.family().destination(), all)).orElse(all);
+    return group.map(ip -> all.andDestination(ip)).orElse(all);
   }
 }

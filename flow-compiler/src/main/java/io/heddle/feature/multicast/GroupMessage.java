@@ -1,9 +1,9 @@
 package io.heddle.feature.multicast;
 
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.packet.HeaderOffsets;
 import io.heddle.framework.packet.Packet;
 import io.heddle.framework.packet.ReceivedPacket;
+import io.heddle.model.net.Address;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,13 +23,13 @@ sealed interface GroupMessage {
    * @param from the source address
    * @param to all hosts, or only the members of a group
    */
-  record Query(String protocol, IpAddress from, IpAddress to) implements GroupMessage {}
+  record Query(String protocol, Address from, Address to) implements GroupMessage {}
 
   /** Groups that a host has joined or left. */
   record Report(String protocol, List<Change> changes) implements GroupMessage {}
 
   /** One group of a report. */
-  record Change(IpAddress group, boolean member) {}
+  record Change(Address group, boolean member) {}
 
   /** Reads a message; empty if the packet contains no valid one. */
   static Optional<GroupMessage> of(Packet packet) {
@@ -94,18 +94,17 @@ sealed interface GroupMessage {
 
     private GroupMessage query(String protocol) {
       var received = new ReceivedPacket(packet);
-      return new Query(
-          protocol, IpAddress.of(received.source()), IpAddress.of(received.destination()));
+      return new Query(protocol, Address.ip(received.source()), Address.ip(received.destination()));
     }
 
     private GroupMessage single(String protocol, int at, boolean member) {
       return new Report(protocol, List.of(new Change(address(at), member)));
     }
 
-    private IpAddress address(int at) {
+    private Address address(int at) {
       var bytes = new byte[address];
       message.get(at, bytes);
-      return IpAddress.of(bytes);
+      return Address.ip(bytes);
     }
 
     /** Reads as many records as are whole. */

@@ -1,9 +1,9 @@
 package io.heddle.feature.multicast;
 
 import io.heddle.framework.flow.Bits;
-import io.heddle.framework.flow.IpAddress;
-import io.heddle.framework.flow.IpAddress.Family;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Match;
+import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
 import java.util.List;
 import java.util.Optional;
@@ -14,14 +14,14 @@ final class Groups {
   static final String QUERIERS = "mrouters";
 
   /** A network of addresses. */
-  record Range(IpAddress first, int length) {
+  record Range(Address first, int length) {
     /** Restricts a match to packets for these groups. */
     Match to(Match packets) {
-      return first.in(first.family().destination(), length, packets);
+      return packets.andDestination(first, length);
     }
 
-    boolean contains(IpAddress ip) {
-      return ip.family() == first.family() && ip.network(length).equals(first);
+    boolean contains(Address ip) {
+      return Family.of(ip) == Family.of(first) && ip.network(length).equals(first);
     }
   }
 
@@ -48,29 +48,29 @@ final class Groups {
       List.of(ipv4(0xe000_0000L, 24), LINK_LOCAL, ipv6(0xff05_0000_0000_0000L, 2, 128));
 
   /** 224.0.0.1, all hosts of a link, to which general queries of IGMP go. */
-  static final IpAddress ALL_HOSTS = ipv4(0xe000_0001L, 32).first();
+  static final Address ALL_HOSTS = ipv4(0xe000_0001L, 32).first();
 
   /** ff02::1, the same for MLD. */
-  static final IpAddress ALL_NODES = ipv6(0xff02_0000_0000_0000L, 1, 128).first();
+  static final Address ALL_NODES = ipv6(0xff02_0000_0000_0000L, 1, 128).first();
 
   private Groups() {}
 
   private static Range ipv4(long address, int length) {
-    return new Range(new IpAddress(Family.IPV4, Bits.of(address)), length);
+    return new Range(Family.IPV4.address(Bits.of(address)), length);
   }
 
   private static Range ipv6(long high, long low, int length) {
-    return new Range(new IpAddress(Family.IPV6, new Bits(high, low)), length);
+    return new Range(Family.IPV6.address(new Bits(high, low)), length);
   }
 
   /** Whether VMs can join the group, so that only members get its packets. */
-  static boolean joinable(IpAddress group) {
+  static boolean joinable(Address group) {
     return ALL.stream().anyMatch(range -> range.contains(group))
         && FLOODED.stream().noneMatch(range -> range.contains(group));
   }
 
   /** The group with this address in a row; empty for {@link #QUERIERS} and for other addresses. */
-  static Optional<IpAddress> read(String address) {
-    return AddressText.ip(address).map(ip -> IpAddress.of(ip.getBytes())).filter(Groups::joinable);
+  static Optional<Address> read(String address) {
+    return AddressText.address(address).filter(Groups::joinable);
   }
 }

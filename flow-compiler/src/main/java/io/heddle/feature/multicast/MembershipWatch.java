@@ -181,7 +181,7 @@ final class MembershipWatch implements PacketInHandler {
     if (query.protocol().equals("IGMP") && !query.to().equals(Groups.ALL_HOSTS)) {
       back.inject(toAll(packet, port.filter(this::isInside).isPresent()));
     }
-    if (!query.from().bits().isZero()) {
+    if (!query.from().isZero()) {
       port.ifPresent(from -> joined(new Membership(from, Groups.QUERIERS), query.protocol()));
     }
   }
@@ -200,7 +200,7 @@ final class MembershipWatch implements PacketInHandler {
   private synchronized void reported(Report report, UUID port) {
     for (var change : report.changes()) {
       if (Groups.joinable(change.group())) {
-        var membership = new Membership(port, change.group().text());
+        var membership = new Membership(port, change.group().toString());
         if (change.member()) {
           joined(membership, report.protocol());
         } else if (memberships.contains(membership)) {

@@ -1,7 +1,8 @@
 package io.heddle.feature.multicast;
 
+import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Field;
-import io.heddle.framework.flow.IpAddress.Family;
 import io.heddle.framework.flow.Match;
 import java.util.List;
 import java.util.stream.Stream;
@@ -23,7 +24,8 @@ final class Messages {
    * controller distinguishes them.
    */
   static Stream<Match> queries(Match here) {
-    return Stream.of(igmp(here).and(Field.IPV4_DST, Groups.ALL_HOSTS.bits()), mld(here, MLD_QUERY));
+    return Stream.of(
+        igmp(here).and(Field.IPV4_DST, Bits.of(Groups.ALL_HOSTS)), mld(here, MLD_QUERY));
   }
 
   /** Reports, and all messages of IGMP. */

@@ -10,7 +10,6 @@ import io.heddle.feature.l2.Floods.ShareOf;
 import io.heddle.feature.multicast.Audience.Part;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flow;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.flow.Stage;
 import io.heddle.framework.flow.Table;
 import io.heddle.framework.plan.Coverage;
@@ -18,6 +17,7 @@ import io.heddle.framework.plan.Emission;
 import io.heddle.framework.plan.Feature;
 import io.heddle.framework.plan.Layer;
 import io.heddle.framework.topology.Topology.ChassisName;
+import io.heddle.model.net.Address;
 import io.heddle.model.problem.Impact;
 import io.heddle.v1.LogicalSwitch;
 import java.util.List;
@@ -103,7 +103,7 @@ public final class MulticastGroups implements Feature {
 
   private static void report(Audience audience, String some, Reads network, Emission.Sink out) {
     var row = network.get(LogicalSwitch.class, audience.logicalSwitch()).orElseThrow();
-    var packets = audience.group().map(IpAddress::text).orElse("all groups");
+    var packets = audience.group().map(Address::toString).orElse("all groups");
     out.problem(
         Impact.DEGRADED,
         "LogicalSwitch",

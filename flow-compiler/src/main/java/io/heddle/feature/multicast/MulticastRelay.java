@@ -11,10 +11,10 @@ import io.heddle.feature.gateway.ActiveGateway;
 import io.heddle.feature.multicast.Relays.Relayed;
 import io.heddle.feature.multicast.Relays.Side;
 import io.heddle.framework.flow.Action;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flag;
 import io.heddle.framework.flow.Flow;
-import io.heddle.framework.flow.IpAddress.Family;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.ReservedPorts;
 import io.heddle.framework.flow.Stage;
@@ -199,7 +199,7 @@ public final class MulticastRelay implements Feature {
         Flow.of(
             Table.MULTICAST_RELAY,
             GROUP,
-            ip.in(ip.family().destination(), here),
+            here.andDestination(ip),
             forwarded(copies(sides.stream()))));
   }
 

@@ -161,7 +161,7 @@ public final class MulticastSnooping implements Feature {
     }
     var ip = audience.group().get();
     var here = Match.of(Field.DATAPATH, network.ask(new DatapathKey(audience.logicalSwitch())));
-    var packets = ip.in(ip.family().destination(), here);
+    var packets = here.andDestination(ip);
     var next =
         network.related(Relays.OF_SWITCH, audience.logicalSwitch()).isEmpty()
             ? Stage.AFTER_LOOKUP

@@ -2,10 +2,9 @@ package io.heddle.feature.multicast;
 
 import io.heddle.feature.multicast.Snooping.Queries;
 import io.heddle.framework.flow.Bits;
-import io.heddle.framework.flow.IpAddress;
-import io.heddle.framework.flow.IpAddress.Family;
 import io.heddle.framework.packet.HeaderOffsets;
 import io.heddle.framework.packet.Packet;
+import io.heddle.model.net.Address;
 import java.nio.ByteBuffer;
 import java.util.List;
 
@@ -35,26 +34,29 @@ final class QueryFrames {
 
   static List<Packet> of(Queries queries) {
     return queries.sources().stream()
-        .map(from -> from.family() == Family.IPV4 ? igmp(from, queries) : mld(from, queries))
+        .map(from -> from.isIpv4() ? igmp(from, queries) : mld(from, queries))
         .toList();
   }
 
-  private static Packet igmp(IpAddress from, Queries queries) {
+  private static Packet igmp(Address from, Queries queries) {
     var frame = frame(ALL_HOSTS_MAC, queries, HeaderOffsets.IPV4, IPV4_HEADER + IGMP_LENGTH);
     frame.put((byte) 0x46).put((byte) CONTROL).putShort((short) (IPV4_HEADER + IGMP_LENGTH));
     frame.putInt(0).put((byte) 1).put((byte) HeaderOffsets.IGMP).putShort((short) 0);
-    frame.put(from.bits().bytes(4)).put(Groups.ALL_HOSTS.bits().bytes(4)).putInt(ROUTER_ALERT_IPV4);
+    frame
+        .put(Bits.of(from).bytes(4))
+        .put(Bits.of(Groups.ALL_HOSTS).bytes(4))
+        .putInt(ROUTER_ALERT_IPV4);
     // The response time is in tenths of seconds.
     frame.put((byte) 0x11).put((byte) (10 * queries.maxResponse())).putShort((short) 0).putInt(0);
     return Packet.corrected(putEnd(frame, queries));
   }
 
-  private static Packet mld(IpAddress from, Queries queries) {
+  private static Packet mld(Address from, Queries queries) {
     int length = Long.BYTES + MLD_LENGTH;
     var frame =
         frame(ALL_NODES_MAC, queries, HeaderOffsets.IPV6, HeaderOffsets.IPV6_HEADER + length);
     frame.putInt(6 << 28).putShort((short) length).put((byte) 0).put((byte) 1);
-    frame.put(from.bits().bytes(16)).put(Groups.ALL_NODES.bits().bytes(16));
+    frame.put(Bits.of(from).bytes(16)).put(Bits.of(Groups.ALL_NODES).bytes(16));
     frame.putLong(ROUTER_ALERT_IPV6);
     // The response time is in milliseconds.
     frame.put((byte) 130).put((byte) 0).putShort((short) 0);

@@ -14,8 +14,6 @@ import io.heddle.feature.gateway.Gateways.Place;
 import io.heddle.feature.gateway.Gateways.PlaceOf;
 import io.heddle.framework.flow.Action;
 import io.heddle.framework.flow.Field;
-import io.heddle.framework.flow.IpAddress;
-import io.heddle.framework.flow.IpAddress.Family;
 import io.heddle.framework.flow.Stage;
 import io.heddle.framework.plan.Layer;
 import io.heddle.framework.topology.ConnectedDatapaths.DomainOf;
@@ -26,6 +24,7 @@ import io.heddle.framework.topology.Topology.Behind;
 import io.heddle.framework.topology.Topology.Port;
 import io.heddle.framework.topology.Topology.PortOf;
 import io.heddle.framework.topology.Uplinks;
+import io.heddle.model.net.Address;
 import io.heddle.v1.IgmpGroup;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
@@ -131,7 +130,7 @@ final class Relays {
   }
 
   /** A group in the switches of a router. */
-  record Relayed(UUID router, IpAddress group) {}
+  record Relayed(UUID router, Address group) {}
 
   /** The links of a router to switches with members of a group. */
   static final Relation<Relayed, Side> MEMBERS =
@@ -170,9 +169,9 @@ final class Relays {
   static final List<Relation<?, ?>> RELATIONS = List.of(OF_ROUTER, OF_SWITCH, MEMBERS, MACHINES);
 
   /** Whether routers may forward the packets of a group, by its scope (RFC 4291 section 2.7). */
-  private static boolean routable(IpAddress group) {
-    long scope = group.bits().high() >>> 48 & 0xf;
-    return group.family() == Family.IPV4 || (scope > 3 && scope < 15);
+  private static boolean routable(Address group) {
+    long scope = group.high() >>> 48 & 0xf;
+    return group.isIpv4() || (scope > 3 && scope < 15);
   }
 
   /**

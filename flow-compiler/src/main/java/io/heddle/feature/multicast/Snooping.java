@@ -1,7 +1,6 @@
 package io.heddle.feature.multicast;
 
-import io.heddle.framework.flow.IpAddress;
-import io.heddle.framework.flow.IpAddress.Family;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.topology.Addressing;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
@@ -36,7 +35,7 @@ record Snooping(
    * @param sources the source addresses, one for each IP version that is queried
    * @param maxResponse time within which VMs answer, in seconds
    */
-  record Queries(long mac, List<IpAddress> sources, Duration interval, int maxResponse) {}
+  record Queries(long mac, List<Address> sources, Duration interval, int maxResponse) {}
 
   private static final long GROUP_BIT = 0x0100_0000_0000L;
 
@@ -44,9 +43,9 @@ record Snooping(
    * Sources of queries if the row names none, as with Neutron and Incus. Neither wins an election
    * against a multicast router (RFC 4541 section 2.1.1, RFC 3810 section 7.6.2).
    */
-  private static final List<IpAddress> ANONYMOUS =
+  private static final List<Address> ANONYMOUS =
       Stream.of("0.0.0.0", "fe80::ffff:ffff:ffff:ffff")
-          .map(text -> IpAddress.of(AddressText.ip(text).orElseThrow().getBytes()))
+          .map(text -> AddressText.address(text).orElseThrow())
           .toList();
 
   private static final String NO_QUERIES =
@@ -140,12 +139,9 @@ record Snooping(
       return mac;
     }
 
-    private Optional<IpAddress> ip(String key, Family family) {
+    private Optional<Address> ip(String key, Family family) {
       var text = values.getOrDefault(key, "");
-      var ip =
-          AddressText.ip(text)
-              .map(address -> IpAddress.of(address.getBytes()))
-              .filter(address -> address.family() == family);
+      var ip = AddressText.address(text).filter(address -> Family.of(address) == family);
       if (ip.isEmpty() && !text.isEmpty()) {
         faults.accept("other_config:" + key + " is not an " + name(family) + " address; set one");
       }
@@ -153,8 +149,8 @@ record Snooping(
     }
 
     /** Hosts ignore MLD messages from other addresses (RFC 3810 section 6.2). */
-    private Optional<IpAddress> linkLocal(Optional<IpAddress> ip) {
-      var valid = ip.filter(IpAddress::linkLocal);
+    private Optional<Address> linkLocal(Optional<Address> ip) {
+      var valid = ip.filter(Address::isIpv6LinkLocal);
       if (ip.isPresent() && valid.isEmpty()) {
         faults.accept(
             "other_config:mcast_ip6_src is not link-local, so VMs ignore MLD queries; set an"

@@ -19,6 +19,7 @@ import io.heddle.feature.nat.Translations.Scope;
 import io.heddle.framework.flow.Action;
 import io.heddle.framework.flow.Bits;
 import io.heddle.framework.flow.ConnectionState;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flag;
 import io.heddle.framework.flow.Flow;
@@ -37,7 +38,6 @@ import io.heddle.framework.plan.Feature;
 import io.heddle.framework.plan.Feature.Rule;
 import io.heddle.framework.plan.Layer;
 import io.heddle.framework.punt.PacketIns;
-import io.heddle.framework.topology.Addressing;
 import io.heddle.framework.topology.Routing;
 import io.heddle.framework.topology.Routing.OwnAddress;
 import io.heddle.framework.topology.Routing.RouterPortOf;
@@ -308,7 +308,7 @@ public final class AddressTranslation implements Feature {
       actions.addAll(gate.existing(Table.ROUTER_IN_TRANSLATED));
     } else if (rule.stateless()) {
       var ip = rule.logical();
-      actions.addAll(Action.loadWide(ip.family().destination(), ip.bits()));
+      actions.addAll(Action.loadWide(Family.of(ip).destination(), Bits.of(ip)));
     } else {
       if (GatewayRouters.is(gate, network)) {
         actions.add(set(Flag.STORED));
@@ -332,7 +332,7 @@ public final class AddressTranslation implements Feature {
     }
     if (rule.stateless()) {
       var ip = rule.external();
-      var rewrite = new ArrayList<>(Action.loadWide(ip.family().source(), ip.bits()));
+      var rewrite = new ArrayList<>(Action.loadWide(Family.of(ip).source(), Bits.of(ip)));
       rewrite.add(clear(Mark.REPLY));
       return GatewayRouters.rewritten(gate, rewrite, network);
     }
@@ -356,7 +356,7 @@ public final class AddressTranslation implements Feature {
         .ifPresent(
             gate -> {
               var ip = inside.logical();
-              var match = ip.in(ip.family().destination(), inside.length(), gate.entered());
+              var match = gate.entered().andDestination(ip, inside.length());
               out.flow(
                   gate.layer(),
                   Flow.of(
@@ -383,7 +383,7 @@ public final class AddressTranslation implements Feature {
     Gate.of(own.at(), network)
         .ifPresent(
             gate -> {
-              var from = own.ip().in(own.ip().family().source(), gate.leaving());
+              var from = gate.leaving().andSource(own.ip());
               out.flow(
                   gate.layer(),
                   KnownConnections.of(
@@ -399,7 +399,7 @@ public final class AddressTranslation implements Feature {
   /** Whether hosts at the gate know the address neither as the port's nor as an external one. */
   private static boolean isPrivate(Own own, Gate gate, Reads network) {
     return !GatewayRouters.is(gate, network)
-        && gate.port().addresses().ips().stream().map(Addressing::ip).noneMatch(own.ip()::equals)
+        && gate.port().addresses().ips().stream().noneMatch(own.ip()::equals)
         && network.related(NatKeys.ENTRANCES, new Entrance(own.at(), own.ip())).isEmpty();
   }
 
@@ -411,7 +411,7 @@ public final class AddressTranslation implements Feature {
 
   private static void emitEntrance(Entrance entrance, Gate gate, Reads network, Emission.Sink out) {
     var ip = entrance.external();
-    var to = ip.in(ip.family().destination(), GatewayRouters.entered(gate, network));
+    var to = GatewayRouters.entered(gate, network).andDestination(ip);
     boolean own = network.ask(new OwnAddress(gate.port().router(), ip));
     var nats = network.related(NatKeys.ENTRANCES, entrance);
     SecondZones.emitEntrance(gate, to, nats, network, out);

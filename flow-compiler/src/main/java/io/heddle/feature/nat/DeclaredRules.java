@@ -4,9 +4,8 @@ import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.framework.flow.Action;
 import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Flow;
-import io.heddle.framework.flow.IpAddress;
-import io.heddle.framework.flow.IpAddress.Family;
 import io.heddle.framework.flow.RoutingTables.GatewayBands;
 import io.heddle.framework.flow.StatefulActions.BackendUse;
 import io.heddle.framework.flow.StatefulActions.NatRule;
@@ -43,7 +42,7 @@ final class DeclaredRules {
       return flows;
     }
     boolean leaving = decided.leaving();
-    var family = rule.external().family();
+    var family = Family.of(rule.external());
     var remote = selected.packets().get(leaving ? family.destination() : family.source());
     var single = remote.filter(some -> some.mask().equals(Bits.ones(family.width())));
     // Only values that later versions compute alike, or an upgrade would end connections.
@@ -62,7 +61,7 @@ final class DeclaredRules {
             leaving,
             leaving ? rule.logical() : rule.external(),
             leaving ? rule.length() : family.width(),
-            single.map(some -> new IpAddress(family, some.value())),
+            single.map(some -> family.address(some.value())),
             selected.priority().value() - GatewayBands.ROWS.value(),
             condition.hashCode(),
             Optional.of(leaving ? rule.external() : rule.logical()).filter(any -> translates),
@@ -78,7 +77,7 @@ final class DeclaredRules {
     if (!network.ask(new Declares(gate.port().router()))) {
       return flows;
     }
-    var all = new IpAddress(family, Bits.ZERO);
+    var all = family.address(Bits.ZERO);
     var zone = gate.zone();
     return with(
         flows,

@@ -7,11 +7,11 @@ import static io.heddle.framework.flow.Action.set;
 import io.heddle.framework.flow.Action;
 import io.heddle.framework.flow.Bits;
 import io.heddle.framework.flow.ConnectionState;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flag;
 import io.heddle.framework.flow.Flow;
 import io.heddle.framework.flow.IcmpErrors;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.RouterInTables.RouterNatBands;
 import io.heddle.framework.flow.RoutingTables.GatewayBands;
@@ -19,6 +19,7 @@ import io.heddle.framework.flow.RoutingTables.TranslatedBands;
 import io.heddle.framework.flow.Table;
 import io.heddle.framework.plan.Emission;
 import io.heddle.framework.plan.Layer;
+import io.heddle.model.net.Address;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -42,12 +43,12 @@ final class EarlyTranslations {
    * Makes an address in no network of the router the next hop of its packets. Once they have lost
    * it as their destination, they would otherwise follow its route to the outside.
    */
-  static void emitOutlying(Gate gate, IpAddress external, Emission.Sink out) {
-    var family = external.family();
+  static void emitOutlying(Gate gate, Address external, Emission.Sink out) {
+    var family = Family.of(external);
     var actions = new ArrayList<Action>();
     actions.add(Action.move(family.destination(), family.nexthop()));
     actions.addAll(gate.existing(Table.TRANSLATED));
-    var packets = external.in(family.destination(), gate.leaving());
+    var packets = gate.leaving().andIp(family.destination(), external);
     IcmpErrors.including(Table.GATEWAY, GatewayBands.OUTLYING_ADDRESSES, packets, actions)
         .forEach(flow -> out.flow(gate.layer(), flow));
   }

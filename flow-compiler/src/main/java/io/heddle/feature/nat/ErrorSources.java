@@ -3,17 +3,18 @@ package io.heddle.feature.nat;
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.feature.nat.NatKeys.Inside;
+import io.heddle.framework.flow.AddressActions;
 import io.heddle.framework.flow.ControlTables.ErrorBands;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flow;
-import io.heddle.framework.flow.IpAddress;
-import io.heddle.framework.flow.IpAddress.Family;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.Punt;
 import io.heddle.framework.flow.Stage;
 import io.heddle.framework.flow.Table;
 import io.heddle.framework.plan.Emission;
 import io.heddle.framework.plan.Feature.Rule;
+import io.heddle.model.net.Address;
 import java.util.List;
 
 /**
@@ -41,7 +42,7 @@ final class ErrorSources {
   }
 
   private static void emit(Gate gate, Nats.Rule rule, Reads network, Emission.Sink out) {
-    var family = rule.logical().family();
+    var family = Family.of(rule.logical());
     var reason =
         family == Family.IPV4 ? Punt.ICMPV4_FRAGMENTATION_NEEDED : Punt.ICMPV6_PACKET_TOO_BIG;
     var tooLong = Match.of(Field.DATAPATH, gate.port().datapath()).and(Field.PUNT, reason.number());
@@ -53,10 +54,13 @@ final class ErrorSources {
     }
   }
 
-  private static Flow from(IpAddress source, Nats.Rule rule, Match packets) {
-    var to = rule.logical().in(source.family().destination(), rule.length(), packets);
+  private static Flow from(Address source, Nats.Rule rule, Match packets) {
+    var to = packets.andIp(Family.of(source).destination(), rule.logical(), rule.length());
     return Flow.of(
-            Table.ROUTER_ERROR, ErrorBands.TRANSLATED.plus(rule.length()), to, source.asNexthop())
+            Table.ROUTER_ERROR,
+            ErrorBands.TRANSLATED.plus(rule.length()),
+            to,
+            AddressActions.nexthop(source))
         .then(Stage.CONTROL);
   }
 }

@@ -7,9 +7,9 @@ import io.heddle.feature.nat.NatKeys.External;
 import io.heddle.feature.nat.Nats.PlacesOf;
 import io.heddle.feature.nat.Translations.Scope;
 import io.heddle.framework.flow.Action;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flow;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.RouterInTables.RouterPortBands;
 import io.heddle.framework.flow.RoutingTables.RouteBands;
@@ -21,13 +21,14 @@ import io.heddle.framework.pipeline.RouterExit;
 import io.heddle.framework.plan.Emission;
 import io.heddle.framework.plan.Feature.Rule;
 import io.heddle.framework.topology.Addressing;
-import io.heddle.framework.topology.Addressing.Address;
+import io.heddle.framework.topology.Addressing.SwitchAddress;
 import io.heddle.framework.topology.ConnectedDatapaths.RouterDomain;
 import io.heddle.framework.topology.Routing;
 import io.heddle.framework.topology.Routing.RouterAddress;
 import io.heddle.framework.topology.Routing.RouterPort;
 import io.heddle.framework.topology.Routing.RouterPortOf;
 import io.heddle.framework.topology.Topology.Port;
+import io.heddle.model.net.Address;
 import io.heddle.v1.LogicalRouterPort;
 import java.util.ArrayList;
 import java.util.List;
@@ -80,7 +81,7 @@ final class ExternalAddresses {
     var held = new HeldAddress(external.ip(), mac, port.router(), at, Reason.TRANSLATION);
     held.emit(host, network, out);
     if (!network.related(NatKeys.OUTLYING, new RouterAddress(port.router(), held.ip())).isEmpty()) {
-      held.emitReturn(port, held.ip().family().destination(), network, out);
+      held.emitReturn(port, Family.of(held.ip()).destination(), network, out);
       out.flow(network.ask(new RouterDomain(port.router())), withoutNextHop(port, at, held.ip()));
       places.all().stream()
           .filter(
@@ -93,23 +94,24 @@ final class ExternalAddresses {
   }
 
   /** Makes the address the next hop of packets to which their route has given only the port. */
-  private static Flow withoutNextHop(RouterPort port, Port at, IpAddress external) {
-    var family = external.family();
+  private static Flow withoutNextHop(RouterPort port, Port at, Address external) {
+    var family = Family.of(external);
     var leaving = Match.of(Field.DATAPATH, port.datapath()).and(Field.OUTPORT, port.key());
     var actions = new ArrayList<>(RouterExit.into(at, port));
     actions.add(Action.move(family.destination(), family.nexthop()));
     return Flow.of(
             Table.ROUTER_OUT,
             RouterPortBands.OUTLYING_ADDRESSES,
-            MixedHops.withoutAny(external.in(family.destination(), leaving)),
+            MixedHops.withoutAny(leaving.andIp(family.destination(), external)),
             actions)
         .then(Stage.NEXT_HOP);
   }
 
   /** Reports a port of an overlay switch that has the address, too, so that both reply for it. */
   private static void reportOwner(
-      IpAddress external, RouterPort port, Port at, Reads network, Emission.Sink out) {
-    Addressing.owner(network, Addressing.PORTS_WITH_IP, new Address(at.logicalSwitch(), external))
+      Address external, RouterPort port, Port at, Reads network, Emission.Sink out) {
+    Addressing.owner(
+            network, Addressing.PORTS_WITH_IP, new SwitchAddress(at.logicalSwitch(), external))
         .filter(owner -> !owner.uuid().equals(at.uuid()) && owner.enabled())
         .filter(owner -> !ProviderAddresses.applies(at.logicalSwitch(), network))
         .ifPresent(
@@ -118,7 +120,7 @@ final class ExternalAddresses {
                     "LogicalRouterPort",
                     port.name(),
                     "external_ip "
-                        + external.text()
+                        + external.toString()
                         + " is an address of port "
                         + owner.name()
                         + "; choose another address"));
@@ -134,7 +136,9 @@ final class ExternalAddresses {
   private static boolean holds(
       External external, RouterPort port, Port at, Reads network, Emission.Sink out) {
     var first =
-        network.related(NatKeys.HOLDERS, new Address(at.logicalSwitch(), external.ip())).stream()
+        network
+            .related(NatKeys.HOLDERS, new SwitchAddress(at.logicalSwitch(), external.ip()))
+            .stream()
             .filter(uuid -> HeldAddress.isGranted(uuid, external.ip(), network))
             .flatMap(uuid -> network.row(LogicalRouterPort.class, uuid).stream())
             .min(Routing.FIRST)
@@ -145,7 +149,7 @@ final class ExternalAddresses {
           "LogicalRouterPort",
           port.name(),
           "external_ip "
-              + external.ip().text()
+              + external.ip().toString()
               + " belongs to port "
               + first.name()
               + " already; choose another address");

@@ -16,13 +16,13 @@ import io.heddle.feature.neighbour.NeighbourReply;
 import io.heddle.feature.neighbour.SecondMac;
 import io.heddle.framework.flow.Action;
 import io.heddle.framework.flow.ArrivalTables.TunnelInBands;
+import io.heddle.framework.flow.Bits;
 import io.heddle.framework.flow.EgressTables.ExitBands;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flag;
 import io.heddle.framework.flow.Flow;
 import io.heddle.framework.flow.IcmpErrors;
-import io.heddle.framework.flow.IpAddress;
-import io.heddle.framework.flow.IpAddress.Family;
 import io.heddle.framework.flow.LookupTables.LookupBands;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.Priority;
@@ -33,7 +33,6 @@ import io.heddle.framework.flow.TransmissionTables.LocateBands;
 import io.heddle.framework.pipeline.SwitchNeeds.Need;
 import io.heddle.framework.plan.Emission;
 import io.heddle.framework.plan.Feature.Rule;
-import io.heddle.framework.topology.Addressing;
 import io.heddle.framework.topology.Addressing.Mac;
 import io.heddle.framework.topology.BoundPorts.Site;
 import io.heddle.framework.topology.ConnectedDatapaths;
@@ -42,6 +41,7 @@ import io.heddle.framework.topology.Presence;
 import io.heddle.framework.topology.Routing;
 import io.heddle.framework.topology.Topology.ChassisKey;
 import io.heddle.framework.topology.Uplinks;
+import io.heddle.model.net.Address;
 import io.heddle.model.schema.Row;
 import io.heddle.v1.Nat;
 import java.util.ArrayList;
@@ -209,13 +209,13 @@ final class FloatingAddresses {
     var mac = mac(nat, entrance.at(), network);
     if (mac.isPresent()) {
       var rule = rule(nat, network);
-      var source = rule.external().family().source();
+      var source = Family.of(rule.external()).source();
       Exit.of(entrance.at(), network)
           .ifPresent(
               exit -> {
                 Stream.of(rule.external(), rule.logical())
                     .distinct()
-                    .forEach(ip -> exit.emitFrom(mac.get(), ip.in(source, exit.frames()), out));
+                    .forEach(ip -> exit.emitFrom(mac.get(), exit.frames().andIp(source, ip), out));
                 // These errors have the external address before they leave (ErrorSources).
                 if (rule.stateless() || source == Field.IPV6_SRC) {
                   emitErrors(exit.gate(), rule.external(), GatewayBands.ERRORS.top(), out);
@@ -236,7 +236,7 @@ final class FloatingAddresses {
   /** The oldest floating address of a chassis for an IP version. */
   private static Optional<UUID> oldest(At at, Family family, Reads network) {
     return network.related(NatKeys.FLOATING, at).stream()
-        .filter(nat -> rule(nat, network).external().family() == family)
+        .filter(nat -> Family.of(rule(nat, network).external()) == family)
         .flatMap(nat -> network.row(Nat.class, nat).stream())
         .min(Routing.FIRST)
         .map(Row::uuid);
@@ -259,10 +259,9 @@ final class FloatingAddresses {
     }
   }
 
-  private static Stream<IpAddress> ips(Gate gate, Family family) {
+  private static Stream<Address> ips(Gate gate, Family family) {
     return gate.port().addresses().ips().stream()
-        .map(Addressing::ip)
-        .filter(own -> own.family() == family)
+        .filter(own -> Family.of(own) == family)
         .distinct();
   }
 
@@ -270,22 +269,22 @@ final class FloatingAddresses {
    * Changes the sender of the chassis' ARP requests and neighbour solicitations for next hops to a
    * floating address.
    */
-  private static void emitQuestions(Exit exit, IpAddress ip, long mac, Emission.Sink out) {
-    boolean ipv4 = ip.family() == Family.IPV4;
+  private static void emitQuestions(Exit exit, Address ip, long mac, Emission.Sink out) {
+    boolean ipv4 = ip.isIpv4();
     var changes = new ArrayList<Action>(List.of(load(Field.ETH_SRC, mac)));
     changes.add(load(ipv4 ? Field.ARP_SHA : Field.ND_SLL, mac));
-    changes.addAll(Action.loadWide(ipv4 ? Field.ARP_SPA : Field.IPV6_SRC, ip.bits()));
+    changes.addAll(Action.loadWide(ipv4 ? Field.ARP_SPA : Field.IPV6_SRC, Bits.of(ip)));
     if (ipv4) {
       var request = exit.frames().and(Field.ETH_TYPE, 0x0806).and(Field.ARP_OP, REQUEST);
       ips(exit.gate(), Family.IPV4)
           .forEach(
               own -> {
-                var asked = request.and(Field.ARP_SPA, own.bits());
+                var asked = request.and(Field.ARP_SPA, Bits.of(own));
                 exit.emit(ExitBands.SPECIAL_FRAMES, asked, changes, out);
                 // The gateway announces its own address.
                 exit.emit(
                     ExitBands.SPECIAL_FRAMES.top(),
-                    asked.and(Field.ARP_TPA, own.bits()),
+                    asked.and(Field.ARP_TPA, Bits.of(own)),
                     List.of(),
                     out);
               });
@@ -306,13 +305,13 @@ final class FloatingAddresses {
     var source = family.source();
     for (var own : ips(gate, family).toList()) {
       emitErrors(gate, own, GatewayBands.ERRORS, out);
-      IcmpErrors.among(own.in(source, exit.frames())).forEach(e -> exit.emitFrom(mac, e, out));
+      IcmpErrors.among(exit.frames().andIp(source, own)).forEach(e -> exit.emitFrom(mac, e, out));
     }
   }
 
   /** Translates errors from an address on this chassis. */
-  private static void emitErrors(Gate gate, IpAddress from, Priority priority, Emission.Sink out) {
-    for (var error : IcmpErrors.among(from.in(from.family().source(), gate.leaving()))) {
+  private static void emitErrors(Gate gate, Address from, Priority priority, Emission.Sink out) {
+    for (var error : IcmpErrors.among(gate.leaving().andSource(from))) {
       out.flow(gate.layer(), Flow.of(Table.TO_GATEWAY, priority, error).proceed());
       out.flow(
           gate.layer(), Flow.of(Table.GATEWAY, priority, error, gate.ofError(Table.TRANSLATED)));

@@ -52,7 +52,7 @@ final class FloatingDetours {
     actions.add(load(Field.DATAPATH, gate.attached().datapath()));
     actions.add(load(Field.INPORT, gate.attached().key()));
     actions.add(load(Field.OUTPORT, 0));
-    var packets = ip.in(ip.family().destination(), gate.entered());
+    var packets = gate.entered().andDestination(ip);
     out.flow(
         gate.layer(),
         Flow.of(Table.ROUTER_IN_NAT, RouterNatBands.FLOATING_ELSEWHERE, packets, actions)

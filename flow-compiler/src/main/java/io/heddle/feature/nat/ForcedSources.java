@@ -10,10 +10,10 @@ import io.heddle.feature.nat.HeldAddress.Reason;
 import io.heddle.framework.flow.Action;
 import io.heddle.framework.flow.Bits;
 import io.heddle.framework.flow.ConnectionState;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flag;
 import io.heddle.framework.flow.Flow;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.RouterInTables.RouterNatBands;
 import io.heddle.framework.flow.RouterInTables.RouterTranslatedBands;
@@ -22,10 +22,11 @@ import io.heddle.framework.flow.Table;
 import io.heddle.framework.flow.Translation;
 import io.heddle.framework.plan.Emission;
 import io.heddle.framework.plan.Feature.Rule;
-import io.heddle.framework.topology.Addressing.Address;
+import io.heddle.framework.topology.Addressing.SwitchAddress;
 import io.heddle.framework.topology.Routing.PortTowards;
 import io.heddle.framework.topology.Routing.RouterName;
 import io.heddle.model.gateway.GatewayChoice;
+import io.heddle.model.net.Address;
 import io.heddle.model.problem.Impact;
 import io.heddle.v1.LogicalRouter;
 import java.util.ArrayList;
@@ -95,7 +96,7 @@ final class ForcedSources {
         Impact.DEGRADED, "LogicalRouter", network.ask(new RouterName(router)), "options:" + fault);
   }
 
-  private static void emitLeaving(Gate gate, IpAddress ip, Emission.Sink out) {
+  private static void emitLeaving(Gate gate, Address ip, Emission.Sink out) {
     var actions = new ArrayList<Action>(List.of(clear(Flag.FORCED), set(Flag.TRANSLATES)));
     actions.addAll(gate.translate(Translation.source(ip), Table.TRANSLATED));
     out.flow(
@@ -103,10 +104,10 @@ final class ForcedSources {
         Flow.of(
             Table.GATEWAY,
             GatewayBands.FORCED_SOURCES,
-            ip.family().of(gate.leaving()).and(Flag.FORCED, true),
+            Family.of(ip).of(gate.leaving()).and(Flag.FORCED, true),
             actions));
     if (gate.userspace()) {
-      var itself = ip.in(ip.family().source(), gate.leaving()).and(Flag.FORCED, true);
+      var itself = gate.leaving().andSource(ip).and(Flag.FORCED, true);
       out.flow(
           gate.layer(),
           Flow.of(Table.GATEWAY, GatewayBands.FORCED_SOURCES.plus(1), itself, clear(Flag.FORCED))
@@ -114,9 +115,9 @@ final class ForcedSources {
     }
   }
 
-  private static void emitRouter(Gate gate, IpAddress ip, Emission.Sink out) {
+  private static void emitRouter(Gate gate, Address ip, Emission.Sink out) {
     var router = Match.of(Field.DATAPATH, gate.port().datapath());
-    var translated = ip.family().of(router).and(Field.CT_STATE, TRANSLATED, TRANSLATED.or(REPLY));
+    var translated = Family.of(ip).of(router).and(Field.CT_STATE, TRANSLATED, TRANSLATED.or(REPLY));
     out.flow(
         gate.layer(),
         Flow.of(
@@ -130,13 +131,13 @@ final class ForcedSources {
         Flow.of(
             Table.ROUTER_IN_NAT,
             RouterNatBands.FORCED_SOURCES,
-            ip.in(ip.family().destination(), router),
+            router.andDestination(ip),
             gate.existing(Table.ROUTER_IN_LOCAL)));
   }
 
   /** The router has the address in the network that contains it. */
   private static void emitHolder(
-      UUID router, IpAddress ip, List<Gate> gates, Reads network, Emission.Sink out) {
+      UUID router, Address ip, List<Gate> gates, Reads network, Emission.Sink out) {
     var towards = network.ask(new PortTowards(router, ip));
     gates.stream()
         .filter(gate -> towards.equals(Optional.of(gate.port().uuid())))
@@ -149,7 +150,7 @@ final class ForcedSources {
                 return;
               }
               if (network
-                  .related(NatKeys.HOLDERS, new Address(gate.attached().logicalSwitch(), ip))
+                  .related(NatKeys.HOLDERS, new SwitchAddress(gate.attached().logicalSwitch(), ip))
                   .stream()
                   .anyMatch(port -> HeldAddress.isGranted(port, ip, network))) {
                 return;

@@ -16,7 +16,6 @@ import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flag;
 import io.heddle.framework.flow.Flow;
 import io.heddle.framework.flow.IcmpErrors;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.Priority;
 import io.heddle.framework.flow.Table;
@@ -30,6 +29,7 @@ import io.heddle.framework.topology.Topology.Port;
 import io.heddle.framework.topology.UserspaceDatapath;
 import io.heddle.model.gateway.GatewayChoice;
 import io.heddle.model.migration.KeptZones;
+import io.heddle.model.net.Address;
 import io.heddle.v1.KeptZone;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
@@ -247,7 +247,7 @@ public record Gate(RouterPort port, Optional<Port> inSwitch, Zone zone, At at, b
   }
 
   /** Translates the source of connections that leave here, and drops packets if that fails. */
-  public List<Action> translateSource(IpAddress to) {
+  public List<Action> translateSource(Address to) {
     var actions = new ArrayList<Action>(List.of(set(Flag.TRANSLATES)));
     actions.addAll(translate(Translation.source(to), Table.TRANSLATED));
     return actions;

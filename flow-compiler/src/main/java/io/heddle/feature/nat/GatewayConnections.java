@@ -14,7 +14,6 @@ import io.heddle.framework.flow.Bits;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flag;
 import io.heddle.framework.flow.Flow;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.RouterInTables.RouterNatBands;
 import io.heddle.framework.flow.RouterInTables.RouterTranslatedBands;
@@ -28,6 +27,7 @@ import io.heddle.framework.topology.Routing.RouterAddress;
 import io.heddle.framework.topology.Topology.DatapathKey;
 import io.heddle.framework.topology.Topology.PortOf;
 import io.heddle.framework.topology.Uplinks;
+import io.heddle.model.net.Address;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Nat;
 import java.util.ArrayList;
@@ -82,7 +82,7 @@ public final class GatewayConnections {
                       routers(nat, (target, reads) -> hasOther(target, nat, reads), network))));
 
   /** The address of such a VM in its switch, on its chassis. */
-  record Receiver(Site site, IpAddress ip) {}
+  record Receiver(Site site, Address ip) {}
 
   /** The zones that store its connections, one for each router. */
   static final Relation<Receiver, Gate.Zone> RECEIVERS =
@@ -170,7 +170,7 @@ public final class GatewayConnections {
     store.add(ctClear());
     var layer = new Layer.Host(vm.site().chassis());
     var here = Match.of(Field.DATAPATH, network.ask(new DatapathKey(vm.site().logicalSwitch())));
-    var requests = vm.ip().in(vm.ip().family().destination(), here);
+    var requests = here.andDestination(vm.ip());
     out.flow(layer, Flow.of(Table.TUNNEL_REQUESTS, 100, requests, store).proceed());
     network
         .first(Uplinks.UPLINKS, vm.site())
@@ -184,9 +184,9 @@ public final class GatewayConnections {
     gate(vm, network).ifPresent(gate -> emitReplies(vm.ip(), gate, out));
   }
 
-  private static void emitReplies(IpAddress ip, Gate gate, Emission.Sink out) {
+  private static void emitReplies(Address ip, Gate gate, Emission.Sink out) {
     var zone = new Action.Zone.Number(gate.zone().number());
-    var sent = ip.in(ip.family().source(), Match.of(Field.DATAPATH, gate.port().datapath()));
+    var sent = Match.of(Field.DATAPATH, gate.port().datapath()).andSource(ip);
     var next = Optional.of(Table.ROUTER_IN_TRANSLATED);
     var lookUp = new Action.Ct(zone, false, next, Optional.empty(), List.of());
     out.flow(gate.layer(), Flow.of(Table.ROUTER_IN_NAT, RouterNatBands.RETURNING, sent, lookUp));

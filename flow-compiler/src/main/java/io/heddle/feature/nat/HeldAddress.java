@@ -12,10 +12,10 @@ import io.heddle.feature.l3.DisabledPorts;
 import io.heddle.feature.neighbour.NeighbourReply;
 import io.heddle.framework.flow.Action;
 import io.heddle.framework.flow.Band;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flag;
 import io.heddle.framework.flow.Flow;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.flow.LookupTables.ReplyBands;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.Priority;
@@ -46,6 +46,7 @@ import io.heddle.framework.topology.Routing.RouterPortBehind;
 import io.heddle.framework.topology.Routing.RouterPortOf;
 import io.heddle.framework.topology.Topology.Port;
 import io.heddle.framework.topology.Uplinks;
+import io.heddle.model.net.Address;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -57,7 +58,7 @@ import java.util.UUID;
  *
  * @param at the switch's port that leads to the router
  */
-public record HeldAddress(IpAddress ip, long mac, UUID router, Port at, Reason reason) {
+public record HeldAddress(Address ip, long mac, UUID router, Port at, Reason reason) {
   /**
    * The purpose of an address. If a router has an address for several purposes, the first one
    * applies.
@@ -74,7 +75,7 @@ public record HeldAddress(IpAddress ip, long mac, UUID router, Port at, Reason r
   }
 
   /** Whether a router's port may have an address, or an older row in a provider network has it. */
-  public static boolean isGranted(UUID routerPort, IpAddress ip, Reads network) {
+  public static boolean isGranted(UUID routerPort, Address ip, Reads network) {
     var port = network.ask(new RouterPortOf(routerPort));
     return port.flatMap(own -> Routing.attached(own.name(), network))
         .map(
@@ -91,7 +92,7 @@ public record HeldAddress(IpAddress ip, long mac, UUID router, Port at, Reason r
    * @param order see {@link RefusedAddresses#emitSources}; from 1
    */
   public static void refuse(
-      UUID routerPort, IpAddress ip, String column, int order, Reads network, Emission.Sink out) {
+      UUID routerPort, Address ip, String column, int order, Reads network, Emission.Sink out) {
     var port = network.ask(new RouterPortOf(routerPort)).orElseThrow();
     var at = Routing.attached(port.name(), network).orElseThrow();
     if (ProviderAddresses.rival(at, ip, network).isPresent()) {
@@ -102,7 +103,7 @@ public record HeldAddress(IpAddress ip, long mac, UUID router, Port at, Reason r
 
   /** Reports the older row that has an address. */
   public static void report(
-      UUID routerPort, IpAddress ip, String column, Reads network, Emission.Sink out) {
+      UUID routerPort, Address ip, String column, Reads network, Emission.Sink out) {
     var port = network.ask(new RouterPortOf(routerPort)).orElseThrow();
     Routing.attached(port.name(), network)
         .flatMap(at -> ProviderAddresses.rival(at, ip, network))
@@ -116,7 +117,7 @@ public record HeldAddress(IpAddress ip, long mac, UUID router, Port at, Reason r
               out.problem(
                   "LogicalRouterPort",
                   port.name(),
-                  column + " " + ip.text() + owner + "; choose another address");
+                  column + " " + ip.toString() + owner + "; choose another address");
             });
   }
 
@@ -141,7 +142,7 @@ public record HeldAddress(IpAddress ip, long mac, UUID router, Port at, Reason r
     }
     var reply = new NeighbourReply(at.datapath(), at.key(), mac, true);
     var priority = ReplyBands.HELD_ADDRESSES.top().plus(-reason.ordinal());
-    int length = ip.family().width();
+    int length = ip.bits();
     var answer =
         reply.learning(
             priority, reply.questions(ip, length), ip, length, at.logicalSwitch(), network);
@@ -181,7 +182,7 @@ public record HeldAddress(IpAddress ip, long mac, UUID router, Port at, Reason r
       layers.forEach(layer -> out.flow(layer, flow));
     }
     var priority = ToGatewayBands.HELD_ADDRESSES.plus(reason.ordinal());
-    emitTunnelled(priority, ip.in(ip.family().destination(), Match.ALL), network, out);
+    emitTunnelled(priority, Match.ALL.andDestination(ip), network, out);
   }
 
   /**
@@ -198,7 +199,7 @@ public record HeldAddress(IpAddress ip, long mac, UUID router, Port at, Reason r
     var leaving = Match.of(Field.DATAPATH, at.datapath()).and(Field.ETH_SRC, port.mac());
     var packets = leaving.and(addressed).and(Flag.BY_GATEWAY, true);
     var flow =
-        Flow.of(Table.TO_GATEWAY, priority, packets, NextHopMacs.search(ip.family()))
+        Flow.of(Table.TO_GATEWAY, priority, packets, NextHopMacs.search(Family.of(ip)))
             .then(Stage.TRANSMISSION);
     redirecting.forEach(chassis -> out.flow(new Layer.Host(chassis), flow));
   }
@@ -211,14 +212,14 @@ public record HeldAddress(IpAddress ip, long mac, UUID router, Port at, Reason r
    */
   public void emitReturn(RouterPort port, Field field, Reads network, Emission.Sink out) {
     var leaving = Match.of(Field.DATAPATH, at.datapath()).and(Field.ETH_SRC, port.mac());
-    var flow = toMac(NeighbourBands.OWN_EXTERNAL_ADDRESSES, ip.in(field, leaving), network);
+    var flow = toMac(NeighbourBands.OWN_EXTERNAL_ADDRESSES, leaving.andIp(field, ip), network);
     Presence.about(at, ConnectedDatapaths.layer(network, at), network)
         .forEach(layer -> out.flow(layer, flow));
   }
 
   /** Whether the flow for an address of the port leads other routers here already. */
   private boolean isKnown(Reads network) {
-    var address = new Addressing.Address(at.logicalSwitch(), ip);
+    var address = new Addressing.SwitchAddress(at.logicalSwitch(), ip);
     return network.ask(new ConnectedDatapaths.Transit(at.logicalSwitch()))
         && Addressing.owner(network, Addressing.PORTS_WITH_IP, address).equals(Optional.of(at));
   }
@@ -240,7 +241,7 @@ public record HeldAddress(IpAddress ip, long mac, UUID router, Port at, Reason r
    */
   public static void emitShared(RouterAddress own, Reads network, Emission.Sink out) {
     var router = Match.of(Field.DATAPATH, network.ask(new RouterOf(own.router())).datapath());
-    var to = own.ip().in(own.ip().family().destination(), router);
+    var to = router.andDestination(own.ip());
     out.flow(
         network.ask(new RouterDomain(own.router())),
         Flow.of(Table.ROUTER_IN_LOCAL, RouterLocalBands.HELD_ADDRESSES, to)
@@ -259,7 +260,7 @@ public record HeldAddress(IpAddress ip, long mac, UUID router, Port at, Reason r
       Reads network,
       Emission.Sink out) {
     var ip = to.ip();
-    var family = ip.family();
+    var family = Family.of(ip);
     if (DisabledPorts.isConnected(new RouterNetwork(to.router(), ip, family.width()), network)) {
       return;
     }
@@ -274,7 +275,7 @@ public record HeldAddress(IpAddress ip, long mac, UUID router, Port at, Reason r
       Reads network,
       Emission.Sink out) {
     var ip = to.ip();
-    var family = ip.family();
+    var family = Family.of(ip);
     // By name, so that the choice does not depend on the order in which rows were created.
     var by =
         network.related(routes, to).stream()
@@ -286,7 +287,7 @@ public record HeldAddress(IpAddress ip, long mac, UUID router, Port at, Reason r
         Flow.of(
                 Table.ROUTER_IN_ROUTING,
                 priority,
-                ip.in(family.destination(), Match.of(Field.DATAPATH, by.datapath())),
+                Match.of(Field.DATAPATH, by.datapath()).andIp(family.destination(), ip),
                 move(family.destination(), family.nexthop()),
                 load(Field.OUTPORT, by.key()),
                 Action.decTtl())

@@ -65,10 +65,9 @@ final class LateErrors {
    */
   static void emitMark(Inside inside, Gate gate, Reads network, Emission.Sink out) {
     var ip = inside.logical();
-    if (inside.length() == ip.family().width()
-        && network.ask(new HasOneGate(gate.port().router()))) {
+    if (inside.length() == ip.bits() && network.ask(new HasOneGate(gate.port().router()))) {
       var here = Match.of(Field.DATAPATH, gate.port().datapath());
-      out.flow(gate.layer(), mark(ip.in(ip.family().destination(), here)));
+      out.flow(gate.layer(), mark(here.andDestination(ip)));
     }
   }
 

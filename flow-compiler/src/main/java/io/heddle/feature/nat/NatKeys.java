@@ -15,10 +15,9 @@ import io.heddle.feature.nat.Nats.Places;
 import io.heddle.feature.nat.Nats.PlacesOf;
 import io.heddle.feature.nat.Nats.Rule;
 import io.heddle.feature.nat.Translations.Scope;
-import io.heddle.framework.flow.IpAddress;
-import io.heddle.framework.topology.Addressing;
-import io.heddle.framework.topology.Addressing.Address;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.topology.Addressing.Mac;
+import io.heddle.framework.topology.Addressing.SwitchAddress;
 import io.heddle.framework.topology.Nodes;
 import io.heddle.framework.topology.Routing;
 import io.heddle.framework.topology.Routing.OwnAddress;
@@ -27,6 +26,7 @@ import io.heddle.framework.topology.Routing.RouterAddress;
 import io.heddle.framework.topology.Routing.RouterPort;
 import io.heddle.framework.topology.Routing.RouterPortOf;
 import io.heddle.model.host.VirtualPort;
+import io.heddle.model.net.Address;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Nat;
@@ -78,7 +78,7 @@ public final class NatKeys {
   }
 
   /** An external address, for packets that enter by a gateway port. */
-  public record Entrance(At at, IpAddress external) {}
+  public record Entrance(At at, Address external) {}
 
   static final Relation<Entrance, UUID> ENTRANCES =
       ofPlaces(
@@ -87,7 +87,7 @@ public final class NatKeys {
               Lists.transform(places.entering(), at -> new Entrance(at, rule.external())));
 
   /** An external address that neighbours reach at a gateway port. */
-  public record External(UUID port, IpAddress ip) {}
+  public record External(UUID port, Address ip) {}
 
   public static final Relation<External, UUID> EXTERNALS =
       ofPlaces(
@@ -120,12 +120,12 @@ public final class NatKeys {
                   .filter(to -> network.ask(new PortTowards(port.router(), ip)).isEmpty()));
 
   /** The router ports that have an external address in a switch, normally one. */
-  static final Relation<Address, UUID> HOLDERS =
+  static final Relation<SwitchAddress, UUID> HOLDERS =
       ofExternals(
           "NAT_HOLDERS",
           (port, ip, network) ->
               Routing.attached(port.name(), network)
-                  .map(to -> new Address(to.logicalSwitch(), ip)));
+                  .map(to -> new SwitchAddress(to.logicalSwitch(), ip)));
 
   /** Own addresses of routers that are external addresses as well. */
   static final Relation<RouterAddress, UUID> SHARED =
@@ -150,8 +150,7 @@ public final class NatKeys {
                       .toList()
                   : List.of());
 
-  public static List<Pair<RouterAddress, UUID>> routes(
-      UUID routerPort, IpAddress ip, Reads network) {
+  public static List<Pair<RouterAddress, UUID>> routes(UUID routerPort, Address ip, Reads network) {
     var port = network.ask(new RouterPortOf(routerPort));
     var attached = port.flatMap(p -> Routing.attached(p.name(), network));
     if (attached.isEmpty()) {
@@ -170,7 +169,7 @@ public final class NatKeys {
   }
 
   /** Logical addresses that hosts outside may also reach untranslated. */
-  public record Inside(At at, IpAddress logical, int length) {}
+  public record Inside(At at, Address logical, int length) {}
 
   static final Relation<Inside, UUID> INSIDES =
       ofPlaces(
@@ -195,7 +194,7 @@ public final class NatKeys {
               !places.entering().isEmpty()
                       && (rule.stateless()
                           ? QuotedPackets.translatesErrors(uuid, network)
-                          : rule.logical().family() == IpAddress.Family.IPV6)
+                          : rule.logical().isIpv6())
                   ? insides(places.entering(), rule)
                   : List.of());
 
@@ -214,7 +213,7 @@ public final class NatKeys {
    * An address of a router itself or the external address of a row, if a gateway would translate it
    * as a source.
    */
-  public record Own(At at, IpAddress ip) {}
+  public record Own(At at, Address ip) {}
 
   static final Relation<Own, UUID> OWN =
       ofPlaces(
@@ -238,15 +237,15 @@ public final class NatKeys {
   }
 
   /** All addresses of the router that a port belongs to. */
-  private record OwnAddresses(UUID port) implements Query<List<IpAddress>> {
+  private record OwnAddresses(UUID port) implements Query<List<Address>> {
     @Override
-    public List<IpAddress> answer(Reads network) {
+    public List<Address> answer(Reads network) {
       var router = network.get(LogicalRouterPort.class, port).orElseThrow().getLogicalRouter();
-      var ips = ImmutableSet.<IpAddress>builder();
+      var ips = ImmutableSet.<Address>builder();
       for (var uuid : network.index(LogicalRouterPort.class, "logical_router", router)) {
         network
             .ask(new RouterPortOf(uuid))
-            .ifPresent(other -> other.addresses().ips().forEach(ip -> ips.add(Addressing.ip(ip))));
+            .ifPresent(other -> other.addresses().ips().forEach(ip -> ips.add(ip)));
       }
       return ips.build().asList();
     }
@@ -256,14 +255,14 @@ public final class NatKeys {
    * Gateways that translate packets, with their IP versions. If a router is on one chassis, replies
    * may leave it by any port, although their connection began at another one.
    */
-  static final Relation<At, IpAddress.Family> GATEWAYS =
+  static final Relation<At, Family> GATEWAYS =
       ofPairs(
           "NAT_GATEWAYS",
           (uuid, places, rule, network) ->
               Stream.concat(
                       central(places, places.all()).stream(),
                       places.ofRouter().stream().filter(any -> rule.ofDestinations()))
-                  .map(at -> new Pair<>(at, rule.external().family()))
+                  .map(at -> new Pair<>(at, Family.of(rule.external())))
                   .toList());
 
   /** Chassis that translate the addresses of their VMs. */
@@ -316,7 +315,7 @@ public final class NatKeys {
                   : List.of());
 
   /** An address that VMs share, as the source of packets that leave by a gateway port. */
-  public record SharedSource(UUID port, IpAddress logical) {}
+  public record SharedSource(UUID port, Address logical) {}
 
   /**
    * Addresses shared by several VMs that are translated by the chassis of the VM that currently has
@@ -371,7 +370,7 @@ public final class NatKeys {
   private interface Pairs<K, V> extends Keys<Pair<K, V>> {}
 
   private interface ExternalKey<K> {
-    Optional<K> of(RouterPort port, IpAddress external, Reads network);
+    Optional<K> of(RouterPort port, Address external, Reads network);
   }
 
   /** Maps keys to their rows. */

@@ -1,16 +1,16 @@
 package io.heddle.feature.nat;
 
-import inet.ipaddr.IPAddress;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.feature.nat.Gate.At;
 import io.heddle.feature.nat.Translations.GatewayPortOf;
 import io.heddle.feature.nat.Translations.Scope;
 import io.heddle.feature.nat.Translations.ScopeOf;
-import io.heddle.framework.flow.IpAddress;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Translation;
 import io.heddle.framework.topology.Routing;
 import io.heddle.framework.topology.Routing.RouterPort;
+import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
 import io.heddle.model.net.Prefix;
 import io.heddle.model.schema.Row;
@@ -42,16 +42,16 @@ public final class Nats {
    *     tracking
    */
   public record Rule(
-      IpAddress external,
-      IpAddress logical,
+      Address external,
+      Address logical,
       int length,
       Optional<Translation.Range<Integer>> ports,
       boolean ofSources,
       boolean ofDestinations,
       boolean stateless) {
     /** Whether the logical addresses include this one. */
-    public boolean translates(IpAddress ip) {
-      return ip.family() == logical.family() && ip.network(length).equals(logical);
+    public boolean translates(Address ip) {
+      return Family.of(ip) == Family.of(logical) && ip.network(length).equals(logical);
     }
 
     /**
@@ -59,7 +59,7 @@ public final class Nats {
      * rows for larger networks.
      */
     public boolean keepsAddress() {
-      return external.equals(logical) && length == external.family().width() && ports.isEmpty();
+      return external.equals(logical) && length == external.bits() && ports.isEmpty();
     }
 
     private Rule tracking() {
@@ -74,7 +74,7 @@ public final class Nats {
       return to(Translation.Kind.DESTINATION, logical);
     }
 
-    private Translation to(Translation.Kind kind, IpAddress address) {
+    private Translation to(Translation.Kind kind, Address address) {
       return new Translation(kind, Optional.of(new Translation.Range<>(address, address)), ports);
     }
   }
@@ -101,10 +101,10 @@ public final class Nats {
       var logical = network("logical_ip", row.getLogicalIp(), faults);
       if (external.isPresent()
           && logical.isPresent()
-          && external.get().family() != logical.get().ip().family()) {
+          && Family.of(external.get()) != Family.of(logical.get().ip())) {
         faults.add("external_ip and logical_ip are of different IP versions; use the same in both");
       }
-      boolean whole = logical.filter(l -> l.length() < l.ip().family().width()).isEmpty();
+      boolean whole = logical.filter(l -> l.length() < l.ip().bits()).isEmpty();
       if (!whole && !row.getType().equals(SOURCE)) {
         faults.add("logical_ip is a network, which only snat can have; set one address");
       }
@@ -131,13 +131,13 @@ public final class Nats {
           List.copyOf(faults));
     }
 
-    private record Network(IpAddress ip, int length) {}
+    private record Network(Address ip, int length) {}
 
-    private static Optional<IpAddress> address(String column, String text, List<String> faults) {
+    private static Optional<Address> address(String column, String text, List<String> faults) {
       return network(column, text, faults)
           .filter(
               n -> {
-                boolean one = n.length() == n.ip().family().width();
+                boolean one = n.length() == n.ip().bits();
                 if (!one) {
                   faults.add(column + " is a network; set one address");
                 }
@@ -151,8 +151,7 @@ public final class Nats {
       if (prefix.isEmpty()) {
         faults.add(column + " is not an IP address; set one");
       }
-      return prefix.map(
-          p -> new Network(IpAddress.of(p.address().getBytes()).network(p.length()), p.length()));
+      return prefix.map(p -> new Network(p.address().network(p.length()), p.length()));
     }
 
     /** Like OVN, this accepts a mask instead of a length: "10.0.0.0/255.255.0.0". */
@@ -163,8 +162,8 @@ public final class Nats {
       }
       int slash = text.indexOf('/');
       var mask =
-          slash < 0 ? Optional.<IPAddress>empty() : AddressText.ip(text.substring(slash + 1));
-      return mask.map(m -> m.getBlockMaskPrefixLength(true))
+          slash < 0 ? Optional.<Address>empty() : AddressText.address(text.substring(slash + 1));
+      return mask.flatMap(Address::maskLength)
           .flatMap(length -> Prefix.parse(text.substring(0, slash + 1) + length));
     }
 

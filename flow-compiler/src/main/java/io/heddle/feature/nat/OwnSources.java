@@ -7,8 +7,6 @@ import io.heddle.feature.gateway.Gateways.PlaceOf;
 import io.heddle.feature.gateway.Passages;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flow;
-import io.heddle.framework.flow.IpAddress;
-import io.heddle.framework.flow.IpAddress.Family;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.Punt;
 import io.heddle.framework.flow.Stage;
@@ -16,6 +14,7 @@ import io.heddle.framework.flow.Table;
 import io.heddle.framework.flow.TransmissionTables.TunnelErrorBands;
 import io.heddle.framework.plan.Emission;
 import io.heddle.framework.plan.Feature.Rule;
+import io.heddle.model.net.Address;
 import java.util.List;
 import java.util.UUID;
 
@@ -40,21 +39,20 @@ final class OwnSources {
           .ifPresent(
               gate ->
                   gate.port().networks().stream()
-                      .map(own -> IpAddress.of(own.address().getBytes()))
+                      .map(own -> own.address())
                       .distinct()
                       .forEach(ip -> out.flow(gate.layer(), answered(gate, ip))));
     }
   }
 
-  private static Flow answered(Gate gate, IpAddress ip) {
+  private static Flow answered(Gate gate, Address ip) {
     var at = gate.attached();
     var sent = Match.of(Field.DATAPATH, at.datapath()).and(Field.INPORT, at.key());
-    var reason =
-        ip.family() == Family.IPV4 ? Punt.ICMPV4_TUNNEL_TOO_NARROW : Punt.ICMPV6_TUNNEL_TOO_NARROW;
+    var reason = ip.isIpv4() ? Punt.ICMPV4_TUNNEL_TOO_NARROW : Punt.ICMPV6_TUNNEL_TOO_NARROW;
     return Flow.of(
             Table.TUNNEL_ERROR,
             TunnelErrorBands.OWN_SOURCES,
-            ip.in(ip.family().source(), sent),
+            sent.andSource(ip),
             load(Field.PUNT, reason.number()))
         .then(Stage.CONTROL);
   }

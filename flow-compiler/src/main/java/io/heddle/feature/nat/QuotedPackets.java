@@ -5,11 +5,11 @@ import io.heddle.feature.nat.Gate.At;
 import io.heddle.feature.nat.NatKeys.Entrance;
 import io.heddle.feature.nat.Nats.Rule;
 import io.heddle.framework.flow.Action;
+import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flow;
 import io.heddle.framework.flow.IcmpErrors;
-import io.heddle.framework.flow.IpAddress;
-import io.heddle.framework.flow.IpAddress.Family;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.Meter;
 import io.heddle.framework.flow.Priority;
@@ -20,6 +20,7 @@ import io.heddle.framework.flow.RoutingTables.GatewayBands;
 import io.heddle.framework.flow.Table;
 import io.heddle.framework.plan.Decision;
 import io.heddle.framework.plan.Emission;
+import io.heddle.model.net.Address;
 import io.heddle.v1.Nat;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,14 +47,14 @@ final class QuotedPackets {
     }
     var nat = Nats.first(stateless, network);
     var logical = Nats.read(nat, network).rule().orElseThrow().logical();
-    var family = logical.family();
+    var family = Family.of(logical);
     Gate.of(entrance.at(), network)
         .ifPresent(
             gate -> {
               var entered = GatewayRouters.entered(gate, network);
-              var to = entrance.external().in(family.destination(), entered);
+              var to = entered.andIp(family.destination(), entrance.external());
               var actions = toLogical(gate, logical, network);
-              var returned = entrance.external().in(family.source(), gate.leaving());
+              var returned = gate.leaving().andIp(family.source(), entrance.external());
               for (var error : IcmpErrors.among(returned)) {
                 var passes = gate.ofError(Table.TRANSLATED);
                 out.flow(
@@ -88,8 +89,9 @@ final class QuotedPackets {
         .anyMatch(Selection::isConditional);
   }
 
-  private static List<Action> toLogical(Gate gate, IpAddress logical, Reads network) {
-    var actions = new ArrayList<>(Action.loadWide(logical.family().destination(), logical.bits()));
+  private static List<Action> toLogical(Gate gate, Address logical, Reads network) {
+    var actions =
+        new ArrayList<>(Action.loadWide(Family.of(logical).destination(), Bits.of(logical)));
     actions.add(Action.punt(Punt.QUOTED_ADDRESS, share(gate, network)));
     return actions;
   }
@@ -112,7 +114,7 @@ final class QuotedPackets {
    */
   static List<Flow> leaving(Gate gate, Rule rule, Priority priority, Match packets, Reads network) {
     var external = rule.external();
-    var actions = new ArrayList<>(Action.loadWide(external.family().source(), external.bits()));
+    var actions = new ArrayList<>(Action.loadWide(Family.of(external).source(), Bits.of(external)));
     var limit = Punt.QUOTED_ADDRESS.meter().limit(share(gate, network));
     actions.add(new Action.Punt(Punt.QUOTED_ADDRESS, limit, gate.port().datapath()));
     return IcmpErrors.among(GatewayRouters.leaving(gate, network).and(packets)).stream()

@@ -8,8 +8,8 @@ import io.heddle.feature.nat.Nats.Rule;
 import io.heddle.framework.expression.BadExpression;
 import io.heddle.framework.expression.Expression;
 import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Field;
-import io.heddle.framework.flow.IpAddress.Family;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.Priority;
 import io.heddle.framework.flow.RoutingTables.GatewayBands;
@@ -159,10 +159,10 @@ public record Selection(Priority priority, Match packets, Effect effect) {
     }
 
     private Match own(Rule rule) {
-      var family = rule.external().family();
+      var family = Family.of(rule.external());
       return leaving
-          ? rule.logical().in(family.source(), rule.length(), Match.ALL)
-          : rule.external().in(family.destination(), Match.ALL);
+          ? Match.ALL.andIp(family.source(), rule.logical(), rule.length())
+          : Match.ALL.andIp(family.destination(), rule.external());
     }
 
     private List<Selection> conditional(Nat row, Rule rule, RouterPort at, Reads network)
@@ -187,11 +187,11 @@ public record Selection(Priority priority, Match packets, Effect effect) {
 
     /** The row's packets as an expression. */
     private String text(Nat row, Rule rule) {
-      var ip = rule.external().family() == Family.IPV4 ? "ip4" : "ip6";
+      var ip = rule.external().isIpv4() ? "ip4" : "ip6";
       var own =
           leaving
-              ? ip + ".src == " + rule.logical().text() + "/" + rule.length()
-              : ip + ".dst == " + rule.external().text();
+              ? ip + ".src == " + rule.logical().toString() + "/" + rule.length()
+              : ip + ".dst == " + rule.external().toString();
       var addresses = leaving && rule.length() == 0 ? ip : own;
       return row.getMatch().isBlank() ? addresses : addresses + " && (" + row.getMatch() + ")";
     }
@@ -214,7 +214,7 @@ public record Selection(Priority priority, Match packets, Effect effect) {
     }
 
     private String remote(String set, Rule rule, Reads network) {
-      var ip = rule.external().family() == Family.IPV4 ? "ip4" : "ip6";
+      var ip = rule.external().isIpv4() ? "ip4" : "ip6";
       var name = network.require(AddressSet.class, set).getName();
       return ip + (leaving ? ".dst == $" : ".src == $") + name;
     }

@@ -39,8 +39,7 @@ final class SharedSources {
     var ip = shared.logical();
     out.flow(
         network.ask(new RouterDomain(port.get().router())),
-        Flow.of(
-            Table.TO_GATEWAY, ToGatewayBands.SHARED_SOURCES, ip.in(ip.family().source(), leaving)),
+        Flow.of(Table.TO_GATEWAY, ToGatewayBands.SHARED_SOURCES, leaving.andSource(ip)),
         Decision.of(
             Nats.first(network.related(NatKeys.SHARED_SOURCES, shared), network),
             "no VM of this host has announced the address"));

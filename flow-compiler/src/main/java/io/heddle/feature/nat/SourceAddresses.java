@@ -1,6 +1,7 @@
 package io.heddle.feature.nat;
 
-import io.heddle.framework.flow.IpAddress;
+import io.heddle.framework.flow.Family;
+import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -11,15 +12,15 @@ import java.util.List;
  *
  * @param all at most one of each IP version; empty if the text is not valid
  */
-public record SourceAddresses(List<IpAddress> all, boolean valid) {
+public record SourceAddresses(List<Address> all, boolean valid) {
   private static final SourceAddresses INVALID = new SourceAddresses(List.of(), false);
 
   public static SourceAddresses of(String text) {
-    var all = new ArrayList<IpAddress>();
-    var families = new HashSet<IpAddress.Family>();
+    var all = new ArrayList<Address>();
+    var families = new HashSet<Family>();
     for (var word : text.strip().split("\\s+", -1)) {
-      var ip = AddressText.ip(word).map(address -> IpAddress.of(address.getBytes()));
-      if (ip.isEmpty() || !families.add(ip.get().family())) {
+      var ip = AddressText.address(word);
+      if (ip.isEmpty() || !families.add(Family.of(ip.get()))) {
         return INVALID;
       }
       all.add(ip.get());

@@ -1,11 +1,11 @@
 package io.heddle.feature.nat;
 
 import io.heddle.engine.Reads;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.Priority;
 import io.heddle.framework.flow.Table;
 import io.heddle.framework.topology.Routing.RouterAddress;
+import io.heddle.model.net.Address;
 import io.heddle.v1.Nat;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -25,8 +25,7 @@ public final class SourceRows {
    * @param external the address that they get, if the row is of the type snat and keeps free ports.
    *     The next priority is then free too, which it is not for a row with a match
    */
-  public record Selected(
-      UUID row, Match packets, Priority priority, Optional<IpAddress> external) {}
+  public record Selected(UUID row, Match packets, Priority priority, Optional<Address> external) {}
 
   /** Returns the packets of all rows that apply at a gate. */
   public static List<Selected> at(Gate gate, Reads network) {
@@ -54,7 +53,7 @@ public final class SourceRows {
   }
 
   /** Whether rows translate an address as a source, and none leads connections to it. */
-  public static boolean areOnlyRows(Gate gate, IpAddress ip, Reads network) {
+  public static boolean areOnlyRows(Gate gate, Address ip, Reads network) {
     var address = new RouterAddress(gate.port().router(), ip);
     return network.related(GatewayConnections.TARGETS, address).isEmpty()
         && covering(gate, ip, network)
@@ -65,12 +64,12 @@ public final class SourceRows {
   }
 
   /** Whether a gateway stores all connections that external machines open to an address. */
-  public static boolean storeInbound(Gate gate, IpAddress ip, Reads network) {
+  public static boolean storeInbound(Gate gate, Address ip, Reads network) {
     return covering(gate, ip, network).findAny().isPresent();
   }
 
   /** Whether it also stores all that the address opens, because it translates them. */
-  public static boolean storeAll(Gate gate, IpAddress ip, Reads network) {
+  public static boolean storeAll(Gate gate, Address ip, Reads network) {
     return storeInbound(gate, ip, network)
         && covering(gate, ip, network)
             .noneMatch(
@@ -80,9 +79,9 @@ public final class SourceRows {
   }
 
   /** The rows that translate an address as a source, with connection tracking. */
-  private static Stream<UUID> covering(Gate gate, IpAddress ip, Reads network) {
+  private static Stream<UUID> covering(Gate gate, Address ip, Reads network) {
     return network.related(NatKeys.LENGTHS, gate.at()).stream()
-        .filter(length -> length <= ip.family().width())
+        .filter(length -> length <= ip.bits())
         .map(length -> new NatKeys.Inside(gate.at(), ip.network(length), length))
         .flatMap(inside -> network.related(NatKeys.INSIDES, inside).stream());
   }

@@ -10,9 +10,7 @@ import io.heddle.feature.gateway.Gateways.PlaceOf;
 import io.heddle.feature.gateway.LocalRouting;
 import io.heddle.feature.gateway.Passages;
 import io.heddle.feature.gateway.Passages.Passage;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.pipeline.ProviderAddresses;
-import io.heddle.framework.topology.Addressing;
 import io.heddle.framework.topology.BoundPorts.Site;
 import io.heddle.framework.topology.Nodes;
 import io.heddle.framework.topology.Residence;
@@ -26,6 +24,7 @@ import io.heddle.framework.topology.Uplinks;
 import io.heddle.model.bgp.RouteKind;
 import io.heddle.model.bgp.RoutingOptions;
 import io.heddle.model.gateway.GatewayChoice;
+import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.model.net.Prefix;
@@ -61,7 +60,7 @@ public final class Translations {
       boolean stays = external.equals(Prefix.parse(row.getLogicalIp().strip()));
       return external
           .filter(prefix -> !stays)
-          .map(prefix -> IpAddress.of(prefix.address().getBytes()))
+          .map(prefix -> prefix.address())
           .flatMap(ip -> network.ask(new PortTowards(router, ip)))
           .filter(port -> isGateway(port, network));
     }
@@ -135,7 +134,7 @@ public final class Translations {
   }
 
   /** The external address of a row that translates something. */
-  public static Optional<IpAddress> external(UUID nat, Reads network) {
+  public static Optional<Address> external(UUID nat, Reads network) {
     return network.ask(new Nats.Written(nat)).rule().map(Nats.Rule::external);
   }
 
@@ -200,7 +199,7 @@ public final class Translations {
     /** The VM's chassis would send from these addresses, and take the frames for them. */
     private static Optional<String> taken(Nat row, LogicalRouterPort port, Reads network) {
       long mac = PortAddresses.macBits(row.getExternalMac());
-      var external = AddressText.address(row.getExternalIp()).map(Addressing::ip);
+      var external = AddressText.address(row.getExternalIp());
       return Routing.attached(port.getName(), network)
           .flatMap(
               at ->

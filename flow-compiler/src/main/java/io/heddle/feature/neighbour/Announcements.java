@@ -6,10 +6,9 @@ import io.heddle.feature.neighbour.NeighbourMacs.Learned;
 import io.heddle.feature.neighbour.NeighbourMacs.Neighbour;
 import io.heddle.framework.flow.Action;
 import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flow;
-import io.heddle.framework.flow.IpAddress;
-import io.heddle.framework.flow.IpAddress.Family;
 import io.heddle.framework.flow.LookupTables.QuestionBands;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.Meter;
@@ -21,12 +20,13 @@ import io.heddle.framework.pipeline.ProtocolLimit.Protocol;
 import io.heddle.framework.plan.Emission;
 import io.heddle.framework.plan.Layer;
 import io.heddle.framework.topology.Addressing;
-import io.heddle.framework.topology.Addressing.Address;
+import io.heddle.framework.topology.Addressing.SwitchAddress;
 import io.heddle.framework.topology.Routing.RouterPortNamed;
 import io.heddle.framework.topology.Routing.RouterPortOf;
 import io.heddle.framework.topology.Topology;
 import io.heddle.framework.topology.Topology.DatapathKey;
 import io.heddle.framework.topology.Uplinks;
+import io.heddle.model.net.Address;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.model.schema.DerivedIndexes;
 import io.heddle.v1.Nat;
@@ -83,7 +83,7 @@ final class Announcements {
   private Announcements() {}
 
   /** Replaces the MAC address from a row, if the host has heard another one since. */
-  static List<Action> following(UUID logicalSwitch, IpAddress ip, Reads network) {
+  static List<Action> following(UUID logicalSwitch, Address ip, Reads network) {
     return isPhysical(logicalSwitch, network)
         ? List.of(Action.load(Field.NEIGHBOUR_KEY, key(ip)), Action.resubmit(Table.MOVED_NEIGHBOUR))
         : List.of();
@@ -109,13 +109,12 @@ final class Announcements {
     return !network.related(Uplinks.NETWORK_PORTS, logicalSwitch).isEmpty();
   }
 
-  private static Bits key(IpAddress ip) {
-    return Bits.of(
-        Hashing.crc32().hashBytes(ip.bits().bytes(ip.family().width() / Byte.SIZE)).padToLong());
+  private static Bits key(Address ip) {
+    return Bits.of(Hashing.crc32().hashBytes(ip.bytes()).padToLong());
   }
 
   /** Open vSwitch counts the flow that is replaced, so the limit is 2. */
-  private static Action learn(IpAddress ip, long known, Field announced) {
+  private static Action learn(Address ip, long known, Field announced) {
     var specs =
         List.<Action.Spec>of(
             new Action.Spec.MatchField(Field.DATAPATH, Field.DATAPATH),
@@ -148,7 +147,7 @@ final class Announcements {
         .router();
   }
 
-  private static void emit(Address address, UUID router, Reads network, Emission.Sink out) {
+  private static void emit(SwitchAddress address, UUID router, Reads network, Emission.Sink out) {
     int datapath = network.ask(new DatapathKey(address.logicalSwitch()));
     var macs =
         network.related(NeighbourMacs.LEARNED_IN, address).stream()
@@ -163,7 +162,7 @@ final class Announcements {
             && isPhysical(address.logicalSwitch(), network)
             && !isOfRouter(address, macs.get(0), network);
     for (var from : announcements(address.ip(), Match.of(Field.DATAPATH, datapath))) {
-      int share = Meter.share(datapath, address.ip().bits().low() & SHARES - 1);
+      int share = Meter.share(datapath, address.ip().low() & SHARES - 1);
       var report = new ProtocolLimit(router, from.protocol()).punt(from.reason(), share, network);
       var unchanged = from.match().and(from.mac(), macs.get(0));
       out.flow(layer, heard(REPORTED, from.match(), report));
@@ -187,14 +186,13 @@ final class Announcements {
   }
 
   /** Whether a router of the switch answers for the address with this MAC address. */
-  private static boolean isOfRouter(Address address, long mac, Reads network) {
+  private static boolean isOfRouter(SwitchAddress address, long mac, Reads network) {
     var owner = new Addressing.Mac(address.logicalSwitch(), mac);
     return Addressing.owner(network, Addressing.PORTS_WITH_MAC, owner)
             .filter(Topology.Port::router)
             .isPresent()
         || network
-            .values(
-                Nat.class, DerivedIndexes.ADDRESS, Links.address(address.ip()).toCanonicalString())
+            .values(Nat.class, DerivedIndexes.ADDRESS, address.ip().toString())
             .map(Nat::getExternalMac)
             .anyMatch(external -> !external.isEmpty() && PortAddresses.macBits(external) == mac);
   }
@@ -220,18 +218,18 @@ final class Announcements {
     }
   }
 
-  private static List<Announcement> announcements(IpAddress ip, Match here) {
-    if (ip.family() == Family.IPV4) {
-      var arp = here.and(Field.ETH_TYPE, 0x0806).and(Field.ARP_SPA, ip.bits());
+  private static List<Announcement> announcements(Address ip, Match here) {
+    if (ip.isIpv4()) {
+      var arp = here.and(Field.ETH_TYPE, 0x0806).and(Field.ARP_SPA, Bits.of(ip));
       return List.of(new Announcement(arp, Field.ARP_SHA, Protocol.ARP));
     }
     var advertisement = discovery(here, ADVERTISEMENT);
     var solicitation = discovery(here, SOLICITATION);
     return List.of(
         new Announcement(
-            advertisement.and(Field.ND_TARGET, ip.bits()), Field.ND_TLL, Protocol.ND_NA),
+            advertisement.and(Field.ND_TARGET, Bits.of(ip)), Field.ND_TLL, Protocol.ND_NA),
         new Announcement(
-            solicitation.and(Field.IPV6_SRC, ip.bits()), Field.ND_SLL, Protocol.ND_NS));
+            solicitation.and(Field.IPV6_SRC, Bits.of(ip)), Field.ND_SLL, Protocol.ND_NS));
   }
 
   private static Match discovery(Match frames, int type) {

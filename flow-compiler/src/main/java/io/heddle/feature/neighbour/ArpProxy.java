@@ -9,7 +9,6 @@ import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flow;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.flow.LookupTables.LookupBands;
 import io.heddle.framework.flow.LookupTables.ReplyBands;
 import io.heddle.framework.flow.Match;
@@ -30,6 +29,7 @@ import io.heddle.framework.topology.Routing.RouterPortBehind;
 import io.heddle.framework.topology.Topology.Port;
 import io.heddle.framework.topology.Topology.PortOf;
 import io.heddle.framework.topology.Uplinks;
+import io.heddle.model.net.Address;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.model.net.Prefix;
 import io.heddle.v1.LogicalSwitchPort;
@@ -56,7 +56,7 @@ public final class ArpProxy implements Feature {
       Domain.rows(LogicalSwitchPort.class, row -> row.containsOptions(OPTION));
 
   /** A network, or a single address, for which a port of the switch replies. */
-  public record Proxied(UUID logicalSwitch, IpAddress ip, int length) {}
+  public record Proxied(UUID logicalSwitch, Address ip, int length) {}
 
   /**
    * The port that replies for a network.
@@ -128,12 +128,7 @@ public final class ArpProxy implements Feature {
           "PROXIED_NETWORKS",
           (port, option) ->
               option.networks().stream()
-                  .map(
-                      n ->
-                          new Proxied(
-                              port.logicalSwitch(),
-                              IpAddress.of(n.network().getBytes()),
-                              n.length())));
+                  .map(n -> new Proxied(port.logicalSwitch(), n.network(), n.length())));
 
   /** The ports by the MAC address in their option. */
   public static final Relation<Mac, Claim> MACS =
@@ -213,7 +208,7 @@ public final class ArpProxy implements Feature {
     var ip = proxied.ip();
     int length = proxied.length();
     DuplicateAddresses.owner(
-        network, NETWORKS, proxied, () -> ip.text() + "/" + length, out::problem);
+        network, NETWORKS, proxied, () -> ip.toString() + "/" + length, out::problem);
     var proxy = of(proxied, network);
     var layer = new Layer.Datapath(proxied.logicalSwitch());
     var priority = NeighbourReply.network(length);
@@ -246,7 +241,7 @@ public final class ArpProxy implements Feature {
   }
 
   /** The number of a switch's proxied networks that contain a prefix, or equal it. */
-  public static int around(UUID logicalSwitch, IpAddress ip, int length, Reads network) {
+  public static int around(UUID logicalSwitch, Address ip, int length, Reads network) {
     var lengths = network.related(LENGTHS, logicalSwitch);
     return lengths.isEmpty()
         ? 0
@@ -260,8 +255,8 @@ public final class ArpProxy implements Feature {
 
   /** Leaves requests from physical networks for a port's address to the port. */
   static void emitException(
-      UUID logicalSwitch, IpAddress ip, Match requests, Reads network, Emission.Sink out) {
-    if (around(logicalSwitch, ip, ip.family().width(), network) == 0) {
+      UUID logicalSwitch, Address ip, Match requests, Reads network, Emission.Sink out) {
+    if (around(logicalSwitch, ip, ip.bits(), network) == 0) {
       return;
     }
     for (var uplink : network.related(Uplinks.NETWORK_PORTS, logicalSwitch)) {

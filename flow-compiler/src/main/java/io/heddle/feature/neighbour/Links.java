@@ -1,10 +1,6 @@
 package io.heddle.feature.neighbour;
 
-import inet.ipaddr.IPAddress;
-import inet.ipaddr.IPAddressNetwork.IPAddressGenerator;
-import inet.ipaddr.mac.MACAddress;
 import io.heddle.feature.neighbour.NeighbourMacs.Neighbour;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.model.gateway.RouterClaims;
 import io.heddle.model.host.RemoteChassis;
 import io.heddle.model.net.Address;
@@ -54,24 +50,19 @@ public final class Links {
     }
 
     /** The port's address to use as source of packets to, or about, another address. */
-    public Optional<IPAddress> source(IpAddress target) {
-      var address = address(target);
-      var linkLocal = new MACAddress(mac).toLinkLocalIPv6();
-      if (address.isIPv6() && address.isLinkLocal()) {
+    public Optional<Address> source(Address address) {
+      var linkLocal = Address.linkLocal(mac);
+      if (address.hasLinkScope()) {
         return Optional.of(linkLocal);
       }
-      var own = networks.stream().filter(n -> n.address().isIPv4() == address.isIPv4()).toList();
+      var own = networks.stream().filter(n -> n.address().isIpv4() == address.isIpv4()).toList();
       return own.stream()
           .filter(n -> n.contains(address))
           .findFirst()
           .or(() -> own.stream().findFirst())
-          .<IPAddress>map(Prefix::address)
-          .or(() -> address.isIPv6() ? Optional.of(linkLocal) : Optional.empty());
+          .map(Prefix::address)
+          .or(() -> address.isIpv6() ? Optional.of(linkLocal) : Optional.empty());
     }
-  }
-
-  public static IPAddress address(IpAddress ip) {
-    return new IPAddressGenerator().from(ip.bits().bytes(ip.family().width() / Byte.SIZE));
   }
 
   private Links() {}

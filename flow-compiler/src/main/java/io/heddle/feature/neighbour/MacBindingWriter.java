@@ -1,7 +1,7 @@
 package io.heddle.feature.neighbour;
 
-import inet.ipaddr.mac.MACAddress;
 import io.heddle.feature.neighbour.NeighbourMacs.Neighbour;
+import io.heddle.model.net.Address;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.BatchWriter;
 import io.heddle.model.store.BatchWriter.Batches;
@@ -33,14 +33,14 @@ final class MacBindingWriter {
 
   private static Optional<Operation> edit(
       Snapshot snapshot, Neighbour neighbour, Optional<Long> mac) {
-    var ip = Links.address(neighbour.ip()).toCanonicalString();
+    var ip = neighbour.ip().toString();
     var row = MacBinding.newBuilder().setLogicalPort(neighbour.routerPort()).setIp(ip);
     var key = neighbour.routerPort() + "," + ip;
     var known = snapshot.index(MacBinding.class, "logical_port,ip", key).stream().findFirst();
     if (mac.isEmpty()) {
       return known.map(uuid -> Edit.delete(MacBinding.class, uuid));
     }
-    row.setMac(new MACAddress(mac.get()).toColonDelimitedString());
+    row.setMac(Address.mac(mac.get()).toString());
     return Optional.of(
         known
             .map(uuid -> Edit.update(uuid, row.build(), "mac"))

@@ -1,6 +1,6 @@
 package io.heddle.feature.neighbour;
 
-import inet.ipaddr.IPAddress;
+import io.heddle.model.net.Address;
 import io.heddle.model.net.Prefix;
 import io.heddle.v1.LogicalRouter;
 import java.time.Duration;
@@ -27,7 +27,7 @@ final class MaximumAges {
   }
 
   /** Empty for never. */
-  static Optional<Duration> of(LogicalRouter router, IPAddress neighbour) {
+  static Optional<Duration> of(LogicalRouter router, Address neighbour) {
     return Arrays.stream(router.getOptionsOrDefault(OPTION, "").split(";"))
         .flatMap(text -> entry(text.strip()).stream())
         .filter(entry -> entry.of().stream().allMatch(prefix -> prefix.contains(neighbour)))

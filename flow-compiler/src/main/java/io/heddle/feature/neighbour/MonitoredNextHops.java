@@ -49,7 +49,7 @@ public final class MonitoredNextHops {
   }
 
   private static List<Link> exits(StaticRoute route, AllRows snapshot) {
-    return AddressText.ip(route.getNexthop()).stream()
+    return AddressText.address(route.getNexthop()).stream()
         .flatMap(
             ip ->
                 links(route, snapshot)

@@ -8,7 +8,6 @@ import io.heddle.engine.Reads;
 import io.heddle.framework.flow.Bits;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flow;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.flow.LookupTables.ReplyBands;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.Priority;
@@ -20,8 +19,8 @@ import io.heddle.framework.plan.Feature;
 import io.heddle.framework.plan.Feature.Rule;
 import io.heddle.framework.plan.Layer;
 import io.heddle.framework.topology.Addressing;
-import io.heddle.framework.topology.Addressing.Address;
 import io.heddle.framework.topology.Addressing.Mac;
+import io.heddle.framework.topology.Addressing.SwitchAddress;
 import io.heddle.framework.topology.BoundPorts.Placed;
 import io.heddle.framework.topology.BoundPorts.WhereaboutsOf;
 import io.heddle.framework.topology.ConnectedDatapaths.Routed;
@@ -31,6 +30,7 @@ import io.heddle.framework.topology.Presence;
 import io.heddle.framework.topology.Topology.Behind;
 import io.heddle.framework.topology.Topology.DatapathKey;
 import io.heddle.framework.topology.Topology.Port;
+import io.heddle.model.net.Address;
 import io.heddle.model.net.PortAddresses;
 import java.util.List;
 
@@ -61,11 +61,11 @@ public final class NeighbourAnswers implements Feature {
     return List.of(Rule.forEach(Domain.keys(Addressing.PORTS_WITH_IP), NeighbourAnswers::emit));
   }
 
-  private static void emit(Address address, Reads network, Emission.Sink out) {
+  private static void emit(SwitchAddress address, Reads network, Emission.Sink out) {
     var ip = address.ip();
     var owner =
         DuplicateAddresses.owner(
-            network, Addressing.PORTS_WITH_IP, address, ip::text, out::problem);
+            network, Addressing.PORTS_WITH_IP, address, ip::toString, out::problem);
     if (!RefusedAddresses.emit(owner, address, network, out)) {
       return;
     }
@@ -73,7 +73,7 @@ public final class NeighbourAnswers implements Feature {
     int datapath = network.ask(new DatapathKey(address.logicalSwitch()));
     long mac = Addressing.mac(network, owner, ip);
     var reply = new NeighbourReply(datapath, owner.key(), mac, owner.router());
-    var question = reply.questions(ip, ip.family().width());
+    var question = reply.questions(ip, ip.bits());
     ArpProxy.emitException(address.logicalSwitch(), ip, question, network, out);
     for (var where : Presence.about(owner, ip, layer, network)) {
       emit(ip, owner, reply, question, where, network, out);
@@ -81,7 +81,7 @@ public final class NeighbourAnswers implements Feature {
   }
 
   private static void emit(
-      IpAddress ip,
+      Address ip,
       Port owner,
       NeighbourReply reply,
       Match question,
@@ -97,7 +97,7 @@ public final class NeighbourAnswers implements Feature {
         isAbsent(owner, network)
             ? unanswered(ReplyBands.PORT_ADDRESSES, question)
             : answer(question, owner, reply, ip, network));
-    if (ip.family() == IpAddress.Family.IPV6) {
+    if (ip.isIpv6()) {
       var advertisement =
           Match.of(Field.DATAPATH, owner.datapath())
               .and(Field.ETH_TYPE, 0x86dd)
@@ -107,7 +107,7 @@ public final class NeighbourAnswers implements Feature {
       if (owner.router()) {
         out.flow(
             layer,
-            Flow.of(Table.SWITCH_IN_ANSWER, 50, advertisement.and(Field.IPV6_DST, ip.bits())));
+            Flow.of(Table.SWITCH_IN_ANSWER, 50, advertisement.and(Field.IPV6_DST, Bits.of(ip))));
         if (!network.ask(new SecondMac.Free(new Mac(owner.logicalSwitch(), reply.mac())))) {
           // A probe that cannot be answered with another MAC address is not answered at all.
           var group = Bits.of(PortAddresses.GROUP);
@@ -141,8 +141,8 @@ public final class NeighbourAnswers implements Feature {
   }
 
   private static Flow answer(
-      Match question, Port owner, NeighbourReply reply, IpAddress ip, Reads network) {
-    int length = ip.family().width();
+      Match question, Port owner, NeighbourReply reply, Address ip, Reads network) {
+    int length = ip.bits();
     if (owner.router()) {
       return reply.learning(
           ReplyBands.PORT_ADDRESSES, question, ip, length, owner.logicalSwitch(), network);
@@ -157,8 +157,8 @@ public final class NeighbourAnswers implements Feature {
   }
 
   /** A router need not learn a port's known address from the port's advertisements. */
-  private static Flow known(Match advertisement, IpAddress ip, Port owner) {
-    var own = advertisement.and(Field.ND_TARGET, ip.bits()).and(Field.INPORT, owner.key());
+  private static Flow known(Match advertisement, Address ip, Port owner) {
+    var own = advertisement.and(Field.ND_TARGET, Bits.of(ip)).and(Field.INPORT, owner.key());
     return Flow.of(
             Table.SWITCH_IN_NEIGHBOURS,
             ReplyBands.OWN_ADDRESSES,

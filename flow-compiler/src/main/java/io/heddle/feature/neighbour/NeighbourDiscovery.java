@@ -6,9 +6,8 @@ import io.heddle.feature.neighbour.NeighbourAction.Held;
 import io.heddle.feature.neighbour.NeighbourMacs.Neighbour;
 import io.heddle.framework.flow.Action;
 import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Field;
-import io.heddle.framework.flow.IpAddress;
-import io.heddle.framework.flow.IpAddress.Family;
 import io.heddle.framework.flow.Punt;
 import io.heddle.framework.flow.Stage;
 import io.heddle.framework.packet.Packet;
@@ -25,6 +24,7 @@ import io.heddle.model.cluster.Ownership;
 import io.heddle.model.gateway.GatewayChoice;
 import io.heddle.model.gateway.PhysicalNetworks;
 import io.heddle.model.host.RemoteChassis;
+import io.heddle.model.net.Address;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
@@ -155,7 +155,7 @@ public final class NeighbourDiscovery implements PacketInHandler {
   /**
    * A router on a remote chassis may have asked, but the answer ends on the host where it enters.
    */
-  private void heard(Link link, IpAddress ip, long mac) {
+  private void heard(Link link, Address ip, long mac) {
     var neighbour = new Neighbour(link.name(), ip);
     if (!table.knows(neighbour)
         && store.snapshot().rows(Chassis.class).values().stream().anyMatch(RemoteChassis::is)) {
@@ -377,9 +377,8 @@ public final class NeighbourDiscovery implements PacketInHandler {
     var destination = held.packet().packet().address(Family::destination);
     var nexthop = unreachable.neighbour().ip();
     // The error has the version of the packet.
-    var ip = destination.filter(to -> to.family() != nexthop.family()).orElse(nexthop);
-    var why =
-        ip.family() == Family.IPV4 ? Punt.ICMPV4_UNREACHABLE_HOST : Punt.ICMPV6_UNREACHABLE_HOST;
+    var ip = destination.filter(to -> Family.of(to) != Family.of(nexthop)).orElse(nexthop);
+    var why = ip.isIpv4() ? Punt.ICMPV4_UNREACHABLE_HOST : Punt.ICMPV6_UNREACHABLE_HOST;
     link.source(ip)
         .map(
             source ->
@@ -391,8 +390,8 @@ public final class NeighbourDiscovery implements PacketInHandler {
                         Bits.of(link.routerDatapath()),
                         Field.INPORT,
                         Bits.of(link.routerPort()),
-                        ip.family().nexthop(),
-                        Bits.of(source.getBytes()))))
+                        Family.of(ip).nexthop(),
+                        Bits.of(source.bytes()))))
         .flatMap(errors::reply)
         .ifPresent(reply -> switches.inject(held.chassis(), reply));
   }

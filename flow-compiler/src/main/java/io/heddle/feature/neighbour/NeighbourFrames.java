@@ -1,15 +1,14 @@
 package io.heddle.feature.neighbour;
 
-import inet.ipaddr.IPAddress;
 import io.heddle.feature.neighbour.NeighbourMacs.Neighbour;
 import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Field;
-import io.heddle.framework.flow.IpAddress;
-import io.heddle.framework.flow.IpAddress.Family;
 import io.heddle.framework.flow.Punt;
 import io.heddle.framework.packet.HeaderOffsets;
 import io.heddle.framework.packet.Packet;
 import io.heddle.framework.punt.PuntedPacket;
+import io.heddle.model.net.Address;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Optional;
@@ -38,7 +37,7 @@ final class NeighbourFrames {
   private NeighbourFrames() {}
 
   /** An IP address, and the MAC address that its holder announces. */
-  record Binding(IpAddress ip, long mac) {}
+  record Binding(Address ip, long mac) {}
 
   /**
    * Asks for the MAC address of an IP address.
@@ -47,24 +46,21 @@ final class NeighbourFrames {
    * @param source one of its IP addresses, of the same version of IP
    * @param mac the MAC address to ask; empty to ask all
    */
-  static Packet question(IpAddress target, long own, IPAddress source, Optional<Long> mac) {
-    return target.family() == Family.IPV4
-        ? arp(target, own, source, mac)
-        : solicitation(target, own, source, mac);
+  static Packet question(Address target, long own, Address source, Optional<Long> mac) {
+    return target.isIpv4() ? arp(target, own, source, mac) : solicitation(target, own, source, mac);
   }
 
-  private static Packet arp(IpAddress target, long own, IPAddress source, Optional<Long> mac) {
+  private static Packet arp(Address target, long own, Address source, Optional<Long> mac) {
     var out = frame(mac.orElse(BROADCAST), own, HeaderOffsets.ARP, ARP_LENGTH);
     out.putShort((short) HARDWARE_ETHERNET).putShort((short) HeaderOffsets.IPV4);
     out.put((byte) 6).put((byte) 4).putShort((short) REQUEST);
-    out.put(mac(own)).put(source.getBytes());
-    out.put(mac(0)).put(target.bits().bytes(4));
+    out.put(mac(own)).put(source.bytes());
+    out.put(mac(0)).put(Bits.of(target).bytes(4));
     return Packet.corrected(out);
   }
 
-  private static Packet solicitation(
-      IpAddress target, long own, IPAddress source, Optional<Long> mac) {
-    var address = target.bits().bytes(16);
+  private static Packet solicitation(Address target, long own, Address source, Optional<Long> mac) {
+    var address = Bits.of(target).bytes(16);
     var group = SOLICITED_NODE.clone();
     System.arraycopy(address, 13, group, 13, 3);
     var to = mac.isPresent() ? address : group;
@@ -73,7 +69,7 @@ final class NeighbourFrames {
     var out = frame(mac.orElse(toAll), own, HeaderOffsets.IPV6, length);
     out.putInt(6 << 28).putShort((short) SOLICITATION_LENGTH);
     out.put((byte) HeaderOffsets.ICMPV6).put((byte) NEIGHBOURS_HOPS);
-    out.put(source.getBytes()).put(to);
+    out.put(source.bytes()).put(to);
     out.put((byte) SOLICITATION).put((byte) 0).putShort((short) 0).putInt(0).put(address);
     out.put((byte) SOURCE_LINK_ADDRESS).put((byte) 1).put(mac(own));
     return Packet.corrected(out);
@@ -115,12 +111,12 @@ final class NeighbourFrames {
       Family family, Optional<Bits> address, Optional<Bits> mac) {
     return mac.map(Bits::low)
         .filter(m -> m != 0 && (m & GROUP_BIT) == 0)
-        .flatMap(m -> address.map(ip -> new Binding(new IpAddress(family, ip), m)));
+        .flatMap(m -> address.map(ip -> new Binding(family.address(ip), m)));
   }
 
   /** The next hop whose MAC address the switch asks for. */
   static Neighbour nexthop(String routerPort, PuntedPacket wanted) {
     var family = wanted.why().reason() == Punt.RESOLVE_IPV4 ? Family.IPV4 : Family.IPV6;
-    return new Neighbour(routerPort, new IpAddress(family, wanted.register(family.nexthop())));
+    return new Neighbour(routerPort, family.address(wanted.register(family.nexthop())));
   }
 }

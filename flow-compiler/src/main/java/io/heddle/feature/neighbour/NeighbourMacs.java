@@ -6,10 +6,9 @@ import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.plan.Layer;
 import io.heddle.framework.topology.Addressing;
-import io.heddle.framework.topology.Addressing.Address;
+import io.heddle.framework.topology.Addressing.SwitchAddress;
 import io.heddle.framework.topology.ConnectedDatapaths.DomainOf;
 import io.heddle.framework.topology.ConnectedDatapaths.Home;
 import io.heddle.framework.topology.Nodes;
@@ -19,6 +18,7 @@ import io.heddle.framework.topology.Routing.RouterPortBehind;
 import io.heddle.framework.topology.Topology;
 import io.heddle.framework.topology.Topology.PortOf;
 import io.heddle.framework.topology.Uplinks;
+import io.heddle.model.net.Address;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.v1.MacBinding;
 import io.heddle.v1.StaticMacBinding;
@@ -32,11 +32,10 @@ public final class NeighbourMacs {
   private NeighbourMacs() {}
 
   /** An address that a router's port may send to. */
-  public record Neighbour(String routerPort, IpAddress ip) {
+  public record Neighbour(String routerPort, Address ip) {
     /** Creates a neighbour from a row's fields, which are valid. */
     public static Neighbour of(String routerPort, String ip) {
-      return new Neighbour(
-          routerPort, IpAddress.of(new IPAddressString(ip).getAddress().getBytes()));
+      return new Neighbour(routerPort, Address.ip(new IPAddressString(ip).getAddress().getBytes()));
     }
   }
 
@@ -66,11 +65,12 @@ public final class NeighbourMacs {
   /**
    * Learned MAC addresses of an IP address in a switch, one per router port that has learned it.
    */
-  public static final Relation<Address, Learned> LEARNED_IN =
+  public static final Relation<SwitchAddress, Learned> LEARNED_IN =
       Relation.inOrder(
-          new Relation<Address, Learned>("LEARNED_IN", MacBinding.class, NeighbourMacs::learned));
+          new Relation<SwitchAddress, Learned>(
+              "LEARNED_IN", MacBinding.class, NeighbourMacs::learned));
 
-  private static List<Pair<Address, Learned>> learned(UUID uuid, Reads network) {
+  private static List<Pair<SwitchAddress, Learned>> learned(UUID uuid, Reads network) {
     var row = network.row(MacBinding.class, uuid).orElseThrow();
     var binding = row.as(MacBinding.class);
     var learned = new Learned(row.created(), uuid, PortAddresses.macBits(binding.getMac()));
@@ -81,12 +81,12 @@ public final class NeighbourMacs {
   }
 
   /** A neighbour's address in the switch that the router port is attached to, if the port works. */
-  public static Optional<Address> addressIn(Neighbour neighbour, Reads network) {
+  public static Optional<SwitchAddress> addressIn(Neighbour neighbour, Reads network) {
     return network
         .ask(new Attachment(neighbour.routerPort()))
         .filter(port -> network.ask(new RouterPortBehind(port)).isPresent())
         .flatMap(port -> network.ask(new PortOf(port)))
-        .map(port -> new Address(port.logicalSwitch(), neighbour.ip()));
+        .map(port -> new SwitchAddress(port.logicalSwitch(), neighbour.ip()));
   }
 
   /**

@@ -7,16 +7,16 @@ import static io.heddle.framework.flow.Action.move;
 import io.heddle.engine.Reads;
 import io.heddle.framework.flow.Action;
 import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flag;
 import io.heddle.framework.flow.Flow;
-import io.heddle.framework.flow.IpAddress;
-import io.heddle.framework.flow.IpAddress.Family;
 import io.heddle.framework.flow.LookupTables.ReplyBands;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.Priority;
 import io.heddle.framework.flow.Stage;
 import io.heddle.framework.flow.Table;
+import io.heddle.model.net.Address;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -77,9 +77,9 @@ public record NeighbourReply(int datapath, int port, long mac, boolean router) {
   }
 
   /** Matches requests for all addresses in a network. */
-  public Match questions(IpAddress ip, int length) {
+  public Match questions(Address ip, int length) {
     var here = Match.of(Field.DATAPATH, datapath);
-    boolean ipv4 = ip.family() == Family.IPV4;
+    boolean ipv4 = ip.isIpv4();
     var all =
         ipv4
             ? here.and(Field.ETH_TYPE, 0x0806).and(Field.ARP_OP, REQUEST)
@@ -91,7 +91,9 @@ public record NeighbourReply(int datapath, int port, long mac, boolean router) {
     return length == 0
         ? all
         : all.and(
-            ipv4 ? Field.ARP_TPA : Field.ND_TARGET, ip.network(length).bits(), ip.mask(length));
+            ipv4 ? Field.ARP_TPA : Field.ND_TARGET,
+            Bits.of(ip.network(length)),
+            Family.of(ip).mask(length));
   }
 
   /** Those of some requests that hosts have sent to all others, not to one MAC address. */
@@ -100,7 +102,7 @@ public record NeighbourReply(int datapath, int port, long mac, boolean router) {
   }
 
   /** Flow that replies to all requests for the addresses in a network. */
-  public Flow flow(Priority priority, IpAddress ip, int length) {
+  public Flow flow(Priority priority, Address ip, int length) {
     return flow(priority, questions(ip, length), ip, length);
   }
 
@@ -109,7 +111,7 @@ public record NeighbourReply(int datapath, int port, long mac, boolean router) {
    *
    * @param questions see {@link #questions}
    */
-  public Flow flow(Priority priority, Match questions, IpAddress ip, int length) {
+  public Flow flow(Priority priority, Match questions, Address ip, int length) {
     return flow(priority, questions, ip, length, List.of());
   }
 
@@ -118,7 +120,7 @@ public record NeighbourReply(int datapath, int port, long mac, boolean router) {
    *
    * @param uplink key of the switch port that leads there
    */
-  public Flow toNetwork(IpAddress ip, int uplink) {
+  public Flow toNetwork(Address ip, int uplink) {
     return toNetwork(ip, uplink, 0);
   }
 
@@ -127,8 +129,8 @@ public record NeighbourReply(int datapath, int port, long mac, boolean router) {
    *
    * @param below how many others come first
    */
-  public Flow toNetwork(IpAddress ip, int uplink, int below) {
-    int length = ip.family().width();
+  public Flow toNetwork(Address ip, int uplink, int below) {
+    int length = ip.bits();
     return toNetwork(
         ReplyBands.FROM_PHYSICAL_NETWORK.top().plus(-below),
         questions(ip, length).and(Field.INPORT, uplink),
@@ -137,7 +139,7 @@ public record NeighbourReply(int datapath, int port, long mac, boolean router) {
   }
 
   /** Flow that replies to some requests from a physical network for the addresses in a network. */
-  public Flow toNetwork(Priority priority, Match questions, IpAddress ip, int length) {
+  public Flow toNetwork(Priority priority, Match questions, Address ip, int length) {
     return flow(priority, questions, ip, length, List.of(Announcements.HEARD, WHETHER_ASKED_ALL));
   }
 
@@ -149,7 +151,7 @@ public record NeighbourReply(int datapath, int port, long mac, boolean router) {
   public Flow learning(
       Priority priority,
       Match questions,
-      IpAddress ip,
+      Address ip,
       int length,
       UUID logicalSwitch,
       Reads network) {
@@ -159,24 +161,24 @@ public record NeighbourReply(int datapath, int port, long mac, boolean router) {
   }
 
   private Flow flow(
-      Priority priority, Match questions, IpAddress ip, int length, List<Action> first) {
-    boolean ipv4 = ip.family() == Family.IPV4;
+      Priority priority, Match questions, Address ip, int length, List<Action> first) {
+    boolean ipv4 = ip.isIpv4();
     var reply = ipv4 ? arp(ip, length) : owner();
     var actions = first.isEmpty() ? reply : Stream.concat(first.stream(), reply.stream()).toList();
     var flow = Flow.of(Table.SWITCH_IN_NEIGHBOURS, priority, questions, actions);
     return ipv4 ? flow.then(Stage.AFTER_LOOKUP) : flow.then(Table.SWITCH_IN_ANSWER);
   }
 
-  private List<Action> arp(IpAddress ip, int length) {
+  private List<Action> arp(Address ip, int length) {
     var actions = new ArrayList<Action>();
     actions.add(TO_ASKER);
     actions.add(load(Field.ETH_SRC, mac));
     actions.add(IS_REPLY);
     actions.add(TO_ASKER_ARP);
     actions.add(load(Field.ARP_SHA, mac));
-    if (length == ip.family().width()) {
+    if (length == ip.bits()) {
       actions.add(TO_ASKER_IPV4);
-      actions.add(load(Field.ARP_SPA, ip.bits()));
+      actions.add(load(Field.ARP_SPA, Bits.of(ip)));
     } else {
       actions.addAll(List.of(KEEP_TARGET, TO_ASKER_IPV4, FROM_TARGET));
     }

@@ -1,7 +1,7 @@
 package io.heddle.feature.neighbour;
 
 import io.heddle.feature.neighbour.NeighbourMacs.Neighbour;
-import io.heddle.framework.flow.IpAddress;
+import io.heddle.model.net.Address;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
@@ -15,7 +15,7 @@ record NeighbourReport(Neighbour neighbour, long mac) {
   private static final int FIXED = Long.BYTES + 1;
 
   byte[] bytes() {
-    var ip = neighbour.ip().bits().bytes(neighbour.ip().family().width() / Byte.SIZE);
+    var ip = neighbour.ip().bytes();
     var name = neighbour.routerPort().getBytes(StandardCharsets.UTF_8);
     return ByteBuffer.allocate(FIXED + ip.length + name.length)
         .putLong(mac)
@@ -38,6 +38,6 @@ record NeighbourReport(Neighbour neighbour, long mac) {
     }
     buffer.get(ip);
     var name = new String(message, buffer.position(), buffer.remaining(), StandardCharsets.UTF_8);
-    return Optional.of(new NeighbourReport(new Neighbour(name, IpAddress.of(ip)), mac));
+    return Optional.of(new NeighbourReport(new Neighbour(name, Address.ip(ip)), mac));
   }
 }

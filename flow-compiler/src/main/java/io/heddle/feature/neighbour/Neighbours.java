@@ -10,7 +10,6 @@ import io.heddle.framework.flow.Action;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flag;
 import io.heddle.framework.flow.Flow;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.Priority;
 import io.heddle.framework.flow.RoutingTables.LocateNetworkBands;
@@ -24,8 +23,8 @@ import io.heddle.framework.plan.Coverage;
 import io.heddle.framework.plan.Emission;
 import io.heddle.framework.plan.Feature;
 import io.heddle.framework.topology.Addressing;
-import io.heddle.framework.topology.Addressing.Address;
 import io.heddle.framework.topology.Addressing.Claim;
+import io.heddle.framework.topology.Addressing.SwitchAddress;
 import io.heddle.framework.topology.BoundPorts.Site;
 import io.heddle.framework.topology.BoundPorts.WhereaboutsOf;
 import io.heddle.framework.topology.ConnectedDatapaths;
@@ -41,6 +40,7 @@ import io.heddle.framework.topology.Topology;
 import io.heddle.framework.topology.Topology.ChassisKey;
 import io.heddle.framework.topology.Topology.DatapathKey;
 import io.heddle.framework.topology.Topology.PortOf;
+import io.heddle.model.net.Address;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -67,7 +67,7 @@ public final class Neighbours implements Feature {
         Rule.forEach(Domain.keys(Nodes.ROUTER_PORTS_OF), Neighbours::emitDesignated));
   }
 
-  private static void emitAddress(Address address, Reads network, Emission.Sink out) {
+  private static void emitAddress(SwitchAddress address, Reads network, Emission.Sink out) {
     if (!network.ask(new Routed(address.logicalSwitch()))) {
       return;
     }
@@ -94,7 +94,7 @@ public final class Neighbours implements Feature {
   }
 
   private static List<Flow> known(
-      Priority priority, UUID logicalSwitch, IpAddress ip, Topology.Port owner, Reads network) {
+      Priority priority, UUID logicalSwitch, Address ip, Topology.Port owner, Reads network) {
     return Lists.transform(
         nexthop(logicalSwitch, ip, network),
         match ->
@@ -112,7 +112,7 @@ public final class Neighbours implements Feature {
    * Makes a router's address known in linked switches. If several routers have it, the oldest wins.
    */
   private static void emitToLinked(
-      IpAddress ip, Topology.Port owner, Reads network, Emission.Sink out) {
+      Address ip, Topology.Port owner, Reads network, Emission.Sink out) {
     if (network.ask(new Members(owner.logicalSwitch())).size() == 1) {
       return;
     }
@@ -126,7 +126,9 @@ public final class Neighbours implements Feature {
               .filter(member -> !member.equals(other))
               .flatMap(
                   member ->
-                      network.related(Addressing.PORTS_WITH_IP, new Address(member, ip)).stream())
+                      network
+                          .related(Addressing.PORTS_WITH_IP, new SwitchAddress(member, ip))
+                          .stream())
               .filter(claim -> network.ask(new PortOf(claim.port())).orElseThrow().router())
               .min(Comparator.naturalOrder())
               .equals(Optional.of(Claim.of(owner)));
@@ -137,7 +139,7 @@ public final class Neighbours implements Feature {
     }
   }
 
-  private static List<Match> nexthop(UUID logicalSwitch, IpAddress ip, Reads network) {
+  private static List<Match> nexthop(UUID logicalSwitch, Address ip, Reads network) {
     var here = Match.of(Field.DATAPATH, network.ask(new DatapathKey(logicalSwitch)));
     return MixedHops.to(ip, logicalSwitch, here, network);
   }
@@ -159,7 +161,7 @@ public final class Neighbours implements Feature {
 
   /** Emits the chassis of a port that is not on the designated chassis of its switch. */
   private static void emitElsewhere(
-      Address address, Topology.Port owner, Reads network, Emission.Sink out) {
+      SwitchAddress address, Topology.Port owner, Reads network, Emission.Sink out) {
     var logicalSwitch = address.logicalSwitch();
     var placed = network.ask(new WhereaboutsOf(owner.uuid())).placed();
     if (placed.isEmpty()) {

@@ -1,12 +1,12 @@
 package io.heddle.feature.neighbour;
 
-import inet.ipaddr.IPAddress;
 import io.heddle.feature.neighbour.Links.Link;
 import io.heddle.feature.neighbour.NeighbourMacs.Neighbour;
 import io.heddle.framework.rule.Templates;
 import io.heddle.framework.topology.Presence;
 import io.heddle.model.gateway.GatewayChoice;
 import io.heddle.model.gateway.RouterClaims;
+import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
 import io.heddle.model.schema.AllRows;
 import io.heddle.model.schema.DerivedIndexes;
@@ -27,11 +27,11 @@ import java.util.stream.Stream;
  * divert the packets between two tenants.
  */
 final class RouterMacs {
-  private final IPAddress address;
+  private final Address address;
   private final UUID logicalSwitch;
   private final AllRows snapshot;
 
-  private RouterMacs(IPAddress address, UUID logicalSwitch, AllRows snapshot) {
+  private RouterMacs(Address address, UUID logicalSwitch, AllRows snapshot) {
     this.address = address;
     this.logicalSwitch = logicalSwitch;
     this.snapshot = snapshot;
@@ -41,7 +41,7 @@ final class RouterMacs {
   static boolean contradict(Neighbour neighbour, long mac, AllRows snapshot) {
     return snapshot
         .shared(RouterMacs::crowdedSwitch, neighbour.routerPort())
-        .map(in -> new RouterMacs(Links.address(neighbour.ip()), in, snapshot).all())
+        .map(in -> new RouterMacs(neighbour.ip(), in, snapshot).all())
         .filter(macs -> !macs.isEmpty() && !macs.contains(mac))
         .isPresent();
   }
@@ -103,7 +103,7 @@ final class RouterMacs {
             variables ->
                 row.getVipsMap().keySet().stream()
                     .flatMap(vip -> Templates.value(row, vip, variables).stream()))
-        .flatMap(vip -> AddressText.ip(AddressText.withoutPort(vip)).stream())
+        .flatMap(vip -> AddressText.address(AddressText.withoutPort(vip)).stream())
         .anyMatch(address::equals);
   }
 }

@@ -36,6 +36,6 @@ record StoredBinding(Neighbour neighbour, long mac, boolean valid, Optional<Dura
   static Optional<Duration> maximumAge(Neighbour neighbour, AllRows rows) {
     return Links.router(rows, neighbour)
         .flatMap(router -> rows.get(LogicalRouter.class, router))
-        .flatMap(router -> MaximumAges.of(router, Links.address(neighbour.ip())));
+        .flatMap(router -> MaximumAges.of(router, neighbour.ip()));
   }
 }

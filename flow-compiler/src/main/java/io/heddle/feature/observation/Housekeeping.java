@@ -2,9 +2,9 @@ package io.heddle.feature.observation;
 
 import io.heddle.feature.acl.MovedConnections;
 import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flow;
-import io.heddle.framework.flow.IpAddress.Family;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.Table;
 import io.heddle.model.observation.Cause;

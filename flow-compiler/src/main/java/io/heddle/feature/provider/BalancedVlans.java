@@ -6,7 +6,6 @@ import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
 import io.heddle.feature.gateway.LocalRouting;
 import io.heddle.framework.flow.Field;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.pipeline.MixedHops;
 import io.heddle.framework.plan.Emission;
@@ -20,6 +19,7 @@ import io.heddle.framework.topology.Routing.RouterPort;
 import io.heddle.framework.topology.Topology.DatapathKey;
 import io.heddle.framework.topology.Topology.Port;
 import io.heddle.framework.topology.Uplinks;
+import io.heddle.model.net.Address;
 import io.heddle.model.net.Prefix;
 import io.heddle.v1.Nat;
 import java.util.Optional;
@@ -35,14 +35,14 @@ final class BalancedVlans {
   static final Rule<?> RULE = Rule.forEach(Domain.keys(Uplinks.UPLINKS), BalancedVlans::emit);
 
   /** The logical addresses of distributed floating IPs, by the name of their port. */
-  static final Relation<String, IpAddress> FLOATING =
+  static final Relation<String, Address> FLOATING =
       new Relation<>(
           "FLOATING_OF_PORTS",
           Domain.rows(Nat.class, row -> row.hasLogicalPort() && row.hasExternalMac()),
           (uuid, network) -> {
             var row = network.get(Nat.class, uuid).orElseThrow();
             return Prefix.parse(row.getLogicalIp().strip()).stream()
-                .map(ip -> new Pair<>(row.getLogicalPort(), IpAddress.of(ip.address().getBytes())))
+                .map(ip -> new Pair<>(row.getLogicalPort(), ip.address()))
                 .toList();
           });
 
@@ -55,7 +55,7 @@ final class BalancedVlans {
     }
     var here = Match.of(Field.DATAPATH, network.ask(new DatapathKey(site.logicalSwitch())));
     var macs = routers.stream().map(RouterPort::mac).distinct().toList();
-    BiConsumer<Layer, Stream<IpAddress>> route =
+    BiConsumer<Layer, Stream<Address>> route =
         (layer, ips) ->
             ips.distinct()
                 .flatMap(ip -> MixedHops.to(ip, site.logicalSwitch(), here, network).stream())
@@ -75,20 +75,22 @@ final class BalancedVlans {
         new Layer.Host(site.chassis()), ports.stream().flatMap(port -> unlisted(port, network)));
   }
 
-  private static Stream<IpAddress> addresses(Port port, Reads network) {
+  private static Stream<Address> addresses(Port port, Reads network) {
     return network.ask(new Addressing.AddressesOf(port.uuid())).held().stream()
         .flatMap(held -> held.ips().stream())
         .filter(ip -> owner(port, ip, network).equals(Optional.of(port)));
   }
 
   /** The addresses of a port that only its floating IPs name. */
-  private static Stream<IpAddress> unlisted(Port port, Reads network) {
+  private static Stream<Address> unlisted(Port port, Reads network) {
     return network.related(FLOATING, port.name()).stream()
         .filter(ip -> owner(port, ip, network).isEmpty());
   }
 
-  private static Optional<Port> owner(Port neighbour, IpAddress ip, Reads network) {
+  private static Optional<Port> owner(Port neighbour, Address ip, Reads network) {
     return Addressing.owner(
-        network, Addressing.PORTS_WITH_IP, new Addressing.Address(neighbour.logicalSwitch(), ip));
+        network,
+        Addressing.PORTS_WITH_IP,
+        new Addressing.SwitchAddress(neighbour.logicalSwitch(), ip));
   }
 }

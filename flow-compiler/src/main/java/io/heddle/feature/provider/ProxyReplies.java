@@ -10,10 +10,10 @@ import io.heddle.feature.neighbour.ArpProxy;
 import io.heddle.feature.neighbour.ArpProxy.Proxied;
 import io.heddle.feature.neighbour.ArpProxy.Proxy;
 import io.heddle.framework.flow.Action;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flag;
 import io.heddle.framework.flow.Flow;
-import io.heddle.framework.flow.IpAddress.Family;
 import io.heddle.framework.flow.LookupTables.ReplyBands;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.Priority;
@@ -110,10 +110,8 @@ public final class ProxyReplies implements Feature {
     int outer = ArpProxy.around(in, ip, proxied.length(), network) - 1;
     var priority = NeighbourBands.PROXIED.plus(2 * Math.min(outer, NESTING));
     var next =
-        ip.in(
-            ip.family().nexthop(),
-            proxied.length(),
-            Match.of(Field.DATAPATH, proxy.port().datapath()));
+        Match.of(Field.DATAPATH, proxy.port().datapath())
+            .andIp(Family.of(ip).nexthop(), ip, proxied.length());
     var layer = new Layer.Datapath(in);
     out.flow(
         layer,
@@ -125,7 +123,7 @@ public final class ProxyReplies implements Feature {
                 load(Field.OUTPORT, 0),
                 Action.clear(Flag.FROM_TUNNEL))
             .then(SwitchNeeds.afterRouters(in, network)));
-    var resolve = ip.family() == Family.IPV4 ? Punt.RESOLVE_IPV4 : Punt.RESOLVE_IPV6;
+    var resolve = ip.isIpv4() ? Punt.RESOLVE_IPV4 : Punt.RESOLVE_IPV6;
     out.flow(
         layer,
         Flow.of(

@@ -1,11 +1,11 @@
 package io.heddle.feature.ra;
 
 import com.google.common.base.Splitter;
-import inet.ipaddr.IPAddress;
 import io.heddle.feature.ra.RouterAdvertisement.Interval;
 import io.heddle.feature.ra.RouterAdvertisement.Mode;
 import io.heddle.feature.ra.RouterAdvertisement.Preference;
 import io.heddle.feature.ra.RouterAdvertisement.Route;
+import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.model.net.Prefix;
@@ -227,14 +227,14 @@ final class AdvertisementReader {
   private List<Prefix> prefixes() {
     return Stream.concat(port.getNetworksList().stream(), port.getIpv6PrefixList().stream())
         .map(Prefix::of)
-        .filter(prefix -> prefix.address().isIPv6() && !prefix.address().isLinkLocal())
-        .map(prefix -> new Prefix(prefix.network(), prefix.length()))
+        .filter(prefix -> prefix.address().isIpv6() && !prefix.address().hasLinkScope())
+        .map(Prefix::masked)
         .distinct()
         .toList();
   }
 
-  private List<IPAddress> nameServers() {
-    var servers = new ArrayList<IPAddress>();
+  private List<Address> nameServers() {
+    var servers = new ArrayList<Address>();
     for (var text : list("rdnss")) {
       ipv6(text)
           .ifPresentOrElse(
@@ -250,8 +250,8 @@ final class AdvertisementReader {
     return servers;
   }
 
-  private static Optional<IPAddress> ipv6(String text) {
-    return AddressText.ip(text).filter(IPAddress::isIPv6);
+  private static Optional<Address> ipv6(String text) {
+    return AddressText.address(text).filter(Address::isIpv6);
   }
 
   private List<String> searchList() {

@@ -1,9 +1,9 @@
 package io.heddle.feature.ra;
 
-import inet.ipaddr.IPAddress;
 import inet.ipaddr.mac.MACAddress;
 import io.heddle.framework.packet.HeaderOffsets;
 import io.heddle.framework.packet.Packet;
+import io.heddle.model.net.Address;
 import io.heddle.model.net.Prefix;
 import io.heddle.v1.LogicalRouterPort;
 import java.nio.ByteBuffer;
@@ -31,7 +31,7 @@ public record RouterAdvertisement(
     int lifetime,
     OptionalInt mtu,
     List<Prefix> prefixes,
-    List<IPAddress> nameServers,
+    List<Address> nameServers,
     List<String> searchList,
     List<Route> routes,
     Optional<Interval> periodic) {
@@ -107,7 +107,7 @@ public record RouterAdvertisement(
   }
 
   /** The same with other name servers, search list and routes. */
-  RouterAdvertisement with(List<IPAddress> servers, List<String> domains, List<Route> others) {
+  RouterAdvertisement with(List<Address> servers, List<String> domains, List<Route> others) {
     return new RouterAdvertisement(
         mac, mode, preference, lifetime, mtu, prefixes, servers, domains, others, periodic);
   }
@@ -135,7 +135,7 @@ public record RouterAdvertisement(
     frame.put(host).put(macBytes()).putShort((short) HeaderOffsets.IPV6);
     frame.putInt(6 << 28).putShort((short) message.length);
     frame.put((byte) HeaderOffsets.ICMPV6).put((byte) HOPS);
-    frame.put(new MACAddress(mac).toLinkLocalIPv6().getBytes()).put(address);
+    frame.put(Address.linkLocal(mac).bytes()).put(address);
     return Packet.corrected(frame.put(message).array());
   }
 
@@ -162,7 +162,7 @@ public record RouterAdvertisement(
     routes.forEach(route -> route(out, route));
     if (!nameServers.isEmpty()) {
       option(out, NAME_SERVERS, 1 + 2 * nameServers.size()).putShort((short) 0).putInt(FOR_EVER);
-      nameServers.forEach(server -> out.put(server.getBytes()));
+      nameServers.forEach(server -> out.put(server.bytes()));
     }
     if (!searchList.isEmpty()) {
       searchList(out);
@@ -182,14 +182,14 @@ public record RouterAdvertisement(
   private void prefix(ByteBuffer out, Prefix prefix) {
     option(out, PREFIX, 4).put((byte) prefix.length());
     out.put((byte) (isAutonomous(prefix) ? ON_LINK | AUTONOMOUS : ON_LINK));
-    out.putInt(FOR_EVER).putInt(FOR_EVER).putInt(0).put(prefix.network().getBytes());
+    out.putInt(FOR_EVER).putInt(FOR_EVER).putInt(0).put(prefix.network().bytes());
   }
 
   private static void route(ByteBuffer out, Route route) {
     int words = (route.prefix().length() + 63) / 64;
     option(out, ROUTE, 1 + words).put((byte) route.prefix().length());
     out.put((byte) route.preference().flags).putInt(FOR_EVER);
-    out.put(route.prefix().network().getBytes(), 0, 8 * words);
+    out.put(route.prefix().network().bytes(), 0, 8 * words);
   }
 
   /**

@@ -18,11 +18,10 @@ import io.heddle.framework.flow.Action;
 import io.heddle.framework.flow.Bits;
 import io.heddle.framework.flow.ConnectionState;
 import io.heddle.framework.flow.EgressTables.SessionBands;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flag;
 import io.heddle.framework.flow.Flow;
-import io.heddle.framework.flow.IpAddress;
-import io.heddle.framework.flow.IpAddress.Family;
 import io.heddle.framework.flow.Mark;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.Priority;
@@ -37,6 +36,7 @@ import io.heddle.framework.plan.Decision;
 import io.heddle.framework.plan.Emission;
 import io.heddle.framework.plan.Layer;
 import io.heddle.framework.topology.Underlay;
+import io.heddle.model.net.Address;
 import io.heddle.model.net.TunnelType;
 import java.util.ArrayList;
 import java.util.List;
@@ -212,14 +212,14 @@ final class KeptSourcePorts {
   }
 
   /** Returns the second copy of the marked packets that leave from an external address. */
-  static void emitTranslated(Gate gate, IpAddress external, long hash, Emission.Sink out) {
-    var family = external.family();
+  static void emitTranslated(Gate gate, Address external, long hash, Emission.Sink out) {
+    var family = Family.of(external);
     var original = family == Family.IPV4 ? Field.CT_IPV4_SRC : Field.CT_IPV6_SRC;
     var copy = new ArrayList<>(List.of(move(original, family.source())));
     copy.addAll(Message.of(Kind.TRANSLATED, gate.port(), hash));
     var marked =
-        external
-            .in(family.source(), gate.leaving())
+        gate.leaving()
+            .andIp(family.source(), external)
             .and(Tracked.notIn(ConnectionState.INVALID))
             .and(Tracked.is(ConnectionState.REPLY, false))
             .and(Mark.UNCHECKED_HERE, true);
@@ -239,7 +239,7 @@ final class KeptSourcePorts {
     var external = row.external().orElseThrow();
     var address = Optional.of(new Translation.Range<>(external, external));
     var half = Bits.of(HIGH_PORTS);
-    for (var transport : Tracked.of(external.family())) {
+    for (var transport : Tracked.of(Family.of(external))) {
       for (boolean high : List.of(false, true)) {
         var others =
             high

@@ -20,8 +20,8 @@ import io.heddle.feature.recovery.Message.Kind;
 import io.heddle.feature.recovery.Message.State;
 import io.heddle.framework.flow.Action;
 import io.heddle.framework.flow.ConnectionState;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Flow;
-import io.heddle.framework.flow.IpAddress.Family;
 import io.heddle.framework.flow.Mark;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.RouterInTables.RouterChooseBands;
@@ -151,7 +151,7 @@ final class ServiceConnections {
   private static void emitService(Offered one, Reads network, Emission.Sink out) {
     var at = RecoveringPort.of(one.port, network);
     var service = RouterService.of(one.offer, network);
-    var family = service.address().ip().family();
+    var family = Family.of(service.address().ip());
     long subject = Message.subject(service.identity(), SUBJECT_BITS);
     var messages = at.messages().and(Message.about(subject));
     var row = network.related(SERVICES, one).iterator().next();

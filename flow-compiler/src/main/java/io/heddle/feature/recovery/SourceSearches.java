@@ -11,9 +11,9 @@ import io.heddle.feature.recovery.Message.Kind;
 import io.heddle.feature.recovery.Message.State;
 import io.heddle.framework.flow.Action;
 import io.heddle.framework.flow.ConnectionState;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flow;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.flow.Mark;
 import io.heddle.framework.flow.RouterInTables.RouterLocalBands;
 import io.heddle.framework.flow.Table;
@@ -22,6 +22,7 @@ import io.heddle.framework.pipeline.Transport;
 import io.heddle.framework.plan.Decision;
 import io.heddle.framework.plan.Emission;
 import io.heddle.framework.plan.Feature.Rule;
+import io.heddle.model.net.Address;
 import io.heddle.model.problem.Impact;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -47,11 +48,11 @@ final class SourceSearches {
 
   private static void emitRouter(UUID router, Reads network, Emission.Sink out) {
     for (var at : network.related(RecoveringPort.SEARCHING, router)) {
-      var addresses = new HashSet<IpAddress>();
+      var addresses = new HashSet<Address>();
       var gates = at.gates(network);
       for (var gate : gates) {
         KeptSourcePorts.emitOriginals(gate, out);
-        var own = new HashSet<IpAddress>();
+        var own = new HashSet<Address>();
         for (var row : SourceRows.at(gate, network)) {
           emitStreams(at, gate, row, network, out);
           row.external().ifPresent(own::add);
@@ -86,20 +87,20 @@ final class SourceSearches {
   }
 
   /** A VM may leave by several routers and addresses. */
-  private static long hash(RecoveringPort at, IpAddress external) {
-    var text = at.port().datapath() + " " + at.port().key() + " " + external.text();
+  private static long hash(RecoveringPort at, Address external) {
+    var text = at.port().datapath() + " " + at.port().key() + " " + external.toString();
     return Message.subject(text, KeptSourcePorts.ADDRESS_BITS);
   }
 
   private static void emitGateway(
-      RecoveringPort at, Gate gate, IpAddress external, Emission.Sink out) {
+      RecoveringPort at, Gate gate, Address external, Emission.Sink out) {
     long hash = hash(at, external);
     KeptSourcePorts.emitTranslated(gate, external, hash, out);
 
     var layer = gate.layer();
-    var family = external.family();
+    var family = Family.of(external);
     var udp = Tracked.of(family).get(1);
-    var unknown = external.in(family.destination(), gate.entered()).and(Message.POSSIBLE);
+    var unknown = gate.entered().andIp(family.destination(), external).and(Message.POSSIBLE);
     var ask = Message.of(Kind.INBOUND, at.port(), hash);
     var local = Table.ROUTER_IN_LOCAL;
     out.flow(
@@ -135,7 +136,7 @@ final class SourceSearches {
       return;
     }
     var external = row.external().get();
-    var udp = Tracked.of(external.family()).get(1);
+    var udp = Tracked.of(Family.of(external)).get(1);
     var zone = new Action.Zone.Number(gate.zone().number());
     var source = Optional.of(Translation.source(external));
     var actions = new ArrayList<Action>(gate.zone().owner().stream().toList());
@@ -164,11 +165,10 @@ final class SourceSearches {
   }
 
   private static void emitAnswer(
-      RecoveringPort at, IpAddress external, Reads network, Emission.Sink out) {
+      RecoveringPort at, Address external, Reads network, Emission.Sink out) {
     long hash = hash(at, external);
     var known =
-        external
-            .family()
+        Family.of(external)
             .of(at.messages())
             .and(Message.about(hash))
             .and(Kind.SOURCE_SEARCH.in(State.SENT))

@@ -5,8 +5,8 @@ import static io.heddle.framework.flow.Action.load;
 import io.heddle.framework.flow.Action;
 import io.heddle.framework.flow.Bits;
 import io.heddle.framework.flow.ConnectionState;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Field;
-import io.heddle.framework.flow.IpAddress.Family;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.packet.HeaderOffsets;
 import io.heddle.framework.pipeline.Transport;
@@ -65,9 +65,9 @@ final class Tracked {
 
   /** Gives a packet another address, and another port unless that of the endpoint is 0. */
   static List<Action> rewrite(Endpoint to, boolean source) {
-    var family = to.ip().family();
+    var family = Family.of(to.ip());
     var address = source ? family.source() : family.destination();
-    var actions = new ArrayList<>(Action.loadWide(address, to.ip().bits()));
+    var actions = new ArrayList<>(Action.loadWide(address, Bits.of(to.ip())));
     if (to.port() != 0) {
       actions.add(load(source ? Field.TCP_SRC : Field.TCP_DST, to.port()));
     }
@@ -76,9 +76,10 @@ final class Tracked {
 
   /** Restricts a match to the whole TCP segments from or to an endpoint. */
   static Match with(Endpoint end, boolean source, Match packets) {
-    var family = end.ip().family();
+    var family = Family.of(end.ip());
     var all =
-        whole(tcp(family), end.ip().in(source ? family.source() : family.destination(), packets));
+        whole(
+            tcp(family), packets.andIp(source ? family.source() : family.destination(), end.ip()));
     return end.port() == 0 ? all : all.and(source ? Field.TCP_SRC : Field.TCP_DST, end.port());
   }
 }

@@ -13,10 +13,10 @@ import io.heddle.feature.gateway.Gateways.PlaceOf;
 import io.heddle.feature.recovery.Message.Kind;
 import io.heddle.feature.recovery.Message.State;
 import io.heddle.framework.flow.Action;
+import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flow;
-import io.heddle.framework.flow.IpAddress;
-import io.heddle.framework.flow.IpAddress.Family;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.Stage;
 import io.heddle.framework.flow.Table;
@@ -31,6 +31,7 @@ import io.heddle.framework.topology.Routing;
 import io.heddle.framework.topology.Routing.RouterAddress;
 import io.heddle.framework.topology.Topology.ChassisKey;
 import io.heddle.framework.topology.Topology.ChassisName;
+import io.heddle.model.net.Address;
 import io.heddle.model.problem.Impact;
 import io.heddle.v1.LogicalRouterPort;
 import java.util.ArrayList;
@@ -73,13 +74,13 @@ final class TrackedVms {
   private static final Relation<RouterAddress, Vm> CLAIMS =
       new Relation<>("SEARCHED_VMS", BoundPorts.placedIn(Domain.keys(ROUTERS)), TrackedVms::claims);
 
-  private static final Relation<Host, IpAddress> ADDRESSES =
+  private static final Relation<Host, Address> ADDRESSES =
       new Relation<>(
           "SEARCHED_ADDRESSES",
           Domain.keys(CLAIMS),
           (address, network) ->
               vm(address, network).stream()
-                  .map(vm -> new Host(address.router(), vm.chassis, address.ip().family()))
+                  .map(vm -> new Host(address.router(), vm.chassis, Family.of(address.ip())))
                   .map(host -> new Pair<>(host, address.ip()))
                   .toList());
 
@@ -129,7 +130,7 @@ final class TrackedVms {
   }
 
   /** Whether a host answers the searches for this address. */
-  static boolean answers(UUID router, IpAddress ip, Reads network) {
+  static boolean answers(UUID router, Address ip, Reads network) {
     return vm(new RouterAddress(router, ip), network).isPresent();
   }
 
@@ -141,8 +142,8 @@ final class TrackedVms {
     var vm = found.get();
     var host = new Layer.Host(vm.chassis);
     var ip = address.ip();
-    var from = ip.in(ip.family().source(), Match.ALL);
-    var searches = ip.in(ip.family().destination(), Message.SEARCHES);
+    var from = Match.ALL.andSource(ip);
+    var searches = Message.SEARCHES.andDestination(ip);
     var locate = List.of(State.SENT.write(), load(Field.CHASSIS, key(vm.chassis, network)));
     var zone = new Action.Zone.In(Field.ROUTER_ZONE, 0);
     var lookUp =
@@ -152,7 +153,7 @@ final class TrackedVms {
             new Action.Ct(
                 zone, false, Optional.of(Table.RECOVERY_RESULT), Optional.empty(), List.of()));
     for (var at : network.related(RecoveringPort.SEARCHING, address.router())) {
-      var backend = ip.in(ip.family().destination(), Kind.BACKEND_SEARCH.in(State.SENT));
+      var backend = Kind.BACKEND_SEARCH.in(State.SENT).andDestination(ip);
       for (var messages : List.of(from.and(Message.NOTICES), backend)) {
         out.flow(
             at.layer(),
@@ -177,11 +178,11 @@ final class TrackedVms {
     var all = network.related(ADDRESSES, host);
     var copies = new ArrayList<Action>();
     all.stream()
-        .sorted(Comparator.comparing(IpAddress::text))
+        .sorted(Comparator.comparing(Address::toString))
         .limit(SEARCHED_ADDRESSES)
         .forEach(
             ip -> {
-              var copy = new ArrayList<>(Action.loadWide(host.family.destination(), ip.bits()));
+              var copy = new ArrayList<>(Action.loadWide(host.family.destination(), Bits.of(ip)));
               copy.add(resubmit(Table.RECOVERY_ZONE));
               copies.add(new Action.Clone(copy));
             });

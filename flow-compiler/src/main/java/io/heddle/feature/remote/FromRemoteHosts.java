@@ -7,14 +7,14 @@ import io.heddle.engine.Reads;
 import io.heddle.feature.gateway.Gateways.PlaceOf;
 import io.heddle.feature.neighbour.NeighbourReply;
 import io.heddle.framework.flow.Action;
+import io.heddle.framework.flow.AddressActions;
 import io.heddle.framework.flow.ArrivalTables.RemoteInBands;
 import io.heddle.framework.flow.ArrivalTables.TunnelInBands;
 import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flag;
 import io.heddle.framework.flow.Flow;
-import io.heddle.framework.flow.IpAddress;
-import io.heddle.framework.flow.IpAddress.Family;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.RoutingTables.ActiveGatewayBands;
 import io.heddle.framework.flow.RoutingTables.NeighbourBands;
@@ -33,6 +33,7 @@ import io.heddle.framework.topology.Routing.RouterPort;
 import io.heddle.framework.topology.Routing.RouterPortOf;
 import io.heddle.framework.topology.Topology.Port;
 import io.heddle.model.host.RemoteChassis;
+import io.heddle.model.net.Address;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitchPort;
@@ -55,10 +56,8 @@ public final class FromRemoteHosts implements Feature {
   private static final Bits GROUP = Bits.of(PortAddresses.GROUP);
 
   /** In both registers for next hops: the packet has its MAC address. Each route replaces one. */
-  private static final List<IpAddress> RESOLVED =
-      List.of(
-          new IpAddress(Family.IPV4, Bits.of(0x7f00_0001L)),
-          new IpAddress(Family.IPV6, Bits.of(1)));
+  private static final List<Address> RESOLVED =
+      List.of(Family.IPV4.address(Bits.of(0x7f00_0001L)), Family.IPV6.address(Bits.of(1)));
 
   @Override
   public Coverage coverage() {
@@ -142,7 +141,7 @@ public final class FromRemoteHosts implements Feature {
   private static List<Flow> arrivals(GatewayPort to, int key) {
     var arrived = Match.of(Field.DATAPATH, to.port().datapath()).and(Field.OUTPORT, key);
     var routed = new ArrayList<>(into(to.at()));
-    RESOLVED.forEach(mark -> routed.addAll(mark.asNexthop()));
+    RESOLVED.forEach(mark -> routed.addAll(AddressActions.nexthop(mark)));
     // Requests for next hops.
     var asking = arrived.and(Field.ETH_DST, GROUP, GROUP);
     return List.of(
@@ -154,7 +153,7 @@ public final class FromRemoteHosts implements Feature {
   private static List<Flow> resolved(GatewayPort to, Reads network) {
     var resolved = to.leaving();
     for (var mark : RESOLVED) {
-      resolved = resolved.and(mark.family().nexthop(), mark.bits());
+      resolved = resolved.and(Family.of(mark).nexthop(), Bits.of(mark));
     }
     return List.of(
         Flow.of(Table.ACTIVE_GATEWAY, ActiveGatewayBands.REDIRECTED, resolved).then(Table.GATEWAY),
@@ -205,7 +204,7 @@ public final class FromRemoteHosts implements Feature {
             layer,
             Flow.of(Table.REMOTE_IN, RemoteInBands.QUESTIONS, questions, load(Field.OUTPORT, 0))
                 .then(Stage.SERVICES));
-        var flooded = any.family().of(frames).and(Field.ETH_DST, GROUP, GROUP);
+        var flooded = Family.of(any).of(frames).and(Field.ETH_DST, GROUP, GROUP);
         out.flow(layer, Flow.of(Table.REMOTE_IN, RemoteInBands.FOR_ROUTERS.top(), flooded));
       }
       if (key != at.key()) {

@@ -13,11 +13,10 @@ import io.heddle.framework.flow.Action;
 import io.heddle.framework.flow.ArrivalTables.RemoteInBands;
 import io.heddle.framework.flow.ArrivalTables.TunnelInBands;
 import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flag;
 import io.heddle.framework.flow.Flow;
-import io.heddle.framework.flow.IpAddress;
-import io.heddle.framework.flow.IpAddress.Family;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.Meter;
 import io.heddle.framework.flow.Punt;
@@ -27,7 +26,7 @@ import io.heddle.framework.pipeline.SwitchNeeds;
 import io.heddle.framework.plan.Emission;
 import io.heddle.framework.plan.Layer;
 import io.heddle.framework.topology.Addressing;
-import io.heddle.framework.topology.Addressing.Address;
+import io.heddle.framework.topology.Addressing.SwitchAddress;
 import io.heddle.framework.topology.ConnectedDatapaths.RouterDomain;
 import io.heddle.framework.topology.Presence;
 import io.heddle.framework.topology.Routing.Attachment;
@@ -36,6 +35,7 @@ import io.heddle.framework.topology.Routing.RouterPort;
 import io.heddle.framework.topology.Routing.RouterPortOf;
 import io.heddle.framework.topology.Topology.Port;
 import io.heddle.framework.topology.Topology.PortOf;
+import io.heddle.model.net.Address;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitchPort;
 import java.util.ArrayList;
@@ -97,7 +97,7 @@ final class TransitArrivals {
   private static List<Flow> toPeer(RouterPort port, RouterPort peer) {
     var flows = new ArrayList<Flow>();
     for (var family : Family.values()) {
-      flows.add(answer(port, new IpAddress(family, Bits.ZERO), 0, peer.mac()));
+      flows.add(answer(port, family.address(Bits.ZERO), 0, peer.mac()));
       flows.add(
           Flow.of(
                   Table.TUNNEL_IN,
@@ -120,9 +120,9 @@ final class TransitArrivals {
         .distinct()
         .forEach(
             ip ->
-                Addressing.owner(network, Addressing.PORTS_WITH_IP, new Address(in, ip))
+                Addressing.owner(network, Addressing.PORTS_WITH_IP, new SwitchAddress(in, ip))
                     .map(owner -> Addressing.mac(network, owner, ip))
-                    .ifPresent(mac -> flows.add(answer(port, ip, ip.family().width(), mac))));
+                    .ifPresent(mac -> flows.add(answer(port, ip, ip.bits(), mac))));
     if (network.ask(new PlaceOf(port.uuid())).everywhere()) {
       flows.add(
           Flow.of(Table.TUNNEL_IN, TunnelInBands.TRANSIT, arrived(port), FromRemoteHosts.into(at))
@@ -136,7 +136,7 @@ final class TransitArrivals {
   }
 
   /** The controller answers, because the kernel cannot write neighbour advertisements. */
-  private static Flow answer(RouterPort port, IpAddress ip, int length, long mac) {
+  private static Flow answer(RouterPort port, Address ip, int length, long mac) {
     var questions =
         new NeighbourReply(port.datapath(), port.key(), mac, true).questions(ip, length);
     return Flow.of(

@@ -5,9 +5,8 @@ import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
 import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Field;
-import io.heddle.framework.flow.IpAddress;
-import io.heddle.framework.flow.IpAddress.Family;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.Stage;
 import io.heddle.framework.topology.Addressing;
@@ -66,8 +65,8 @@ public final class SecuredPorts {
   /** One MAC address, or all that begin with the same bits. */
   public record Macs(Bits address, Bits mask, Network linkLocal) {
     private static Macs of(MacPrefix macs) {
-      var ip = Addressing.ip(Address.eui64(LINK_LOCAL, Address.mac(macs.address())));
-      int length = ip.family().width() - MAC_BITS + macs.length();
+      var ip = Address.eui64(LINK_LOCAL, Address.mac(macs.address()));
+      int length = ip.bits() - MAC_BITS + macs.length();
       return new Macs(Bits.of(macs.address()), Bits.of(macs.mask()), new Network(ip, length));
     }
 
@@ -81,13 +80,13 @@ public final class SecuredPorts {
    * An IP address with the prefix length of its network. It stands for the whole network if its
    * host bits are 0, and otherwise for itself.
    */
-  public record Network(IpAddress address, int length) {
+  public record Network(Address address, int length) {
     private static Network of(Prefix prefix) {
-      return new Network(Addressing.ip(Address.of(prefix.address())), prefix.length());
+      return new Network(prefix.address(), prefix.length());
     }
 
     public Family family() {
-      return address.family();
+      return Family.of(address);
     }
 
     private boolean whole() {
@@ -96,8 +95,8 @@ public final class SecuredPorts {
 
     /** Restricts a match, which must require the field's header, to packets with such addresses. */
     public Match in(Field field, Match others) {
-      var mask = address.mask(whole() ? length : family().width());
-      return mask.isZero() ? others : others.and(field, address.bits(), mask);
+      var mask = Family.of(address).mask(whole() ? length : family().width());
+      return mask.isZero() ? others : others.and(field, Bits.of(address), mask);
     }
 
     /** The broadcast address of the IPv4 network, if this is one address in it. */
@@ -105,8 +104,8 @@ public final class SecuredPorts {
       if (whole() || family() != Family.IPV4) {
         return Optional.empty();
       }
-      var last = address.bits().or(Bits.ones(family().width() - length));
-      return Optional.of(new Network(new IpAddress(family(), last), family().width()));
+      var last = Bits.of(address).or(Bits.ones(family().width() - length));
+      return Optional.of(new Network(family().address(last), family().width()));
     }
   }
 
@@ -205,7 +204,7 @@ public final class SecuredPorts {
     var permitted = new Permitted();
     permitted.addOwn(
         Macs.of(new MacPrefix(held.mac(), MAC_BITS)),
-        held.ips().stream().map(ip -> new Network(ip, ip.family().width())).toList());
+        held.ips().stream().map(ip -> new Network(ip, ip.bits())).toList());
     return permitted.rules(true, List.of());
   }
 

@@ -6,7 +6,6 @@ import io.heddle.engine.Reads;
 import io.heddle.framework.flow.Bits;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flag;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.flow.Stage;
 import io.heddle.framework.packet.Packet;
 import io.heddle.framework.punt.Injection;
@@ -40,7 +39,7 @@ final class ParentQuestions implements AutoCloseable {
   private static final String LINK_LOCAL = "fe80::cfd:68ff:fe65:616c";
 
   /** A VM that can have an address, but does not by the rows. */
-  private record Parent(UUID chassis, int datapath, int port, IpAddress ip) {}
+  private record Parent(UUID chassis, int datapath, int port, Address ip) {}
 
   /** By virtual port. */
   private final LiveQuery<UUID, List<Parent>> parents =
@@ -69,7 +68,6 @@ final class ParentQuestions implements AutoCloseable {
     var port = rows.get(LogicalSwitchPort.class, uuid).orElseThrow();
     int datapath = rows.require(LogicalSwitch.class, port.getLogicalSwitch()).getTunnelKey();
     return VirtualPort.address(port)
-        .map(address -> IpAddress.of(address.getBytes()))
         .map(
             ip ->
                 VirtualPort.parents(port).stream()
@@ -80,8 +78,7 @@ final class ParentQuestions implements AutoCloseable {
                     .toList());
   }
 
-  private static Stream<Parent> bound(
-      LogicalSwitchPort vm, int datapath, IpAddress ip, Reads rows) {
+  private static Stream<Parent> bound(LogicalSwitchPort vm, int datapath, Address ip, Reads rows) {
     return PortClaims.of(vm, rows).chassis().stream()
         .map(chassis -> new Parent(chassis, datapath, vm.getTunnelKey(), ip));
   }
@@ -119,15 +116,15 @@ final class ParentQuestions implements AutoCloseable {
   }
 
   /** An ARP probe (RFC 5227), or a neighbour solicitation. */
-  private static String frame(IpAddress ip) {
-    if (ip.family() == IpAddress.Family.IPV4) {
-      return "eth %s > broadcast arp request who-has %s tell 0.0.0.0".formatted(MAC, ip.text());
+  private static String frame(Address ip) {
+    if (ip.isIpv4()) {
+      return "eth %s > broadcast arp request who-has %s tell 0.0.0.0".formatted(MAC, ip.toString());
     }
     // The group of all nodes with these last 24 bits (RFC 4291 section 2.7.1).
-    long last = ip.bits().low() & 0xff_ffff;
+    long last = ip.low() & 0xff_ffff;
     var group = Address.mac(0x3333_ff00_0000L | last);
     return "eth %s > %s ip6 %s > ff02::1:ff%02x:%04x icmp solicit %s"
-        .formatted(MAC, group, LINK_LOCAL, last >> 16, last & 0xffff, ip.text());
+        .formatted(MAC, group, LINK_LOCAL, last >> 16, last & 0xffff, ip.toString());
   }
 
   @Override

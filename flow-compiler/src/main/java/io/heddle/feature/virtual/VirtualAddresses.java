@@ -6,10 +6,9 @@ import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
 import io.heddle.framework.flow.Action;
 import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flow;
-import io.heddle.framework.flow.IpAddress;
-import io.heddle.framework.flow.IpAddress.Family;
 import io.heddle.framework.flow.LookupTables.ReplyBands;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.Meter;
@@ -20,8 +19,8 @@ import io.heddle.framework.plan.Emission;
 import io.heddle.framework.plan.Feature;
 import io.heddle.framework.plan.Layer;
 import io.heddle.framework.punt.PacketIns;
-import io.heddle.framework.topology.Addressing.Address;
 import io.heddle.framework.topology.Addressing.Claim;
+import io.heddle.framework.topology.Addressing.SwitchAddress;
 import io.heddle.framework.topology.BoundPorts.Placed;
 import io.heddle.framework.topology.BoundPorts.WhereaboutsOf;
 import io.heddle.framework.topology.DuplicateAddresses;
@@ -30,6 +29,7 @@ import io.heddle.framework.topology.Topology.Behind;
 import io.heddle.framework.topology.Topology.Port;
 import io.heddle.framework.topology.Topology.PortOf;
 import io.heddle.model.host.VirtualPort;
+import io.heddle.model.net.Address;
 import io.heddle.v1.LogicalSwitchPort;
 import java.util.List;
 import java.util.Set;
@@ -60,15 +60,15 @@ public final class VirtualAddresses implements Feature {
   private static final int HOPS = 255;
 
   /** Virtual ports by their address, normally one. */
-  private static final Relation<Address, Claim> SHARED_ADDRESSES =
+  private static final Relation<SwitchAddress, Claim> SHARED_ADDRESSES =
       Relation.inOrder(
-          new Relation<Address, Claim>(
+          new Relation<SwitchAddress, Claim>(
               "SHARED_ADDRESSES",
               VIRTUAL_ENDS,
               (uuid, network) -> {
                 var port = network.ask(new PortOf(uuid)).orElseThrow();
                 return VirtualPort.address(network.get(LogicalSwitchPort.class, uuid).orElseThrow())
-                    .map(ip -> new Address(port.logicalSwitch(), IpAddress.of(ip.getBytes())))
+                    .map(ip -> new SwitchAddress(port.logicalSwitch(), ip))
                     .map(address -> new Pair<>(address, Claim.of(port)))
                     .stream()
                     .toList();
@@ -96,9 +96,10 @@ public final class VirtualAddresses implements Feature {
     return List.of(PacketIns.handled(Set.of(Punt.SHARED_ADDRESS), Takeovers::new));
   }
 
-  private static void emit(Address address, Reads network, Emission.Sink out) {
+  private static void emit(SwitchAddress address, Reads network, Emission.Sink out) {
     var ip = address.ip();
-    var port = DuplicateAddresses.owner(network, SHARED_ADDRESSES, address, ip::text, out::problem);
+    var port =
+        DuplicateAddresses.owner(network, SHARED_ADDRESSES, address, ip::toString, out::problem);
     var row = network.get(LogicalSwitchPort.class, port.uuid()).orElseThrow();
     VirtualPort.parents(row).stream()
         .distinct()
@@ -107,7 +108,7 @@ public final class VirtualAddresses implements Feature {
         .forEach(vm -> emit(port, vm, ip, out));
   }
 
-  private static void emit(Port port, Placed vm, IpAddress ip, Emission.Sink out) {
+  private static void emit(Port port, Placed vm, Address ip, Emission.Sink out) {
     var layer = new Layer.Host(vm.binding().chassis());
     var limit = Meter.SHARED_ADDRESSES.limit(Meter.share(port.datapath(), port.key()));
     var copy = new Action.Punt(Punt.SHARED_ADDRESS, limit, port.key());
@@ -129,11 +130,11 @@ public final class VirtualAddresses implements Feature {
    * counts without a source: the VM is about to use the address (RFC 4862 section 5.4). From other
    * VMs it is a question.
    */
-  private static List<Match> announcements(IpAddress ip) {
-    if (ip.family() == Family.IPV4) {
-      var arp = Match.arp().and(Field.ARP_SPA, ip.bits());
+  private static List<Match> announcements(Address ip) {
+    if (ip.isIpv4()) {
+      var arp = Match.arp().and(Field.ARP_SPA, Bits.of(ip));
       return List.of(
-          arp.and(Field.ARP_OP, REQUEST).and(Field.ARP_TPA, ip.bits()),
+          arp.and(Field.ARP_OP, REQUEST).and(Field.ARP_TPA, Bits.of(ip)),
           arp.and(Field.ARP_OP, REPLY));
     }
     var discovery =
@@ -142,7 +143,7 @@ public final class VirtualAddresses implements Feature {
             .and(Field.IP_PROTO, ICMPV6)
             .and(Field.IP_TTL, HOPS)
             .and(Field.ICMPV6_CODE, 0)
-            .and(Field.ND_TARGET, ip.bits());
+            .and(Field.ND_TARGET, Bits.of(ip));
     return List.of(
         discovery.and(Field.ICMPV6_TYPE, ADVERTISEMENT),
         discovery.and(Field.ICMPV6_TYPE, SOLICITATION).and(Field.IPV6_SRC, Bits.ZERO));

@@ -1,7 +1,7 @@
 package io.heddle.framework.expression;
 
 import io.heddle.framework.flow.Bits;
-import io.heddle.framework.flow.IpAddress;
+import io.heddle.model.net.Address;
 import java.util.Optional;
 
 /**
@@ -24,8 +24,8 @@ public record Member(int width, boolean address, Bits bits, Optional<Bits> mask)
     return new Member(number.width(), address, number.bits(), number.mask());
   }
 
-  public static Member of(IpAddress ip) {
-    return new Member(ip.family().width(), true, ip.bits(), Optional.empty());
+  public static Member of(Address ip) {
+    return new Member(ip.bits(), true, Bits.of(ip), Optional.empty());
   }
 
   /** Whether a field, or a part of one, with this width can have the value. */

@@ -103,13 +103,13 @@ final class Numbers {
       return new Plain(Kind.MAC, Bits.of(HexFormat.ofDelimiter(":").parseHex(text)));
     }
     var address =
-        AddressText.ip(text.toLowerCase(Locale.ROOT))
+        AddressText.address(text.toLowerCase(Locale.ROOT))
             .orElseThrow(
                 () ->
                     new IllegalArgumentException(
                         "this is neither a number nor an address; write one of them"));
-    var kind = address.isIPv4() ? Kind.IPV4 : Kind.IPV6;
-    return new Plain(kind, Bits.of(address.getBytes()));
+    var kind = address.isIpv4() ? Kind.IPV4 : Kind.IPV6;
+    return new Plain(kind, Bits.of(address.bytes()));
   }
 
   private static Bits integer(String digits, int radix) {

@@ -1,5 +1,6 @@
 package io.heddle.framework.flow;
 
+import io.heddle.model.net.Address;
 import io.heddle.runtime.Recent;
 import java.util.HexFormat;
 
@@ -63,6 +64,10 @@ public record Bits(long high, long low) {
       low = low << 8 | (b & 0xff);
     }
     return new Bits(high, low);
+  }
+
+  public static Bits of(Address address) {
+    return new Bits(address.high(), address.low());
   }
 
   /** The given number of lowest bits set. */

@@ -117,8 +117,8 @@ final class DatapathCheck {
       return false;
     }
     var address = translation.addresses().get().first();
-    var field = address.family().destination();
-    return match.get(field).equals(Optional.of(new Match.Masked(address.bits(), field.all())))
+    var field = Family.of(address).destination();
+    return match.get(field).equals(Optional.of(new Match.Masked(Bits.of(address), field.all())))
         && flow.actions().stream()
             .noneMatch(action -> action instanceof Action.Load load && load.field() == field)
         && translation.ports().stream().allMatch(ports -> keepsPort(match, ports));

@@ -398,7 +398,7 @@ final class FlowCheck {
 
     @Override
     public Void backendUse(Action.BackendUse use) {
-      require(use.service().family() == use.backend().family(), flow, "mixes IP versions");
+      require(Family.of(use.service()) == Family.of(use.backend()), flow, "mixes IP versions");
       return null;
     }
 

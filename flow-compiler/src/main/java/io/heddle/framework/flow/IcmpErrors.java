@@ -1,6 +1,5 @@
 package io.heddle.framework.flow;
 
-import io.heddle.framework.flow.IpAddress.Family;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,5 +1,6 @@
 package io.heddle.framework.flow;
 
+import io.heddle.model.net.Address;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;
@@ -94,6 +95,39 @@ public final class Match {
     moreBits[2 * at] = value.shared();
     moreBits[2 * at + 1] = mask.shared();
     return new Match(shape.with(field, at), moreBits);
+  }
+
+  /** Restricts this match to packets of the address's IP version that have it in a field. */
+  public Match andIp(Field field, Address ip) {
+    return andIp(field, ip, ip.bits());
+  }
+
+  /** The same for all addresses in the network with this prefix length. */
+  public Match andIp(Field field, Address ip, int length) {
+    var family = Family.of(ip);
+    var mask = family.mask(length);
+    return length == 0 ? family.of(this) : family.of(this).and(field, Bits.of(ip).and(mask), mask);
+  }
+
+  public Match andSource(Address ip) {
+    return andSource(ip, ip.bits());
+  }
+
+  public Match andSource(Address ip, int length) {
+    return andIp(Family.of(ip).source(), ip, length);
+  }
+
+  public Match andDestination(Address ip) {
+    return andDestination(ip, ip.bits());
+  }
+
+  public Match andDestination(Address ip, int length) {
+    return andIp(Family.of(ip).destination(), ip, length);
+  }
+
+  /** Restricts this match to packets that came by a tunnel from the address. */
+  public Match andTunnelSource(Address ip) {
+    return and(Family.of(ip).tunnelSource(), Bits.of(ip));
   }
 
   /** Adds other bits of a field that the match has already, such as a second flag. */

@@ -1,5 +1,6 @@
 package io.heddle.framework.flow;
 
+import io.heddle.model.net.Address;
 import java.util.List;
 import java.util.Optional;
 
@@ -224,19 +225,14 @@ public interface StatefulActions {
   record BackendUse(
       int datapath,
       int protocol,
-      IpAddress service,
+      Address service,
       int servicePort,
-      IpAddress backend,
+      Address backend,
       int port,
       Optional<NatRule> rule)
       implements Action {
     public BackendUse(
-        int datapath,
-        int protocol,
-        IpAddress service,
-        int servicePort,
-        IpAddress backend,
-        int port) {
+        int datapath, int protocol, Address service, int servicePort, Address backend, int port) {
       this(datapath, protocol, service, servicePort, backend, port, Optional.empty());
     }
 
@@ -252,8 +248,8 @@ public interface StatefulActions {
      * connections that began without the service are deleted. The broadcast address, which no back
      * end can have, marks it.
      */
-    public static BackendUse ofService(int datapath, int protocol, IpAddress service, int port) {
-      var none = new IpAddress(service.family(), Bits.ones(service.family().width()));
+    public static BackendUse ofService(int datapath, int protocol, Address service, int port) {
+      var none = Family.of(service).address(Bits.ones(service.bits()));
       return new BackendUse(datapath, protocol, service, port, none, 0);
     }
 
@@ -277,7 +273,7 @@ public interface StatefulActions {
         return rule.get().toString();
       }
       return "back_end(datapath=%d,protocol=%d,%s %d,%s %d)"
-          .formatted(datapath, protocol, service.text(), servicePort, backend.text(), port);
+          .formatted(datapath, protocol, service.toString(), servicePort, backend.toString(), port);
     }
   }
 
@@ -296,12 +292,12 @@ public interface StatefulActions {
       int zone,
       boolean owned,
       boolean leaving,
-      IpAddress network,
+      Address network,
       int length,
-      Optional<IpAddress> remote,
+      Optional<Address> remote,
       int rank,
       int condition,
-      Optional<IpAddress> result,
+      Optional<Address> result,
       int ports) {
     @Override
     public String toString() {
@@ -310,12 +306,12 @@ public interface StatefulActions {
               zone,
               owned ? "" : ",kept",
               leaving ? "src" : "dst",
-              network.text(),
+              network.toString(),
               length,
-              remote.map(IpAddress::text).orElse("any"),
+              remote.map(Address::toString).orElse("any"),
               rank,
               condition,
-              result.map(IpAddress::text).orElse("same"),
+              result.map(Address::toString).orElse("same"),
               ports);
     }
   }

@@ -1,5 +1,6 @@
 package io.heddle.framework.flow;
 
+import io.heddle.model.net.Address;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -11,7 +12,7 @@ import java.util.function.Function;
  * @param ports range of ports; empty for any port
  */
 public record Translation(
-    Kind kind, Optional<Range<IpAddress>> addresses, Optional<Range<Integer>> ports) {
+    Kind kind, Optional<Range<Address>> addresses, Optional<Range<Integer>> ports) {
   /** The end of a connection that is translated. */
   public enum Kind {
     /** Applies the existing translation of a connection, but creates no new one. */
@@ -40,26 +41,26 @@ public record Translation(
 
   public Translation {
     boolean needless = kind == Kind.EXISTING && (addresses.isPresent() || ports.isPresent());
-    boolean mixed = addresses.filter(r -> r.first().family() != r.last().family()).isPresent();
+    boolean mixed = addresses.filter(r -> Family.of(r.first()) != Family.of(r.last())).isPresent();
     if (needless || mixed || (ports.isPresent() && addresses.isEmpty())) {
       throw new IllegalArgumentException("invalid translation: " + kind + addresses + ports);
     }
   }
 
   /** Translates the source to one address and any port. */
-  public static Translation source(IpAddress address) {
+  public static Translation source(Address address) {
     return new Translation(
         Kind.SOURCE, Optional.of(new Range<>(address, address)), Optional.empty());
   }
 
   /** Translates the destination to one address; the port stays. */
-  public static Translation destination(IpAddress address) {
+  public static Translation destination(Address address) {
     return new Translation(
         Kind.DESTINATION, Optional.of(new Range<>(address, address)), Optional.empty());
   }
 
   /** Translates the destination to one address and port. */
-  public static Translation destination(IpAddress address, int port) {
+  public static Translation destination(Address address, int port) {
     return new Translation(
         Kind.DESTINATION,
         Optional.of(new Range<>(address, address)),
@@ -76,7 +77,7 @@ public record Translation(
   }
 
   private String range() {
-    return addresses.map(a -> "=" + a.text(IpAddress::text)).orElse("")
+    return addresses.map(a -> "=" + a.text(Address::toString)).orElse("")
         + ports.map(p -> ":" + p.text(Object::toString)).orElse("");
   }
 }

@@ -1,7 +1,6 @@
 package io.heddle.framework.packet;
 
-import inet.ipaddr.IPAddress;
-import inet.ipaddr.IPAddressNetwork;
+import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
 import java.util.HexFormat;
 import java.util.regex.Pattern;
@@ -38,25 +37,26 @@ final class AddressBytes {
   }
 
   static byte[] ipv4(String text) {
-    return ip(text, IPAddress.IPVersion.IPV4);
+    return ip(text, 4);
   }
 
   static byte[] ipv6(String text) {
-    return ip(text, IPAddress.IPVersion.IPV6);
+    return ip(text, 6);
   }
 
-  private static byte[] ip(String text, IPAddress.IPVersion version) {
-    return AddressText.ip(text)
-        .filter(address -> address.getIPVersion() == version)
-        .map(IPAddress::getBytes)
+  private static byte[] ip(String text, int version) {
+    return AddressText.address(text)
+        .filter(address -> address.isIpv4() == (version == 4))
+        .map(Address::bytes)
         .orElseThrow(
             () ->
-                new IllegalArgumentException("\"" + text + "\" is not an " + version + " address"));
+                new IllegalArgumentException(
+                    "\"" + text + "\" is not an IPv" + version + " address"));
   }
 
   static String ip(byte[] bytes, int at, int length) {
     var address = new byte[length];
     System.arraycopy(bytes, at, address, 0, length);
-    return new IPAddressNetwork.IPAddressGenerator().from(address).toCanonicalString();
+    return Address.ip(address).toString();
   }
 }

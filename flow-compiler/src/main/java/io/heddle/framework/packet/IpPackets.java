@@ -1,7 +1,7 @@
 package io.heddle.framework.packet;
 
 import io.heddle.framework.flow.Bits;
-import io.heddle.framework.flow.IpAddress;
+import io.heddle.model.net.Address;
 import java.nio.ByteBuffer;
 
 /** Packets that the controller sends by itself, not in reply to others. */
@@ -16,8 +16,8 @@ public final class IpPackets {
    * @param message transport header and payload; the packet gets their checksum
    */
   public static Packet of(
-      long fromMac, long toMac, IpAddress from, IpAddress to, int protocol, ByteBuffer message) {
-    boolean v4 = from.family() == IpAddress.Family.IPV4;
+      long fromMac, long toMac, Address from, Address to, int protocol, ByteBuffer message) {
+    boolean v4 = from.isIpv4();
     int header = v4 ? HeaderOffsets.IPV4_HEADER : HeaderOffsets.IPV6_HEADER;
     int length = message.remaining();
     var out = ByteBuffer.allocate(HeaderOffsets.ETHERNET + header + length);
@@ -32,7 +32,7 @@ public final class IpPackets {
     return Packet.corrected(out.put(message));
   }
 
-  private static byte[] bytes(IpAddress ip) {
-    return ip.bits().bytes(ip.family().width() / Byte.SIZE);
+  private static byte[] bytes(Address ip) {
+    return ip.bytes();
   }
 }

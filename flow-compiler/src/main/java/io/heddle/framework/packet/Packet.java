@@ -1,9 +1,9 @@
 package io.heddle.framework.packet;
 
 import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Field;
-import io.heddle.framework.flow.IpAddress;
-import io.heddle.framework.flow.IpAddress.Family;
+import io.heddle.model.net.Address;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -91,9 +91,9 @@ public final class Packet {
   }
 
   /** The address in a field of either IP version, such as {@link Family#source}. */
-  public Optional<IpAddress> address(Function<Family, Field> field) {
+  public Optional<Address> address(Function<Family, Field> field) {
     var family = get(Field.IPV4_SRC).isPresent() ? Family.IPV4 : Family.IPV6;
-    return get(field.apply(family)).map(bits -> new IpAddress(family, bits));
+    return get(field.apply(family)).map(bits -> family.address(bits));
   }
 
   /**

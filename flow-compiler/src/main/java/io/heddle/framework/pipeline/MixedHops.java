@@ -4,10 +4,11 @@ import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
 import io.heddle.framework.flow.Action;
+import io.heddle.framework.flow.AddressActions;
 import io.heddle.framework.flow.Bits;
-import io.heddle.framework.flow.IpAddress;
-import io.heddle.framework.flow.IpAddress.Family;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Match;
+import io.heddle.model.net.Address;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -21,15 +22,15 @@ import java.util.stream.Stream;
  */
 public final class MixedHops {
   /** An address in a switch, or without one any address there. */
-  public record Place(UUID logicalSwitch, Optional<IpAddress> ip) {}
+  public record Place(UUID logicalSwitch, Optional<Address> ip) {}
 
   /** The next hops for packets of the other version; see {@link #pairs}. */
-  public static final Relation<Place, IpAddress> ALL = Relation.union("MIXED_HOPS");
+  public static final Relation<Place, Address> ALL = Relation.union("MIXED_HOPS");
 
   private MixedHops() {}
 
   /** The pairs that one next hop contributes to {@link #ALL}. */
-  public static Stream<Pair<Place, IpAddress>> pairs(UUID logicalSwitch, IpAddress nexthop) {
+  public static Stream<Pair<Place, Address>> pairs(UUID logicalSwitch, Address nexthop) {
     // The value for any address is constant, so only the first and last next hop wake its readers.
     return Stream.of(
         new Pair<>(new Place(logicalSwitch, Optional.of(nexthop)), nexthop),
@@ -37,48 +38,48 @@ public final class MixedHops {
   }
 
   /** The value of a next hop register that stands for no address of this version. */
-  public static IpAddress none(Family family) {
-    return new IpAddress(family, Bits.ones(family.width()));
+  public static Address none(Family family) {
+    return family.address(Bits.ones(family.width()));
   }
 
   /** Restricts a match to packets that have no next hop of either version. */
   public static Match withoutAny(Match others) {
     var match = others;
     for (var family : Family.values()) {
-      match = match.and(family.nexthop(), none(family).bits());
+      match = match.and(family.nexthop(), Bits.of(none(family)));
     }
     return match;
   }
 
   /** Actions that set the next hop of packets of the given version. */
-  public static List<Action> set(IpAddress nexthop, Family packets) {
-    var actions = new ArrayList<>(nexthop.asNexthop());
-    if (packets != nexthop.family()) {
-      actions.addAll(none(packets).asNexthop());
+  public static List<Action> set(Address nexthop, Family packets) {
+    var actions = new ArrayList<>(AddressActions.nexthop(nexthop));
+    if (packets != Family.of(nexthop)) {
+      actions.addAll(AddressActions.nexthop(none(packets)));
     }
     return actions;
   }
 
   /** Restricts a match to packets of one version whose next hop has the other. */
   public static Match of(Family packets, Match others) {
-    return none(packets).in(packets.nexthop(), others);
+    return others.andIp(packets.nexthop(), none(packets));
   }
 
   /** Restricts a match to packets of one version with this next hop. */
-  public static Match to(IpAddress nexthop, Family packets, Match others) {
-    var field = nexthop.family().nexthop();
-    return packets == nexthop.family()
-        ? nexthop.in(field, others)
-        : of(packets, others).and(field, nexthop.bits());
+  public static Match to(Address nexthop, Family packets, Match others) {
+    var field = Family.of(nexthop).nexthop();
+    return packets == Family.of(nexthop)
+        ? others.andIp(field, nexthop)
+        : of(packets, others).and(field, Bits.of(nexthop));
   }
 
   /** The matches for all packets whose next hop is an address in a switch. */
-  public static List<Match> to(IpAddress nexthop, UUID logicalSwitch, Match others, Reads network) {
-    var same = to(nexthop, nexthop.family(), others);
+  public static List<Match> to(Address nexthop, UUID logicalSwitch, Match others, Reads network) {
+    var same = to(nexthop, Family.of(nexthop), others);
     return !anyIn(logicalSwitch, network)
             || network.related(ALL, new Place(logicalSwitch, Optional.of(nexthop))).isEmpty()
         ? List.of(same)
-        : List.of(same, to(nexthop, nexthop.family().other(), others));
+        : List.of(same, to(nexthop, Family.of(nexthop).other(), others));
   }
 
   /** Whether a switch has such a next hop. */

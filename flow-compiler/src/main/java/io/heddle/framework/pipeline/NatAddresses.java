@@ -1,9 +1,8 @@
 package io.heddle.framework.pipeline;
 
 import com.google.common.primitives.Ints;
-import io.heddle.framework.flow.IpAddress;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.StatefulActions.NatRule;
-import io.heddle.framework.topology.Addressing;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
 import io.heddle.model.net.PortAddresses;
@@ -29,8 +28,8 @@ public record NatAddresses(Snapshot rows) {
   private static final int SOURCES = 64;
 
   /** Whether a router has the address itself, so that its load balancers may use it. */
-  public boolean isOfRouter(IpAddress ip) {
-    var text = AddressText.canonical(ip.text()).orElseThrow();
+  public boolean isOfRouter(Address ip) {
+    var text = AddressText.canonical(ip.toString()).orElseThrow();
     return !rows.index(LogicalRouterPort.class, DerivedIndexes.ADDRESS, text).isEmpty()
         || !rows.index(LogicalRouter.class, DerivedIndexes.ADDRESS, text).isEmpty();
   }
@@ -39,7 +38,7 @@ public record NatAddresses(Snapshot rows) {
    * The ports and known neighbours in the network of some connections. Empty if there are too many,
    * or if a route may lead to others.
    */
-  public Optional<List<IpAddress>> sources(NatRule connections) {
+  public Optional<List<Address>> sources(NatRule connections) {
     return rows.rows(LogicalRouter.class).values().stream()
         .filter(
             row ->
@@ -56,7 +55,6 @@ public record NatAddresses(Snapshot rows) {
                             port.getNetworksList().stream()
                                 .anyMatch(network -> overlaps(connections, network)))
                     .flatMap(this::neighbours)
-                    .map(Addressing::ip)
                     .filter(ip -> NatChanges.contains(connections, ip))
                     .distinct()
                     .limit(SOURCES + 1)
@@ -102,10 +100,9 @@ public record NatAddresses(Snapshot rows) {
             ? Math.min(connections.length(), Objects.requireNonNullElse(Ints.tryParse(parts[1]), 0))
             : connections.length();
     return AddressText.address(parts[0])
-        .map(Addressing::ip)
         .filter(
             ip ->
-                ip.family() == connections.network().family()
+                Family.of(ip) == Family.of(connections.network())
                     && ip.network(length).equals(connections.network().network(length)))
         .isPresent();
   }

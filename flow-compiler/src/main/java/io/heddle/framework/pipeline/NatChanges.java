@@ -1,8 +1,9 @@
 package io.heddle.framework.pipeline;
 
 import com.google.common.collect.Sets;
-import io.heddle.framework.flow.IpAddress;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.StatefulActions.NatRule;
+import io.heddle.model.net.Address;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -24,10 +25,10 @@ public final class NatChanges {
    */
   public record Filter(
       int zone,
-      Optional<IpAddress> source,
-      Optional<IpAddress> destination,
-      Optional<IpAddress> replySource,
-      Optional<IpAddress> replyDestination) {}
+      Optional<Address> source,
+      Optional<Address> destination,
+      Optional<Address> replySource,
+      Optional<Address> replyDestination) {}
 
   private NatChanges() {}
 
@@ -87,7 +88,7 @@ public final class NatChanges {
   public static List<NatRule> narrowed(
       NatRule connections,
       Collection<NatRule> rules,
-      Function<NatRule, Optional<List<IpAddress>>> sources) {
+      Function<NatRule, Optional<List<Address>>> sources) {
     if (isSingle(connections) || !hitsValid(connections, rules)) {
       return List.of(connections);
     }
@@ -101,28 +102,28 @@ public final class NatChanges {
    * The external address of some connections if no rule has it any more. Another router may get it,
    * so the connections of all protocols end.
    */
-  public static Optional<IpAddress> released(NatRule connections, Collection<NatRule> rules) {
+  public static Optional<Address> released(NatRule connections, Collection<NatRule> rules) {
     var address = external(connections);
     return address.filter(
         any -> rules.stream().map(NatChanges::external).noneMatch(address::equals));
   }
 
-  public static boolean contains(NatRule rule, IpAddress ip) {
-    return ip.family() == rule.network().family()
+  public static boolean contains(NatRule rule, Address ip) {
+    return Family.of(ip) == Family.of(rule.network())
         && ip.network(rule.length()).equals(rule.network().network(rule.length()));
   }
 
-  private static Optional<IpAddress> external(NatRule rule) {
+  private static Optional<Address> external(NatRule rule) {
     return rule.result().map(result -> rule.leaving() ? result : rule.network());
   }
 
-  private static NatRule at(IpAddress ip, NatRule of) {
+  private static NatRule at(Address ip, NatRule of) {
     return new NatRule(
         of.zone(),
         of.owned(),
         of.leaving(),
         ip,
-        ip.family().width(),
+        ip.bits(),
         of.remote(),
         of.rank(),
         of.condition(),
@@ -152,7 +153,7 @@ public final class NatChanges {
   private static boolean overlap(NatRule one, NatRule other) {
     int length = Math.min(one.length(), other.length());
     return one.leaving() == other.leaving()
-        && one.network().family() == other.network().family()
+        && Family.of(one.network()) == Family.of(other.network())
         && (one.remote().isEmpty()
             || other.remote().isEmpty()
             || one.remote().equals(other.remote()))
@@ -171,12 +172,12 @@ public final class NatChanges {
   }
 
   private static boolean isSingle(NatRule rule) {
-    return rule.length() == rule.network().family().width();
+    return rule.length() == rule.network().bits();
   }
 
   /** The connections with the result of one rule, in the network of another. */
   private static NatRule part(
-      NatRule of, boolean leaving, NatRule in, Optional<IpAddress> remote, int rank) {
+      NatRule of, boolean leaving, NatRule in, Optional<Address> remote, int rank) {
     return new NatRule(
         of.zone(),
         of.owned(),

@@ -1,16 +1,13 @@
 package io.heddle.framework.pipeline;
 
-import inet.ipaddr.IPAddress;
-import inet.ipaddr.IPAddressNetwork.IPAddressGenerator;
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.topology.Addressing;
-import io.heddle.framework.topology.Addressing.Address;
 import io.heddle.framework.topology.Addressing.Claim;
 import io.heddle.framework.topology.Addressing.Mac;
+import io.heddle.framework.topology.Addressing.SwitchAddress;
 import io.heddle.framework.topology.Routing;
 import io.heddle.framework.topology.Topology;
 import io.heddle.framework.topology.Topology.Port;
@@ -19,6 +16,7 @@ import io.heddle.model.gateway.ReservingPorts;
 import io.heddle.model.gateway.RouterClaims;
 import io.heddle.model.gateway.RouterClaims.Held;
 import io.heddle.model.gateway.RouterClaims.Mentions;
+import io.heddle.model.net.Address;
 import io.heddle.model.schema.AllRows;
 import io.heddle.model.schema.SwitchPorts;
 import io.heddle.v1.LoadBalancer;
@@ -77,17 +75,17 @@ public final class ProviderAddresses {
     return !network.related(Uplinks.NETWORK_PORTS, logicalSwitch).isEmpty();
   }
 
-  public static Optional<Port> rival(Port port, IpAddress ip, Reads network) {
+  public static Optional<Port> rival(Port port, Address ip, Reads network) {
     var in = port.logicalSwitch();
     // Those of routers follow from their MAC addresses.
-    if (ip.linkLocal() || !applies(in, network)) {
+    if (ip.isIpv6LinkLocal() || !applies(in, network)) {
       return Optional.empty();
     }
-    var listed = network.first(Addressing.PORTS_WITH_IP, new Address(in, ip));
+    var listed = network.first(Addressing.PORTS_WITH_IP, new SwitchAddress(in, ip));
     if (isOnlyRouter(port, listed, network)) {
       return Optional.empty();
     }
-    var mentions = Mentions.of(parsed(ip), kind -> isUsed(kind, network), network);
+    var mentions = Mentions.of(ip, kind -> isUsed(kind, network), network);
     return isUncontested(port, listed, mentions.claimants(network), network)
         ? Optional.empty()
         : rival(port.uuid(), listed, mentions.claims(in, network), network)
@@ -109,11 +107,6 @@ public final class ProviderAddresses {
                 RouterClaims.ofFloating(port.logicalSwitch(), address, nats, network),
                 network)
             .flatMap(uuid -> network.ask(new Topology.PortOf(uuid)));
-  }
-
-  /** Converts an address to the form that {@link RouterClaims} uses. */
-  public static IPAddress parsed(IpAddress ip) {
-    return new IPAddressGenerator().from(ip.bits().bytes(ip.family().width() / Byte.SIZE));
   }
 
   private static boolean isUsed(Class<?> kind, Reads network) {

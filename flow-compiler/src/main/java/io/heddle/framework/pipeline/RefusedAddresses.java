@@ -2,11 +2,11 @@ package io.heddle.framework.pipeline;
 
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
+import io.heddle.framework.flow.Bits;
 import io.heddle.framework.flow.DropCause;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flow;
-import io.heddle.framework.flow.IpAddress;
-import io.heddle.framework.flow.IpAddress.Family;
 import io.heddle.framework.flow.LookupTables.LookupBands;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.RouterInTables.RouterPortBands;
@@ -15,14 +15,15 @@ import io.heddle.framework.flow.Table;
 import io.heddle.framework.plan.Emission;
 import io.heddle.framework.plan.Layer;
 import io.heddle.framework.topology.Addressing;
-import io.heddle.framework.topology.Addressing.Address;
 import io.heddle.framework.topology.Addressing.Mac;
+import io.heddle.framework.topology.Addressing.SwitchAddress;
 import io.heddle.framework.topology.ConnectedDatapaths;
 import io.heddle.framework.topology.DuplicateAddresses;
 import io.heddle.framework.topology.Routing;
 import io.heddle.framework.topology.Routing.RouterPort;
 import io.heddle.framework.topology.Topology;
 import io.heddle.framework.topology.Topology.Port;
+import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressPairs;
 import io.heddle.model.net.Prefix;
 import io.heddle.v1.LogicalSwitchPort;
@@ -46,7 +47,7 @@ public final class RefusedAddresses {
   /** Refuses the ports that have lost a MAC address, and returns whether the first one has it. */
   public static boolean emit(Port first, Mac mac, Reads network, Emission.Sink out) {
     for (var port : claimants(Addressing.PORTS_WITH_MAC, mac, first, network)) {
-      var shared = io.heddle.model.net.Address.mac(mac.address());
+      var shared = Address.mac(mac.address());
       ProviderAddresses.rival(port, mac.address(), network)
           .filter(rival -> !isPair(port, rival, shared, network))
           .ifPresent(rival -> refuse(port, mac.address(), rival, network, out));
@@ -58,21 +59,15 @@ public final class RefusedAddresses {
   }
 
   /** The same for an IP address. */
-  public static boolean emit(Port first, Address address, Reads network, Emission.Sink out) {
+  public static boolean emit(Port first, SwitchAddress address, Reads network, Emission.Sink out) {
     var ip = address.ip();
     for (var port : claimants(Addressing.PORTS_WITH_IP, address, first, network)) {
       ProviderAddresses.rival(port, ip, network)
-          .filter(
-              rival ->
-                  !isPair(
-                      port,
-                      rival,
-                      io.heddle.model.net.Address.of(ProviderAddresses.parsed(ip)),
-                      network))
+          .filter(rival -> !isPair(port, rival, ip, network))
           .ifPresent(rival -> refuse(port, ip, rival, network, out));
     }
     var rival = ProviderAddresses.rival(first, ip, network);
-    rival.ifPresent(older -> report(first, ip.text(), older, network, out));
+    rival.ifPresent(older -> report(first, ip.toString(), older, network, out));
     return rival.isEmpty();
   }
 
@@ -87,8 +82,7 @@ public final class RefusedAddresses {
         .toList();
   }
 
-  private static boolean isPair(
-      Port port, Port rival, io.heddle.model.net.Address shared, Reads network) {
+  private static boolean isPair(Port port, Port rival, Address shared, Reads network) {
     return Stream.of(port, rival)
         .allMatch(
             one ->
@@ -130,19 +124,18 @@ public final class RefusedAddresses {
             });
   }
 
-  private static void refuse(
-      Port port, IpAddress ip, Port rival, Reads network, Emission.Sink out) {
+  private static void refuse(Port port, Address ip, Port rival, Reads network, Emission.Sink out) {
     if (port.router()) {
       network
           .ask(new Routing.RouterPortBehind(port.uuid()))
           .ifPresent(behind -> emitSources(behind, port, ip, 0, network, out));
-    } else if (ip.family() == Family.IPV4) {
-      drop(port, rival, List.of(Match.arp().and(Field.ARP_SPA, ip.bits())), out);
+    } else if (ip.isIpv4()) {
+      drop(port, rival, List.of(Match.arp().and(Field.ARP_SPA, Bits.of(ip))), out);
     } else {
       var claims =
           List.of(
-              discovery(ADVERTISEMENT).and(Field.ND_TARGET, ip.bits()),
-              discovery(SOLICITATION).and(Field.IPV6_SRC, ip.bits()));
+              discovery(ADVERTISEMENT).and(Field.ND_TARGET, Bits.of(ip)),
+              discovery(SOLICITATION).and(Field.IPV6_SRC, Bits.of(ip)));
       drop(port, rival, claims, out);
     }
   }
@@ -177,7 +170,7 @@ public final class RefusedAddresses {
    * @param order differs between the kinds of rows by which a router claims an address
    */
   public static void emitSources(
-      RouterPort port, Port at, IpAddress ip, int order, Reads network, Emission.Sink out) {
+      RouterPort port, Port at, Address ip, int order, Reads network, Emission.Sink out) {
     if (!ProviderAddresses.admits(port, at, network)) {
       // The port sends nothing, and these flows would match the frames of the MAC address' owner.
       return;
@@ -186,9 +179,9 @@ public final class RefusedAddresses {
       return;
     }
     var from = Match.of(Field.DATAPATH, at.datapath()).and(Field.ETH_SRC, port.mac());
-    var frames = new ArrayList<>(List.of(ip.in(ip.family().source(), from)));
-    if (ip.family() == IpAddress.Family.IPV4) {
-      frames.add(from.and(Match.arp()).and(Field.ARP_SPA, ip.bits()));
+    var frames = new ArrayList<>(List.of(from.andSource(ip)));
+    if (ip.isIpv4()) {
+      frames.add(from.and(Match.arp()).and(Field.ARP_SPA, Bits.of(ip)));
     }
     for (var some : frames) {
       out.flow(
@@ -198,9 +191,9 @@ public final class RefusedAddresses {
     }
   }
 
-  private static boolean contains(Prefix network, IpAddress ip) {
-    var own = IpAddress.of(network.address().getBytes());
-    return own.family() == ip.family()
+  private static boolean contains(Prefix network, Address ip) {
+    var own = network.address();
+    return Family.of(own) == Family.of(ip)
         && own.network(network.length()).equals(ip.network(network.length()));
   }
 }

@@ -10,6 +10,7 @@ import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Flow;
 import io.heddle.framework.plan.Emission;
 import io.heddle.framework.plan.Layer;
@@ -216,7 +217,7 @@ public final class TunnelPeers {
     var own = network.ask(new Underlay.Addresses(chassis));
     return own.isEmpty()
         ? List.of()
-        : layers.stream().<Layer>map(by -> new Layer.Addressed(by, own.get(0).family())).toList();
+        : layers.stream().<Layer>map(by -> new Layer.Addressed(by, Family.of(own.get(0)))).toList();
   }
 
   private static Pair<Layer, UUID> holding(Optional<UUID> peer, End holder) {

@@ -12,10 +12,10 @@ import io.heddle.framework.expression.Expression;
 import io.heddle.framework.expression.Member;
 import io.heddle.framework.expression.Superset;
 import io.heddle.framework.expression.Value;
-import io.heddle.framework.flow.IpAddress;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.plan.AddressSource;
 import io.heddle.framework.rule.AddressBuckets.Filled;
-import io.heddle.framework.rule.GroupAddresses.Family;
+import io.heddle.framework.rule.GroupAddresses.Members;
 import io.heddle.framework.topology.Addressing;
 import io.heddle.framework.topology.DuplicateAddresses;
 import io.heddle.model.schema.Schema;
@@ -107,7 +107,7 @@ public final class AddressSets {
   }
 
   /** The addresses of a port group's ports. */
-  private record OfPorts(Family ports) implements AddressSource {
+  private record OfPorts(Members ports) implements AddressSource {
     @Override
     public Collection<Integer> buckets(Reads network) {
       return network.related(GroupAddresses.BUCKETS_OF, ports);
@@ -140,8 +140,8 @@ public final class AddressSets {
     return network.index(AddressSet.class, "name", name).stream()
         .findFirst()
         .<AddressSource>map(OfRow::new)
-        .or(() -> ofPorts(name, "_ip4", IpAddress.Family.IPV4, network))
-        .or(() -> ofPorts(name, "_ip6", IpAddress.Family.IPV6, network))
+        .or(() -> ofPorts(name, "_ip4", Family.IPV4, network))
+        .or(() -> ofPorts(name, "_ip6", Family.IPV6, network))
         .or(() -> Optional.of(new OfChecks()).filter(set -> name.equals(OfChecks.NAME)))
         .or(() -> DomainSets.named(name, network));
   }
@@ -211,7 +211,7 @@ public final class AddressSets {
   }
 
   private static Optional<AddressSource> ofPorts(
-      String name, String end, IpAddress.Family family, Reads network) {
+      String name, String end, Family family, Reads network) {
     if (!name.endsWith(end)) {
       return Optional.empty();
     }
@@ -219,7 +219,7 @@ public final class AddressSets {
         .index(PortGroup.class, "name", name.substring(0, name.length() - end.length()))
         .stream()
         .findFirst()
-        .map(group -> new OfPorts(new Family(group, family)));
+        .map(group -> new OfPorts(new Members(group, family)));
   }
 
   /** All members of the set that expressions call {@code $name}. */

@@ -5,9 +5,8 @@ import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
 import io.heddle.framework.expression.Member;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.plan.AddressSource;
-import io.heddle.framework.topology.Addressing;
+import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
 import io.heddle.model.net.DomainPattern;
 import io.heddle.v1.DomainSet;
@@ -22,7 +21,7 @@ final class DomainSets {
   private record Bucket(UUID set, int number) {}
 
   /** An address stops to count as soon as its set loses its name. */
-  static final Relation<Bucket, IpAddress> ADDRESSES =
+  static final Relation<Bucket, Address> ADDRESSES =
       new Relation<>(
           "RESOLVED_ADDRESSES",
           ResolvedAddress.class,
@@ -33,7 +32,6 @@ final class DomainSets {
                 .get(DomainSet.class, set)
                 .filter(names -> DomainPattern.covers(names, row.getDomain()))
                 .flatMap(names -> AddressText.address(row.getIp()))
-                .map(Addressing::ip)
                 .map(ip -> new Pair<>(new Bucket(set, AddressBuckets.bucket(ip)), ip))
                 .stream()
                 .toList();

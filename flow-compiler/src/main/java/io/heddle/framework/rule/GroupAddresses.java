@@ -8,9 +8,10 @@ import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
-import io.heddle.framework.flow.IpAddress;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.topology.Addressing;
 import io.heddle.framework.topology.Addressing.Addresses;
+import io.heddle.model.net.Address;
 import io.heddle.runtime.Threshold;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -23,21 +24,21 @@ final class GroupAddresses {
   private GroupAddresses() {}
 
   /** The IP addresses of a group's ports. */
-  record Family(UUID group, IpAddress.Family family) {}
+  record Members(UUID group, Family family) {}
 
   /** A part of these addresses. */
-  private record Bucket(Family ports, int number) {}
+  private record Bucket(Members ports, int number) {}
 
-  static final Relation<Family, IpAddress> ALL = ofAddresses("ADDRESSES_OF_GROUPS", ip -> ip);
+  static final Relation<Members, Address> ALL = ofAddresses("ADDRESSES_OF_GROUPS", ip -> ip);
 
   /** The buckets that have addresses of a group's ports. */
-  static final Relation<Family, Integer> BUCKETS_OF =
+  static final Relation<Members, Integer> BUCKETS_OF =
       ofAddresses("BUCKETS_OF", AddressBuckets::bucket);
 
   /** The family itself if it is large. Rules read all addresses of the others anyway. */
-  private record IfLarge(Family ports) implements Query<Optional<Family>> {
+  private record IfLarge(Members ports) implements Query<Optional<Members>> {
     @Override
-    public Optional<Family> answer(Reads network) {
+    public Optional<Members> answer(Reads network) {
       return Optional.of(ports)
           .filter(
               any ->
@@ -46,13 +47,13 @@ final class GroupAddresses {
     }
   }
 
-  private static final Relation<Family, Family> LARGE =
+  private static final Relation<Members, Members> LARGE =
       Relation.of(
           "LARGE_GROUPS",
           Domain.of(new Facts<>(Domain.keys(BUCKETS_OF), IfLarge::new), ports -> ports));
 
   /** The addresses of large families. */
-  static final Relation<Bucket, IpAddress> DIVIDED =
+  static final Relation<Bucket, Address> DIVIDED =
       Relation.derived(
           "ADDRESSES_IN_BUCKETS",
           Derivation.join(
@@ -60,27 +61,27 @@ final class GroupAddresses {
               ALL,
               (ports, ip) -> new Pair<>(new Bucket(ports, AddressBuckets.bucket(ip)), ip)));
 
-  static boolean isLarge(Family ports, Reads network) {
+  static boolean isLarge(Members ports, Reads network) {
     return network.ask(new IfLarge(ports)).isPresent();
   }
 
   /** The addresses in one bucket. */
-  static Collection<IpAddress> in(Family ports, int bucket, Reads network) {
+  static Collection<Address> in(Members ports, int bucket, Reads network) {
     return isLarge(ports, network)
         ? network.related(DIVIDED, new Bucket(ports, bucket))
         : Collections2.filter(
             network.related(ALL, ports), ip -> AddressBuckets.bucket(ip) == bucket);
   }
 
-  private static <V> Relation<Family, V> ofAddresses(String name, Function<IpAddress, V> value) {
+  private static <V> Relation<Members, V> ofAddresses(String name, Function<Address, V> value) {
     return new Relation<>(
         name,
         Addressing.ADDRESSES,
         (Addresses port) -> {
-          var pairs = new ArrayList<Pair<Family, V>>(port.groups().size());
+          var pairs = new ArrayList<Pair<Members, V>>(port.groups().size());
           for (var group : port.groups()) {
             for (var ip : port.grouped()) {
-              pairs.add(new Pair<>(new Family(group, ip.family()), value.apply(ip)));
+              pairs.add(new Pair<>(new Members(group, Family.of(ip)), value.apply(ip)));
             }
           }
           return pairs;

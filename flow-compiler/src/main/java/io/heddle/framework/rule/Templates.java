@@ -2,7 +2,7 @@ package io.heddle.framework.rule;
 
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
-import io.heddle.framework.flow.IpAddress.Family;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.topology.Endpoint;
 import io.heddle.framework.topology.Topology.ChassisName;
 import io.heddle.model.gateway.GatewayChoice;
@@ -114,7 +114,7 @@ public final class Templates {
   /** Whether a service has the template's IP version. */
   public static boolean allows(LoadBalancer row, Endpoint service, List<String> faults) {
     var family = family(row).orElseThrow();
-    boolean allowed = service.ip().family() == family;
+    boolean allowed = Family.of(service.ip()) == family;
     if (!allowed) {
       var expected = family == Family.IPV4 ? "an IPv4" : "an IPv6";
       faults.add(

@@ -6,13 +6,12 @@ import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
-import io.heddle.framework.flow.Bits;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.topology.Topology.Behind;
 import io.heddle.framework.topology.Topology.Port;
 import io.heddle.framework.topology.Topology.PortOf;
 import io.heddle.model.gateway.ReservingPorts;
 import io.heddle.model.gateway.RouterClaims;
+import io.heddle.model.net.Address;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.model.schema.Column;
 import io.heddle.v1.LogicalSwitchPort;
@@ -55,10 +54,10 @@ public final class Addressing {
   }
 
   /** An IP address in one switch. */
-  public record Address(UUID logicalSwitch, IpAddress ip) {
+  public record SwitchAddress(UUID logicalSwitch, Address ip) {
     @Override
     public boolean equals(Object other) {
-      return other instanceof Address address
+      return other instanceof SwitchAddress address
           && ip.equals(address.ip)
           && logicalSwitch.equals(address.logicalSwitch);
     }
@@ -99,7 +98,7 @@ public final class Addressing {
   }
 
   /** A MAC address of a port and the IP addresses that belong to it. */
-  public record Held(long mac, List<IpAddress> ips) {}
+  public record Held(long mac, List<Address> ips) {}
 
   /**
    * The known addresses of a switch port.
@@ -119,7 +118,7 @@ public final class Addressing {
       boolean local,
       boolean securedAsHeld,
       List<UUID> groups,
-      List<IpAddress> grouped) {}
+      List<Address> grouped) {}
 
   /**
    * The known addresses of a port. A port that leads to a router has the addresses of the router's
@@ -167,7 +166,7 @@ public final class Addressing {
           own.groups(),
           PortAddresses.isPlain(row)
               ? held.get(0).ips()
-              : PortAddresses.listed(row).stream().map(Addressing::ip).toList());
+              : PortAddresses.listed(row).stream().toList());
     }
 
     private static boolean isLocal(Port port, Reads network) {
@@ -180,11 +179,11 @@ public final class Addressing {
 
     private static Held held(PortAddresses.Known known) {
       if (known.ips().size() == 1) {
-        return new Held(known.mac(), List.of(ip(known.ips().get(0))));
+        return new Held(known.mac(), List.of(known.ips().get(0)));
       }
-      var ips = new ArrayList<IpAddress>(known.ips().size());
+      var ips = new ArrayList<Address>(known.ips().size());
       for (var address : known.ips()) {
-        ips.add(ip(address));
+        ips.add(address);
       }
       return new Held(known.mac(), List.copyOf(ips));
     }
@@ -198,16 +197,16 @@ public final class Addressing {
       ofAddresses("PORTS_WITH_MAC", (owner, held) -> List.of(new Mac(owner, held.mac())));
 
   /** Ports by IP address; normally one port for each address. */
-  public static final Relation<Address, Claim> PORTS_WITH_IP =
+  public static final Relation<SwitchAddress, Claim> PORTS_WITH_IP =
       ofAddresses(
           "PORTS_WITH_IP",
           (owner, held) -> {
             if (held.ips().size() == 1) {
-              return List.of(new Address(owner, held.ips().get(0)));
+              return List.of(new SwitchAddress(owner, held.ips().get(0)));
             }
-            var addresses = new ArrayList<Address>(held.ips().size());
+            var addresses = new ArrayList<SwitchAddress>(held.ips().size());
             for (var ip : held.ips()) {
-              addresses.add(new Address(owner, ip));
+              addresses.add(new SwitchAddress(owner, ip));
             }
             return addresses;
           });
@@ -294,19 +293,13 @@ public final class Addressing {
     return senders;
   }
 
-  /** Converts an address to the form that flows use. */
-  public static IpAddress ip(io.heddle.model.net.Address address) {
-    var family = address.isIpv4() ? IpAddress.Family.IPV4 : IpAddress.Family.IPV6;
-    return new IpAddress(family, new Bits(address.high(), address.low()));
-  }
-
   /** The MAC address that belongs to an IP address of a port. */
-  public static long mac(Reads network, Port owner, IpAddress ip) {
+  public static long mac(Reads network, Port owner, Address ip) {
     for (var held : network.ask(new AddressesOf(owner.uuid())).held()) {
       if (held.ips().contains(ip)) {
         return held.mac();
       }
     }
-    throw new NoSuchElementException(owner.name() + " does not have " + ip.text());
+    throw new NoSuchElementException(owner.name() + " does not have " + ip.toString());
   }
 }

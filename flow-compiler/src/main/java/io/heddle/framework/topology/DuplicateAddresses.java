@@ -1,11 +1,11 @@
 package io.heddle.framework.topology;
 
-import inet.ipaddr.mac.MACAddress;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.framework.topology.Addressing.Claim;
 import io.heddle.framework.topology.Topology.Port;
 import io.heddle.framework.topology.Topology.PortOf;
+import io.heddle.model.net.Address;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -57,6 +57,6 @@ public final class DuplicateAddresses {
   }
 
   public static String macText(long mac) {
-    return new MACAddress(mac).toColonDelimitedString();
+    return Address.mac(mac).toString();
   }
 }

@@ -1,7 +1,7 @@
 package io.heddle.framework.topology;
 
 import com.google.common.net.HostAndPort;
-import io.heddle.framework.flow.IpAddress;
+import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
 import java.util.Optional;
 
@@ -11,22 +11,22 @@ import java.util.Optional;
  *
  * @param port 0 for all ports
  */
-public record Endpoint(IpAddress ip, int port) {
+public record Endpoint(Address ip, int port) {
   /** Empty if the text is no such address. */
   public static Optional<Endpoint> parse(String text) {
     try {
       var parts = HostAndPort.fromString(text.strip());
       int port = parts.getPortOrDefault(0);
-      return AddressText.ip(parts.getHost())
+      return AddressText.address(parts.getHost())
           .filter(address -> port > 0 || !parts.hasPort())
-          .map(address -> new Endpoint(IpAddress.of(address.getBytes()), port));
+          .map(address -> new Endpoint(address, port));
     } catch (IllegalArgumentException e) {
       return Optional.empty();
     }
   }
 
   /** Parses an address without a port, with or without brackets. */
-  public static Optional<IpAddress> address(String text) {
+  public static Optional<Address> address(String text) {
     return parse(text).filter(found -> found.port() == 0).map(Endpoint::ip);
   }
 
@@ -38,8 +38,8 @@ public record Endpoint(IpAddress ip, int port) {
   @Override
   public String toString() {
     if (port == 0) {
-      return ip.text();
+      return ip.toString();
     }
-    return (ip.family() == IpAddress.Family.IPV4 ? ip.text() : "[" + ip.text() + "]") + ":" + port;
+    return (ip.isIpv4() ? ip.toString() : "[" + ip.toString() + "]") + ":" + port;
   }
 }

@@ -6,7 +6,6 @@ import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.plan.Layer;
 import io.heddle.framework.topology.BoundPorts.Site;
 import io.heddle.framework.topology.ConnectedDatapaths.DomainOf;
@@ -249,7 +248,7 @@ public final class Presence {
   }
 
   /** The same for an IP address of the port. Gateways answer only for those of their routers. */
-  public static List<Layer> about(Port port, IpAddress ip, Layer whole, Reads network) {
+  public static List<Layer> about(Port port, Address ip, Layer whole, Reads network) {
     var layers = about(port, whole, network);
     return layers.get(0).equals(whole)
             || network
@@ -257,7 +256,7 @@ public final class Presence {
                 .orElseThrow()
                 .addresses()
                 .ips()
-                .contains(new Address(ip.family().width(), ip.bits().high(), ip.bits().low()))
+                .contains(new Address(ip.bits(), ip.high(), ip.low()))
         ? layers
         : List.of(whole);
   }

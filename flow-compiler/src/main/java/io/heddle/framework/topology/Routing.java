@@ -2,14 +2,13 @@ package io.heddle.framework.topology;
 
 import com.google.common.collect.ImmutableSet;
 import com.google.protobuf.Message;
-import inet.ipaddr.mac.MACAddress;
 import io.heddle.engine.Domain;
 import io.heddle.engine.Facts;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
-import io.heddle.framework.flow.IpAddress;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.topology.Topology.PortOf;
 import io.heddle.model.host.Mtu;
 import io.heddle.model.net.Address;
@@ -110,7 +109,7 @@ public final class Routing {
 
     private static RouterPort port(UUID uuid, LogicalRouterPort row, Router router) {
       long mac = PortAddresses.macBits(row.getMac());
-      var ofMac = new Prefix(new MACAddress(mac).toLinkLocalIPv6(), LINK_LOCAL_PREFIX);
+      var ofMac = new Prefix(Address.linkLocal(mac), LINK_LOCAL_PREFIX);
       var networks = new ArrayList<Prefix>(1);
       var linkLocals = new ArrayList<Prefix>(1);
       for (var text : row.getNetworksList()) {
@@ -119,8 +118,8 @@ public final class Routing {
       }
       linkLocals.add(ofMac);
       var ips = ImmutableSet.<Address>builder();
-      networks.forEach(network -> ips.add(Address.of(network.address())));
-      linkLocals.forEach(network -> ips.add(Address.of(network.address())));
+      networks.forEach(network -> ips.add(network.address()));
+      linkLocals.forEach(network -> ips.add(network.address()));
       return new RouterPort(
           uuid,
           row.getName(),
@@ -140,7 +139,7 @@ public final class Routing {
      * IPv4 link-local networks are treated like all others: a router can have each of them once.
      */
     private static boolean isLinkLocal(Prefix network) {
-      return network.address().isIPv6() && network.address().isLinkLocal();
+      return network.address().hasLinkScope();
     }
   }
 
@@ -294,13 +293,13 @@ public final class Routing {
   }
 
   /** One of a router's own addresses. */
-  public record RouterAddress(UUID router, IpAddress ip) {}
+  public record RouterAddress(UUID router, Address ip) {}
 
   /** A network in which a router has a port. */
-  public record RouterNetwork(UUID router, IpAddress ip, int length) {}
+  public record RouterNetwork(UUID router, Address ip, int length) {}
 
   /** Prefix lengths of a router's networks for one IP version. */
-  private record Lengths(UUID router, IpAddress.Family family) {}
+  private record Lengths(UUID router, Family family) {}
 
   /** Working ports with an address, normally one. */
   public static final Relation<RouterAddress, UUID> ROUTER_ADDRESSES =
@@ -321,10 +320,10 @@ public final class Routing {
           "PREFIX_LENGTHS",
           port ->
               port.networks().stream()
-                  .map(n -> new Pair<>(new Lengths(port.router(), ip(n).family()), n.length())));
+                  .map(n -> new Pair<>(new Lengths(port.router(), Family.of(ip(n))), n.length())));
 
-  private static IpAddress ip(Prefix prefix) {
-    return IpAddress.of(prefix.address().getBytes());
+  private static Address ip(Prefix prefix) {
+    return prefix.address();
   }
 
   public static RouterNetwork network(RouterPort port, Prefix prefix) {
@@ -367,7 +366,7 @@ public final class Routing {
     var port = network.ask(new RouterPortOf(uuid)).orElseThrow();
     return !port.peer().isEmpty()
         && port.networks().stream()
-            .filter(own -> own.length() == ip(own).family().width())
+            .filter(own -> own.length() == ip(own).bits())
             .anyMatch(
                 own ->
                     key.equals(network(port, own))
@@ -381,7 +380,7 @@ public final class Routing {
   }
 
   /** Whether an address is one of the router's own. */
-  public record OwnAddress(UUID router, IpAddress ip) implements Query.Inline<Boolean> {
+  public record OwnAddress(UUID router, Address ip) implements Query.Inline<Boolean> {
     @Override
     public Boolean answer(Reads network) {
       return !network.related(ROUTER_ADDRESSES, new RouterAddress(router, ip)).isEmpty();
@@ -389,11 +388,11 @@ public final class Routing {
   }
 
   /** The port whose network contains an address; the longest prefix wins. */
-  public record PortTowards(UUID router, IpAddress ip) implements Query<Optional<UUID>> {
+  public record PortTowards(UUID router, Address ip) implements Query<Optional<UUID>> {
     @Override
     public Optional<UUID> answer(Reads network) {
       var lengths =
-          new ArrayList<>(network.related(PREFIX_LENGTHS, new Lengths(router, ip.family())));
+          new ArrayList<>(network.related(PREFIX_LENGTHS, new Lengths(router, Family.of(ip))));
       lengths.sort(Comparator.reverseOrder());
       for (int length : lengths) {
         var key = new RouterNetwork(router, ip.network(length), length);

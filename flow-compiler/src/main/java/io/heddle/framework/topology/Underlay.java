@@ -5,13 +5,14 @@ import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
-import io.heddle.framework.flow.IpAddress;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.plan.Layer;
 import io.heddle.model.host.Encryption;
 import io.heddle.model.host.Mtu;
 import io.heddle.model.host.RemoteChassis;
 import io.heddle.model.host.TunnelPlan;
 import io.heddle.model.host.TunnelPorts;
+import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
 import io.heddle.model.net.TunnelPort;
 import io.heddle.model.net.TunnelProtocol;
@@ -82,13 +83,12 @@ public final class Underlay {
   }
 
   /** Addresses of the tunnels to a chassis, in order. */
-  public record Addresses(UUID chassis) implements Query<List<IpAddress>> {
+  public record Addresses(UUID chassis) implements Query<List<Address>> {
     @Override
-    public List<IpAddress> answer(Reads network) {
-      var addresses = new TreeMap<String, IpAddress>();
+    public List<Address> answer(Reads network) {
+      var addresses = new TreeMap<String, Address>();
       for (var encap : encaps(chassis, network)) {
-        AddressText.ip(encap.getIp())
-            .ifPresent(ip -> addresses.put(encap.getIp(), IpAddress.of(ip.getBytes())));
+        AddressText.address(encap.getIp()).ifPresent(ip -> addresses.put(encap.getIp(), ip));
       }
       return List.copyOf(addresses.values());
     }
@@ -172,7 +172,7 @@ public final class Underlay {
    * @param layer that of the chassis that send this way
    * @param address the receiver, if the port leads to all chassis
    */
-  public record OwnWay(TunnelType type, Layer layer, int ofport, Optional<IpAddress> address) {}
+  public record OwnWay(TunnelType type, Layer layer, int ofport, Optional<Address> address) {}
 
   /** These ways to a chassis, for senders with either kind of {@link TunnelPorts}. */
   public record OwnWaysTo(UUID chassis) implements Query<List<OwnWay>> {
@@ -190,7 +190,7 @@ public final class Underlay {
         var address = network.ask(new Addresses(chassis)).stream().findFirst();
         if (address.isPresent()) {
           var shared = new Layer.OwnTunnels(type, TunnelPorts.SHARED);
-          var layer = new Layer.Addressed(shared, address.get().family());
+          var layer = new Layer.Addressed(shared, Family.of(address.get()));
           ways.add(new OwnWay(type, layer, TunnelProtocol.of(type).ofport(), address));
         }
       }

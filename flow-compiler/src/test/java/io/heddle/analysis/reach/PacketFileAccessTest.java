@@ -18,10 +18,10 @@ import io.heddle.analysis.trace.TracedNetwork;
 import io.heddle.analysis.trace.Tracer;
 import io.heddle.engine.Reads;
 import io.heddle.framework.flow.Field;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.packet.Packet;
 import io.heddle.model.Depth;
 import io.heddle.model.MemoryStore;
+import io.heddle.model.net.Address;
 import io.heddle.model.net.Prefix;
 import io.heddle.packets.FileChoice;
 import io.heddle.packets.Script;
@@ -145,7 +145,7 @@ class PacketFileAccessTest {
           || !arrived.get(Field.IP_PROTO).equals(sent.get(Field.IP_PROTO))) {
         return false;
       }
-      var ip = Packets.subnet(Prefix.of(headers.group(4))).ip();
+      var ip = Packets.subnet(Prefix.of(headers.group(4))).address();
       boolean tagged = arrived.toString().contains(" vlan ");
       var port = ports.iterator().next();
       return model.answer(
@@ -157,7 +157,7 @@ class PacketFileAccessTest {
      * A packet for a port inside only passes a physical network, and a tagged one is for a
      * container.
      */
-    private static boolean has(UUID uuid, IpAddress ip, boolean tagged, Reads network) {
+    private static boolean has(UUID uuid, Address ip, boolean tagged, Reads network) {
       var port = network.ask(new PortEnd.Of(uuid));
       var of = PortClass.of(uuid, network);
       if (of.type().isOutside()) {

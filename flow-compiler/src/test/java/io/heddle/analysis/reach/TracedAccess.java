@@ -12,7 +12,6 @@ import io.heddle.feature.gateway.Gateways.PlaceOf;
 import io.heddle.framework.flow.Bits;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.packet.Packet;
-import io.heddle.framework.topology.Addressing;
 import io.heddle.model.gateway.GatewayChoice;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.PortAddresses;
@@ -267,7 +266,7 @@ final class TracedAccess {
     return Set.of(
             "10.0.%d.%d".formatted(vm.network(), vm.host()),
             "fd00:%d::%d".formatted(vm.network(), vm.host()),
-            Addressing.ip(linkLocal).text())
+            linkLocal.toString())
         .contains(destination);
   }
 }

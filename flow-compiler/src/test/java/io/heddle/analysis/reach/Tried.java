@@ -3,7 +3,6 @@ package io.heddle.analysis.reach;
 import io.heddle.analysis.reach.AccessPlan.Vm;
 import io.heddle.analysis.reach.network.Packets;
 import io.heddle.analysis.reach.sets.Header;
-import io.heddle.framework.flow.IpAddress.Family;
 import io.heddle.framework.packet.Packet;
 import io.heddle.model.net.Prefix;
 import io.heddle.packets.TestScene;
@@ -32,9 +31,9 @@ record Tried(
       List.of("tcp 4000 > 80", "udp 4000 > 53", "icmp echo id 1");
 
   Header header() {
-    var from = Packets.subnet(Prefix.of(source)).ip();
-    var to = Packets.subnet(Prefix.of(destination)).ip();
-    boolean four = from.family() == Family.IPV4;
+    var from = Packets.subnet(Prefix.of(source)).address();
+    var to = Packets.subnet(Prefix.of(destination)).address();
+    boolean four = from.isIpv4();
     return switch (SERVICES.indexOf(service)) {
       case 0 -> new Header(from, to, Packets.TCP, 4000, 80);
       case 1 -> new Header(from, to, Packets.UDP, 4000, 53);

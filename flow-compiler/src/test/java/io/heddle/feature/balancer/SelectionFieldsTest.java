@@ -3,6 +3,7 @@ package io.heddle.feature.balancer;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.heddle.feature.balancer.Services.Frontend;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.topology.Endpoint;
 import java.util.Set;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,6 +41,6 @@ class SelectionFieldsTest {
     var fields = new SelectionFields(names.isEmpty() ? Set.of() : Set.of(names.split(" ", -1)));
     var frontend = new Frontend(Endpoint.parse(service).orElseThrow(), protocol);
     assertEquals(hash, fields.hash(frontend).map(Enum::name).orElse(""));
-    assertEquals(fault, fields.fault(frontend.endpoint().ip().family()).isPresent());
+    assertEquals(fault, fields.fault(Family.of(frontend.endpoint().ip())).isPresent());
   }
 }

@@ -4,17 +4,17 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import inet.ipaddr.IPAddressString;
 import io.heddle.feature.bfd.BfdFrames.ReceivedDatagram;
 import io.heddle.feature.neighbour.Links.Link;
 import io.heddle.framework.flow.Action;
 import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Field;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.flow.Punt;
 import io.heddle.framework.flow.Table;
 import io.heddle.framework.packet.Packet;
 import io.heddle.framework.punt.PuntedPacket;
+import io.heddle.model.net.Prefix;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
@@ -52,7 +52,7 @@ class BfdFramesTest {
     var heard = heard(packet(ip, ttl + " 255", DATA)).orElseThrow();
     assertEquals(2, heard.datapath());
     assertEquals(3, heard.port());
-    assertEquals(length * Byte.SIZE, heard.from().family().width());
+    assertEquals(length * Byte.SIZE, heard.from().bits());
     assertEquals(Optional.of(SAID), ControlPacket.read(heard.datagram()));
 
     var told = ReceivedDatagram.read(heard.bytes()).orElseThrow();
@@ -102,18 +102,18 @@ class BfdFramesTest {
   @ParameterizedTest
   @CsvSource({"10.0.0.1, 10.0.0.2", "fd00::1, fd00::2"})
   void acceptsItsOwnPackets(String from, String to) {
-    var source = new IPAddressString(from).getAddress();
-    var target = IpAddress.of(new IPAddressString(to).getAddress().getBytes());
+    var source = Prefix.of(from).address();
+    var target = Prefix.of(to).address();
     var sent = BfdFrames.out(LINK, source, target, 42, SAID);
     assertEquals(Table.ROUTER_OUT, sent.table());
     assertEquals(Bits.of(3), sent.registers().get(Field.OUTPORT));
-    assertEquals(target.bits(), sent.registers().get(target.family().nexthop()));
+    assertEquals(Bits.of(target), sent.registers().get(Family.of(target).nexthop()));
 
     var packet = sent.packet();
     assertEquals(Packet.corrected(packet.bytes()), packet);
     assertTrue(packet.get(Field.UDP_SRC).orElseThrow().low() >= 49_152);
     var heard = heard(packet).orElseThrow();
-    assertEquals(IpAddress.of(source.getBytes()), heard.from());
+    assertEquals(source, heard.from());
     assertEquals(Optional.of(SAID), ControlPacket.read(heard.datagram()));
   }
 }

@@ -7,7 +7,6 @@ import io.heddle.framework.flow.Action;
 import io.heddle.framework.flow.Bits;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flag;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.flow.Punt;
 import io.heddle.framework.flow.Stage;
 import io.heddle.framework.packet.HeaderOffsets;
@@ -23,6 +22,7 @@ import io.heddle.model.MemoryStore;
 import io.heddle.model.activity.LossyTunnels;
 import io.heddle.model.cluster.Ownership;
 import io.heddle.model.migration.HostController;
+import io.heddle.model.net.Address;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.store.Edit;
 import io.heddle.runtime.Loop;
@@ -200,8 +200,8 @@ class ServiceWatchTest {
   }
 
   private void send(int protocol, ByteBuffer message) {
-    var from = IpAddress.of(new byte[] {10, 0, 0, 2});
-    var to = IpAddress.of(new byte[] {10, 0, 0, 9});
+    var from = Address.ip(new byte[] {10, 0, 0, 2});
+    var to = Address.ip(new byte[] {10, 0, 0, 9});
     send(
         reporter.get(),
         IpPackets.of(0x0a00_0000_0002L, Addressing.CONTROLLER_MAC, from, to, protocol, message));

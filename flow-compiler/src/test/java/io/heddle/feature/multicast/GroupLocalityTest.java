@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.compiler.TestNetwork;
 import io.heddle.engine.Query;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.plan.Layer;
+import io.heddle.model.net.Address;
 import io.heddle.model.store.Edit;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.IgmpGroup;
@@ -44,7 +44,7 @@ class GroupLocalityTest {
     // Both chassis have members of the group already, so only its own one changes.
     assertEquals(Set.of(new Layer.Host(world.uuid(Chassis.class, "hv0"))), step.units().keySet());
     assertTrue(ran.size() < 6, ran::toString);
-    var other = IpAddress.of(new byte[] {(byte) 239, 0, 0, 1}).toString();
+    var other = Address.ip(new byte[] {(byte) 239, 0, 0, 1}).toString();
     for (var query : ran) {
       assertTrue(!query.toString().contains(other), query::toString);
       ports.forEach(

@@ -24,11 +24,11 @@ class GroupMessageTest {
 
   private static String text(GroupMessage message) {
     if (message instanceof Query query) {
-      return query.protocol() + " ? " + query.from().text() + " " + query.to().text();
+      return query.protocol() + " ? " + query.from().toString() + " " + query.to().toString();
     }
     return ((Report) message)
         .changes().stream()
-            .map(change -> (change.member() ? "+" : "-") + change.group().text())
+            .map(change -> (change.member() ? "+" : "-") + change.group().toString())
             .collect(Collectors.joining(" ", message.protocol() + " ", ""));
   }
 

@@ -61,7 +61,7 @@ class QueryFramesTest {
   }
 
   private static String text(Query query) {
-    return query.protocol() + " " + query.from().text() + " " + query.to().text();
+    return query.protocol() + " " + query.from().toString() + " " + query.to().toString();
   }
 
   @ParameterizedTest

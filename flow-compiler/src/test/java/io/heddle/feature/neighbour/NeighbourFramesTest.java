@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import inet.ipaddr.IPAddressString;
 import io.heddle.framework.flow.Action;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.flow.Punt;
 import io.heddle.framework.packet.Packet;
 import io.heddle.framework.punt.PuntedPacket;
+import io.heddle.model.net.Address;
 import io.heddle.model.net.Prefix;
 import io.heddle.v1.LogicalRouter;
 import java.time.Duration;
@@ -20,12 +20,12 @@ class NeighbourFramesTest {
   private static final long OWN = 0x0e_0000_0000_01L;
   private static final long MAC = 0x0c_0000_0000_99L;
 
-  private static IpAddress ip(String text) {
-    return IpAddress.of(new IPAddressString(text).getAddress().getBytes());
+  private static Address ip(String text) {
+    return Address.ip(new IPAddressString(text).getAddress().getBytes());
   }
 
   private static String question(String target, String source, Optional<Long> mac) {
-    var from = new IPAddressString(source).getAddress();
+    var from = ip(source);
     return NeighbourFrames.question(ip(target), OWN, from, mac).toString();
   }
 
@@ -100,7 +100,7 @@ class NeighbourFramesTest {
 
   private static Optional<Duration> age(String option, String ip) {
     var router = LogicalRouter.newBuilder().putOptions("mac_binding_age_threshold", option).build();
-    return MaximumAges.of(router, new IPAddressString(ip).getAddress());
+    return MaximumAges.of(router, ip(ip));
   }
 
   @Test

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import io.heddle.framework.flow.Bits;
-import io.heddle.framework.flow.IpAddress;
+import io.heddle.framework.flow.Family;
 import io.heddle.model.Depth;
 import io.heddle.model.SourceTree;
 import java.io.IOException;
@@ -209,7 +209,7 @@ class ExpressionTest {
     var addresses =
         bits(count)
             .map(i -> Bits.of((i * 0x9e37_79b1L & 0xffff_ffffL) | 1))
-            .map(bits -> new IpAddress(IpAddress.Family.IPV4, bits).text())
+            .map(bits -> Family.IPV4.address(bits).toString())
             .collect(Collectors.joining(","));
     var products = Expression.parse("ip4.src == {" + addresses + "}").products(new TestNames());
     assertEquals(1, products.size());

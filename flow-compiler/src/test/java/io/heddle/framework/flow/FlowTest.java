@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.hash.Hashing;
 import io.heddle.framework.pipeline.Bounds;
+import io.heddle.model.net.Address;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
@@ -57,7 +58,7 @@ class FlowTest {
 
   @Test
   void aFieldWithoutMasksIsLoadedWhole() {
-    var ip = IpAddress.Family.IPV4.packets();
+    var ip = Family.IPV4.packets();
     Flow.of(Table.SWITCH_IN_QOS, 1, ip, Action.load(Field.IP_DSCP, 46));
     refused(() -> Flow.of(Table.SWITCH_IN_QOS, 1, ip, Action.load(Field.IP_DSCP, 0, 3, 1)));
   }
@@ -177,7 +178,7 @@ class FlowTest {
   @Test
   void noConnectionGetsATranslationThatChangesNothing() {
     var table = Table.ROUTER_IN_NAT;
-    var to = ADDRESS.in(Field.IPV4_DST, Match.ALL);
+    var to = Match.ALL.andIp(Field.IPV4_DST, ADDRESS);
     var port = to.and(Field.IP_PROTO, 6).and(Field.TCP_DST, 80);
     for (var same :
         List.of(
@@ -214,7 +215,7 @@ class FlowTest {
     Flow.of(Table.SWITCH_LINK, 1, TO_PORT, Action.ctClear(), load(Field.DATAPATH, 1));
   }
 
-  private static final IpAddress ADDRESS = IpAddress.of(new byte[] {10, 0, 0, 1});
+  private static final Address ADDRESS = Address.ip(new byte[] {10, 0, 0, 1});
 
   private static Flow tracking(Match match, Action... actions) {
     return Flow.of(Table.SWITCH_IN_TRACK, 1, match, actions);
@@ -385,13 +386,13 @@ class FlowTest {
   /** Otherwise an upgrade would replace the flows of services and NAT rules. */
   @Test
   void theCookieOfAFlowWithAddressesIsTheReleasedOne() {
-    var ip = new IpAddress(IpAddress.Family.IPV4, Bits.of(0xc000_02c8L));
-    var v6 = new IpAddress(IpAddress.Family.IPV6, new Bits(0x2001_0db8_8000_0001L, -2));
+    var ip = Family.IPV4.address(Bits.of(0xc000_02c8L));
+    var v6 = Family.IPV6.address(new Bits(0x2001_0db8_8000_0001L, -2));
     var flow =
         Flow.of(
             Table.SWITCH_IN_FILTER,
             5,
-            v6.in(Field.IPV6_DST, Match.ALL),
+            Match.ALL.andIp(Field.IPV6_DST, v6),
             Action.BackendUse.ofService(1, 17, ip, 53),
             Action.BackendUse.ofService(1, 17, v6, 53));
     assertEquals("14b53e21dd00f513", Long.toHexString(flow.cookie()));
@@ -434,8 +435,7 @@ class FlowTest {
 
   @Test
   void neighbourDiscoveryIsMatchedWithItsCode() {
-    var advertisement =
-        IpAddress.Family.IPV6.packets().and(Field.IP_PROTO, 58).and(Field.ICMPV6_TYPE, 136);
+    var advertisement = Family.IPV6.packets().and(Field.IP_PROTO, 58).and(Field.ICMPV6_TYPE, 136);
     var about = advertisement.and(Field.ND_TARGET, 1);
     Flow.of(Table.PORT_SECURITY_ND, 1, about.and(Field.ICMPV6_CODE, 0));
     refused(() -> Flow.of(Table.PORT_SECURITY_ND, 1, about));

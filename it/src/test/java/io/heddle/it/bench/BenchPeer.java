@@ -4,7 +4,7 @@ import io.heddle.model.bgp.AddressFamily;
 import io.heddle.model.bgp.Attributes;
 import io.heddle.model.bgp.Nlri;
 import io.heddle.model.net.Address;
-import io.heddle.model.net.Subnet;
+import io.heddle.model.net.Prefix;
 import io.heddle.northbound.bgp.wire.Capabilities;
 import io.heddle.northbound.bgp.wire.Encoding;
 import io.heddle.northbound.bgp.wire.MalformedException;
@@ -79,7 +79,9 @@ final class BenchPeer implements AutoCloseable {
             .mapToObj(
                 i ->
                     new Entry(
-                        new Nlri.Unicast(new Subnet(Address.ipv4((32L << 24) + 256L * i), 24)), 0))
+                        new Nlri.Unicast(
+                            Prefix.containing(Address.ipv4((32L << 24) + 256L * i), 24)),
+                        0))
             .toList();
     var writer = new UpdateWriter(ENCODING);
     var path = Path.external(Attributes.via(nextHop), AS);

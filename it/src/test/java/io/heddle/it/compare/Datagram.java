@@ -1,11 +1,11 @@
 package io.heddle.it.compare;
 
 import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Field;
-import io.heddle.framework.flow.IpAddress;
-import io.heddle.framework.flow.IpAddress.Family;
 import io.heddle.framework.packet.Packet;
 import io.heddle.framework.packet.ReceivedPacket;
+import io.heddle.model.net.Address;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
@@ -58,8 +58,9 @@ record Datagram(
 
   private static Datagram of(Packet packet, Protocol protocol, boolean reply, int from, int to) {
     var ends = new ReceivedPacket(packet);
-    var source = IpAddress.of(ends.source()).text();
-    return new Datagram(protocol, reply, source, from, IpAddress.of(ends.destination()).text(), to);
+    var source = Address.ip(ends.source()).toString();
+    return new Datagram(
+        protocol, reply, source, from, Address.ip(ends.destination()).toString(), to);
   }
 
   Datagram answer() {

@@ -1,7 +1,7 @@
 package io.heddle.it.compare;
 
 import com.google.errorprone.annotations.FormatMethod;
-import io.heddle.framework.flow.IpAddress.Family;
+import io.heddle.framework.flow.Family;
 import io.heddle.it.compare.Datagram.Protocol;
 import java.util.ArrayList;
 import java.util.EnumSet;

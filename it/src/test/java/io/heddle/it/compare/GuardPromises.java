@@ -1,7 +1,7 @@
 package io.heddle.it.compare;
 
 import io.heddle.analysis.reach.Analyzer;
-import io.heddle.framework.flow.IpAddress.Family;
+import io.heddle.framework.flow.Family;
 import io.heddle.it.compare.Attempt.Result;
 import io.heddle.model.apply.StateMachine;
 import io.heddle.model.state.Snapshot;

@@ -1,6 +1,6 @@
 package io.heddle.it.compare;
 
-import io.heddle.framework.flow.IpAddress.Family;
+import io.heddle.framework.flow.Family;
 import io.heddle.model.net.Prefix;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -72,6 +72,6 @@ record Guest(
   }
 
   private static String text(Prefix prefix) {
-    return prefix.network().toCanonicalString() + "/" + prefix.length();
+    return prefix.network().toString() + "/" + prefix.length();
   }
 }

@@ -1,11 +1,11 @@
 package io.heddle.it.compare;
 
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Field;
-import io.heddle.framework.flow.IpAddress;
-import io.heddle.framework.flow.IpAddress.Family;
 import io.heddle.framework.packet.Packet;
 import io.heddle.it.compare.Datagram.Protocol;
 import io.heddle.it.compare.Surroundings.Heard;
+import io.heddle.model.net.Address;
 import io.heddle.model.net.Prefix;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -143,7 +143,7 @@ interface Habit {
 
     private static End end(Packet packet, Function<Family, Field> address, Field port) {
       return new End(
-          packet.address(address).map(IpAddress::text).orElseThrow(),
+          packet.address(address).map(Address::toString).orElseThrow(),
           (int) packet.get(port).orElseThrow().low());
     }
 
@@ -199,7 +199,7 @@ interface Habit {
 
     @Override
     public List<String> begin(Surroundings around, int round) {
-      var wanted = HexFormat.of().formatHex(Prefix.of(address).address().getBytes());
+      var wanted = HexFormat.of().formatHex(Prefix.of(address).address().bytes());
       // Skips the Ethernet, IP and UDP headers.
       int payload = family() == Family.IPV4 ? 42 : 62;
       var heard = around.emit(client, toMac, packet);

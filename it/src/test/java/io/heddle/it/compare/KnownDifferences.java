@@ -40,7 +40,7 @@ import static io.heddle.it.compare.Trait.TO_SERVICE;
 import static io.heddle.it.compare.Trait.TO_VM;
 import static io.heddle.it.compare.Trait.TWO_PROVIDERS;
 
-import io.heddle.framework.flow.IpAddress.Family;
+import io.heddle.framework.flow.Family;
 import io.heddle.it.compare.Conversation.Arrival;
 import io.heddle.it.compare.Conversation.Course;
 import io.heddle.it.compare.Difference.Incident;

@@ -1,6 +1,6 @@
 package io.heddle.it.compare;
 
-import io.heddle.framework.flow.IpAddress.Family;
+import io.heddle.framework.flow.Family;
 import io.heddle.model.net.Prefix;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -2,7 +2,7 @@ package io.heddle.it.compare;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.heddle.framework.flow.IpAddress.Family;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Stage;
 import io.heddle.it.packets.PacketPlayer;
 import io.heddle.openflow.wire.ListenException;

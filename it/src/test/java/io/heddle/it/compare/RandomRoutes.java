@@ -1,6 +1,6 @@
 package io.heddle.it.compare;
 
-import io.heddle.framework.flow.IpAddress.Family;
+import io.heddle.framework.flow.Family;
 import java.util.List;
 
 /** Generates routes and policies, most of them odd but legal. */

@@ -1,6 +1,6 @@
 package io.heddle.it.compare;
 
-import io.heddle.framework.flow.IpAddress.Family;
+import io.heddle.framework.flow.Family;
 import io.heddle.it.compare.Draft.ProviderNetwork;
 import io.heddle.it.compare.Draft.Segment;
 import io.heddle.it.compare.Draft.Vm;

@@ -1,12 +1,12 @@
 package io.heddle.it.compare;
 
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Field;
-import io.heddle.framework.flow.IpAddress;
-import io.heddle.framework.flow.IpAddress.Family;
 import io.heddle.framework.packet.Packet;
 import io.heddle.framework.packet.ReceivedPacket;
 import io.heddle.it.compare.Conversation.Arrival;
 import io.heddle.it.compare.Conversation.Course;
+import io.heddle.model.net.Address;
 import io.heddle.model.net.Prefix;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -168,7 +168,7 @@ final class Surroundings {
       transmit(from, BROADCAST, "arp request who-has " + ip + " tell " + own);
       return;
     }
-    var last = HexFormat.of().formatHex(Prefix.of(ip).address().getBytes(), 13, 16);
+    var last = HexFormat.of().formatHex(Prefix.of(ip).address().bytes(), 13, 16);
     var group = "ff02::1:ff" + last.substring(0, 2) + ":" + last.substring(2);
     var mac = "33:33:ff" + last.replaceAll("..", ":$0");
     transmit(from, mac, "ip6 " + own + " > " + group + " icmp solicit " + ip);
@@ -297,14 +297,14 @@ final class Surroundings {
         neighbours.put(List.of(machine.name(), target), mac(packet, Field.ND_TLL));
       }
     } else if (target.equals(machine.address(Family.IPV6))) {
-      var sender = IpAddress.of(new ReceivedPacket(packet).source()).text();
+      var sender = Address.ip(new ReceivedPacket(packet).source()).toString();
       var advertisement = "ip6 " + target + " > " + sender + " icmp advertise " + target;
       transmit(machine, mac(packet, Field.ETH_SRC), advertisement);
     }
   }
 
   private static String ip(Packet packet, Field field, Family family) {
-    return new IpAddress(family, packet.get(field).orElseThrow()).text();
+    return family.address(packet.get(field).orElseThrow()).toString();
   }
 
   private static String mac(Packet packet, Field field) {

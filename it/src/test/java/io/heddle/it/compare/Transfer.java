@@ -1,6 +1,6 @@
 package io.heddle.it.compare;
 
-import io.heddle.framework.flow.IpAddress.Family;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.packet.Packet;
 import io.heddle.it.compare.Surroundings.Heard;
 import java.nio.ByteBuffer;

@@ -3,10 +3,10 @@ package io.heddle.it.neutral;
 import io.heddle.analysis.trace.Hashes;
 import io.heddle.analysis.trace.Trace;
 import io.heddle.analysis.trace.TracedNetwork;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.packet.Packet;
 import io.heddle.it.compare.OpenConnections;
 import io.heddle.model.MemoryStore;
+import io.heddle.model.net.Address;
 import io.heddle.packets.Script;
 import io.heddle.packets.TestScene;
 import io.heddle.v1.Acl;
@@ -72,7 +72,7 @@ record Baseline(Script script, Hashes hashes, List<Boolean> invalid, Set<String>
     public void sentByVtep(
         TestScene scene,
         TracedNetwork.Host host,
-        IpAddress vtep,
+        Address vtep,
         int vni,
         Packet packet,
         Trace trace) {

@@ -1,10 +1,10 @@
 package io.heddle.it.neutral;
 
 import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Field;
-import io.heddle.framework.flow.IpAddress;
-import io.heddle.framework.flow.IpAddress.Family;
 import io.heddle.framework.packet.Packet;
+import io.heddle.model.net.Address;
 import io.heddle.model.state.Snapshot;
 import io.heddle.packets.Script;
 import io.heddle.v1.LoadBalancer;
@@ -102,7 +102,7 @@ final class Exceptions {
     var ends =
         Stream.of(packet.address(Family::source), packet.address(Family::destination))
             .flatMap(Optional::stream)
-            .map(IpAddress::text)
+            .map(Address::toString)
             .toList();
     return packet.get(Field.TCP_FLAGS).filter(SYN::equals).isEmpty()
         && rows.values(PortBinding.class)

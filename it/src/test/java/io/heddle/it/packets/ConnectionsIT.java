@@ -10,9 +10,9 @@ import io.heddle.analysis.trace.TracedNetwork;
 import io.heddle.analysis.trace.Tracer;
 import io.heddle.framework.flow.Action;
 import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flow;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.Stage;
 import io.heddle.framework.flow.Table;
@@ -21,6 +21,7 @@ import io.heddle.framework.packet.Packet;
 import io.heddle.framework.plan.Layer;
 import io.heddle.framework.plan.Unit;
 import io.heddle.framework.plan.UnitKey;
+import io.heddle.model.net.Address;
 import io.heddle.model.schema.Row;
 import io.heddle.v1.Chassis;
 import java.net.InetAddress;
@@ -50,8 +51,8 @@ class ConnectionsIT {
   private static final UUID HOST = new UUID(0, 1);
   private static final Chassis USERSPACE =
       Chassis.newBuilder().setName("hv1").putOtherConfig("datapath-type", "netdev").build();
-  private static final IpAddress OUTSIDE = ip("192.0.2.9");
-  private static final IpAddress INSIDE = ip("10.0.0.3");
+  private static final Address OUTSIDE = ip("192.0.2.9");
+  private static final Address INSIDE = ip("10.0.0.3");
 
   /** How new connections from the first port are translated. */
   enum Kind {
@@ -68,9 +69,9 @@ class ConnectionsIT {
     }
   }
 
-  private static IpAddress ip(String text) {
+  private static Address ip(String text) {
     try {
-      return IpAddress.of(InetAddress.getByName(text).getAddress());
+      return Address.ip(InetAddress.getByName(text).getAddress());
     } catch (java.net.UnknownHostException e) {
       throw new IllegalArgumentException(e);
     }
@@ -253,10 +254,8 @@ class ConnectionsIT {
       return Packet.parse(
           "eth 0a:01 > 0a:02 ip %s > %s icmp type 3 code 3 data 00000000%s"
               .formatted(
-                  new IpAddress(IpAddress.Family.IPV4, packet.get(Field.IPV4_DST).orElseThrow())
-                      .text(),
-                  new IpAddress(IpAddress.Family.IPV4, packet.get(Field.IPV4_SRC).orElseThrow())
-                      .text(),
+                  Family.IPV4.address(packet.get(Field.IPV4_DST).orElseThrow()).toString(),
+                  Family.IPV4.address(packet.get(Field.IPV4_SRC).orElseThrow()).toString(),
                   quote));
     }
   }

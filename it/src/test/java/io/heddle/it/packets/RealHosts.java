@@ -7,7 +7,6 @@ import io.heddle.analysis.trace.TraceText;
 import io.heddle.analysis.trace.TracedNetwork;
 import io.heddle.compiler.CompileLoop;
 import io.heddle.feature.Features;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.flow.Table;
 import io.heddle.framework.packet.Packet;
 import io.heddle.framework.punt.Injection;
@@ -19,6 +18,7 @@ import io.heddle.model.MemoryStore;
 import io.heddle.model.bgp.Announcements;
 import io.heddle.model.bgp.EvpnHost;
 import io.heddle.model.cluster.Ownership;
+import io.heddle.model.net.Address;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.progress.Progress;
 import io.heddle.model.store.Store;
@@ -134,7 +134,7 @@ final class RealHosts implements TestScene.Witness, AutoCloseable {
 
   @Override
   public void sentByVtep(
-      TestScene scene, TracedNetwork.Host to, IpAddress vtep, int vni, Packet packet, Trace trace) {
+      TestScene scene, TracedNetwork.Host to, Address vtep, int vni, Packet packet, Trace trace) {
     var outer =
         VtepPackets.wrap(scene, to, switches.at(to.chassis()), vtep, vni, ports.toReal(packet));
     var delivered = switches.send(scene, to.chassis(), TestSwitch.NIC, outer);
@@ -281,7 +281,7 @@ final class RealHosts implements TestScene.Witness, AutoCloseable {
                         "options:remote_ip=\"" + ip + "\""));
               } else if (wire instanceof TracedNetwork.Wire.SharedTunnel shared) {
                 var columns = new ArrayList<String>();
-                boolean ipv6 = shared.own().family() == IpAddress.Family.IPV6;
+                boolean ipv6 = shared.own().isIpv6();
                 columns.add("type=" + shared.protocol().interfaceType(ipv6));
                 columns.add(number);
                 columns.add("options:key=flow");

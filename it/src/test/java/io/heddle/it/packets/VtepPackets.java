@@ -2,11 +2,11 @@ package io.heddle.it.packets;
 
 import io.heddle.analysis.trace.TracedNetwork;
 import io.heddle.analysis.trace.TracedNetwork.Wire;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Field;
-import io.heddle.framework.flow.IpAddress;
-import io.heddle.framework.flow.IpAddress.Family;
 import io.heddle.framework.packet.Packet;
 import io.heddle.model.bgp.EvpnHost;
+import io.heddle.model.net.Address;
 import io.heddle.packets.TestScene;
 import io.heddle.v1.EvpnRoute;
 import java.util.List;
@@ -43,7 +43,7 @@ final class VtepPackets {
       TestScene scene,
       TracedNetwork.Host host,
       TestSwitch real,
-      IpAddress vtep,
+      Address vtep,
       int vni,
       Packet frame) {
     return Packet.parse(
@@ -51,8 +51,8 @@ final class VtepPackets {
             .formatted(
                 MAC,
                 real.hardwareAddress(),
-                vtep.family() == Family.IPV4 ? "ip" : "ip6",
-                vtep.text(),
+                vtep.isIpv4() ? "ip" : "ip6",
+                vtep.toString(),
                 ConnectedSwitches.addresses(scene, host.chassis()).values().iterator().next(),
                 ((Wire.Vteps) host.wires().get(EvpnHost.OFPORT)).udpPort(),
                 vni,
@@ -69,8 +69,8 @@ final class VtepPackets {
     int frame = HEADERS + 2 * (family == Family.IPV4 ? 20 : 40);
     var end =
         Wire.Vteps.end(
-            new IpAddress(family, sent.get(family.source()).orElseThrow()),
-            new IpAddress(family, sent.get(family.destination()).orElseThrow()),
+            family.address(sent.get(family.source()).orElseThrow()),
+            family.address(sent.get(family.destination()).orElseThrow()),
             Long.parseLong(hex.substring(frame - 8, frame - 2), 16));
     return Optional.of(
         TestScene.text(host.name(), end.name(), Packet.parse("hex " + hex.substring(frame))));

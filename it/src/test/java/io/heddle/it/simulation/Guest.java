@@ -2,11 +2,12 @@ package io.heddle.it.simulation;
 
 import com.google.common.net.InetAddresses;
 import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Field;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.flow.Punt;
 import io.heddle.framework.packet.IpPackets;
 import io.heddle.framework.packet.Packet;
+import io.heddle.model.net.Address;
 import io.heddle.runtime.Loop;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
@@ -39,12 +40,12 @@ final class Guest {
     return "guest" + number;
   }
 
-  IpAddress ip() {
+  Address ip() {
     return ip("10.1.0." + number);
   }
 
-  static IpAddress ip(String text) {
-    return IpAddress.of(InetAddresses.forString(text).getAddress());
+  static Address ip(String text) {
+    return Address.ip(InetAddresses.forString(text).getAddress());
   }
 
   void move(RandomGenerator random) {
@@ -66,7 +67,7 @@ final class Guest {
               packet -> {
                 if (at == host
                     && packet.get(port).equals(Optional.of(Bits.of(value)))
-                    && packet.address(IpAddress.Family::destination).equals(Optional.of(ip()))) {
+                    && packet.address(Family::destination).equals(Optional.of(ip()))) {
                   receiver.accept(packet);
                 }
               });
@@ -74,7 +75,7 @@ final class Guest {
   }
 
   /** A packet from its own addresses. */
-  Packet packet(IpAddress to, int protocol, ByteBuffer message) {
+  Packet packet(Address to, int protocol, ByteBuffer message) {
     return IpPackets.of(
         0x0a00_0000_0100L + number, 0x0e00_0000_0001L, ip(), to, protocol, message.rewind());
   }

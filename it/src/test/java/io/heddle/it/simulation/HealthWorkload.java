@@ -61,7 +61,7 @@ final class HealthWorkload implements Workload {
     return Workload.expect(
         "the monitors",
         guests.stream()
-            .filter(guest -> backends.contains(guest.ip().text()))
+            .filter(guest -> backends.contains(guest.ip().toString()))
             .collect(
                 Collectors.toMap(
                     Guest::name, guest -> closed.contains(guest) ? "offline" : "online")),

@@ -31,7 +31,7 @@ final class MulticastWorkload implements Workload {
 
   private void send(int type) {
     var address = Guest.ip(group);
-    int number = (int) address.bits().low();
+    int number = (int) address.low();
     int sum = (type << 8) + (number >>> 16) + (number & 0xffff);
     var message =
         ByteBuffer.allocate(8)

@@ -1,5 +1,6 @@
 package io.heddle.it.simulation;
 
+import io.heddle.framework.flow.Bits;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Punt;
 import io.heddle.framework.packet.Datagram;
@@ -48,7 +49,7 @@ final class NamesWorkload implements Workload {
               new byte[6],
               new byte[6],
               new byte[] {10, 1, 0, 53},
-              guest.ip().bits().bytes(4),
+              Bits.of(guest.ip()).bytes(4),
               53,
               40_000,
               message.array());

@@ -1,6 +1,5 @@
 package io.heddle.model.allocation;
 
-import inet.ipaddr.IPAddress;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
 import io.heddle.model.net.OvnSpelling;
@@ -166,10 +165,10 @@ public record AddressPlan(Optional<Subnet> subnet, OptionalLong ipv6Prefix, long
       boolean masked = terms.asOvn && written.indexOf('/') >= 0;
       var text = masked ? OvnSpelling.network(written).orElse(written) : written;
       int slash = text.indexOf('/');
-      var ip = AddressText.ip(slash < 0 ? text : text.substring(0, slash));
+      var ip = AddressText.address(slash < 0 ? text : text.substring(0, slash));
       boolean right = slash < 0 || prefixLength(text.substring(slash + 1)) == IPV6_PREFIX;
-      if (right && ip.filter(IPAddress::isIPv6).isPresent()) {
-        var address = Address.of(ip.get());
+      if (right && ip.filter(Address::isIpv6).isPresent()) {
+        var address = ip.get();
         if (terms.asOvn || address.low() == 0) {
           return OptionalLong.of(address.high());
         }
@@ -208,8 +207,8 @@ public record AddressPlan(Optional<Subnet> subnet, OptionalLong ipv6Prefix, long
     }
 
     private static OptionalLong ipv4(String text) {
-      return AddressText.ip(text).filter(IPAddress::isIPv4).stream()
-          .mapToLong(ip -> ip.toIPv4().longValue())
+      return AddressText.address(text).filter(Address::isIpv4).stream()
+          .mapToLong(Address::low)
           .findFirst();
     }
 

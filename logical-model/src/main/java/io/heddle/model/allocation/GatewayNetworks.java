@@ -48,7 +48,7 @@ public final class GatewayNetworks {
   /** The first address of a switch's subnet, with its prefix length. */
   private record Gateway(UUID logicalSwitch, String network) {
     Address address() {
-      return Address.of(Prefix.of(network).address());
+      return Prefix.of(network).address();
     }
   }
 
@@ -133,7 +133,7 @@ public final class GatewayNetworks {
         end(port).flatMap(routerPorts::named).stream().flatMap(r -> networks(r).stream());
     return Stream.concat(own, networks)
         .flatMap(text -> Prefix.parse(text).stream())
-        .map(prefix -> Address.of(prefix.address()));
+        .map(prefix -> prefix.address());
   }
 
   private Stream<Row> ports(UUID logicalSwitch) {

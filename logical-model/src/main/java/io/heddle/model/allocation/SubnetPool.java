@@ -49,11 +49,11 @@ public record SubnetPool(Family family, long first, long last, int poolLength, i
     }
 
     private static Family of(Prefix prefix) {
-      return prefix.address().isIPv4() ? IPV4 : IPV6;
+      return prefix.address().isIpv4() ? IPV4 : IPV6;
     }
 
     private long number(Prefix prefix) {
-      var address = Address.of(prefix.network());
+      var address = prefix.network();
       return this == IPV4 ? address.low() : address.high();
     }
   }

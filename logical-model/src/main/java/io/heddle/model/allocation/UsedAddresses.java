@@ -337,7 +337,7 @@ public record UsedAddresses(
             end ->
                 Stream.concat(
                     Stream.of(Address.mac(PortAddresses.macBits(end.getMac()))),
-                    end.getNetworksList().stream().map(n -> Address.of(Prefix.of(n).address()))));
+                    end.getNetworksList().stream().map(n -> Prefix.of(n).address())));
   }
 
   private static Set<Address> given(LogicalSwitchPort port) {

@@ -1,6 +1,6 @@
 package io.heddle.model.bgp;
 
-import io.heddle.model.net.Subnet;
+import io.heddle.model.net.Prefix;
 import io.heddle.v1.BgpPaths;
 import io.heddle.v1.BgpSession;
 import java.util.List;
@@ -17,7 +17,7 @@ public interface BgpState {
         }
 
         @Override
-        public BgpPaths paths(boolean received, Optional<Subnet> network, int limit) {
+        public BgpPaths paths(boolean received, Optional<Prefix> network, int limit) {
           return BgpPaths.getDefaultInstance();
         }
       };
@@ -31,5 +31,5 @@ public interface BgpState {
    * @param network only routes that overlap with it
    * @param limit the maximum number of destinations
    */
-  BgpPaths paths(boolean received, Optional<Subnet> network, int limit);
+  BgpPaths paths(boolean received, Optional<Prefix> network, int limit);
 }

@@ -1,7 +1,7 @@
 package io.heddle.model.bgp;
 
 import io.heddle.model.net.Address;
-import io.heddle.model.net.Subnet;
+import io.heddle.model.net.Prefix;
 import java.util.Optional;
 import java.util.OptionalInt;
 
@@ -19,7 +19,7 @@ public sealed interface EvpnNlri extends Nlri {
   }
 
   @Override
-  default Optional<Subnet> subnet() {
+  default Optional<Prefix> subnet() {
     return Optional.empty();
   }
 
@@ -42,8 +42,8 @@ public sealed interface EvpnNlri extends Nlri {
     }
 
     @Override
-    public Optional<Subnet> subject() {
-      return ip.map(Subnet::of);
+    public Optional<Prefix> subject() {
+      return ip.map(Prefix::host);
     }
 
     @Override
@@ -58,8 +58,8 @@ public sealed interface EvpnNlri extends Nlri {
     public static final int INGRESS_REPLICATION = 6;
 
     @Override
-    public Optional<Subnet> subject() {
-      return Optional.of(Subnet.of(origin));
+    public Optional<Prefix> subject() {
+      return Optional.of(Prefix.host(origin));
     }
 
     @Override
@@ -73,7 +73,7 @@ public sealed interface EvpnNlri extends Nlri {
    *
    * @param indirect whether it names a gateway or an Ethernet segment, which another route locates
    */
-  record Network(long distinguisher, long tag, Subnet prefix, int vni, boolean indirect)
+  record Network(long distinguisher, long tag, Prefix prefix, int vni, boolean indirect)
       implements EvpnNlri {
     @Override
     public Nlri key() {
@@ -81,7 +81,7 @@ public sealed interface EvpnNlri extends Nlri {
     }
 
     @Override
-    public Optional<Subnet> subnet() {
+    public Optional<Prefix> subnet() {
       return Optional.of(prefix);
     }
 

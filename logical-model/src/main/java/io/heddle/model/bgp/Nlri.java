@@ -1,6 +1,6 @@
 package io.heddle.model.bgp;
 
-import io.heddle.model.net.Subnet;
+import io.heddle.model.net.Prefix;
 import java.util.Optional;
 
 /**
@@ -16,22 +16,22 @@ public interface Nlri {
   }
 
   /** The network that prefix filters judge. Routes without one pass all filters. */
-  Optional<Subnet> subnet();
+  Optional<Prefix> subnet();
 
   /** The network by which users find the route. */
-  default Optional<Subnet> subject() {
+  default Optional<Prefix> subject() {
     return subnet();
   }
 
   /** An IPv4 or IPv6 network. */
-  record Unicast(Subnet network) implements Nlri {
+  record Unicast(Prefix network) implements Nlri {
     @Override
     public AddressFamily family() {
       return network.network().isIpv4() ? AddressFamily.IPV4 : AddressFamily.IPV6;
     }
 
     @Override
-    public Optional<Subnet> subnet() {
+    public Optional<Prefix> subnet() {
       return Optional.of(network);
     }
 

@@ -1,6 +1,5 @@
 package io.heddle.model.gateway;
 
-import inet.ipaddr.IPAddress;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
 import io.heddle.model.net.PortAddresses;
@@ -168,7 +167,7 @@ public record AnnouncedAddresses(Address mac, List<Address> ips, Optional<Reside
       return end().getNetworksList().stream()
           .sorted()
           .flatMap(text -> Prefix.parse(text).stream())
-          .map(prefix -> Address.of(prefix.address()))
+          .map(prefix -> prefix.address())
           .toList();
     }
 
@@ -191,9 +190,8 @@ public record AnnouncedAddresses(Address mac, List<Address> ips, Optional<Reside
       for (var uuid : new TreeSet<>(translations())) {
         var nat = snapshot.get(Nat.class, uuid).orElseThrow();
         var external =
-            AddressText.ip(nat.getExternalIp())
-                .filter(ip -> gateways.size() < 2 || isAtPort(nat, ip))
-                .map(Address::of);
+            AddressText.address(nat.getExternalIp())
+                .filter(ip -> gateways.size() < 2 || isAtPort(nat, ip));
         if (external.isPresent() && !gateways.isEmpty() && isDistributed(nat)) {
           var vm = Optional.<Resident>of(new Resident.Vm(nat.getLogicalPort()));
           AddressText.mac(nat.getExternalMac())
@@ -218,7 +216,7 @@ public record AnnouncedAddresses(Address mac, List<Address> ips, Optional<Reside
     }
 
     /** With several gateway ports, each has the translations that name it or are in its network. */
-    private boolean isAtPort(Nat nat, IPAddress external) {
+    private boolean isAtPort(Nat nat, Address external) {
       return nat.hasGatewayPort()
           ? nat.getGatewayPort().equals(routerPort.uuid().toString())
           : end().getNetworksList().stream()

@@ -35,7 +35,7 @@ public final class ReservingPorts {
   /** For each IP address, the link of the first router that has it at this MAC address. */
   private static Stream<UUID> routers(UUID in, Known known, AllRows rows) {
     return known.ips().stream()
-        .flatMap(ip -> AddressText.ip(ip.toString()).stream())
+        .flatMap(ip -> AddressText.address(ip.toString()).stream())
         .flatMap(
             ip ->
                 RouterClaims.of(in, ip, rows).stream()

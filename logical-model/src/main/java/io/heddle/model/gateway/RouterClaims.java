@@ -1,7 +1,6 @@
 package io.heddle.model.gateway;
 
 import com.google.protobuf.Message;
-import inet.ipaddr.IPAddress;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
 import io.heddle.model.net.PortAddresses;
@@ -54,12 +53,12 @@ public final class RouterClaims {
       return new Held(Math.max(created, linked), link, mac, service);
     }
 
-    boolean isNear(IPAddress ip) {
+    boolean isNear(Address ip) {
       return RouterClaims.isNear(port, ip);
     }
   }
 
-  private record Vip(UUID logicalSwitch, UUID balancer, IPAddress ip) {}
+  private record Vip(UUID logicalSwitch, UUID balancer, Address ip) {}
 
   private RouterClaims() {}
 
@@ -68,12 +67,12 @@ public final class RouterClaims {
    *
    * @param routers those that have it as a forced source address
    */
-  public record Mentions(IPAddress ip, List<Row> nats, Set<UUID> balancers, List<Row> routers) {
+  public record Mentions(Address ip, List<Row> nats, Set<UUID> balancers, List<Row> routers) {
     /**
      * @param used tells whether rows of a kind may have addresses
      */
-    public static Mentions of(IPAddress ip, Predicate<Class<?>> used, AllRows rows) {
-      var text = ip.toCanonicalString();
+    public static Mentions of(Address ip, Predicate<Class<?>> used, AllRows rows) {
+      var text = ip.toString();
       return new Mentions(
           ip,
           rows.rows(Nat.class, DerivedIndexes.ADDRESS, text),
@@ -113,9 +112,9 @@ public final class RouterClaims {
   }
 
   /** The claims to an IP address, the oldest first. */
-  public static List<Held> of(UUID in, IPAddress ip, AllRows rows) {
+  public static List<Held> of(UUID in, Address ip, AllRows rows) {
     var mentions = Mentions.of(ip, kind -> true, rows);
-    var text = ip.toCanonicalString();
+    var text = ip.toString();
     var own = rows.index(LogicalRouterPort.class, DerivedIndexes.ADDRESS, text);
     return withPorts(in, own, mentions.claims(in, rows), rows);
   }
@@ -147,8 +146,8 @@ public final class RouterClaims {
   }
 
   /** Whether only invalid NAT rows give an address to the router behind a switch's port. */
-  public static boolean isInvalid(UUID in, UUID switchPort, IPAddress ip, AllRows rows) {
-    return rows.values(Nat.class, DerivedIndexes.ADDRESS, ip.toCanonicalString())
+  public static boolean isInvalid(UUID in, UUID switchPort, Address ip, AllRows rows) {
+    return rows.values(Nat.class, DerivedIndexes.ADDRESS, ip.toString())
             .anyMatch(nat -> !hasValidAddresses(nat))
         && of(in, ip, rows).stream().noneMatch(held -> held.port().equals(switchPort));
   }
@@ -191,15 +190,15 @@ public final class RouterClaims {
     var external = single(nat.getExternalIp());
     var logical =
         nat.getType().equals("snat")
-            ? AddressText.ip(nat.getLogicalIp().strip().split("/", -1)[0])
+            ? AddressText.address(nat.getLogicalIp().strip().split("/", -1)[0])
             : single(nat.getLogicalIp());
     return external.isPresent()
-        && logical.filter(ip -> ip.isIPv4() == external.get().isIPv4()).isPresent();
+        && logical.filter(ip -> ip.isIpv4() == external.get().isIpv4()).isPresent();
   }
 
-  private static Optional<IPAddress> single(String text) {
+  private static Optional<Address> single(String text) {
     return Prefix.parse(text.strip())
-        .filter(prefix -> prefix.length() == prefix.address().getBitCount())
+        .filter(prefix -> prefix.length() == prefix.address().bits())
         .map(Prefix::address);
   }
 
@@ -308,7 +307,7 @@ public final class RouterClaims {
   }
 
   /** Whether a router has an external address at this port, and not at another one. */
-  private static boolean isAt(End end, IPAddress ip, AllRows rows) {
+  private static boolean isAt(End end, Address ip, AllRows rows) {
     boolean gateway = GatewayChoice.namesGateways(end.uuid(), end.port(), rows);
     if (gateway == end.isNear(ip)) {
       return gateway;
@@ -319,7 +318,7 @@ public final class RouterClaims {
         .noneMatch(row -> !gateway || isNear(row.as(LogicalRouterPort.class), ip));
   }
 
-  private static boolean isNear(LogicalRouterPort port, IPAddress ip) {
+  private static boolean isNear(LogicalRouterPort port, Address ip) {
     return port.getNetworksList().stream().anyMatch(text -> Prefix.of(text).contains(ip));
   }
 }

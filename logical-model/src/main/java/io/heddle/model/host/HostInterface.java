@@ -153,7 +153,7 @@ public record HostInterface(LogicalSwitchPort port, String name) {
         .filter(other -> !other.getName().equals(gateway.getName()))
         .flatMap(other -> other.getNetworksList().stream())
         .map(Prefix::of)
-        .filter(network -> network.address().isIPv6() == ip.isIpv6())
+        .filter(network -> network.address().isIpv6() == ip.isIpv6())
         .map(network -> network.network() + "/" + network.length())
         .sorted();
   }

@@ -40,7 +40,7 @@ public record MirrorTunnel(String type, Map<String, String> options) {
 
   /** Returns why the mirror has no tunnel although its type requires one. */
   public static Optional<String> fault(Mirror row) {
-    var sink = AddressText.ip(row.getSink());
+    var sink = AddressText.address(row.getSink());
     if (sink.isEmpty()) {
       return Optional.of("sink: \"" + row.getSink() + "\" is not an IP address; set one");
     }
@@ -60,12 +60,12 @@ public record MirrorTunnel(String type, Map<String, String> options) {
     if (!isFor(row) || fault(row).isPresent()) {
       return Optional.empty();
     }
-    var sink = AddressText.ip(row.getSink()).orElseThrow();
+    var sink = AddressText.address(row.getSink()).orElseThrow();
     var index = Long.toString(row.getIndex());
-    var ip = sink.toCanonicalString();
+    var ip = sink.toString();
     // Copies may be longer than a packet in the network between the hosts.
     var common = Map.of("remote_ip", ip, "key", index, "df_default", "false");
-    var type = (sink.isIPv6() ? "ip6" : "") + row.getType();
+    var type = (sink.isIpv6() ? "ip6" : "") + row.getType();
     if (!row.getType().equals(ERSPAN)) {
       return Optional.of(new MirrorTunnel(type, common));
     }

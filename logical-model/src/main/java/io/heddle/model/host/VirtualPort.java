@@ -1,6 +1,6 @@
 package io.heddle.model.host;
 
-import inet.ipaddr.IPAddress;
+import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.RowSource;
@@ -28,10 +28,10 @@ public final class VirtualPort {
   }
 
   /** Returns the address that the VMs share, if the port names one. */
-  public static Optional<IPAddress> address(LogicalSwitchPort port) {
+  public static Optional<Address> address(LogicalSwitchPort port) {
     return Optional.of(port.getOptionsOrDefault(ADDRESS, "").strip())
         .filter(text -> !text.isEmpty())
-        .flatMap(AddressText::ip);
+        .flatMap(AddressText::address);
   }
 
   /** Returns the names of the ports whose VMs share the address. */

@@ -42,6 +42,6 @@ public final class AddressPairs {
     return port.getPortSecurityList().stream()
         .flatMap(text -> PortSecurity.words(text).stream())
         .flatMap(word -> Prefix.parse(word).stream())
-        .anyMatch(prefix -> Address.of(prefix.address()).equals(ip));
+        .anyMatch(prefix -> prefix.address().equals(ip));
   }
 }

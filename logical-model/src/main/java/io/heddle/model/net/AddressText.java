@@ -1,11 +1,9 @@
 package io.heddle.model.net;
 
-import inet.ipaddr.IPAddress;
 import inet.ipaddr.IPAddressString;
 import inet.ipaddr.IPAddressStringParameters;
 import inet.ipaddr.MACAddressString;
 import inet.ipaddr.MACAddressStringParameters;
-import inet.ipaddr.ipv4.IPv4Address;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -52,21 +50,17 @@ public final class AddressText {
   private AddressText() {}
 
   /** Parses an IPv4 or IPv6 address (RFC 4291 section 2.2) without a prefix length or zone. */
-  public static Optional<IPAddress> ip(String text) {
+  public static Optional<Address> address(String text) {
     long usual = usualIpv4(text);
-    if (usual >= 0) {
-      return Optional.of(new IPv4Address((int) usual));
-    }
+    return usual < 0 ? byLibrary(text) : Optional.of(Address.ipv4(usual));
+  }
+
+  static Optional<Address> byLibrary(String text) {
     return padded(text)
         ? Optional.empty()
         : parsed(() -> new IPAddressString(text, IP).getAddress())
-            .filter(ip -> !ip.isMultiple() && !ip.isPrefixed());
-  }
-
-  /** Like {@link #ip}, but returns the address as a number. */
-  public static Optional<Address> address(String text) {
-    long usual = usualIpv4(text);
-    return usual < 0 ? ip(text).map(Address::of) : Optional.of(Address.ipv4(usual));
+            .filter(ip -> !ip.isMultiple() && !ip.isPrefixed())
+            .map(Address::of);
   }
 
   /** The address in {@code IPV4}, {@code IPV4:PORT}, {@code IPV6} or {@code [IPV6]:PORT}. */
@@ -79,9 +73,9 @@ public final class AddressText {
     return colon >= 0 && colon == text.lastIndexOf(':') ? text.substring(0, colon) : text;
   }
 
-  /** Like {@link #ip}, but returns the canonical text of the address (RFC 5952). */
+  /** Like {@link #address}, but returns the canonical text of the address (RFC 5952). */
   public static Optional<String> canonical(String text) {
-    return usualIpv4(text) < 0 ? ip(text).map(IPAddress::toCanonicalString) : Optional.of(text);
+    return usualIpv4(text) < 0 ? address(text).map(Address::toString) : Optional.of(text);
   }
 
   /** Fast path for the usual notation of IPv4 addresses; -1 for all others. */

@@ -151,8 +151,8 @@ public record OvnSpelling(String text, boolean complete) {
     }
     boolean mask = lengthOrMask.indexOf('.') >= 0 || lengthOrMask.indexOf(':') >= 0;
     return mask
-        ? AddressText.ip(lengthOrMask)
-            .map(ip -> ip.getBlockMaskPrefixLength(true))
+        ? AddressText.address(lengthOrMask)
+            .flatMap(Address::maskLength)
             .flatMap(length -> Prefix.parse(address + "/" + length))
         : Prefix.parse(address + "/" + lengthOrMask);
   }

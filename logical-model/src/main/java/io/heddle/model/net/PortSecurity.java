@@ -1,6 +1,5 @@
 package io.heddle.model.net;
 
-import inet.ipaddr.IPAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -131,16 +130,12 @@ public record PortSecurity(long mac, List<MacPrefix> virtual, List<Prefix> ips) 
   /** Parses an address with a mask, as in 192.0.2.0/255.255.255.0. */
   private static Optional<Prefix> masked(String word) {
     int slash = word.indexOf('/');
-    return AddressText.ip(word.substring(0, Math.max(0, slash)))
+    return AddressText.address(word.substring(0, Math.max(0, slash)))
         .flatMap(
             address ->
-                AddressText.ip(word.substring(slash + 1))
-                    .filter(mask -> mask.getIPVersion().equals(address.getIPVersion()))
-                    .flatMap(PortSecurity::length)
+                AddressText.address(word.substring(slash + 1))
+                    .filter(mask -> mask.bits() == address.bits())
+                    .flatMap(Address::maskLength)
                     .map(length -> new Prefix(address, length)));
-  }
-
-  private static Optional<Integer> length(IPAddress mask) {
-    return Optional.ofNullable(mask.getBlockMaskPrefixLength(true));
   }
 }

@@ -14,8 +14,8 @@ public record PrefixFilter(List<Range> permitted, List<Range> denied) {
       Pattern.compile("(?:(permit|deny) +)?(\\S+)(?: +ge +([0-9]{1,3}))?(?: +le +([0-9]{1,3}))?");
 
   /** The parts of a network with these prefix lengths. */
-  public record Range(Subnet within, int shortest, int longest) {
-    boolean matches(Subnet route) {
+  public record Range(Prefix within, int shortest, int longest) {
+    boolean matches(Prefix route) {
       return route.length() >= shortest && route.length() <= longest && within.contains(route);
     }
   }
@@ -25,7 +25,7 @@ public record PrefixFilter(List<Range> permitted, List<Range> denied) {
     return new PrefixFilter(ranges(entries, false), ranges(entries, true));
   }
 
-  public boolean passes(Subnet route) {
+  public boolean passes(Prefix route) {
     return !any(denied, route) && (permitted.isEmpty() || any(permitted, route));
   }
 
@@ -33,7 +33,7 @@ public record PrefixFilter(List<Range> permitted, List<Range> denied) {
     return range(text).isPresent();
   }
 
-  private static boolean any(List<Range> ranges, Subnet route) {
+  private static boolean any(List<Range> ranges, Prefix route) {
     for (var range : ranges) {
       if (range.matches(route)) {
         return true;
@@ -56,7 +56,7 @@ public record PrefixFilter(List<Range> permitted, List<Range> denied) {
     }
     var least = Optional.ofNullable(entry.group(3)).map(Integer::valueOf);
     var most = Optional.ofNullable(entry.group(4)).map(Integer::valueOf);
-    return Subnet.parse(entry.group(2))
+    return Prefix.parseNetwork(entry.group(2))
         .map(
             within ->
                 new Range(

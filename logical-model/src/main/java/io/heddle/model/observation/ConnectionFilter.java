@@ -161,7 +161,9 @@ public final class ConnectionFilter {
   }
 
   private boolean hasAddress(ConnectionEnd end) {
-    return AddressText.ip(end.getAddress()).filter(addresses.orElseThrow()::contains).isPresent();
+    return AddressText.address(end.getAddress())
+        .filter(addresses.orElseThrow()::contains)
+        .isPresent();
   }
 
   /** Two members have the same sum if one has taken the host over from the other. */

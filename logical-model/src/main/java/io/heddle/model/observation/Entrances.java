@@ -4,7 +4,7 @@ import io.heddle.model.host.ProviderPort;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
 import io.heddle.model.net.PortAddresses;
-import io.heddle.model.net.Subnet;
+import io.heddle.model.net.Prefix;
 import io.heddle.model.schema.SwitchPorts;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.LoadBalancer;
@@ -42,7 +42,7 @@ public final class Entrances {
   private record Hop(String port, Address mac, String router) {}
 
   private final Snapshot snapshot;
-  private final Grouped<Subnet, Hop> hops = new Grouped<>();
+  private final Grouped<Prefix, Hop> hops = new Grouped<>();
   private final Set<Integer> lengths = new TreeSet<>(Comparator.reverseOrder());
 
   /** Reads the rows only if one of these lines comes from outside. */
@@ -70,7 +70,7 @@ public final class Entrances {
                   known
                       .ips()
                       .forEach(
-                          ip -> add(Subnet.of(ip), new Hop(link, Address.mac(known.mac()), ""))));
+                          ip -> add(Prefix.host(ip), new Hop(link, Address.mac(known.mac()), ""))));
     }
   }
 
@@ -108,10 +108,10 @@ public final class Entrances {
   }
 
   private void add(String text, Hop hop) {
-    Subnet.parse(text).ifPresent(subnet -> add(subnet, hop));
+    Prefix.parseNetwork(text).ifPresent(subnet -> add(subnet, hop));
   }
 
-  private void add(Subnet subnet, Hop hop) {
+  private void add(Prefix subnet, Hop hop) {
     hops.put(subnet, hop);
     lengths.add(subnet.length());
   }
@@ -148,6 +148,6 @@ public final class Entrances {
             address ->
                 lengths.stream()
                     .filter(length -> length <= address.bits())
-                    .flatMap(length -> hops.get(new Subnet(address, length)).stream()));
+                    .flatMap(length -> hops.get(Prefix.containing(address, length)).stream()));
   }
 }

@@ -85,7 +85,7 @@ final class RowIndex {
     } else if (row.value() instanceof LogicalRouterPort port) {
       port.getNetworksList().stream()
           .flatMap(text -> Prefix.parse(text).stream())
-          .forEach(network -> keys.add(Address.of(network.address())));
+          .forEach(network -> keys.add(network.address()));
     } else if (row.value() instanceof Nat nat && !nat.getType().equals("snat")) {
       AddressText.address(nat.getExternalIp()).map(Translated::new).ifPresent(keys::add);
     } else if (row.value() instanceof LoadBalancer balancer) {

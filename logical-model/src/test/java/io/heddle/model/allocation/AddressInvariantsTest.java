@@ -200,7 +200,7 @@ class AddressInvariantsTest {
             end ->
                 Stream.concat(
                     Stream.of(Address.mac(PortAddresses.macBits(end.getMac()))),
-                    end.getNetworksList().stream().map(n -> Address.of(Prefix.of(n).address()))));
+                    end.getNetworksList().stream().map(n -> Prefix.of(n).address())));
   }
 
   private static Optional<Dynamic> wish(LogicalSwitchPort port) {

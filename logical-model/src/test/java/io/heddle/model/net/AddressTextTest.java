@@ -26,7 +26,7 @@ class AddressTextTest {
     for (int i = 0; i < ROUNDS; i++) {
       var text = damaged(number() + "." + number() + "." + number() + "." + number());
       var read = AddressText.address(text);
-      assertEquals(AddressText.ip(text).map(Address::of), read, text);
+      assertEquals(AddressText.byLibrary(text), read, text);
       right += read.isPresent() ? 1 : 0;
     }
     assertEquals(0.5, (double) right / ROUNDS, 0.3);
@@ -74,7 +74,7 @@ class AddressTextTest {
       })
   void refusesOverlongParts(String text) {
     assertEquals(Optional.empty(), AddressText.mac(text));
-    assertEquals(Optional.empty(), AddressText.ip(text));
+    assertEquals(Optional.empty(), AddressText.address(text));
     assertTrue(Formats.fault(Format.OVSDB_TARGET, "tcp:" + text + ":80").isPresent());
   }
 }

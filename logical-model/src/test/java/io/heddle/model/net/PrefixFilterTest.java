@@ -27,7 +27,7 @@ class PrefixFilterTest {
   })
   void routesPass(String entries, String route, boolean passes) {
     var filter = PrefixFilter.of(List.of(entries.split(";", -1)));
-    assertEquals(passes, filter.passes(Subnet.parse(route).orElseThrow()));
+    assertEquals(passes, filter.passes(Prefix.parseNetwork(route).orElseThrow()));
   }
 
   @ParameterizedTest

@@ -4,9 +4,10 @@ import com.google.common.base.CharMatcher;
 import com.google.common.base.Splitter;
 import io.heddle.kubernetes.api.ApiServer;
 import io.heddle.kubernetes.cluster.ClusterSettings;
-import io.heddle.kubernetes.object.Cidr;
+import io.heddle.kubernetes.object.Cidrs;
 import io.heddle.model.net.AddressText;
 import io.heddle.model.net.DomainPattern;
+import io.heddle.model.net.Prefix;
 import io.heddle.model.net.Quoted;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -28,8 +29,8 @@ public final class WatcherSettings {
   private static final Pattern PORT = Pattern.compile("(?:^|:)([0-9]{1,5})$");
 
   /** ovn-kubernetes reserves the same networks, so its users have left them free. */
-  private static final List<Cidr> LINKS =
-      Stream.of("100.65.0.0/16", "fd99::/64").flatMap(text -> Cidr.parse(text).stream()).toList();
+  private static final List<Prefix> LINKS =
+      Stream.of("100.65.0.0/16", "fd99::/64").flatMap(text -> Cidrs.parse(text).stream()).toList();
 
   private WatcherSettings() {}
 
@@ -78,7 +79,7 @@ public final class WatcherSettings {
     var links = ofEachVersion(values, "tenant.links");
     return new ClusterSettings(
         ports,
-        list(values, "service.networks", Cidr::parse, "a network"),
+        list(values, "service.networks", Cidrs::parse, "a network"),
         ofEachVersion(values, "pod.networks"),
         list(values, "dns.servers", AddressText::address, "an IP address"),
         links.isEmpty() ? LINKS : links,
@@ -93,9 +94,9 @@ public final class WatcherSettings {
     return translation(Map.of("service.networks", serviceNetworks), endpoints);
   }
 
-  private static List<Cidr> ofEachVersion(Map<String, String> values, String key) {
-    var networks = list(values, key, Cidr::parse, "a network");
-    if (networks.stream().map(Cidr::isIpv6).distinct().count() < networks.size()) {
+  private static List<Prefix> ofEachVersion(Map<String, String> values, String key) {
+    var networks = list(values, key, Cidrs::parse, "a network");
+    if (networks.stream().map(Prefix::isIpv6).distinct().count() < networks.size()) {
       throw new IllegalArgumentException(
           "kubernetes." + key + ": name at most one network of each IP version");
     }

@@ -3,7 +3,6 @@ package io.heddle.openflow.message;
 import io.heddle.framework.flow.Action;
 import io.heddle.framework.flow.Bits;
 import io.heddle.framework.flow.Field;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.flow.Table;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -291,7 +290,7 @@ final class ActionBytes implements Action.Visitor<MessageBuffer> {
       return NatNotes.write(
           use.rule().get(), nicira(Protocol.NX_NOTE, NatNotes.LENGTH).u32(Notes.BACKEND));
     }
-    boolean v6 = use.service().family() == IpAddress.Family.IPV6;
+    boolean v6 = use.service().isIpv6();
     return nicira(Protocol.NX_NOTE, Notes.BACKEND_LENGTH)
         .u32(Notes.BACKEND)
         .u8(v6 ? 6 : 4)
@@ -299,8 +298,8 @@ final class ActionBytes implements Action.Visitor<MessageBuffer> {
         .u16(use.servicePort())
         .u16(use.port())
         .u32(use.datapath())
-        .raw(use.service().bits().bytes(Notes.ADDRESS))
-        .raw(use.backend().bits().bytes(Notes.ADDRESS));
+        .raw(Bits.of(use.service()).bytes(Notes.ADDRESS))
+        .raw(Bits.of(use.backend()).bytes(Notes.ADDRESS));
   }
 
   @Override

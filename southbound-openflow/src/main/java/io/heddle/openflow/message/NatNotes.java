@@ -1,9 +1,9 @@
 package io.heddle.openflow.message;
 
 import io.heddle.framework.flow.Bits;
-import io.heddle.framework.flow.IpAddress;
-import io.heddle.framework.flow.IpAddress.Family;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.StatefulActions.NatRule;
+import io.heddle.model.net.Address;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 
@@ -41,7 +41,7 @@ public final class NatNotes {
 
   static MessageBuffer write(NatRule rule, MessageBuffer out) {
     int flags =
-        (rule.network().family() == Family.IPV6 ? IPV6 : 0)
+        (rule.network().isIpv6() ? IPV6 : 0)
             | (rule.owned() ? OWNED : 0)
             | (rule.leaving() ? LEAVING : 0)
             | (rule.remote().isPresent() ? REMOTE : 0)
@@ -57,11 +57,11 @@ public final class NatNotes {
         .u32(rule.ports());
   }
 
-  private static IpAddress address(Family family, ByteBuffer in) {
-    return new IpAddress(family, new Bits(in.getLong(), in.getLong()));
+  private static Address address(Family family, ByteBuffer in) {
+    return family.address(new Bits(in.getLong(), in.getLong()));
   }
 
-  private static byte[] bytes(Optional<IpAddress> ip) {
-    return ip.map(IpAddress::bits).orElse(Bits.ZERO).bytes(Notes.ADDRESS);
+  private static byte[] bytes(Optional<Address> ip) {
+    return ip.map(Bits::of).orElse(Bits.ZERO).bytes(Notes.ADDRESS);
   }
 }

@@ -1,6 +1,6 @@
 package io.heddle.openflow.message;
 
-import io.heddle.framework.flow.IpAddress;
+import io.heddle.framework.flow.Bits;
 import io.heddle.framework.flow.Translation;
 
 /** Encodes Open vSwitch's action "nat" (struct nx_action_nat in lib/ofp-actions.c). */
@@ -32,8 +32,9 @@ final class TranslationBytes {
         .addresses()
         .ifPresent(
             range -> {
-              int length = range.first().family().width() / Byte.SIZE;
-              out.raw(range.first().bits().bytes(length)).raw(range.last().bits().bytes(length));
+              int length = range.first().bits() / Byte.SIZE;
+              out.raw(Bits.of(range.first()).bytes(length))
+                  .raw(Bits.of(range.last()).bytes(length));
             });
     translation.ports().ifPresent(range -> out.u16(range.first()).u16(range.last()));
     out.padTo8(start).setU16(start + 2, out.size() - start);
@@ -43,7 +44,7 @@ final class TranslationBytes {
     int addresses =
         translation
             .addresses()
-            .map(range -> range.first().family() == IpAddress.Family.IPV4)
+            .map(range -> range.first().isIpv4())
             .map(v4 -> v4 ? IPV4_FIRST | IPV4_LAST : IPV6_FIRST | IPV6_LAST)
             .orElse(0);
     return addresses | (translation.ports().isPresent() ? PORT_FIRST | PORT_LAST : 0);

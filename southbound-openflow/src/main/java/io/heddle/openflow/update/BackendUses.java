@@ -3,10 +3,10 @@ package io.heddle.openflow.update;
 import com.google.common.collect.HashMultimap;
 import com.google.common.collect.SetMultimap;
 import io.heddle.framework.flow.Bits;
-import io.heddle.framework.flow.IpAddress;
-import io.heddle.framework.flow.IpAddress.Family;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.StatefulActions.BackendUse;
 import io.heddle.framework.flow.StatefulActions.NatRule;
+import io.heddle.model.net.Address;
 import io.heddle.openflow.message.NatNotes;
 import io.heddle.openflow.message.Notes;
 import java.nio.ByteBuffer;
@@ -60,7 +60,7 @@ public final class BackendUses {
         flow.getShort(at + 4) & 0xffff);
   }
 
-  private static IpAddress address(Family family, ByteBuffer flow, int at) {
-    return new IpAddress(family, new Bits(flow.getLong(at), flow.getLong(at + Long.BYTES)));
+  private static Address address(Family family, ByteBuffer flow, int at) {
+    return family.address(new Bits(flow.getLong(at), flow.getLong(at + Long.BYTES)));
   }
 }

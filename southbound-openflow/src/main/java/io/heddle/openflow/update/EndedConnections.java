@@ -1,15 +1,15 @@
 package io.heddle.openflow.update;
 
 import com.google.common.collect.Sets;
+import io.heddle.framework.flow.Bits;
 import io.heddle.framework.flow.Flow;
-import io.heddle.framework.flow.IpAddress;
-import io.heddle.framework.flow.IpAddress.Family;
 import io.heddle.framework.flow.StatefulActions.BackendUse;
 import io.heddle.framework.flow.StatefulActions.NatRule;
 import io.heddle.framework.pipeline.BackendZones;
 import io.heddle.framework.pipeline.MovingConnections;
 import io.heddle.framework.pipeline.NatAddresses;
 import io.heddle.framework.pipeline.NatChanges;
+import io.heddle.model.net.Address;
 import io.heddle.openflow.message.MessageBuffer;
 import io.heddle.openflow.message.Protocol;
 import io.heddle.openflow.message.SwitchError;
@@ -57,7 +57,7 @@ public final class EndedConnections {
      */
     Stream<Ended> withoutIcmpv6() {
       var address = with.rule().map(NatRule::network).orElseGet(with::service);
-      return protocol == 0 && address.family() == Family.IPV6
+      return protocol == 0 && address.isIpv6()
           ? USUAL_PROTOCOLS.stream().map(one -> new Ended(with, zone, one))
           : Stream.of(this);
     }
@@ -205,10 +205,7 @@ public final class EndedConnections {
   }
 
   private static void addresses(
-      int direction,
-      Optional<IpAddress> source,
-      Optional<IpAddress> destination,
-      MessageBuffer out) {
+      int direction, Optional<Address> source, Optional<Address> destination, MessageBuffer out) {
     int start = begin(direction, out);
     source.ifPresent(ip -> address(Protocol.NX_CT_TUPLE_SRC, ip, out));
     destination.ifPresent(ip -> address(Protocol.NX_CT_TUPLE_DST, ip, out));
@@ -234,12 +231,12 @@ public final class EndedConnections {
   }
 
   /** Writes an IPv4 address as an IPv6 address (RFC 4291 section 2.5.5.2). */
-  private static void address(int property, IpAddress ip, MessageBuffer out) {
+  private static void address(int property, Address ip, MessageBuffer out) {
     out.u16(property).u16(20);
-    if (ip.family() == Family.IPV4) {
-      out.zeros(10).u16(0xffff).raw(ip.bits().bytes(4));
+    if (ip.isIpv4()) {
+      out.zeros(10).u16(0xffff).raw(Bits.of(ip).bytes(4));
     } else {
-      out.raw(ip.bits().bytes(16));
+      out.raw(Bits.of(ip).bytes(16));
     }
     out.zeros(4);
   }

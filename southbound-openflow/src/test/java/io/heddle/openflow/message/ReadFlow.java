@@ -2,15 +2,16 @@ package io.heddle.openflow.message;
 
 import io.heddle.framework.flow.Action;
 import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flag;
 import io.heddle.framework.flow.Flow;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.flow.Limit;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.Meter;
 import io.heddle.framework.flow.Table;
 import io.heddle.framework.flow.Translation;
+import io.heddle.model.net.Address;
 import io.heddle.openflow.update.BackendUses;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -327,7 +328,7 @@ record ReadFlow(Flow.Key key, long cookie, List<Action> actions, Optional<Table>
     var addresses =
         addressed
             ? Optional.of(new Translation.Range<>(ip(in, v6), ip(in, v6)))
-            : Optional.<Translation.Range<IpAddress>>empty();
+            : Optional.<Translation.Range<Address>>empty();
     var ports =
         (present & TranslationBytes.PORT_FIRST) != 0
             ? Optional.of(new Translation.Range<>(in.getShort() & 0xffff, in.getShort() & 0xffff))
@@ -336,8 +337,8 @@ record ReadFlow(Flow.Key key, long cookie, List<Action> actions, Optional<Table>
     return new Translation(kind, addresses, ports);
   }
 
-  private static IpAddress ip(ByteBuffer in, boolean v6) {
-    return new IpAddress(v6 ? IpAddress.Family.IPV6 : IpAddress.Family.IPV4, bits(in, v6 ? 16 : 4));
+  private static Address ip(ByteBuffer in, boolean v6) {
+    return (v6 ? Family.IPV6 : Family.IPV4).address(bits(in, v6 ? 16 : 4));
   }
 
   private static Action punt(ByteBuffer in) {

@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.framework.flow.Action;
 import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flag;
 import io.heddle.framework.flow.Flow;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.flow.Limit;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.Meter;
@@ -268,13 +268,13 @@ class RoundTripTest {
     }
 
     private Action backendUse() {
-      var family = any(IpAddress.Family.values());
+      var family = any(Family.values());
       return new Action.BackendUse(
           random.nextInt(),
           random.nextInt(0x100),
-          new IpAddress(family, bits(family.width())),
+          family.address(bits(family.width())),
           random.nextInt(0x10000),
-          new IpAddress(family, bits(family.width())),
+          family.address(bits(family.width())),
           random.nextInt(0x10000));
     }
 
@@ -283,9 +283,9 @@ class RoundTripTest {
       if (kind == Translation.Kind.EXISTING || random.nextInt(4) == 0) {
         return new Translation(kind, Optional.empty(), Optional.empty());
       }
-      var family = any(IpAddress.Family.values());
-      var first = new IpAddress(family, bits(family.width()));
-      var addresses = new Translation.Range<>(first, new IpAddress(family, bits(family.width())));
+      var family = any(Family.values());
+      var first = family.address(bits(family.width()));
+      var addresses = new Translation.Range<>(first, family.address(bits(family.width())));
       var ports = new Translation.Range<>(random.nextInt(0x10000), random.nextInt(0x10000));
       return new Translation(
           kind,

@@ -1,8 +1,8 @@
 package io.heddle.ovsdb.host;
 
-import inet.ipaddr.IPAddress;
 import io.heddle.model.host.Mtu;
 import io.heddle.model.host.TunnelPorts;
+import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
 import io.heddle.model.net.BridgeMappings;
 import io.heddle.model.net.TunnelType;
@@ -196,9 +196,9 @@ public record JoinRequest(
   }
 
   private static Optional<String> usable(String text) {
-    return AddressText.ip(text)
+    return AddressText.address(text)
         .filter(ip -> !ip.isMulticast() && !ip.isZero())
-        .map(IPAddress::toCanonicalString);
+        .map(Address::toString);
   }
 
   private static boolean csum(Map<String, String> ids, List<String> faults, Set<String> invalid) {

@@ -7,7 +7,7 @@ import io.heddle.analysis.reach.sets.HeaderField;
 import io.heddle.analysis.reach.sets.PacketSet;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
-import io.heddle.framework.flow.IpAddress.Family;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.rule.RuleSet;
 import java.util.ArrayList;
 import java.util.List;

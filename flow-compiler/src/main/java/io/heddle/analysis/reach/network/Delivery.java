@@ -7,9 +7,9 @@ import io.heddle.analysis.reach.sets.Estimate;
 import io.heddle.analysis.reach.sets.HeaderField;
 import io.heddle.analysis.reach.sets.PacketSet;
 import io.heddle.engine.Reads;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.topology.Addressing;
 import io.heddle.framework.topology.Topology;
+import io.heddle.model.net.Address;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
 import java.util.ArrayList;
@@ -118,7 +118,7 @@ final class Delivery {
    *
    * @param via the next hop that a router has chosen
    */
-  Passage deliver(List<Part> receivers, Optional<IpAddress> via, boolean routed, PacketSet scope) {
+  Passage deliver(List<Part> receivers, Optional<Address> via, boolean routed, PacketSet scope) {
     var ways = new ArrayList<Passage>();
     for (var part : receivers) {
       var addresses =
@@ -149,7 +149,7 @@ final class Delivery {
   }
 
   /** A VM that is a next hop may pass packets on. */
-  private Passage forwarded(IpAddress via, PacketSet scope) {
+  private Passage forwarded(Address via, PacketSet scope) {
     var field = HeaderField.DESTINATION;
     var owner = owner(via);
     if (owner.filter(port -> !port.router()).isPresent()) {
@@ -169,13 +169,13 @@ final class Delivery {
         : walk.nothing();
   }
 
-  private Optional<Topology.Port> owner(IpAddress ip) {
+  private Optional<Topology.Port> owner(Address ip) {
     return Addressing.owner(
-        network, Addressing.PORTS_WITH_IP, new Addressing.Address(logicalSwitch, ip));
+        network, Addressing.PORTS_WITH_IP, new Addressing.SwitchAddress(logicalSwitch, ip));
   }
 
   /** The packets that some ports receive if a router sends them to a next hop. */
-  private PartAddresses atHop(Part part, IpAddress via) {
+  private PartAddresses atHop(Part part, Address via) {
     var space = walk.space;
     var field = HeaderField.DESTINATION;
     var any = network.ask(new PartAddresses.Received(part, walk.mode, false));

@@ -5,14 +5,13 @@ import io.heddle.analysis.reach.network.FirstMatch.Entry;
 import io.heddle.analysis.reach.sets.Estimate;
 import io.heddle.analysis.reach.sets.HeaderField;
 import io.heddle.analysis.reach.sets.PacketSet;
-import io.heddle.analysis.reach.sets.PacketSpace.Subnet;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.feature.dhcp.Dhcp;
 import io.heddle.feature.dhcp.OfferedRoutes;
-import io.heddle.framework.flow.IpAddress;
-import io.heddle.framework.flow.IpAddress.Family;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.topology.Addressing;
+import io.heddle.model.net.Address;
 import io.heddle.model.net.Prefix;
 import io.heddle.v1.DhcpOptions;
 import io.heddle.v1.LogicalSwitch;
@@ -73,14 +72,14 @@ public record HostRoutes(
    * @param others the addresses in the subnet whose ports do not
    * @param routes empty if the row gives none: it is not valid, for IPv6, or for another subnet
    */
-  record Lease(UUID row, Subnet subnet, Optional<OfferedRoutes> routes, Set<IpAddress> others) {}
+  record Lease(UUID row, Prefix subnet, Optional<OfferedRoutes> routes, Set<Address> others) {}
 
   /** Only exceptions are listed, so that a new port seldom changes the answer. */
   record Leases(UUID logicalSwitch) implements Query<List<Lease>> {
     @Override
     public List<Lease> answer(Reads network) {
-      var all = new ArrayList<IpAddress>();
-      var byRow = new TreeMap<String, List<List<IpAddress>>>();
+      var all = new ArrayList<Address>();
+      var byRow = new TreeMap<String, List<List<Address>>>();
       for (var ports : network.related(PortClass.ENDS, logicalSwitch)) {
         for (var uuid : network.related(PortClass.PORTS, ports)) {
           var row = network.get(LogicalSwitchPort.class, uuid).orElseThrow();
@@ -100,9 +99,7 @@ public record HostRoutes(
             var row = network.require(DhcpOptions.class, uuid);
             var subnet = Packets.subnet(Prefix.of(row.getCidr()));
             var routes =
-                subnet.ip().family() == Family.IPV4
-                    ? OfferedRoutes.of(row)
-                    : Optional.<OfferedRoutes>empty();
+                subnet.address().isIpv4() ? OfferedRoutes.of(row) : Optional.<OfferedRoutes>empty();
             var lease =
                 leases.computeIfAbsent(
                     List.of(subnet, routes),
@@ -119,14 +116,14 @@ public record HostRoutes(
               if (routes.isPresent() && ips.stream().noneMatch(subnet::contains)) {
                 // The client gets no answer.
                 ips.stream()
-                    .filter(ip -> ip.family() == Family.IPV4)
+                    .filter(ip -> ip.isIpv4())
                     .forEach(
                         ip ->
                             leases.put(
                                 List.of(ip),
                                 new Lease(
                                     UUID.fromString(uuid),
-                                    Subnet.of(ip),
+                                    Prefix.host(ip),
                                     Optional.empty(),
                                     Set.of())));
               }
@@ -177,11 +174,7 @@ public record HostRoutes(
           .parts(network).stream()
               .flatMap(part -> part.ports(network).stream())
               .flatMap(port -> port.ips().stream())
-              .anyMatch(
-                  ip ->
-                      ip.family() == Family.IPV6
-                          ? !advertised
-                          : !leased.has(HeaderField.SOURCE, ip));
+              .anyMatch(ip -> ip.isIpv6() ? !advertised : !leased.has(HeaderField.SOURCE, ip));
     }
   }
 
@@ -247,9 +240,8 @@ public record HostRoutes(
       return family == Family.IPV4
           ? udp.and(packets.from(68, 68))
               .and(packets.to(67, 67))
-              .and(space.address(HeaderField.SOURCE, IpAddress.of(new byte[4])))
-              .and(
-                  space.address(HeaderField.DESTINATION, IpAddress.of(new byte[] {-1, -1, -1, -1})))
+              .and(space.address(HeaderField.SOURCE, Address.ip(new byte[4])))
+              .and(space.address(HeaderField.DESTINATION, Address.ip(new byte[] {-1, -1, -1, -1})))
           : udp.and(packets.from(546, 546))
               .and(packets.to(547, 547))
               .and(space.subnets(HeaderField.SOURCE, List.of(Packets.LINK_LOCAL)))

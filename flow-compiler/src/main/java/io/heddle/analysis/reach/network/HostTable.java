@@ -7,14 +7,14 @@ import io.heddle.analysis.reach.sets.Estimate;
 import io.heddle.analysis.reach.sets.HeaderField;
 import io.heddle.analysis.reach.sets.PacketSet;
 import io.heddle.analysis.reach.sets.PacketSpace;
-import io.heddle.analysis.reach.sets.PacketSpace.Subnet;
 import io.heddle.engine.Reads;
 import io.heddle.feature.dhcp.Dhcp;
 import io.heddle.feature.ra.RouterAdvertisement;
 import io.heddle.framework.flow.Bits;
-import io.heddle.framework.flow.IpAddress;
-import io.heddle.framework.flow.IpAddress.Family;
+import io.heddle.framework.flow.Family;
 import io.heddle.model.analysis.KubernetesMarks;
+import io.heddle.model.net.Address;
+import io.heddle.model.net.Prefix;
 import io.heddle.model.schema.RowIdentity;
 import io.heddle.v1.DhcpOptions;
 import io.heddle.v1.LogicalRouterPort;
@@ -73,13 +73,13 @@ final class HostTable {
         from(List.of(subnet))
             .minus(space.addresses(key.direction().source(), lease.others()))
             .minus(unlisted());
-    if (subnet.ip().family() == Family.IPV6
+    if (subnet.address().isIpv6()
         && Dhcp.isStateful(network.get(DhcpOptions.class, lease.row()).orElseThrow())) {
       leased6.add(from);
     }
     if (lease.routes().isEmpty()) {
       // DHCPv6 names neither a subnet nor a gateway.
-      if (subnet.ip().family() == Family.IPV4 || (advertised.isEmpty() && outside.isEmpty())) {
+      if (subnet.address().isIpv4() || (advertised.isEmpty() && outside.isEmpty())) {
         entries.add(new Entry<>(TOP, Estimate.atMost(from), Next.UNKNOWN, row));
       } else if (!advertised.isEmpty()) {
         solicited.add(from);
@@ -87,7 +87,7 @@ final class HostTable {
       return space.none();
     }
     int length = lease.routes().get().length();
-    var link = new Subnet(subnet.ip(), Math.min(length, subnet.length()));
+    var link = new Prefix(subnet.address(), Math.min(length, subnet.length()));
     boolean alone = length == Family.IPV4.width();
     if (!alone) {
       add(from, link, length <= subnet.length(), Next.DIRECT, row);
@@ -97,7 +97,7 @@ final class HostTable {
       boolean certain = route.certain() && (alone || route.via().stream().allMatch(link::contains));
       var next = route.via().map(this::gateway).orElse(Next.DIRECT);
       boolean mistaken = next.equals(Next.OUTSIDE) && hasInnerRouter(route.via().orElseThrow());
-      add(from, new Subnet(route.network(), route.length()), certain && !mistaken, next, row);
+      add(from, new Prefix(route.network(), route.length()), certain && !mistaken, next, row);
     }
     return from;
   }
@@ -114,13 +114,13 @@ final class HostTable {
   }
 
   /** Where a router serves the VMs of a VLAN, another gateway in its subnet may not exist. */
-  private boolean hasInnerRouter(IpAddress gateway) {
+  private boolean hasInnerRouter(Address gateway) {
     return model.links().stream()
         .filter(link -> link.networks().stream().anyMatch(own -> own.contains(gateway)))
         .anyMatch(link -> !leadsOut(link));
   }
 
-  private Next gateway(IpAddress ip) {
+  private Next gateway(Address ip) {
     var field = HeaderField.DESTINATION;
     var neighbours = network.ask(new Neighbours.Of(key.logicalSwitch(), field));
     for (var link : neighbours.byLink().entrySet()) {
@@ -150,7 +150,7 @@ final class HostTable {
         : new Next(
             Next.Type.GONE,
             Optional.empty(),
-            "names " + ip.text() + ", which no port has, as the gateway");
+            "names " + ip.toString() + ", which no port has, as the gateway");
   }
 
   private void addAdvertised() {
@@ -181,7 +181,7 @@ final class HostTable {
     var itself = Cause.row(LogicalSwitch.class, key.logicalSwitch());
     var links =
         model.links().stream()
-            .filter(link -> link.networks().stream().anyMatch(own -> all.contains(own.ip())))
+            .filter(link -> link.networks().stream().anyMatch(own -> all.contains(own.address())))
             .toList();
     var rest = senders;
     var inner = space.none();
@@ -231,7 +231,7 @@ final class HostTable {
   /**
    * Pods with fixed addresses send all packets to the router of their node. Returns these packets.
    */
-  private PacketSet addFixed(PacketSet senders, Subnet all, List<Link> links) {
+  private PacketSet addFixed(PacketSet senders, Prefix all, List<Link> links) {
     if (links.size() != 1) {
       return space.none();
     }
@@ -257,7 +257,7 @@ final class HostTable {
   }
 
   /** Of equal prefixes, the VM's own subnet comes first. */
-  private void add(PacketSet from, Subnet to, boolean certain, Next next, RowIdentity row) {
+  private void add(PacketSet from, Prefix to, boolean certain, Next next, RowIdentity row) {
     var packets = from.and(space.subnets(key.direction().destination(), List.of(to)));
     int priority = 2 * to.length() + (to.length() > 0 && next.equals(Next.DIRECT) ? 1 : 0);
     if (!packets.isEmpty()) {
@@ -272,12 +272,12 @@ final class HostTable {
         .parts(network).stream().flatMap(part -> part.ports(network).stream());
   }
 
-  private PacketSet from(List<Subnet> subnets) {
+  private PacketSet from(List<Prefix> subnets) {
     return space.subnets(key.direction().source(), subnets);
   }
 
-  private static Subnet everything(Family family) {
-    return new Subnet(new IpAddress(family, Bits.ZERO), 0);
+  private static Prefix everything(Family family) {
+    return new Prefix(family.address(Bits.ZERO), 0);
   }
 
   private static RowIdentity row(Link link) {

@@ -5,13 +5,13 @@ import io.heddle.analysis.reach.sets.HeaderField;
 import io.heddle.analysis.reach.sets.PacketSet;
 import io.heddle.analysis.reach.sets.PacketSpace;
 import io.heddle.engine.Reads;
-import io.heddle.framework.flow.IpAddress;
-import io.heddle.framework.flow.IpAddress.Family;
-import io.heddle.framework.topology.Addressing;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.topology.EvpnSwitches;
 import io.heddle.framework.topology.Routing;
 import io.heddle.model.bgp.RoutingOptions;
 import io.heddle.model.gateway.GatewayChoice;
+import io.heddle.model.net.Address;
+import io.heddle.model.net.Prefix;
 import io.heddle.model.net.PrefixFilter;
 import io.heddle.v1.BgpPeer;
 import io.heddle.v1.LogicalRouter;
@@ -28,7 +28,7 @@ import java.util.UUID;
  */
 final class LearnableRoutes {
   /** Stands for the next hops that are no port of the switch. */
-  private static final IpAddress STRANGER = IpAddress.of(new byte[4]);
+  private static final Address STRANGER = Address.ip(new byte[4]);
 
   private LearnableRoutes() {}
 
@@ -83,7 +83,7 @@ final class LearnableRoutes {
         ranges.stream()
             .filter(range -> range.shortest() <= length && length <= range.longest())
             .map(PrefixFilter.Range::within)
-            .map(net -> new PacketSpace.Subnet(Addressing.ip(net.network()), net.length()))
+            .map(net -> new Prefix(net.network(), net.length()))
             .toList());
   }
 
@@ -105,7 +105,7 @@ final class LearnableRoutes {
             .flatMap(in -> network.ask(new SwitchModel.Of(in)).links().stream())
             .filter(link -> !link.router().uuid().equals(port))
             .flatMap(link -> link.router().addresses().ips().stream().limit(1))
-            .forEach(ip -> hops.add(new Hop(port, Optional.of(Addressing.ip(ip)))));
+            .forEach(ip -> hops.add(new Hop(port, Optional.of(ip))));
       }
     }
     return hops;

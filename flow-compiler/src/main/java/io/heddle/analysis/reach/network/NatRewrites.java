@@ -7,7 +7,6 @@ import io.heddle.analysis.reach.network.Rewrites.Rewrite;
 import io.heddle.analysis.reach.sets.Estimate;
 import io.heddle.analysis.reach.sets.HeaderField;
 import io.heddle.analysis.reach.sets.PacketSet;
-import io.heddle.analysis.reach.sets.PacketSpace.Subnet;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.feature.nat.Nats;
@@ -15,13 +14,14 @@ import io.heddle.feature.nat.Translations;
 import io.heddle.framework.expression.BadExpression;
 import io.heddle.framework.expression.Expression;
 import io.heddle.framework.expression.Symbol;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Field;
-import io.heddle.framework.flow.IpAddress;
-import io.heddle.framework.flow.IpAddress.Family;
 import io.heddle.framework.rule.RouterNames;
 import io.heddle.framework.topology.Addressing;
 import io.heddle.framework.topology.Endpoint;
 import io.heddle.framework.topology.Routing.RouterPortOf;
+import io.heddle.model.net.Address;
+import io.heddle.model.net.Prefix;
 import io.heddle.model.schema.RowIdentity;
 import io.heddle.v1.AddressSet;
 import io.heddle.v1.LogicalRouter;
@@ -141,7 +141,7 @@ public final class NatRewrites {
    * The external addresses of both a distributed floating IP and a rule of the gateway. Only one of
    * the two hosts gets their packets.
    */
-  static Set<IpAddress> splitAddresses(List<Placed> rules) {
+  static Set<Address> splitAddresses(List<Placed> rules) {
     var addresses =
         rules.stream()
             .collect(
@@ -203,15 +203,15 @@ public final class NatRewrites {
       var row = Cause.row(LogicalRouter.class, router);
       var families = EnumSet.noneOf(Family.class);
       for (var prefix : network.ask(new RouterPortOf(gate)).orElseThrow().networks()) {
-        var source = Packets.subnet(prefix).ip();
+        var source = Packets.subnet(prefix).address();
         var services =
             addresses.held(
                 one ->
                     addresses.isNearService(one)
                         && !addresses.isShared(one)
                         && one.at().equals(Optional.of(gate))
-                        && one.ip().family() == source.family());
-        if (families.add(source.family()) && !services.isEmpty()) {
+                        && Family.of(one.ip()) == Family.of(source));
+        if (families.add(Family.of(source)) && !services.isEmpty()) {
           var packets = Packets.space(network).addresses(HeaderField.DESTINATION, services);
           entries.add(
               new Entry<>(
@@ -229,13 +229,13 @@ public final class NatRewrites {
       var space = Packets.space(network);
       var options = network.get(LogicalRouter.class, router).orElseThrow().getOptionsMap();
       var row = Cause.row(LogicalRouter.class, router);
-      BiConsumer<PacketSet, IpAddress> force =
+      BiConsumer<PacketSet, Address> force =
           (packets, ip) ->
               entries.add(
                   new Entry<>(
                       FORCED, Estimate.atMost(packets), Optional.of(Rewrite.to(row, ip)), row));
       if (model.central()) {
-        RouterAddresses.forced(options).forEach(ip -> force.accept(space.of(ip.family()), ip));
+        RouterAddresses.forced(options).forEach(ip -> force.accept(space.of(Family.of(ip)), ip));
       }
       boolean always = model.central() && options.containsKey("lb_force_snat_ip");
       for (var prefix : network.ask(new RouterPortOf(gate)).orElseThrow().networks()) {
@@ -243,9 +243,9 @@ public final class NatRewrites {
         if (origin == Origin.SERVICE) {
           force.accept(
               always
-                  ? space.of(own.ip().family())
+                  ? space.of(Family.of(own.address()))
                   : space.subnets(HeaderField.SOURCE, List.of(own)),
-              own.ip());
+              own.address());
         }
       }
     }
@@ -271,7 +271,7 @@ public final class NatRewrites {
     var row = nat.row();
     var own =
         leaving
-            ? space.subnets(HeaderField.SOURCE, List.of(new Subnet(rule.logical(), rule.length())))
+            ? space.subnets(HeaderField.SOURCE, List.of(new Prefix(rule.logical(), rule.length())))
             : space.address(HeaderField.DESTINATION, rule.external());
     boolean matched = !row.getMatch().isBlank();
     int priority =
@@ -312,9 +312,7 @@ public final class NatRewrites {
 
   /** The row's match with its set of addresses at the other end. */
   private static String remote(Placed nat, boolean leaving, String set, Reads network) {
-    var field =
-        (nat.rule().external().family() == Family.IPV4 ? "ip4" : "ip6")
-            + (leaving ? ".dst" : ".src");
+    var field = (nat.rule().external().isIpv4() ? "ip4" : "ip6") + (leaving ? ".dst" : ".src");
     var members = field + " == $" + network.require(AddressSet.class, set).getName();
     return nat.row().getMatch().isBlank()
         ? members

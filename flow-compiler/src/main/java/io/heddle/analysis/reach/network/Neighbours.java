@@ -12,12 +12,12 @@ import io.heddle.feature.neighbour.ArpProxy;
 import io.heddle.feature.neighbour.NeighbourMacs;
 import io.heddle.feature.neighbour.NeighbourMacs.Neighbour;
 import io.heddle.feature.neighbour.SecondMac;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.topology.Addressing;
-import io.heddle.framework.topology.Addressing.Address;
 import io.heddle.framework.topology.Addressing.Mac;
+import io.heddle.framework.topology.Addressing.SwitchAddress;
 import io.heddle.framework.topology.Topology;
 import io.heddle.model.host.VirtualPort;
+import io.heddle.model.net.Address;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.model.net.Prefix;
 import io.heddle.v1.ForwardingGroup;
@@ -69,10 +69,10 @@ public record Neighbours(Map<PortClass, Estimate> byLink, Estimate routers, Pack
       return new Neighbours(byLink, Estimate.union(List.copyOf(byLink.values()), space), unclear);
     }
 
-    private List<IpAddress> unclear(SwitchModel model, Reads network) {
+    private List<Address> unclear(SwitchModel model, Reads network) {
       var ips = new ArrayList<>(network.ask(new Learned.AtVms(logicalSwitch)));
       Consumer<String> add =
-          text -> Prefix.parse(text).ifPresent(prefix -> ips.add(Packets.subnet(prefix).ip()));
+          text -> Prefix.parse(text).ifPresent(prefix -> ips.add(Packets.subnet(prefix).address()));
       for (var uuid : network.index(ForwardingGroup.class, "switches", logicalSwitch.toString())) {
         add.accept(network.get(ForwardingGroup.class, uuid).orElseThrow().getVip());
       }
@@ -91,7 +91,7 @@ public record Neighbours(Map<PortClass, Estimate> byLink, Estimate routers, Pack
           network
               .get(LogicalSwitchPort.class, ports.port(network))
               .flatMap(VirtualPort::address)
-              .ifPresent(ip -> ips.add(IpAddress.of(ip.getBytes())));
+              .ifPresent(ip -> ips.add(ip));
         }
       }
       return ips;
@@ -102,7 +102,7 @@ public record Neighbours(Map<PortClass, Estimate> byLink, Estimate routers, Pack
   private record HeldByAny(UUID logicalSwitch, String ip) implements Query<Boolean> {
     @Override
     public Boolean answer(Reads network) {
-      var address = Packets.subnet(Prefix.of(ip)).ip();
+      var address = Packets.subnet(Prefix.of(ip)).address();
       return network.ask(new SwitchModel.Of(logicalSwitch)).links().stream()
           .anyMatch(
               link ->
@@ -124,14 +124,13 @@ public record Neighbours(Map<PortClass, Estimate> byLink, Estimate routers, Pack
               .flatMap(held -> held.ips().stream())
               .toList();
       var router = network.ask(new RouterAddresses.Of(link.router().router()));
-      var sure =
-          new ArrayList<>(link.router().addresses().ips().stream().map(Addressing::ip).toList());
+      var sure = new ArrayList<>(link.router().addresses().ips().stream().toList());
       sure.addAll(
           router.held(
               one ->
                   one.at().equals(Optional.of(link.router().uuid()))
                       && network
-                          .related(Addressing.PORTS_WITH_IP, new Address(in, one.ip()))
+                          .related(Addressing.PORTS_WITH_IP, new SwitchAddress(in, one.ip()))
                           .isEmpty()));
       var possible =
           space.addresses(field, own).or(space.addresses(field, router.held(any -> true)));
@@ -172,7 +171,7 @@ public record Neighbours(Map<PortClass, Estimate> byLink, Estimate routers, Pack
    *
    * @param via empty if the packets' destination is their next hop
    */
-  static Estimate ofHop(Estimate addresses, HeaderField field, Optional<IpAddress> via) {
+  static Estimate ofHop(Estimate addresses, HeaderField field, Optional<Address> via) {
     var space = addresses.sure().space();
     return via.map(
             ip ->
@@ -183,7 +182,7 @@ public record Neighbours(Map<PortClass, Estimate> byLink, Estimate routers, Pack
   }
 
   /** The packets whose replies a router certainly sends to the port that they came from. */
-  static PacketSet returning(PortClass port, Optional<IpAddress> via, Reads network) {
+  static PacketSet returning(PortClass port, Optional<Address> via, Reads network) {
     var space = Packets.space(network);
     var field = Direction.REPLY.destination();
     if (port.type() == PortClass.Type.VM) {
@@ -205,7 +204,7 @@ public record Neighbours(Map<PortClass, Estimate> byLink, Estimate routers, Pack
    */
   static final class Learned {
     /** By the MAC address, whose {@link SecondMac} counts as the same. */
-    private static final Relation<Mac, IpAddress> BY_MAC =
+    private static final Relation<Mac, Address> BY_MAC =
         new Relation<>(
             "LEARNED_BY_MAC",
             MacBinding.class,
@@ -228,7 +227,7 @@ public record Neighbours(Map<PortClass, Estimate> byLink, Estimate routers, Pack
 
     static final List<Relation<?, ?>> RELATIONS = List.of(BY_MAC, AT_VMS);
 
-    private record Hop(Mac at, IpAddress ip) {}
+    private record Hop(Mac at, Address ip) {}
 
     private Learned() {}
 
@@ -243,7 +242,7 @@ public record Neighbours(Map<PortClass, Estimate> byLink, Estimate routers, Pack
           .toList();
     }
 
-    private static boolean isOfVm(Address address, Reads network) {
+    private static boolean isOfVm(SwitchAddress address, Reads network) {
       return Addressing.owner(network, Addressing.PORTS_WITH_IP, address)
           .filter(port -> port.behind() == Topology.Behind.VM)
           .isPresent();
@@ -264,7 +263,7 @@ public record Neighbours(Map<PortClass, Estimate> byLink, Estimate routers, Pack
     }
 
     /** The addresses whose packets enter a router, by any of its MAC addresses in a switch. */
-    static List<IpAddress> at(Link link, Reads network) {
+    static List<Address> at(Link link, Reads network) {
       var port = link.port().port(network);
       var macs = new ArrayList<>(List.of(link.router().mac()));
       network.ask(new Addressing.AddressesOf(port)).held().forEach(held -> macs.add(held.mac()));
@@ -280,9 +279,9 @@ public record Neighbours(Map<PortClass, Estimate> byLink, Estimate routers, Pack
     }
 
     /** The addresses that lead to a VM whose port security keeps it from answering for them. */
-    record AtVms(UUID logicalSwitch) implements Query<Set<IpAddress>> {
+    record AtVms(UUID logicalSwitch) implements Query<Set<Address>> {
       @Override
-      public Set<IpAddress> answer(Reads network) {
+      public Set<Address> answer(Reads network) {
         return network.related(AT_VMS, logicalSwitch).stream()
             .filter(
                 hop ->

@@ -3,11 +3,9 @@ package io.heddle.analysis.reach.network;
 import io.heddle.analysis.reach.sets.HeaderField;
 import io.heddle.analysis.reach.sets.PacketSet;
 import io.heddle.analysis.reach.sets.PacketSpace;
-import io.heddle.analysis.reach.sets.PacketSpace.Subnet;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
-import io.heddle.framework.flow.IpAddress;
-import io.heddle.framework.flow.IpAddress.Family;
+import io.heddle.framework.flow.Family;
 import io.heddle.model.net.Prefix;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -24,14 +22,14 @@ public final class Packets {
   public static final int ECHO_IPV6 = 128;
   public static final int LAST_PORT = 0xffff;
 
-  static final List<Subnet> EVERYTHING = subnets("0.0.0.0/0", "::/0");
-  public static final Subnet LINK_LOCAL = subnets("fe80::/64").get(0);
+  static final List<Prefix> EVERYTHING = subnets("0.0.0.0/0", "::/0");
+  public static final Prefix LINK_LOCAL = subnets("fe80::/64").get(0);
 
   /** The link-local addresses of both IP versions. They are not those of the outside. */
-  static final List<Subnet> LINK_LOCALS = subnets("169.254.0.0/16", "fe80::/64");
+  static final List<Prefix> LINK_LOCALS = subnets("169.254.0.0/16", "fe80::/64");
 
   /** Addresses that no router forwards (RFC 1812 section 5.3.7, RFC 4291 section 2). */
-  private static final List<Subnet> MARTIANS =
+  private static final List<Prefix> MARTIANS =
       subnets("0.0.0.0/8", "127.0.0.0/8", "224.0.0.0/3", "::/16", "ff00::/8");
 
   /** Heap bytes for each node that a space may have: an eighth of the heap is for nodes. */
@@ -101,11 +99,11 @@ public final class Packets {
     return of(network).space;
   }
 
-  public static Subnet subnet(Prefix prefix) {
-    return new Subnet(IpAddress.of(prefix.address().getBytes()), prefix.length());
+  public static Prefix subnet(Prefix prefix) {
+    return new Prefix(prefix.address(), prefix.length());
   }
 
-  private static List<Subnet> subnets(String... texts) {
+  private static List<Prefix> subnets(String... texts) {
     return Stream.of(texts).map(Prefix::of).map(Packets::subnet).toList();
   }
 

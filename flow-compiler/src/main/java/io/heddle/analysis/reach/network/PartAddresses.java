@@ -6,13 +6,13 @@ import io.heddle.analysis.reach.sets.Estimate;
 import io.heddle.analysis.reach.sets.HeaderField;
 import io.heddle.analysis.reach.sets.PacketSet;
 import io.heddle.analysis.reach.sets.PacketSpace;
-import io.heddle.analysis.reach.sets.PacketSpace.Subnet;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.topology.Addressing;
 import io.heddle.framework.topology.Routing;
 import io.heddle.model.analysis.KubernetesMarks;
+import io.heddle.model.net.Address;
+import io.heddle.model.net.Prefix;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.PortGroup;
@@ -123,13 +123,13 @@ public record PartAddresses(PacketSet own, Estimate passing) {
     private final Mode mode;
     private final Reads network;
     private final PacketSpace space;
-    private final List<Subnet> further = new ArrayList<>();
-    private final List<Subnet> sureFurther = new ArrayList<>();
-    private final Set<Subnet> possibleFurther = new LinkedHashSet<>();
-    private final Set<Subnet> claimable = new LinkedHashSet<>();
-    private final List<Subnet> own = new ArrayList<>();
-    private final List<Subnet> sure = new ArrayList<>();
-    private final List<Subnet> possible = new ArrayList<>();
+    private final List<Prefix> further = new ArrayList<>();
+    private final List<Prefix> sureFurther = new ArrayList<>();
+    private final Set<Prefix> possibleFurther = new LinkedHashSet<>();
+    private final Set<Prefix> claimable = new LinkedHashSet<>();
+    private final List<Prefix> own = new ArrayList<>();
+    private final List<Prefix> sure = new ArrayList<>();
+    private final List<Prefix> possible = new ArrayList<>();
     private final List<PacketSet> otherOwn = new ArrayList<>();
     private final List<Estimate> others = new ArrayList<>();
 
@@ -150,9 +150,9 @@ public record PartAddresses(PacketSet own, Estimate passing) {
       if (mode == Mode.ANY_WAY) {
         ips.addAll(port.linkLocals());
       }
-      ips.forEach(ip -> own.add(Subnet.of(ip)));
-      add(port, ips.stream().filter(port::permits).map(Subnet::of).toList());
-      port.shared().stream().filter(port::permits).map(Subnet::of).forEach(possible::add);
+      ips.forEach(ip -> own.add(Prefix.host(ip)));
+      add(port, ips.stream().filter(port::permits).map(Prefix::host).toList());
+      port.shared().stream().filter(port::permits).map(Prefix::host).forEach(possible::add);
       if (!port.permitted().isEmpty()) {
         possibleFurther.addAll(port.further());
       }
@@ -169,7 +169,8 @@ public record PartAddresses(PacketSet own, Estimate passing) {
     void addRandom(PortEnd port) {
       for (var prefix : network.ask(new SwitchModel.Autonomous(logicalSwitch))) {
         if (port.permitted().stream()
-            .anyMatch(some -> some.length() <= prefix.length() && some.contains(prefix.ip()))) {
+            .anyMatch(
+                some -> some.length() <= prefix.length() && some.contains(prefix.address()))) {
           possibleFurther.add(prefix);
         }
       }
@@ -183,14 +184,14 @@ public record PartAddresses(PacketSet own, Estimate passing) {
         port.permitted().stream()
             .filter(
                 some ->
-                    !some.equals(Subnet.of(some.ip()))
-                        || !port.has(some.ip())
+                    !some.equals(Prefix.host(some.address()))
+                        || !port.has(some.address())
                         || !port.further().isEmpty())
             .forEach(claimable::add);
       }
     }
 
-    void add(PortEnd port, List<Subnet> subnets) {
+    void add(PortEnd port, List<Prefix> subnets) {
       possible.addAll(subnets);
       if (port.doubt().isEmpty()) {
         sure.addAll(subnets);
@@ -238,7 +239,7 @@ public record PartAddresses(PacketSet own, Estimate passing) {
     @Override
     public PacketSet answer(Reads network) {
       var packets = Packets.of(network);
-      var ips = new ArrayList<IpAddress>();
+      var ips = new ArrayList<Address>();
       for (var ports :
           Sets.union(
               network.related(PortClass.ENDS, logicalSwitch),
@@ -272,7 +273,7 @@ public record PartAddresses(PacketSet own, Estimate passing) {
         network
             .ask(new RouterAddresses.Of(router))
             .held(any -> true)
-            .forEach(ip -> inside.add(Subnet.of(ip)));
+            .forEach(ip -> inside.add(Prefix.host(ip)));
         for (var port : network.ask(new RouterModel.PortsOf(router))) {
           if (Routing.switchBehind(port.uuid(), network).filter(switches::contains).isEmpty()) {
             port.networks().forEach(prefix -> inside.add(Packets.subnet(prefix)));
@@ -329,8 +330,9 @@ public record PartAddresses(PacketSet own, Estimate passing) {
                 case DROPS ->
                     port.permitted().isEmpty()
                         ? "is disabled or permits no address"
-                        : "does not permit the address " + ip.text();
-                case DOUBTS -> port.doubt().orElse("may or may not have the address " + ip.text());
+                        : "does not permit the address " + ip.toString();
+                case DOUBTS ->
+                    port.doubt().orElse("may or may not have the address " + ip.toString());
                 default -> "passes it";
               };
           return Cause.of(role, Cause.row(LogicalSwitchPort.class, port.uuid()), verb, network);

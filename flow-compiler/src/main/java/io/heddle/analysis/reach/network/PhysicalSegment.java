@@ -5,7 +5,6 @@ import io.heddle.analysis.reach.network.SwitchModel.Link;
 import io.heddle.analysis.reach.sets.Estimate;
 import io.heddle.analysis.reach.sets.HeaderField;
 import io.heddle.analysis.reach.sets.PacketSet;
-import io.heddle.analysis.reach.sets.PacketSpace.Subnet;
 import io.heddle.engine.Domain;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
@@ -184,9 +183,9 @@ public record PhysicalSegment(String name, int tag) {
           .or(space.subnets(field, announced(network)));
     }
 
-    private List<Subnet> announced(Reads network) {
+    private List<Prefix> announced(Reads network) {
       var router = link.router().router();
-      var all = new ArrayList<Subnet>();
+      var all = new ArrayList<Prefix>();
       var options =
           network
               .get(LogicalRouter.class, router)
@@ -208,7 +207,7 @@ public record PhysicalSegment(String name, int tag) {
       var exit = at.apply(link.router().uuid());
       for (var nat : network.ask(new NatRewrites.RulesOf(router))) {
         if (exit.announces(RouteKind.NAT) && RoutingOptions.advertises(nat.row().getOptionsMap())) {
-          all.add(Subnet.of(nat.rule().external()));
+          all.add(Prefix.host(nat.rule().external()));
         }
       }
       for (var uuid : network.ask(new RouterModel.Of(router)).services().loadBalancers(network)) {
@@ -217,7 +216,7 @@ public record PhysicalSegment(String name, int tag) {
                 network.get(LoadBalancer.class, uuid).orElseThrow().getOptionsMap())) {
           network
               .ask(new ServiceRewrites.ServicesOf(uuid))
-              .forEach(service -> all.add(Subnet.of(service.frontend().endpoint().ip())));
+              .forEach(service -> all.add(Prefix.host(service.frontend().endpoint().ip())));
         }
       }
       for (var uuid : network.index(BgpRoute.class, "logical_router", router.toString())) {

@@ -2,15 +2,13 @@ package io.heddle.analysis.reach.network;
 
 import io.heddle.analysis.reach.sets.HeaderField;
 import io.heddle.analysis.reach.sets.PacketSet;
-import io.heddle.analysis.reach.sets.PacketSpace.Subnet;
 import io.heddle.engine.Domain;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
 import io.heddle.feature.security.SecuredPorts;
-import io.heddle.framework.flow.IpAddress;
-import io.heddle.framework.flow.IpAddress.Family;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.pipeline.ProviderAddresses;
 import io.heddle.framework.topology.Addressing;
 import io.heddle.framework.topology.Addressing.Held;
@@ -18,6 +16,7 @@ import io.heddle.framework.topology.Topology;
 import io.heddle.framework.topology.Topology.Port;
 import io.heddle.model.host.VirtualPort;
 import io.heddle.model.net.Address;
+import io.heddle.model.net.Prefix;
 import io.heddle.v1.LogicalSwitchPort;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,11 +41,11 @@ public record PortEnd(
     UUID uuid,
     String name,
     List<Held> held,
-    List<IpAddress> ips,
-    List<Subnet> further,
-    List<IpAddress> shared,
-    List<Subnet> permitted,
-    List<Subnet> broadcasts,
+    List<Address> ips,
+    List<Prefix> further,
+    List<Address> shared,
+    List<Prefix> permitted,
+    List<Prefix> broadcasts,
     boolean open,
     boolean silent,
     boolean contested,
@@ -55,7 +54,7 @@ public record PortEnd(
   private static final long LINK_LOCAL = 0xfe80_0000_0000_0000L;
 
   /** The addresses of virtual ports, by the names of their parents. */
-  static final Relation<String, IpAddress> SHARED =
+  static final Relation<String, Address> SHARED =
       new Relation<>(
           "SHARED_ADDRESSES",
           Domain.keys(PortClass.OF_TYPE),
@@ -67,7 +66,6 @@ public record PortEnd(
                   .flatMap(
                       row ->
                           VirtualPort.address(row).stream()
-                              .map(ip -> IpAddress.of(ip.getBytes()))
                               .flatMap(
                                   ip ->
                                       VirtualPort.parents(row).stream()
@@ -76,21 +74,21 @@ public record PortEnd(
                   .toList());
 
   /** The IPv6 link-local addresses that follow from its MAC addresses (RFC 4291 appendix A). */
-  List<IpAddress> linkLocals() {
+  List<Address> linkLocals() {
     return fromMacs(LINK_LOCAL, held).toList();
   }
 
-  private static Stream<IpAddress> fromMacs(long prefix, List<Held> held) {
-    return held.stream().map(own -> Addressing.ip(Address.eui64(prefix, Address.mac(own.mac()))));
+  private static Stream<Address> fromMacs(long prefix, List<Held> held) {
+    return held.stream().map(own -> Address.eui64(prefix, Address.mac(own.mac())));
   }
 
   /** The addresses in its row, and the further ones. */
-  public List<Subnet> addresses() {
-    return Stream.concat(ips.stream().map(Subnet::of), further.stream()).toList();
+  public List<Prefix> addresses() {
+    return Stream.concat(ips.stream().map(Prefix::host), further.stream()).toList();
   }
 
   /** Whether an address is known to be its own, at least at times. */
-  public boolean has(IpAddress ip) {
+  public boolean has(Address ip) {
     return addresses().stream().anyMatch(own -> own.contains(ip))
         || linkLocals().contains(ip)
         || shared.contains(ip);
@@ -102,17 +100,17 @@ public record PortEnd(
         || further.stream()
             .anyMatch(
                 own ->
-                    own.equals(Subnet.of(own.ip()))
-                        ? addresses.has(field, own.ip())
+                    own.equals(Prefix.host(own.address()))
+                        ? addresses.has(field, own.address())
                         : addresses.overlaps(addresses.space().subnets(field, List.of(own))));
   }
 
-  boolean permits(IpAddress ip) {
+  boolean permits(Address ip) {
     return permitted.stream().anyMatch(subnet -> subnet.contains(ip));
   }
 
   /** The MAC address that belongs to an IP address, or else the first one. */
-  public Optional<Long> mac(IpAddress ip) {
+  public Optional<Long> mac(Address ip) {
     return Stream.concat(held.stream().filter(own -> own.ips().contains(ip)), held.stream())
         .map(Held::mac)
         .findFirst();
@@ -143,8 +141,8 @@ public record PortEnd(
               .flatMap(rules -> rules.stations().stream())
               .flatMap(station -> station.networks().stream())
               .flatMap(own -> own.broadcast().stream())
-              .map(all -> Subnet.of(all.address()))
-              .filter(all -> !ips.contains(all.ip()))
+              .map(all -> Prefix.host(all.address()))
+              .filter(all -> !ips.contains(all.address()))
               .toList(),
           uplink || port.unknown() || (ips.isEmpty() && !held.isEmpty()),
           port.silent(),
@@ -153,23 +151,26 @@ public record PortEnd(
           doubt(port, held, contested, security, network));
     }
 
-    private static List<Subnet> further(
-        Port port, List<Held> held, List<IpAddress> ips, List<Subnet> permitted, Reads network) {
+    private static List<Prefix> further(
+        Port port, List<Held> held, List<Address> ips, List<Prefix> permitted, Reads network) {
       var made =
           network.ask(new SwitchModel.Autonomous(port.logicalSwitch())).stream()
-              .flatMap(prefix -> fromMacs(prefix.ip().bits().high(), held))
+              .flatMap(prefix -> fromMacs(prefix.address().high(), held))
               .filter(ip -> permitted.stream().anyMatch(subnet -> subnet.contains(ip)))
-              .map(Subnet::of);
+              .map(Prefix::host);
       var listed =
-          permitted.stream().filter(subnet -> subnet.length() > 0 && !subnet.ip().linkLocal());
+          permitted.stream()
+              .filter(subnet -> subnet.length() > 0 && !subnet.address().isIpv6LinkLocal());
       return Stream.concat(listed, made)
-          .filter(subnet -> !subnet.equals(Subnet.of(subnet.ip())) || !ips.contains(subnet.ip()))
+          .filter(
+              subnet ->
+                  !subnet.equals(Prefix.host(subnet.address())) || !ips.contains(subnet.address()))
           .distinct()
           .toList();
     }
 
-    private static List<Subnet> permitted(SecuredPorts.Rules rules) {
-      var all = new ArrayList<Subnet>();
+    private static List<Prefix> permitted(SecuredPorts.Rules rules) {
+      var all = new ArrayList<Prefix>();
       for (var station : rules.stations()) {
         if (station.free()) {
           return Packets.EVERYTHING;
@@ -180,7 +181,7 @@ public record PortEnd(
         }
         for (var own : networks) {
           boolean whole = own.address().network(own.length()).equals(own.address());
-          all.add(whole ? new Subnet(own.address(), own.length()) : Subnet.of(own.address()));
+          all.add(whole ? new Prefix(own.address(), own.length()) : Prefix.host(own.address()));
         }
       }
       return List.copyOf(all);
@@ -230,8 +231,8 @@ public record PortEnd(
         return true;
       }
       for (var ip : own.ips()) {
-        var address = new Addressing.Address(port.logicalSwitch(), ip);
-        if (!ip.linkLocal()
+        var address = new Addressing.SwitchAddress(port.logicalSwitch(), ip);
+        if (!ip.isIpv6LinkLocal()
             && (network.related(Addressing.PORTS_WITH_IP, address).size() > 1
                 || ProviderAddresses.rival(port, ip, network).isPresent())) {
           return true;

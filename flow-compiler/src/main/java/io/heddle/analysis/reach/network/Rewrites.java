@@ -4,8 +4,8 @@ import io.heddle.analysis.reach.network.FirstMatch.Entry;
 import io.heddle.analysis.reach.sets.HeaderField;
 import io.heddle.analysis.reach.sets.PacketSet;
 import io.heddle.analysis.reach.sets.PacketSpace;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.topology.Endpoint;
+import io.heddle.model.net.Address;
 import io.heddle.model.schema.RowIdentity;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -45,7 +45,7 @@ public record Rewrites(
    */
   public record Rewrite(
       RowIdentity row, Origin origin, List<Endpoint> targets, boolean exact, boolean anyPort) {
-    static Rewrite to(RowIdentity row, IpAddress ip) {
+    static Rewrite to(RowIdentity row, Address ip) {
       return new Rewrite(row, Origin.NAT, List.of(new Endpoint(ip, 0)), true, false);
     }
 

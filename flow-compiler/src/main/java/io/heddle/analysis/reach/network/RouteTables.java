@@ -4,7 +4,6 @@ import inet.ipaddr.IPAddressString;
 import io.heddle.analysis.reach.network.FirstMatch.Entry;
 import io.heddle.analysis.reach.sets.Estimate;
 import io.heddle.analysis.reach.sets.PacketSpace;
-import io.heddle.analysis.reach.sets.PacketSpace.Subnet;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.feature.l3.Policies;
@@ -12,14 +11,15 @@ import io.heddle.feature.l3.Routes;
 import io.heddle.framework.expression.Expression;
 import io.heddle.framework.expression.Symbol;
 import io.heddle.framework.expression.Value;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Field;
-import io.heddle.framework.flow.IpAddress;
-import io.heddle.framework.flow.IpAddress.Family;
 import io.heddle.framework.rule.RouterNames;
 import io.heddle.framework.rule.RulePackets;
 import io.heddle.framework.rule.WrittenMatch;
 import io.heddle.framework.topology.Routing;
 import io.heddle.framework.topology.Routing.RouterPortOf;
+import io.heddle.model.net.Address;
+import io.heddle.model.net.Prefix;
 import io.heddle.v1.BgpPeer;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPolicy;
@@ -53,7 +53,7 @@ final class RouteTables {
    * @param port one that does not work drops them
    * @param via the next router; empty if they go straight to their destination
    */
-  record Hop(UUID port, Optional<IpAddress> via) {}
+  record Hop(UUID port, Optional<Address> via) {}
 
   /** What a policy does with packets that have a route. */
   record Ruling(Type type, Optional<Hop> hop) {
@@ -125,7 +125,7 @@ final class RouteTables {
       return entries;
     }
 
-    private Estimate to(Subnet subnet, PacketSpace space) {
+    private Estimate to(Prefix subnet, PacketSpace space) {
       return Estimate.exactly(space.subnets(direction.destination(), List.of(subnet)));
     }
 
@@ -139,7 +139,7 @@ final class RouteTables {
       }
       var field = key.bySource() ? direction.source() : direction.destination();
       var packets =
-          Estimate.exactly(space.subnets(field, List.of(new Subnet(key.network(), key.length()))));
+          Estimate.exactly(space.subnets(field, List.of(new Prefix(key.network(), key.length()))));
       int priority = STEP * key.length() + (key.bySource() ? 0 : 2);
       if (row.getNexthop().equals("discard")) {
         return Optional.of(new Entry<>(priority + 1, packets, Optional.empty(), id));
@@ -157,12 +157,12 @@ final class RouteTables {
     }
   }
 
-  private static IpAddress ip(String text) {
-    return IpAddress.of(new IPAddressString(text).getAddress().getBytes());
+  private static Address ip(String text) {
+    return Address.ip(new IPAddressString(text).getAddress().getBytes());
   }
 
   private static Optional<Hop> hop(
-      UUID router, Optional<UUID> port, Optional<IpAddress> via, Reads network) {
+      UUID router, Optional<UUID> port, Optional<Address> via, Reads network) {
     return port.filter(
             uuid ->
                 network
@@ -267,8 +267,7 @@ final class RouteTables {
       var texts = row.getNexthopsCount() > 0 ? row.getNexthopsList() : List.of(row.getNexthop());
       var ips =
           texts.stream().filter(text -> !text.isEmpty()).map(RouteTables::ip).distinct().toList();
-      if (ips.size() > Policies.NEXT_HOPS
-          || ips.stream().map(IpAddress::family).distinct().count() > 1) {
+      if (ips.size() > Policies.NEXT_HOPS || ips.stream().map(Family::of).distinct().count() > 1) {
         return List.of();
       }
       return ips.stream()

@@ -7,8 +7,8 @@ import io.heddle.analysis.reach.sets.PacketSet;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.feature.balancer.ServiceOptions;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.topology.Routing;
+import io.heddle.model.net.Address;
 import io.heddle.model.net.Prefix;
 import io.heddle.v1.LoadBalancer;
 import io.heddle.v1.LogicalRouter;
@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  * @param own those of its ports
  * @param held those of its NAT rules and services
  */
-public record RouterAddresses(List<IpAddress> own, List<Held> held) {
+public record RouterAddresses(List<Address> own, List<Held> held) {
   /**
    * @param at the gateway port that is certain to get the packets of its neighbours for the address
    * @param droppedAt the gateway port that is certain to drop packets that it does not translate
@@ -35,14 +35,14 @@ public record RouterAddresses(List<IpAddress> own, List<Held> held) {
    * @param detour whether packets from inside may take a special way to the gateway port
    */
   record Held(
-      IpAddress ip,
+      Address ip,
       boolean ofService,
       Optional<UUID> at,
       Optional<UUID> droppedAt,
       boolean routed,
       boolean detour) {}
 
-  List<IpAddress> held(Predicate<Held> which) {
+  List<Address> held(Predicate<Held> which) {
     return held.stream().filter(which).map(Held::ip).toList();
   }
 
@@ -65,12 +65,12 @@ public record RouterAddresses(List<IpAddress> own, List<Held> held) {
   }
 
   /** The addresses that a router's options name as sources of translated connections. */
-  static List<IpAddress> forced(Map<String, String> options) {
+  static List<Address> forced(Map<String, String> options) {
     return Stream.of("dnat_force_snat_ip", "lb_force_snat_ip")
         .flatMap(
             option -> Splitter.onPattern("[\\s,]+").splitToStream(options.getOrDefault(option, "")))
         .flatMap(word -> Prefix.parse(word).stream())
-        .map(prefix -> Packets.subnet(prefix).ip())
+        .map(prefix -> Packets.subnet(prefix).address())
         .distinct()
         .toList();
   }
@@ -82,7 +82,7 @@ public record RouterAddresses(List<IpAddress> own, List<Held> held) {
       var own =
           network.ask(new RouterModel.PortsOf(router)).stream()
               .flatMap(port -> port.networks().stream())
-              .map(prefix -> Packets.subnet(prefix).ip())
+              .map(prefix -> Packets.subnet(prefix).address())
               .toList();
       var held = new LinkedHashSet<Held>();
       var rules = network.ask(new NatRewrites.RulesOf(router));
@@ -128,7 +128,7 @@ public record RouterAddresses(List<IpAddress> own, List<Held> held) {
       return new RouterAddresses(own, List.copyOf(held));
     }
 
-    private Optional<UUID> towards(IpAddress ip, Reads network) {
+    private Optional<UUID> towards(Address ip, Reads network) {
       return network.ask(new Routing.PortTowards(router, ip));
     }
   }
@@ -186,7 +186,7 @@ public record RouterAddresses(List<IpAddress> own, List<Held> held) {
             .ask(new Routing.RouterPortOf(gate))
             .orElseThrow()
             .networks()
-            .forEach(prefix -> sources.add(Packets.subnet(prefix).ip()));
+            .forEach(prefix -> sources.add(Packets.subnet(prefix).address()));
       }
       sources.removeAll(addresses.held(one -> one.detour() && !addresses.isShared(one)));
       return Packets.space(network).addresses(HeaderField.SOURCE, sources);

@@ -8,10 +8,9 @@ import io.heddle.analysis.reach.sets.Estimate;
 import io.heddle.analysis.reach.sets.PacketSet;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
-import io.heddle.framework.flow.IpAddress;
-import io.heddle.framework.topology.Addressing;
 import io.heddle.framework.topology.Routing.RouterPort;
 import io.heddle.framework.topology.Routing.RouterPortOf;
+import io.heddle.model.net.Address;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
 import java.util.ArrayList;
@@ -29,7 +28,7 @@ import java.util.UUID;
  * @param leaving all packets that may leave
  */
 public record RouterExits(
-    Map<UUID, Map<Optional<IpAddress>, Estimate>> byPort, PacketSet unknown, PacketSet leaving) {
+    Map<UUID, Map<Optional<Address>, Estimate>> byPort, PacketSet unknown, PacketSet leaving) {
   /**
    * The exits for packets from some ports. All ports with the same route table share them, unless
    * policies look at the port.
@@ -68,7 +67,7 @@ public record RouterExits(
                   }
                 });
       }
-      var byPort = new LinkedHashMap<UUID, Map<Optional<IpAddress>, Estimate>>();
+      var byPort = new LinkedHashMap<UUID, Map<Optional<Address>, Estimate>>();
       var leaving = new ArrayList<>(unknown);
       parts.forEach(
           (hop, some) -> {
@@ -89,7 +88,6 @@ public record RouterExits(
           .filter(
               port ->
                   port.addresses().ips().stream()
-                      .map(Addressing::ip)
                       .noneMatch(own -> hop.via().equals(Optional.of(own))))
           .isPresent();
     }
@@ -152,9 +150,9 @@ public record RouterExits(
 
   // These queries keep their answers when a route for other packets changes.
 
-  record By(Of exits, UUID port) implements Query<Map<Optional<IpAddress>, Estimate>> {
+  record By(Of exits, UUID port) implements Query<Map<Optional<Address>, Estimate>> {
     @Override
-    public Map<Optional<IpAddress>, Estimate> answer(Reads network) {
+    public Map<Optional<Address>, Estimate> answer(Reads network) {
       return network.ask(exits).byPort().getOrDefault(port, Map.of());
     }
   }

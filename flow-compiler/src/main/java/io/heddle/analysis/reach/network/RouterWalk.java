@@ -9,11 +9,11 @@ import io.heddle.analysis.reach.sets.HeaderField;
 import io.heddle.analysis.reach.sets.PacketSet;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.topology.Nodes;
 import io.heddle.framework.topology.Routing;
 import io.heddle.framework.topology.Routing.RouterPort;
 import io.heddle.framework.topology.Routing.RouterPortOf;
+import io.heddle.model.net.Address;
 import io.heddle.model.schema.RowIdentity;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
@@ -224,7 +224,7 @@ final class RouterWalk {
   }
 
   private Passage leave(
-      RouterPort port, Optional<IpAddress> via, PacketSet scope, Origin origin, Path path) {
+      RouterPort port, Optional<Address> via, PacketSet scope, Origin origin, Path path) {
     if (!model.gates().contains(port.uuid())) {
       return send(port, via, scope, path);
     }
@@ -250,7 +250,7 @@ final class RouterWalk {
         "may fail to translate it between two gateway ports");
   }
 
-  private Passage send(RouterPort port, Optional<IpAddress> via, PacketSet scope, Path path) {
+  private Passage send(RouterPort port, Optional<Address> via, PacketSet scope, Path path) {
     var rest =
         network
             .ask(new Routing.PeerOf(port.uuid()))

@@ -6,7 +6,7 @@ import io.heddle.analysis.reach.sets.Estimate;
 import io.heddle.analysis.reach.sets.HeaderField;
 import io.heddle.analysis.reach.sets.PacketSet;
 import io.heddle.engine.Reads;
-import io.heddle.framework.flow.IpAddress;
+import io.heddle.model.net.Address;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
 import java.util.ArrayList;
@@ -34,7 +34,7 @@ final class SegmentWalk {
   }
 
   /** The packets that cross a physical network to the owner of their next hop's address. */
-  List<Passage> to(Optional<IpAddress> via, PacketSet scope, Path path) {
+  List<Passage> to(Optional<Address> via, PacketSet scope, Path path) {
     if (model.shared().isEmpty()) {
       return List.of();
     }

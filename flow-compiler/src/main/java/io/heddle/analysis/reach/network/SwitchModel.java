@@ -1,7 +1,6 @@
 package io.heddle.analysis.reach.network;
 
 import com.google.common.base.Splitter;
-import io.heddle.analysis.reach.sets.PacketSpace.Subnet;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.feature.ra.RouterAdvertisement;
@@ -50,7 +49,7 @@ public record SwitchModel(
    */
   public record Link(PortClass port, RouterPort router, boolean clear) {
     /** The networks for which the router answers ARP and neighbour discovery (arp_proxy). */
-    List<Subnet> proxied(Reads network) {
+    List<Prefix> proxied(Reads network) {
       var text =
           network
               .get(LogicalSwitchPort.class, port.port(network))
@@ -64,7 +63,7 @@ public record SwitchModel(
           .toList();
     }
 
-    List<Subnet> networks() {
+    List<Prefix> networks() {
       return router.networks().stream().map(Packets::subnet).toList();
     }
   }
@@ -157,9 +156,9 @@ public record SwitchModel(
   }
 
   /** The prefixes in which the VMs of a switch make their own addresses. */
-  record Autonomous(UUID logicalSwitch) implements Query<List<Subnet>> {
+  record Autonomous(UUID logicalSwitch) implements Query<List<Prefix>> {
     @Override
-    public List<Subnet> answer(Reads network) {
+    public List<Prefix> answer(Reads network) {
       return network.ask(new Advertised(logicalSwitch)).values().stream()
           .flatMap(one -> one.autonomous().stream())
           .map(Packets::subnet)

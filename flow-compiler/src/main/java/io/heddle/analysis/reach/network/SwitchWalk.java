@@ -11,9 +11,9 @@ import io.heddle.analysis.reach.sets.HeaderField;
 import io.heddle.analysis.reach.sets.PacketSet;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
-import io.heddle.framework.flow.IpAddress;
 import io.heddle.framework.topology.Nodes;
 import io.heddle.framework.topology.Routing;
+import io.heddle.model.net.Address;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
@@ -240,7 +240,7 @@ public final class SwitchWalk {
    *
    * @param via their next hop; empty if it is their destination
    */
-  Passage fromRouter(Optional<IpAddress> via, PacketSet scope, Path path) {
+  Passage fromRouter(Optional<Address> via, PacketSet scope, Path path) {
     var delivered =
         walk.explains
             ? entered(scope, rest -> delivery.deliver(parts(walk.target), via, true, rest))
@@ -257,7 +257,7 @@ public final class SwitchWalk {
   }
 
   /** The packets from a router that arrive at the ports of a party. */
-  private record Delivered(PortClass link, Optional<IpAddress> via, Party target, Mode mode)
+  private record Delivered(PortClass link, Optional<Address> via, Party target, Mode mode)
       implements Query<Passage> {
     @Override
     public Passage answer(Reads network) {
@@ -273,7 +273,7 @@ public final class SwitchWalk {
         scope, crossing.entering(from), rest -> walk.pass(rest, crossing.balanced(from), next));
   }
 
-  Passage onward(Optional<IpAddress> via, PacketSet scope, Path path) {
+  Passage onward(Optional<Address> via, PacketSet scope, Path path) {
     var ways = new ArrayList<>(leave(scope));
     ways.addAll(new SegmentWalk(this).to(via, scope, path));
     var field = HeaderField.DESTINATION;
@@ -298,7 +298,7 @@ public final class SwitchWalk {
    * through each other one would cost the square of their number.
    */
   private List<Link> candidates(
-      Neighbours neighbours, Optional<IpAddress> via, PacketSet scope, Path path) {
+      Neighbours neighbours, Optional<Address> via, PacketSet scope, Path path) {
     var held = Neighbours.ofHop(neighbours.routers(), HeaderField.DESTINATION, via);
     if (!scope.overlaps(held.possible())) {
       return List.of();
@@ -331,7 +331,7 @@ public final class SwitchWalk {
     }
   }
 
-  private boolean isLearned(Link link, Optional<IpAddress> via, PacketSet packet) {
+  private boolean isLearned(Link link, Optional<Address> via, PacketSet packet) {
     return Neighbours.Learned.at(link, network)
         .contains(via.orElseGet(() -> packet.first().destination()));
   }

@@ -1,7 +1,7 @@
 package io.heddle.analysis.reach.sets;
 
-import io.heddle.framework.flow.IpAddress;
+import io.heddle.model.net.Address;
 
 /** One IP packet. The ports have no meaning if the protocol has none. */
 public record Header(
-    IpAddress source, IpAddress destination, int protocol, int sourcePort, int destinationPort) {}
+    Address source, Address destination, int protocol, int sourcePort, int destinationPort) {}

@@ -1,8 +1,8 @@
 package io.heddle.analysis.reach.sets;
 
 import io.heddle.framework.flow.Bits;
-import io.heddle.framework.flow.IpAddress;
-import io.heddle.framework.flow.IpAddress.Family;
+import io.heddle.framework.flow.Family;
+import io.heddle.model.net.Address;
 import java.util.BitSet;
 
 /**
@@ -91,21 +91,21 @@ public final class PacketSet {
    * Whether the set has a frame with this address. It creates no nodes, so it is fast. For sources,
    * ask the result of {@link #only}.
    */
-  public boolean has(HeaderField field, IpAddress ip) {
+  public boolean has(HeaderField field, Address ip) {
     return has(node, field, ip);
   }
 
-  private boolean has(int from, HeaderField field, IpAddress ip) {
+  private boolean has(int from, HeaderField field, Address ip) {
     var nodes = space.nodes;
     int at = from;
-    int end = field.first + ip.family().width();
+    int end = field.first + ip.bits();
     while (at > ALL && nodes.getVar(at) < end) {
       int variable = nodes.getVar(at);
       boolean high;
       if (variable >= field.first) {
-        high = PacketSpace.bit(ip.bits(), end - 1 - variable);
+        high = PacketSpace.bit(Bits.of(ip), end - 1 - variable);
       } else if (variable <= HeaderField.SIX) {
-        high = variable == HeaderField.IP || ip.family() == Family.IPV6;
+        high = variable == HeaderField.IP || ip.isIpv6();
       } else if (has(nodes.getLow(at), field, ip)) {
         return true;
       } else {
@@ -133,8 +133,8 @@ public final class PacketSet {
     }
     var family = values.get(HeaderField.SIX) ? Family.IPV6 : Family.IPV4;
     return new Header(
-        new IpAddress(family, read(values, HeaderField.SOURCE, family.width())),
-        new IpAddress(family, read(values, HeaderField.DESTINATION, family.width())),
+        family.address(read(values, HeaderField.SOURCE, family.width())),
+        family.address(read(values, HeaderField.DESTINATION, family.width())),
         number(values, HeaderField.PROTOCOL),
         number(values, HeaderField.SOURCE_PORT),
         number(values, HeaderField.DESTINATION_PORT));

@@ -1,8 +1,9 @@
 package io.heddle.analysis.reach.sets;
 
 import io.heddle.framework.flow.Bits;
-import io.heddle.framework.flow.IpAddress;
-import io.heddle.framework.flow.IpAddress.Family;
+import io.heddle.framework.flow.Family;
+import io.heddle.model.net.Address;
+import io.heddle.model.net.Prefix;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -14,17 +15,6 @@ import java.util.Map;
 public final class PacketSpace {
   /** The values of a field that have these bits under the mask; both are right-aligned. */
   public record Masked(Bits value, Bits mask) {}
-
-  /** The addresses that agree with this one in their first bits. */
-  public record Subnet(IpAddress ip, int length) {
-    public static Subnet of(IpAddress ip) {
-      return new Subnet(ip, ip.family().width());
-    }
-
-    public boolean contains(IpAddress other) {
-      return ip.family() == other.family() && ip.network(length).equals(other.network(length));
-    }
-  }
 
   final NodeTable nodes;
   final PacketSet addressVariables;
@@ -109,21 +99,23 @@ public final class PacketSpace {
     return from.minus(beyond.minus(number(field, last)));
   }
 
-  public PacketSet address(HeaderField field, IpAddress ip) {
-    return subnets(field, List.of(Subnet.of(ip)));
+  public PacketSet address(HeaderField field, Address ip) {
+    return subnets(field, List.of(Prefix.host(ip)));
   }
 
-  public PacketSet addresses(HeaderField field, Collection<IpAddress> ips) {
-    return subnets(field, ips.stream().map(Subnet::of).toList());
+  public PacketSet addresses(HeaderField field, Collection<Address> ips) {
+    return subnets(field, ips.stream().map(Prefix::host).toList());
   }
 
-  public PacketSet subnets(HeaderField field, Collection<Subnet> subnets) {
+  public PacketSet subnets(HeaderField field, Collection<Prefix> subnets) {
     var result = none;
     for (var family : Family.values()) {
       var values = new ArrayList<Masked>();
       for (var subnet : subnets) {
-        if (subnet.ip().family() == family) {
-          values.add(new Masked(subnet.ip().bits(), subnet.ip().mask(subnet.length())));
+        if (Family.of(subnet.address()) == family) {
+          values.add(
+              new Masked(
+                  Bits.of(subnet.address()), Family.of(subnet.address()).mask(subnet.length())));
         }
       }
       if (!values.isEmpty()) {

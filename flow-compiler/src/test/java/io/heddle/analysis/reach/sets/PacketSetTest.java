@@ -7,12 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.analysis.reach.sets.PacketSpace.Masked;
-import io.heddle.analysis.reach.sets.PacketSpace.Subnet;
 import io.heddle.framework.flow.Bits;
-import io.heddle.framework.flow.IpAddress;
-import io.heddle.framework.flow.IpAddress.Family;
+import io.heddle.framework.flow.Family;
 import io.heddle.model.Depth;
 import io.heddle.model.Rotation;
+import io.heddle.model.net.Address;
+import io.heddle.model.net.Prefix;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -80,9 +80,9 @@ class PacketSetTest {
 
   @Test
   void addressesKeepTheirVersion() {
-    var four = IpAddress.of(new byte[] {10, 0, 0, 7});
-    var six = new IpAddress(Family.IPV6, new Bits(0x0a00_0007L << 32, 1));
-    var set = space.subnets(HeaderField.DESTINATION, List.of(new Subnet(four, 24)));
+    var four = Address.ip(new byte[] {10, 0, 0, 7});
+    var six = Family.IPV6.address(new Bits(0x0a00_0007L << 32, 1));
+    var set = space.subnets(HeaderField.DESTINATION, List.of(new Prefix(four, 24)));
     assertTrue(set.has(HeaderField.DESTINATION, four));
     assertFalse(set.has(HeaderField.DESTINATION, six));
     var packet = new Header(six, six, 6, 4000, 80);
@@ -95,11 +95,10 @@ class PacketSetTest {
   void theLimitsEndAnAnalysis() {
     var small = new PacketSpace(100_000);
     var random = Rotation.random(1);
-    Supplier<List<IpAddress>> many =
+    Supplier<List<Address>> many =
         () ->
             Stream.generate(
-                    () ->
-                        new IpAddress(Family.IPV6, new Bits(random.nextLong(), random.nextLong())))
+                    () -> Family.IPV6.address(new Bits(random.nextLong(), random.nextLong())))
                 .limit(3_000)
                 .toList();
     assertTrue(

@@ -3,7 +3,7 @@ package io.heddle.northbound.grpc;
 import io.heddle.model.activity.ActivityReader;
 import io.heddle.model.activity.ActivityReport;
 import io.heddle.model.host.RemoteChassis;
-import io.heddle.model.net.Subnet;
+import io.heddle.model.net.Prefix;
 import io.heddle.model.observation.ConnectionReader;
 import io.heddle.model.schema.Row;
 import io.heddle.model.store.Store;
@@ -43,7 +43,7 @@ final class ActivityRequests {
 
   BgpPaths paths(ListBgpPathsRequest request) {
     int limit = ListRequests.limit(request.getLimit(), limits, refusals);
-    var network = Subnet.parse(request.getNetwork());
+    var network = Prefix.parseNetwork(request.getNetwork());
     if (network.isEmpty() && !request.getNetwork().isEmpty()) {
       throw refusals.invalid("network", "is not an IP address or network");
     }

@@ -11,7 +11,7 @@ import io.heddle.model.host.RemoteChassis;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
 import io.heddle.model.net.PortAddresses;
-import io.heddle.model.net.Subnet;
+import io.heddle.model.net.Prefix;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
@@ -64,7 +64,7 @@ record EvpnImport(
    * @param network what the switch's routers reach through the VTEP; then the row has the VTEP's
    *     own addresses
    */
-  record Imported(EvpnRoute row, Optional<Subnet> network, Set<String> routerPorts) {
+  record Imported(EvpnRoute row, Optional<Prefix> network, Set<String> routerPorts) {
     Imported(EvpnRoute.Builder row) {
       this(row.build(), Optional.empty(), Set.of());
     }
@@ -186,7 +186,7 @@ record EvpnImport(
       if (machine.routedVni().equals(OptionalInt.of(importer.vni()))) {
         return machine
             .ip()
-            .flatMap(ip -> routed(Subnet.of(ip), importer.vni(), attributes, importer));
+            .flatMap(ip -> routed(Prefix.host(ip), importer.vni(), attributes, importer));
       }
       return row(importer, attributes.nextHop(), machine.vni())
           .filter(row -> isUnicast(machine.mac()))
@@ -212,7 +212,7 @@ record EvpnImport(
   }
 
   private Optional<Imported> routed(
-      Subnet network, int vni, Attributes attributes, Importer importer) {
+      Prefix network, int vni, Attributes attributes, Importer importer) {
     return EvpnCommunities.routerMac(attributes)
         .filter(
             mac ->
@@ -231,13 +231,13 @@ record EvpnImport(
   private Optional<EvpnRoute.Builder> row(Importer importer, Address nextHop, int vni) {
     boolean mapped = nextHop.isIpv6() && nextHop.high() == 0 && nextHop.low() >>> 32 == 0xffff;
     var vtep = mapped ? Address.ipv4(nextHop.low() & 0xffff_ffffL) : nextHop;
-    return AddressText.ip(vtep.toString())
+    return AddressText.address(vtep.toString())
         .filter(
             ip ->
                 !ip.isZero()
                     && !ip.isMulticast()
                     && !ip.isLoopback()
-                    && !ip.isMax()
+                    && !ip.isAllOnes()
                     && !own.contains(vtep))
         .map(
             ip ->

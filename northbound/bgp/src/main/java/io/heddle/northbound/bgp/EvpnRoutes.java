@@ -11,7 +11,7 @@ import io.heddle.model.bgp.BgpLimits;
 import io.heddle.model.bgp.Destination;
 import io.heddle.model.bgp.EvpnCommunities;
 import io.heddle.model.bgp.EvpnNlri;
-import io.heddle.model.net.Subnet;
+import io.heddle.model.net.Prefix;
 import io.heddle.model.problem.Impact;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.schema.Row;
@@ -53,7 +53,7 @@ import java.util.stream.Stream;
  */
 final class EvpnRoutes {
   /** A network at a router's port. */
-  record Target(String routerPort, Subnet network) {}
+  record Target(String routerPort, Prefix network) {}
 
   private record Meaning(Imported imported, Path path) {
     Stream<Target> targets() {
@@ -91,7 +91,7 @@ final class EvpnRoutes {
   /** The versions of each row that routes ask for. Thousands of networks share that of a VTEP. */
   private final Map<UUID, Multiset<EvpnRoute>> wanted = new HashMap<>();
 
-  private final Map<String, ListMultimap<Subnet, Offer>> offers = new HashMap<>();
+  private final Map<String, ListMultimap<Prefix, Offer>> offers = new HashMap<>();
 
   /** The routes that each switch ignores although they have its VNI, each with a description. */
   private final Table<Destination, UUID, String> mismatched = HashBasedTable.create();
@@ -205,11 +205,11 @@ final class EvpnRoutes {
   }
 
   /** The networks that are offered to a router. */
-  Stream<Subnet> networks(LearningRouter router) {
+  Stream<Prefix> networks(LearningRouter router) {
     return router.ports().stream().flatMap(port -> offers(port).keySet().stream());
   }
 
-  Stream<Offer> offers(LearningRouter router, Subnet network) {
+  Stream<Offer> offers(LearningRouter router, Prefix network) {
     return router.ports().stream().flatMap(port -> offers(port).get(network).stream());
   }
 
@@ -250,7 +250,7 @@ final class EvpnRoutes {
     return destination.key() instanceof EvpnNlri && destination.vrf().isEmpty();
   }
 
-  private ListMultimap<Subnet, Offer> offers(String routerPort) {
+  private ListMultimap<Prefix, Offer> offers(String routerPort) {
     return offers.getOrDefault(routerPort, ImmutableListMultimap.of());
   }
 

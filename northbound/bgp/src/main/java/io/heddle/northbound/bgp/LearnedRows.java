@@ -4,7 +4,7 @@ import com.google.protobuf.Message;
 import io.heddle.model.bgp.BgpLimits;
 import io.heddle.model.gateway.WatchedExits;
 import io.heddle.model.net.AddressText;
-import io.heddle.model.net.Subnet;
+import io.heddle.model.net.Prefix;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Edit;
 import io.heddle.v1.LearnedNextHops;
@@ -62,7 +62,7 @@ final class LearnedRows {
    * @param limit the number of rows that may exist
    * @return whether the route has a row afterwards
    */
-  boolean set(UUID router, Subnet subnet, SortedMap<String, String> hops, int limit) {
+  boolean set(UUID router, Prefix subnet, SortedMap<String, String> hops, int limit) {
     var prefix = subnet.toString();
     var row = row(router, subnet);
     boolean full = !hops.isEmpty() && row.isEmpty() && routes >= limit;
@@ -92,7 +92,7 @@ final class LearnedRows {
   }
 
   /** The stored row of a route. */
-  Optional<UUID> row(UUID router, Subnet subnet) {
+  Optional<UUID> row(UUID router, Prefix subnet) {
     return snapshot
         .index(LearnedRoute.class, "logical_router,ip_prefix", router + "," + subnet)
         .stream()

@@ -11,7 +11,6 @@ import io.heddle.model.gateway.WatchedExits;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
 import io.heddle.model.net.Prefix;
-import io.heddle.model.net.Subnet;
 import io.heddle.model.schema.AllRows;
 import io.heddle.model.schema.Row;
 import io.heddle.northbound.bgp.wire.Path;
@@ -51,7 +50,7 @@ record LearningRouter(
     Set<String> ports,
     Map<String, ExitState> hindered,
     Map<Address, Set<String>> watching,
-    Set<Subnet> staticDefaults) {
+    Set<Prefix> staticDefaults) {
   /** A router without watched neighbours and static routes. */
   LearningRouter(
       UUID uuid,
@@ -64,7 +63,7 @@ record LearningRouter(
   }
 
   /** A network of a port. */
-  record Link(Subnet network, String port) {}
+  record Link(Prefix network, String port) {}
 
   /** A next hop that a route offers at a port. */
   record Offer(String nextHop, String port, Path path) {}
@@ -87,8 +86,7 @@ record LearningRouter(
             .stream()
                 .map(row -> row.as(LogicalRouterPort.class))
                 .filter(port -> learns(port, options.get()))
-                .flatMap(
-                    port -> networks(port).map(own -> new Link(Subnet.of(own), port.getName())))
+                .flatMap(port -> networks(port).map(own -> new Link(own.masked(), port.getName())))
                 .filter(link -> link.network().network().isIpv4() || !link.network().isLinkLocal())
                 .sorted(
                     Comparator.<Link>comparingInt(link -> -link.network().length())
@@ -98,7 +96,7 @@ record LearningRouter(
     var own =
         ports.stream()
             .flatMap(row -> networks(row.as(LogicalRouterPort.class)))
-            .map(prefix -> Address.of(prefix.address()))
+            .map(prefix -> prefix.address())
             .collect(Collectors.toUnmodifiableSet());
     var names =
         ports.stream()
@@ -179,10 +177,10 @@ record LearningRouter(
         .reduce(ofOffer.towards(hop), BinaryOperator.minBy(Comparator.naturalOrder()));
   }
 
-  private static Set<Subnet> staticDefaults(UUID router, AllRows snapshot) {
+  private static Set<Prefix> staticDefaults(UUID router, AllRows snapshot) {
     return snapshot
         .values(StaticRoute.class, "logical_router", router.toString())
-        .flatMap(route -> Subnet.parse(route.getIpPrefix()).stream())
+        .flatMap(route -> Prefix.parseNetwork(route.getIpPrefix()).stream())
         .filter(prefix -> prefix.length() == 0)
         .collect(Collectors.toUnmodifiableSet());
   }

@@ -10,7 +10,7 @@ import io.heddle.model.bgp.EvpnNlri;
 import io.heddle.model.bgp.Nlri;
 import io.heddle.model.bgp.RoutingOptions;
 import io.heddle.model.net.Community;
-import io.heddle.model.net.Subnet;
+import io.heddle.model.net.Prefix;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.BgpPath;
@@ -35,15 +35,15 @@ final class PathListing {
       Comparator.comparing(Destination::vrf)
           .thenComparing(to -> to.key().family())
           .thenComparing(
-              to -> to.key().subnet(), Comparators.emptiesFirst(Comparator.<Subnet>naturalOrder()))
+              to -> to.key().subnet(), Comparators.emptiesFirst(Comparator.<Prefix>naturalOrder()))
           .thenComparing(to -> to.key().toString());
 
   private final Snapshot snapshot;
-  private final Optional<Subnet> network;
+  private final Optional<Prefix> network;
   private final int limit;
   private final Supplier<EvpnImport> evpn;
 
-  PathListing(Snapshot snapshot, Optional<Subnet> network, int limit) {
+  PathListing(Snapshot snapshot, Optional<Prefix> network, int limit) {
     this.snapshot = snapshot;
     this.network = network;
     this.limit = limit;
@@ -140,7 +140,7 @@ final class PathListing {
 
   private boolean uses(Row router, Destination to, String nextHop) {
     var vrf = RoutingOptions.of(router.as(LogicalRouter.class)).map(RoutingOptions::vrf);
-    var key = router.uuid() + "," + to.key().subject().map(Subnet::toString).orElse("");
+    var key = router.uuid() + "," + to.key().subject().map(Prefix::toString).orElse("");
     return (vrf.equals(Optional.of(to.vrf())) || to.key() instanceof EvpnNlri)
         && snapshot
             .values(LearnedRoute.class, "logical_router,ip_prefix", key)

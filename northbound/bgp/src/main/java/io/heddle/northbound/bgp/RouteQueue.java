@@ -2,7 +2,7 @@ package io.heddle.northbound.bgp;
 
 import io.heddle.model.bgp.Destination;
 import io.heddle.model.bgp.Nlri;
-import io.heddle.model.net.Subnet;
+import io.heddle.model.net.Prefix;
 import io.heddle.model.schema.Row;
 import io.heddle.v1.LearnedRoute;
 import java.util.ArrayDeque;
@@ -26,12 +26,12 @@ import java.util.stream.Stream;
  */
 final class RouteQueue {
   /** A network in one router. */
-  record Route(UUID router, Subnet subnet) {
+  record Route(UUID router, Prefix subnet) {
     static Route of(Row row) {
       var route = row.as(LearnedRoute.class);
       return new Route(
           UUID.fromString(route.getLogicalRouter()),
-          Subnet.parse(route.getIpPrefix()).orElseThrow());
+          Prefix.parseNetwork(route.getIpPrefix()).orElseThrow());
     }
   }
 

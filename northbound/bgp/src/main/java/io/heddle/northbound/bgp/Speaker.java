@@ -5,7 +5,7 @@ import io.heddle.model.bgp.BgpLimits;
 import io.heddle.model.bgp.BgpState;
 import io.heddle.model.bgp.Destination;
 import io.heddle.model.cluster.Membership;
-import io.heddle.model.net.Subnet;
+import io.heddle.model.net.Prefix;
 import io.heddle.model.problem.Impact;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
@@ -114,7 +114,7 @@ public final class Speaker implements BgpState, AutoCloseable {
   }
 
   @Override
-  public BgpPaths paths(boolean ofPeers, Optional<Subnet> network, int limit) {
+  public BgpPaths paths(boolean ofPeers, Optional<Prefix> network, int limit) {
     var listing = new PathListing(store.snapshot(), network, limit);
     return ofPeers ? listing.of(received) : listing.of(announcements);
   }

@@ -4,7 +4,7 @@ import io.heddle.model.bgp.AddressFamily;
 import io.heddle.model.bgp.Announcements;
 import io.heddle.model.bgp.Nlri;
 import io.heddle.model.net.Address;
-import io.heddle.model.net.Subnet;
+import io.heddle.model.net.Prefix;
 import io.heddle.model.problem.Impact;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.state.Snapshot;
@@ -34,7 +34,7 @@ final class UnusableRoutes {
    */
   private record Group(UUID peer, AddressFamily family, boolean defaults) {}
 
-  private record Example(Subnet network, Address nextHop, String vrf) {}
+  private record Example(Prefix network, Address nextHop, String vrf) {}
 
   private record Hop(String vrf, Address address) {}
 
@@ -120,7 +120,7 @@ final class UnusableRoutes {
         .map(row -> new Problem("BgpPeer", row.name(), message, impact, Optional.of(peer)));
   }
 
-  private boolean hasDefault(LearningRouter router, Subnet network) {
+  private boolean hasDefault(LearningRouter router, Prefix network) {
     return new LearnedRows(snapshot).row(router.uuid(), network).isPresent()
         || router.staticDefaults().contains(network);
   }

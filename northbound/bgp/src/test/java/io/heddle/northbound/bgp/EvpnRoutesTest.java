@@ -10,7 +10,7 @@ import io.heddle.model.bgp.EvpnCommunities;
 import io.heddle.model.bgp.EvpnNlri;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
-import io.heddle.model.net.Subnet;
+import io.heddle.model.net.Prefix;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.store.Edit;
@@ -182,7 +182,7 @@ class EvpnRoutesTest {
   }
 
   private static EvpnNlri network(String prefix, boolean indirect) {
-    return new EvpnNlri.Network(1, 0, Subnet.parse(prefix).orElseThrow(), 5000, indirect);
+    return new EvpnNlri.Network(1, 0, Prefix.parseNetwork(prefix).orElseThrow(), 5000, indirect);
   }
 
   private void receive(EvpnNlri route, String nextHop, Long... communities) {
@@ -215,7 +215,7 @@ class EvpnRoutesTest {
   }
 
   private List<String> networks() {
-    return routes.networks(ROUTER).map(Subnet::toString).sorted().toList();
+    return routes.networks(ROUTER).map(Prefix::toString).sorted().toList();
   }
 
   /** Writes all rows that are due, and returns those of the store. */

@@ -8,7 +8,7 @@ import io.heddle.model.bgp.EvpnNlri;
 import io.heddle.model.bgp.Nlri;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.Community;
-import io.heddle.model.net.Subnet;
+import io.heddle.model.net.Prefix;
 import io.heddle.northbound.bgp.ReceivedRoutes.Received;
 import io.heddle.northbound.bgp.message.RouteChanges;
 import io.heddle.northbound.bgp.wire.Path;
@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Test;
 class RouteMessagesTest {
   @Test
   void routesOfEachFamilyArriveWithAllAttributes() throws Exception {
-    var ipv4 = Subnet.parse("10.1.0.0/16").orElseThrow();
-    var ipv6 = Subnet.parse("2001:db8:1::/48").orElseThrow();
+    var ipv4 = Prefix.parseNetwork("10.1.0.0/16").orElseThrow();
+    var ipv6 = Prefix.parseNetwork("2001:db8:1::/48").orElseThrow();
     var vtep = Address.ipv4(0xc000_0201L);
     var attributes =
         new Attributes(

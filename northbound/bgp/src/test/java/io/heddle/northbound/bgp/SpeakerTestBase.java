@@ -13,7 +13,7 @@ import io.heddle.model.bgp.Nlri;
 import io.heddle.model.cluster.MemberMessenger;
 import io.heddle.model.cluster.Membership.View;
 import io.heddle.model.net.Address;
-import io.heddle.model.net.Subnet;
+import io.heddle.model.net.Prefix;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.schema.FormatVersion;
@@ -124,7 +124,7 @@ abstract class SpeakerTestBase {
   static Announcement route(String network, long nextHop, int metric) {
     return new Announcement(
         "",
-        new Nlri.Unicast(Subnet.parse(network).orElseThrow()),
+        new Nlri.Unicast(Prefix.parseNetwork(network).orElseThrow()),
         Attributes.via(Address.ipv4(nextHop)).withMetric(metric),
         "test");
   }

@@ -2,7 +2,7 @@ package io.heddle.northbound.resource;
 
 import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
-import io.heddle.model.net.Subnet;
+import io.heddle.model.net.Prefix;
 import io.heddle.northbound.command.CommandFailure;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
@@ -41,8 +41,8 @@ public final class Addresses {
   }
 
   /** Returns the subnets among a row's values, which may be invalid. */
-  static Stream<Subnet> subnets(Collection<String> values) {
-    return values.stream().flatMap(value -> Subnet.parse(value).stream());
+  static Stream<Prefix> subnets(Collection<String> values) {
+    return values.stream().flatMap(value -> Prefix.parseNetwork(value).stream());
   }
 
   static Optional<Address> ofVersion(Collection<Address> addresses, boolean ipv6) {

@@ -4,7 +4,7 @@ import com.google.common.collect.HashMultimap;
 import com.google.common.collect.SetMultimap;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
-import io.heddle.model.net.Subnet;
+import io.heddle.model.net.Prefix;
 import io.heddle.model.schema.DerivedIndexes;
 import io.heddle.northbound.command.CommandFailure;
 import io.heddle.northbound.command.CommandFailure.Reason;
@@ -239,18 +239,18 @@ final class FloatingIps implements ResourceKind<FloatingResource> {
             Foreign.class,
             router,
             () -> {
-              SetMultimap<Subnet, String> outside = HashMultimap.create();
+              SetMultimap<Prefix, String> outside = HashMultimap.create();
               for (var nat : rows.where(Nat.class, "routers", router)) {
-                Subnet.parse(nat.row().getLogicalIp())
+                Prefix.parseNetwork(nat.row().getLogicalIp())
                     .filter(any -> nat.id(Mark.NETWORK).isEmpty() && nat.id(Mark.PORT).isEmpty())
                     .ifPresent(inside -> outside.put(inside, nat.row().getExternalIp()));
               }
               return new Foreign(outside);
             });
-    return port.addresses().stream().flatMap(own -> rules.byInside.get(Subnet.of(own)).stream());
+    return port.addresses().stream().flatMap(own -> rules.byInside.get(Prefix.host(own)).stream());
   }
 
-  private record Foreign(SetMultimap<Subnet, String> byInside) {}
+  private record Foreign(SetMultimap<Prefix, String> byInside) {}
 
   @Override
   public List<FloatingResource> selected(FloatingResource wanted, Rows rows) {

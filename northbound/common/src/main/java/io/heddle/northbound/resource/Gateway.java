@@ -1,7 +1,7 @@
 package io.heddle.northbound.resource;
 
 import io.heddle.model.net.Address;
-import io.heddle.model.net.Subnet;
+import io.heddle.model.net.Prefix;
 import io.heddle.northbound.command.CommandFailure;
 import java.util.Comparator;
 import java.util.List;
@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** A router's address in a subnet, such as 10.0.1.1/24. */
-record Gateway(Address address, Subnet subnet) {
-  private static final List<Subnet> RESERVED =
+record Gateway(Address address, Prefix subnet) {
+  private static final List<Prefix> RESERVED =
       Stream.of(
               "0.0.0.0/8",
               "127.0.0.0/8",
@@ -19,7 +19,7 @@ record Gateway(Address address, Subnet subnet) {
               "::/8",
               "fe80::/10",
               "ff00::/8")
-          .map(text -> Subnet.parse(text).orElseThrow())
+          .map(text -> Prefix.parseNetwork(text).orElseThrow())
           .toList();
 
   /** Parses at most one subnet of each IP version, and returns IPv4 first. */
@@ -40,7 +40,7 @@ record Gateway(Address address, Subnet subnet) {
   /** A subnet without host bits stands for its first address. */
   private static Gateway parse(String text) {
     var subnet =
-        Subnet.parse(text)
+        Prefix.parseNetwork(text)
             .filter(parsed -> text.contains("/"))
             .orElseThrow(
                 () ->
@@ -70,7 +70,7 @@ record Gateway(Address address, Subnet subnet) {
     return texts.stream()
         .flatMap(
             text ->
-                Subnet.parse(text).stream()
+                Prefix.parseNetwork(text).stream()
                     .flatMap(
                         subnet ->
                             Addresses.in(List.of(text)).stream()
@@ -114,7 +114,7 @@ record Gateway(Address address, Subnet subnet) {
     return address.isIpv6();
   }
 
-  boolean overlaps(Subnet other) {
+  boolean overlaps(Prefix other) {
     return subnet.contains(other) || other.contains(subnet);
   }
 

@@ -1,6 +1,6 @@
 package io.heddle.northbound.resource;
 
-import io.heddle.model.net.Subnet;
+import io.heddle.model.net.Prefix;
 import io.heddle.northbound.command.CommandFailure;
 import io.heddle.northbound.command.CommandFailure.Reason;
 import io.heddle.v1.Acl;
@@ -46,7 +46,7 @@ record Party(
           Mark.PORT,
           name,
           '"' + port.ifaceId() + '"',
-          port.addresses().stream().map(Subnet::of));
+          port.addresses().stream().map(Prefix::host));
     }
     var group =
         Groups.row(rows, name)
@@ -64,7 +64,7 @@ record Party(
   }
 
   private static Party in(
-      Network network, Mark sort, String name, String selector, Stream<Subnet> subnets) {
+      Network network, Mark sort, String name, String selector, Stream<Prefix> subnets) {
     var ends = subnets.map(Rule.Peer::of).toList();
     return new Party(
         sort, name, selector, network.uuid(), Optional.of(network), network.router(), ends);

@@ -2,7 +2,6 @@ package io.heddle.northbound.resource;
 
 import io.heddle.model.net.Address;
 import io.heddle.model.net.Prefix;
-import io.heddle.model.net.Subnet;
 import io.heddle.northbound.command.CommandFailure;
 import java.util.stream.Stream;
 
@@ -20,15 +19,14 @@ record Range(Address first, Address last) {
   }
 
   /** Returns the addresses of a subnet without its first and its last one. */
-  static Range hosts(Subnet subnet) {
-    var network = Prefix.of(subnet.toString()).address().toPrefixBlock(subnet.length());
-    return new Range(
-        Address.of(network.increment(1)), Address.of(network.getUpper().increment(-1)));
+  static Range hosts(Prefix subnet) {
+    var last = subnet.last();
+    return new Range(subnet.at(1), new Address(last.bits(), last.high(), last.low() - 1));
   }
 
   boolean contains(Address address) {
-    var own = Subnet.of(address);
-    return Subnet.of(first).compareTo(own) <= 0 && own.compareTo(Subnet.of(last)) <= 0;
+    var own = Prefix.host(address);
+    return Prefix.host(first).compareTo(own) <= 0 && own.compareTo(Prefix.host(last)) <= 0;
   }
 
   Stream<Address> addresses() {

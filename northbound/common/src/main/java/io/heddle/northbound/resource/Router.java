@@ -1,6 +1,6 @@
 package io.heddle.northbound.resource;
 
-import io.heddle.model.net.Subnet;
+import io.heddle.model.net.Prefix;
 import io.heddle.northbound.command.CommandFailure;
 import io.heddle.v1.LoadBalancer;
 import io.heddle.v1.LoadBalancerGroup;
@@ -62,7 +62,7 @@ record Router(String name, String uuid, String uplinkName, List<LogicalRouterPor
                 Subnets.class,
                 name,
                 () -> {
-                  var all = new ArrayList<Map.Entry<Subnet, String>>();
+                  var all = new ArrayList<Map.Entry<Prefix, String>>();
                   for (var port : ports) {
                     Addresses.subnets(port.getNetworksList())
                         .forEach(subnet -> all.add(Map.entry(subnet, port.getName())));
@@ -81,7 +81,7 @@ record Router(String name, String uuid, String uplinkName, List<LogicalRouterPor
     }
   }
 
-  private record Subnets(List<Map.Entry<Subnet, String>> withPorts) {}
+  private record Subnets(List<Map.Entry<Prefix, String>> withPorts) {}
 
   /** Writes the floating IPs and services of a router again. */
   static void followAddresses(Draft draft, String name, String uuid) {

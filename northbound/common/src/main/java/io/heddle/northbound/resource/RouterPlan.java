@@ -2,7 +2,7 @@ package io.heddle.northbound.resource;
 
 import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
-import io.heddle.model.net.Subnet;
+import io.heddle.model.net.Prefix;
 import io.heddle.northbound.command.CommandFailure;
 import io.heddle.v1.HaChassisGroup;
 import io.heddle.v1.LoadBalancerGroup;
@@ -251,7 +251,7 @@ final class RouterPlan {
             route,
             route.row().toBuilder()
                 .setLogicalRouter(uuid)
-                .setIpPrefix(new Subnet(next.get(), 0).toString())
+                .setIpPrefix(Prefix.containing(next.get(), 0).toString())
                 .setNexthop(next.get().toString())
                 .clearOutputPort());
         outdated.stream().skip(1).forEach(draft::delete);

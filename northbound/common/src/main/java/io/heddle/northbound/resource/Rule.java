@@ -1,7 +1,7 @@
 package io.heddle.northbound.resource;
 
 import com.google.common.base.Splitter;
-import io.heddle.model.net.Subnet;
+import io.heddle.model.net.Prefix;
 import io.heddle.northbound.command.CommandFailure;
 import io.heddle.v1.Acl;
 import java.util.ArrayList;
@@ -86,7 +86,7 @@ public record Rule(Verdict verdict, Protocol protocol, Optional<String> ports, b
    * @param length the prefix length, which ranks the ACL
    */
   record Peer(String addresses, boolean ipv6, int length) {
-    static Peer of(Subnet subnet) {
+    static Peer of(Prefix subnet) {
       return new Peer(subnet.toString(), subnet.network().isIpv6(), subnet.length());
     }
 

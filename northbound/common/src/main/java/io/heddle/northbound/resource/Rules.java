@@ -1,7 +1,7 @@
 package io.heddle.northbound.resource;
 
 import com.google.common.base.Splitter;
-import io.heddle.model.net.Subnet;
+import io.heddle.model.net.Prefix;
 import io.heddle.model.schema.ExternalIds;
 import io.heddle.northbound.command.CommandFailure;
 import io.heddle.northbound.command.CommandFailure.Reason;
@@ -379,7 +379,7 @@ final class Rules implements ResourceKind<RuleResource> {
   }
 
   private static List<Rule.Peer> ends(Party target, String peer, Rows rows, Draft draft) {
-    var subnet = Subnet.parse(peer);
+    var subnet = Prefix.parseNetwork(peer);
     subnet.ifPresent(own -> checkHostBits(peer, own, draft));
     var ends =
         subnet
@@ -399,7 +399,7 @@ final class Rules implements ResourceKind<RuleResource> {
   }
 
   /** A lost digit turns 10.1.0.5/32 into a quarter of all addresses. */
-  private static void checkHostBits(String peer, Subnet subnet, Draft draft) {
+  private static void checkHostBits(String peer, Prefix subnet, Draft draft) {
     if (!Addresses.in(List.of(peer)).equals(List.of(subnet.network()))
         && !draft.rights().follows()) {
       var fault = peer + " has host bits, and means all of " + subnet;

@@ -3,7 +3,7 @@ package io.heddle.northbound.suggestion;
 import com.google.common.collect.ImmutableSortedSet;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
-import io.heddle.model.net.Subnet;
+import io.heddle.model.net.Prefix;
 import io.heddle.v1.RuleResource;
 import java.util.Comparator;
 import java.util.List;
@@ -108,7 +108,7 @@ record Allowance(
   private static String around(List<Address> addresses) {
     var first = addresses.get(0);
     for (int length = first.bits(); length >= (first.isIpv6() ? 48 : 16); length--) {
-      var subnet = new Subnet(first, length);
+      var subnet = Prefix.containing(first, length);
       if (addresses.stream().allMatch(subnet::contains)) {
         return subnet.toString();
       }

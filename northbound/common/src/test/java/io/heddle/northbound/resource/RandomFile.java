@@ -1,7 +1,7 @@
 package io.heddle.northbound.resource;
 
 import io.heddle.model.net.Address;
-import io.heddle.model.net.Subnet;
+import io.heddle.model.net.Prefix;
 import io.heddle.model.state.Snapshot;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -285,9 +285,9 @@ public final class RandomFile {
       return address.bits();
     }
     return subnets.getOrDefault(peer, List.of(peer)).stream()
-        .flatMap(text -> Subnet.parse(text).stream())
+        .flatMap(text -> Prefix.parseNetwork(text).stream())
         .filter(subnet -> subnet.contains(address))
-        .mapToInt(Subnet::length)
+        .mapToInt(Prefix::length)
         .findFirst()
         .orElse(-1);
   }

@@ -2,7 +2,7 @@ package io.heddle.northbound.resource;
 
 import com.google.common.base.Splitter;
 import io.heddle.model.net.Address;
-import io.heddle.model.net.Subnet;
+import io.heddle.model.net.Prefix;
 import io.heddle.model.schema.SelectedRows;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.Acl;
@@ -97,7 +97,7 @@ record StoredAccess(Snapshot rows, Map<String, LogicalSwitchPort> ports) {
             && members(value.substring(1, value.length() - 4))
                 .flatMap(SelectedRows::addresses)
                 .anyMatch(address::equals)
-        : Subnet.parse(value).orElseThrow().contains(address);
+        : Prefix.parseNetwork(value).orElseThrow().contains(address);
   }
 
   private Stream<LogicalSwitchPort> members(String group) {

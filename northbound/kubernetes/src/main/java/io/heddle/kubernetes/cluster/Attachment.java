@@ -1,7 +1,7 @@
 package io.heddle.kubernetes.cluster;
 
-import io.heddle.kubernetes.object.Cidr;
 import io.heddle.model.net.Address;
+import io.heddle.model.net.Prefix;
 import io.heddle.v1.LogicalSwitchPort;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -17,15 +17,15 @@ import java.util.stream.IntStream;
 public record Attachment(
     String mac,
     List<Address> ips,
-    List<Cidr> subnets,
+    List<Prefix> subnets,
     List<Address> gateways,
-    List<Cidr> routes,
+    List<Prefix> routes,
     int mtu) {
   /** A fixed address has no neighbours but its gateway. */
-  public Cidr neighbours(int index) {
+  public Prefix neighbours(int index) {
     return subnets.get(index).contains(ips.get(index))
         ? subnets.get(index)
-        : Cidr.of(ips.get(index));
+        : Prefix.host(ips.get(index));
   }
 
   /** Returns each address as "IP/LENGTH". */
@@ -41,7 +41,7 @@ public record Attachment(
     port.addAddresses(text).addPortSecurity(text);
     Notes.putPod(port, mac, addresses(), gateways);
     if (!routes.isEmpty()) {
-      Notes.extendPod(port, "routes", routes.stream().map(Cidr::toString).toList());
+      Notes.extendPod(port, "routes", routes.stream().map(Prefix::toString).toList());
     }
     if (mtu != 0) {
       Notes.extendPod(port, "mtu", mtu);

@@ -1,7 +1,7 @@
 package io.heddle.kubernetes.cluster;
 
-import io.heddle.kubernetes.object.Cidr;
 import io.heddle.model.net.Address;
+import io.heddle.model.net.Prefix;
 import java.util.List;
 import java.util.SortedSet;
 
@@ -18,9 +18,9 @@ import java.util.SortedSet;
  */
 public record ClusterSettings(
     SortedSet<Integer> controllerPorts,
-    List<Cidr> serviceNetworks,
-    List<Cidr> podNetworks,
+    List<Prefix> serviceNetworks,
+    List<Prefix> podNetworks,
     List<Address> dnsServers,
-    List<Cidr> tenantLinks,
+    List<Prefix> tenantLinks,
     boolean secondary,
     String dnsDomain) {}

@@ -1,10 +1,10 @@
 package io.heddle.kubernetes.cluster;
 
-import io.heddle.kubernetes.object.Cidr;
 import io.heddle.kubernetes.store.Part;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
 import io.heddle.model.net.PortAddresses;
+import io.heddle.model.net.Prefix;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.AddressSet;
 import io.heddle.v1.LogicalSwitchPort;
@@ -43,20 +43,20 @@ public final class NodeAddresses {
 
   /** The addresses of one network, as distances from its first one. */
   private static final class Pool {
-    final Cidr network;
+    final Prefix network;
     final int end;
     final BitSet used = new BitSet();
     final Set<Integer> resting = new LinkedHashSet<>();
 
-    Pool(Cidr network) {
+    Pool(Prefix network) {
       this.network = network;
       this.end = (1 << Math.min(MOST_HOST_BITS, network.hostBits())) - 1;
     }
 
     Optional<Integer> offset(List<Address> addresses) {
       return addresses.stream()
-          .filter(ip -> network.contains(ip) && ip.high() == network.first().high())
-          .map(ip -> ip.low() - network.first().low())
+          .filter(ip -> network.contains(ip) && ip.high() == network.network().high())
+          .map(ip -> ip.low() - network.network().low())
           .filter(offset -> offset >= FIRST_POD && offset < end)
           .map(Long::intValue)
           .findFirst();
@@ -84,7 +84,7 @@ public final class NodeAddresses {
   }
 
   /** All addresses in the stored ports rest until their pods claim them. */
-  public NodeAddresses(String node, List<Cidr> networks, Snapshot snapshot) {
+  public NodeAddresses(String node, List<Prefix> networks, Snapshot snapshot) {
     this.node = node;
     this.pools = networks.stream().map(Pool::new).toList();
     snapshot.get(AddressSet.class, uuid()).stream()
@@ -99,7 +99,7 @@ public final class NodeAddresses {
   }
 
   /** Returns whether the network has room for pods. */
-  public static boolean fits(Cidr network) {
+  public static boolean fits(Prefix network) {
     return network.hostBits() >= 3;
   }
 
@@ -126,7 +126,7 @@ public final class NodeAddresses {
       int offset = offsets.get(addresses.size());
       pool.used.set(offset);
       pool.resting.remove(offset);
-      addresses.add(pool.network.address(offset));
+      addresses.add(pool.network.at(offset));
     }
     return Optional.of(List.copyOf(addresses));
   }
@@ -146,7 +146,7 @@ public final class NodeAddresses {
     var row = AddressSet.newBuilder().setName(Names.identifier(uuid()));
     for (var pool : pools) {
       pool.trim();
-      pool.resting.forEach(offset -> row.addAddresses(pool.network.address(offset).toString()));
+      pool.resting.forEach(offset -> row.addAddresses(pool.network.at(offset).toString()));
     }
     var part = Part.of(owner(node));
     part.add(uuid(), row);

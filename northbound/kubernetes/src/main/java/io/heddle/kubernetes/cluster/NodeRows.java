@@ -2,12 +2,12 @@ package io.heddle.kubernetes.cluster;
 
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
-import io.heddle.kubernetes.object.Cidr;
 import io.heddle.kubernetes.object.Node;
 import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.object.ObjectKind;
 import io.heddle.kubernetes.store.Part;
 import io.heddle.model.net.Address;
+import io.heddle.model.net.Prefix;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
@@ -31,7 +31,7 @@ public final class NodeRows {
 
   private final Map<String, Node> nodes = new HashMap<>();
   private final Multiset<String> zones = HashMultiset.create();
-  private List<Cidr> fixedNetworks = List.of();
+  private List<Prefix> fixedNetworks = List.of();
 
   /** Replaces a node, and returns the former one. */
   public Optional<Node> set(String name, Optional<Node> node) {
@@ -63,7 +63,7 @@ public final class NodeRows {
   }
 
   /** Returns the networks of a node's pods; none if the node is unknown or has no rows. */
-  public List<Cidr> networks(String name) {
+  public List<Prefix> networks(String name) {
     return get(name).map(NodeRows::networks).orElse(List.of());
   }
 
@@ -72,11 +72,11 @@ public final class NodeRows {
     return !networks(name).isEmpty() && !nodes.get(name).isFormer();
   }
 
-  public List<Cidr> fixedNetworks() {
+  public List<Prefix> fixedNetworks() {
     return fixedNetworks;
   }
 
-  public void setFixedNetworks(List<Cidr> networks) {
+  public void setFixedNetworks(List<Prefix> networks) {
     fixedNetworks = networks;
   }
 
@@ -86,13 +86,13 @@ public final class NodeRows {
         .anyMatch(network -> network.contains(address));
   }
 
-  public static List<Cidr> networks(Node node) {
+  public static List<Prefix> networks(Node node) {
     return node.networks().stream().allMatch(NodeAddresses::fits) ? node.networks() : List.of();
   }
 
   /** Returns the addresses at which the node's own programs listen. */
   public static Stream<Address> ownAddresses(Node node) {
-    var inPodNetworks = networks(node).stream().map(network -> network.address(NodeAddresses.NODE));
+    var inPodNetworks = networks(node).stream().map(network -> network.at(NodeAddresses.NODE));
     return Stream.concat(node.addresses().stream(), inPodNetworks);
   }
 
@@ -159,17 +159,17 @@ public final class NodeRows {
         .putOptions("requested-chassis", name);
   }
 
-  private static void link(String name, List<Cidr> networks, boolean machines, Part part) {
+  private static void link(String name, List<Prefix> networks, boolean machines, Part part) {
     var router = Names.uuid(Names.ROUTER).toString();
     var routerPort = Names.routerPort(name);
     var port =
         LogicalRouterPort.newBuilder()
             .setName(routerPort)
             .setLogicalRouter(router)
-            .setMac(Names.mac(networks.get(0).address(NodeAddresses.ROUTER)))
+            .setMac(Names.mac(networks.get(0).at(NodeAddresses.ROUTER)))
             .putOptions("route_table", name);
     for (var network : networks) {
-      port.addNetworks(network.address(NodeAddresses.ROUTER) + "/" + network.length());
+      port.addNetworks(network.at(NodeAddresses.ROUTER) + "/" + network.length());
       var all = network.isIpv6() ? "::/0" : "0.0.0.0/0";
       part.add(
           Names.uuid("route " + name + " " + all),
@@ -177,7 +177,7 @@ public final class NodeRows {
               .setLogicalRouter(router)
               .setRouteTable(name)
               .setIpPrefix(all)
-              .setNexthop(network.address(NodeAddresses.NODE).toString()));
+              .setNexthop(network.at(NodeAddresses.NODE).toString()));
     }
     if (machines) {
       Ports.advertise(port);
@@ -202,7 +202,7 @@ public final class NodeRows {
     part.add(Names.uuid("node port " + name), port);
   }
 
-  private static void rules(String name, List<Cidr> networks, Part part) {
+  private static void rules(String name, List<Prefix> networks, Part part) {
     var port = "\"" + Names.nodePort(name) + "\"";
     var own = addresses(networks, NodeAddresses.NODE, NodeAddresses.OWN_SOURCE);
     var sources = addresses(networks, NodeAddresses.OWN_SOURCE, NodeAddresses.CLIENT_SOURCE);
@@ -229,9 +229,9 @@ public final class NodeRows {
     }
   }
 
-  private static List<Address> addresses(List<Cidr> networks, int... offsets) {
+  private static List<Address> addresses(List<Prefix> networks, int... offsets) {
     return networks.stream()
-        .flatMap(network -> IntStream.of(offsets).mapToObj(network::address))
+        .flatMap(network -> IntStream.of(offsets).mapToObj(network::at))
         .toList();
   }
 }

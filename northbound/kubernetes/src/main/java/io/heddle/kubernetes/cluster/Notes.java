@@ -5,7 +5,6 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.heddle.kubernetes.cluster.SharedEntries.Entry;
-import io.heddle.kubernetes.object.Cidr;
 import io.heddle.kubernetes.object.Fields;
 import io.heddle.kubernetes.object.Node;
 import io.heddle.kubernetes.object.ObjectId;
@@ -13,6 +12,7 @@ import io.heddle.kubernetes.object.Protocol;
 import io.heddle.model.host.HostNotes;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
+import io.heddle.model.net.Prefix;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.PortGroup;
 import java.util.Collection;
@@ -47,7 +47,7 @@ public final class Notes {
       int toPort,
       int insidePort,
       boolean keepClient,
-      Optional<List<Cidr>> sources,
+      Optional<List<Prefix>> sources,
       List<Integer> affinityPorts) {}
 
   /**
@@ -78,10 +78,10 @@ public final class Notes {
     var all = new JsonArray();
     for (var network : node.networks()) {
       var one = new JsonObject();
-      one.addProperty("address", network.address(NodeAddresses.NODE) + "/" + network.length());
-      one.addProperty("gateway", network.address(NodeAddresses.ROUTER).toString());
-      one.addProperty("ownSource", network.address(NodeAddresses.OWN_SOURCE).toString());
-      one.addProperty("clientSource", network.address(NodeAddresses.CLIENT_SOURCE).toString());
+      one.addProperty("address", network.at(NodeAddresses.NODE) + "/" + network.length());
+      one.addProperty("gateway", network.at(NodeAddresses.ROUTER).toString());
+      one.addProperty("ownSource", network.at(NodeAddresses.OWN_SOURCE).toString());
+      one.addProperty("clientSource", network.at(NodeAddresses.CLIENT_SOURCE).toString());
       all.add(one);
     }
     var note = new JsonObject();
@@ -99,7 +99,7 @@ public final class Notes {
     nodes.putExternalIds(HostNotes.PREFIX + "services", texts(networks).toString());
   }
 
-  public static Entry podNetworks(String node, List<Cidr> networks) {
+  public static Entry podNetworks(String node, List<Prefix> networks) {
     return new Entry(Scope.CLUSTER, HostNotes.PREFIX + "pods:" + node, texts(networks).toString());
   }
 
@@ -148,7 +148,7 @@ public final class Notes {
         Scope.node(node), HostNotes.PREFIX + "program:" + service.path(), all.toString());
   }
 
-  public static Entry closed(ObjectId egress, List<String> pods, List<Cidr> destinations) {
+  public static Entry closed(ObjectId egress, List<String> pods, List<Prefix> destinations) {
     var note = new JsonObject();
     note.add("pods", texts(pods));
     note.add("destinations", texts(destinations));

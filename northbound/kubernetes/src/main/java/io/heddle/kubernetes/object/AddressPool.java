@@ -36,8 +36,8 @@ public record AddressPool(
     long size = 0;
     for (var range : ranges.stream().filter(one -> one.first().isIpv6() == ipv6).toList()) {
       size +=
-          Cidr.number(range.last())
-                  .subtract(Cidr.number(range.first()))
+          Cidrs.number(range.last())
+                  .subtract(Cidrs.number(range.first()))
                   .min(BigInteger.valueOf(Integer.MAX_VALUE))
                   .longValue()
               + 1;

@@ -2,6 +2,7 @@ package io.heddle.kubernetes.object;
 
 import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
+import io.heddle.model.net.Prefix;
 import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
@@ -29,8 +30,8 @@ public record AddressRange(Address first, Address last) {
           .map(text -> parse(text).orElseThrow())
           .toList();
 
-  public static AddressRange of(Cidr network) {
-    var first = network.first();
+  public static AddressRange of(Prefix network) {
+    var first = network.network();
     int bits = network.hostBits();
     return new AddressRange(
         first,
@@ -58,7 +59,7 @@ public record AddressRange(Address first, Address last) {
   /** Parses "FIRST-LAST", a network or an address; empty if the text is invalid. */
   static Optional<AddressRange> parse(String text) {
     if (text.contains("/")) {
-      return Cidr.parse(text).map(AddressRange::of);
+      return Cidrs.parse(text).map(AddressRange::of);
     }
     var ends = text.split("-", 2);
     var last = AddressText.address(ends[ends.length - 1].strip());

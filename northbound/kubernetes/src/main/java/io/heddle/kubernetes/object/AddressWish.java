@@ -4,6 +4,7 @@ import com.google.common.base.CharMatcher;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
 import io.heddle.model.net.PortAddresses;
+import io.heddle.model.net.Prefix;
 import io.heddle.model.net.Quoted;
 import java.util.List;
 import java.util.Optional;
@@ -18,7 +19,7 @@ import java.util.Optional;
 public record AddressWish(
     Optional<Address> mac,
     List<Address> ips,
-    List<Cidr> subnets,
+    List<Prefix> subnets,
     Optional<ObjectId> claim,
     Optional<String> fault) {
   public static final AddressWish NONE =
@@ -45,7 +46,7 @@ public record AddressWish(
     return new AddressWish(
         mac,
         ips,
-        Cidr.valid(element.at("ips").texts().stream().filter(one -> one.contains("/")).toList()),
+        Cidrs.valid(element.at("ips").texts().stream().filter(one -> one.contains("/")).toList()),
         Optional.of(element.at("ipam-claim-reference").text(claim))
             .filter(name -> !name.isEmpty())
             .map(name -> new ObjectId(ObjectKind.ADDRESS_CLAIM, namespace, name)),
@@ -53,13 +54,13 @@ public record AddressWish(
   }
 
   /** Returns the subnet that the pod has named for an address. */
-  public Optional<Cidr> subnet(Address ip) {
+  public Optional<Prefix> subnet(Address ip) {
     return subnets.stream().filter(one -> one.contains(ip)).findFirst();
   }
 
   /** Reads addresses with or without the length of their prefix. */
   static List<Address> ips(Fields list) {
-    return Cidr.addresses(
+    return Cidrs.addresses(
         list.texts().stream().map(text -> text.replaceFirst("/.*", "").strip()).toList());
   }
 }

@@ -150,7 +150,7 @@ final class ClusterPolicyReader {
       peers.add(new Policy.Nodes(Selector.read(peer.at("nodes"), faults::add)));
     }
     for (var text : peer.at("networks").texts()) {
-      Cidr.parse(text)
+      Cidrs.parse(text)
           .ifPresentOrElse(
               network -> peers.add(new Policy.Block(network, List.of())),
               () -> faults.add(Quoted.of(text) + " is not a network"));
@@ -163,7 +163,7 @@ final class ClusterPolicyReader {
 
   static List<Peer> domains(List<String> names, String annotation, List<String> faults) {
     var written = Splitter.on(',').trimResults().omitEmptyStrings().splitToList(annotation);
-    var servers = Cidr.addresses(written);
+    var servers = Cidrs.addresses(written);
     if (servers.size() < written.size()) {
       faults.add(
           "domainNames need different IP addresses, separated by commas, in " + Policy.DNS_SERVERS);

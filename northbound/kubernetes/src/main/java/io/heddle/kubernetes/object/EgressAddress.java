@@ -2,6 +2,7 @@ package io.heddle.kubernetes.object;
 
 import com.google.common.collect.Multimaps;
 import io.heddle.model.net.Address;
+import io.heddle.model.net.Prefix;
 import io.heddle.model.net.Quoted;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +23,7 @@ public record EgressAddress(
     String uid,
     List<List<Address>> shares,
     Optional<Policy.Pods> pods,
-    List<Cidr> destinations,
+    List<Prefix> destinations,
     Attraction attraction,
     String holders,
     List<String> faults)
@@ -51,7 +52,7 @@ public record EgressAddress(
 
   private static List<List<Address>> shares(List<String> texts, List<String> faults) {
     var addresses =
-        Cidr.addresses(texts).stream().filter(ip -> new AddressRange(ip, ip).isUnicast()).toList();
+        Cidrs.addresses(texts).stream().filter(ip -> new AddressRange(ip, ip).isUnicast()).toList();
     var versions = Multimaps.asMap(Multimaps.index(addresses, Address::bits)).values();
     if (addresses.size() < texts.size()
         || versions.stream().map(List::size).distinct().count() != 1) {
@@ -65,9 +66,9 @@ public record EgressAddress(
         .toList();
   }
 
-  private static List<Cidr> destinations(List<String> texts, List<String> faults) {
-    var invalid = texts.stream().filter(text -> Cidr.parse(text).isEmpty()).toList();
+  private static List<Prefix> destinations(List<String> texts, List<String> faults) {
+    var invalid = texts.stream().filter(text -> Cidrs.parse(text).isEmpty()).toList();
     invalid.forEach(text -> faults.add(Quoted.of(text) + " in destinations is not a network"));
-    return invalid.isEmpty() ? Cidr.valid(texts) : List.of();
+    return invalid.isEmpty() ? Cidrs.valid(texts) : List.of();
   }
 }

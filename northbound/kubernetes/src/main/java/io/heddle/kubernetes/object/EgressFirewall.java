@@ -99,7 +99,7 @@ public record EgressFirewall(Policy policy, String status, List<String> messages
     var name = to.at("dnsName").text();
     var nodes = to.at("nodeSelector");
     if (fields.equals(Set.of("cidrSelector"))) {
-      var parsed = Cidr.parse(network).filter(any -> network.contains("/"));
+      var parsed = Cidrs.parse(network).filter(any -> network.contains("/"));
       if (parsed.isEmpty()) {
         faults.add(Quoted.of(network) + " is not a network");
       }

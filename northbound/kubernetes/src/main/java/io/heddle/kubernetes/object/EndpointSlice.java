@@ -61,7 +61,7 @@ public record EndpointSlice(String service, List<Port> ports, List<Endpoint> end
     boolean ready = conditions.at("ready").isTrue(true);
     boolean draining =
         conditions.at("serving").isTrue(true) && conditions.at("terminating").isTrue(false);
-    return Cidr.addresses(endpoint.at("addresses").texts()).stream()
+    return Cidrs.addresses(endpoint.at("addresses").texts()).stream()
         .limit(ready || draining ? 1 : 0)
         .map(
             address ->

@@ -40,7 +40,7 @@ public record InterfaceRecord(
                 one.at("ips").texts(),
                 Optional.of(one.at("gateways"))
                     .filter(Fields::isPresent)
-                    .map(list -> Cidr.addresses(list.texts()))));
+                    .map(list -> Cidrs.addresses(list.texts()))));
       }
     }
     return records;

@@ -5,6 +5,7 @@ import io.heddle.kubernetes.object.Policy.Direction;
 import io.heddle.kubernetes.object.Policy.Peer;
 import io.heddle.kubernetes.object.Policy.Port;
 import io.heddle.kubernetes.object.Policy.Rule;
+import io.heddle.model.net.Prefix;
 import io.heddle.model.net.Quoted;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -96,9 +97,9 @@ final class NetworkPolicyReader {
   private static Optional<Peer> block(Fields block, Consumer<String> fault) {
     var texts = new ArrayList<>(block.at("except").texts());
     texts.add(0, block.at("cidr").text());
-    var networks = new ArrayList<Cidr>();
+    var networks = new ArrayList<Prefix>();
     for (var text : texts) {
-      var network = Cidr.parse(text);
+      var network = Cidrs.parse(text);
       if (network.isEmpty()) {
         fault.accept("an ipBlock has " + Quoted.of(text) + ", which is not a network");
         return Optional.empty();

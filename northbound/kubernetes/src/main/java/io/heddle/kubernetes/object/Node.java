@@ -1,6 +1,7 @@
 package io.heddle.kubernetes.object;
 
 import io.heddle.model.net.Address;
+import io.heddle.model.net.Prefix;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -19,7 +20,7 @@ import java.util.regex.Pattern;
 public record Node(
     String uid,
     Map<String, String> labels,
-    List<Cidr> networks,
+    List<Prefix> networks,
     List<Address> addresses,
     boolean ready,
     boolean leaving,
@@ -50,8 +51,8 @@ public record Node(
     return new Node(
         object.at("metadata", "uid").text(),
         object.at("metadata", "labels").map(),
-        Cidr.valid(networks),
-        Cidr.addresses(addresses),
+        Cidrs.valid(networks),
+        Cidrs.addresses(addresses),
         holds(object, "Ready"),
         spec.at("taints").texts("key").contains("ToBeDeletedByClusterAutoscaler"),
         holds(object, UNAVAILABLE),
@@ -63,7 +64,7 @@ public record Node(
   }
 
   /** Stands for a deleted node while VMs have addresses of its networks. */
-  public static Node former(List<Cidr> networks) {
+  public static Node former(List<Prefix> networks) {
     return new Node(FORMER, Map.of(), networks, List.of(), false, false, false, false, false, "");
   }
 

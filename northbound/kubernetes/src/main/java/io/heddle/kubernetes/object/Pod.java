@@ -99,7 +99,7 @@ public record Pod(
             all.at("kubernetes.io/config.mirror").text(uid),
             spec.at("nodeName").text(),
             object.at("metadata", "labels").map(),
-            Cidr.addresses(object.at("status", "podIPs").texts("ip")),
+            Cidrs.addresses(object.at("status", "podIPs").texts("ip")),
             ports(spec),
             ProbedPorts.read(spec),
             Map.copyOf(annotations),

@@ -2,6 +2,7 @@ package io.heddle.kubernetes.object;
 
 import io.heddle.model.net.Address;
 import io.heddle.model.net.DomainPattern;
+import io.heddle.model.net.Prefix;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -107,7 +108,7 @@ public record Policy(
     }
   }
 
-  public record Block(Cidr network, List<Cidr> except) implements Peer {}
+  public record Block(Prefix network, List<Prefix> except) implements Peer {}
 
   public record Nodes(Selector selector) implements Peer {}
 

@@ -43,7 +43,7 @@ public record Service(
   static Optional<Service> read(Fields object) {
     var spec = object.at("spec");
     var addresses =
-        Cidr.addresses(
+        Cidrs.addresses(
             spec.at("clusterIPs").isPresent()
                 ? spec.at("clusterIPs").texts()
                 : List.of(spec.at("clusterIP").text()));
@@ -59,7 +59,7 @@ public record Service(
             object.at("metadata", "uid").text(),
             addresses,
             ports(spec),
-            Cidr.addresses(spec.at("externalIPs").texts()),
+            Cidrs.addresses(spec.at("externalIPs").texts()),
             balancerAddresses(object),
             sourceRanges(object),
             spec.at("internalTrafficPolicy").text().equals("Local"),
@@ -124,7 +124,7 @@ public record Service(
 
   /** A load balancer in the mode Proxy sends packets to node ports, not to its own address. */
   private static List<Address> balancerAddresses(Fields object) {
-    return Cidr.addresses(
+    return Cidrs.addresses(
         object.at("status", "loadBalancer", "ingress").list().stream()
             .filter(ingress -> !ingress.at("ipMode").text().equals("Proxy"))
             .map(ingress -> ingress.at("ip").text())

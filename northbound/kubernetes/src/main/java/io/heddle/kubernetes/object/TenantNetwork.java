@@ -2,6 +2,7 @@ package io.heddle.kubernetes.object;
 
 import com.google.gson.JsonParser;
 import io.heddle.model.net.Address;
+import io.heddle.model.net.Prefix;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +33,7 @@ public record TenantNetwork(
   /**
    * @param length that of the subnet of one switch
    */
-  public record Block(Cidr network, int length) {}
+  public record Block(Prefix network, int length) {}
 
   /**
    * @param created its creationTimestamp
@@ -50,8 +51,8 @@ public record TenantNetwork(
       Topology topology,
       boolean primary,
       List<Block> blocks,
-      List<Cidr> reserved,
-      List<Cidr> excluded,
+      List<Prefix> reserved,
+      List<Prefix> excluded,
       List<Address> gateways,
       boolean persistent,
       int mtu,
@@ -94,7 +95,7 @@ public record TenantNetwork(
       return primary || topology == Topology.LAYER3;
     }
 
-    public List<Cidr> networks() {
+    public List<Prefix> networks() {
       return blocks.stream().map(Block::network).toList();
     }
   }

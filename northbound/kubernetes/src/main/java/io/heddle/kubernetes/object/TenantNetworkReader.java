@@ -5,6 +5,7 @@ import com.google.common.collect.Iterables;
 import io.heddle.kubernetes.object.TenantNetwork.Block;
 import io.heddle.kubernetes.object.TenantNetwork.Topology;
 import io.heddle.model.net.Address;
+import io.heddle.model.net.Prefix;
 import io.heddle.model.net.Quoted;
 import java.util.ArrayList;
 import java.util.List;
@@ -120,7 +121,7 @@ final class TenantNetworkReader {
             divided ? subnet.at("hostSubnet").number(network.isIpv6() ? 64 : 24) : network.length();
         require(length >= network.length(), "hostSubnet must be a part of " + network);
         require(
-            length <= network.first().bits() - 2,
+            length <= network.network().bits() - 2,
             "a subnet of " + network + " has no room for pods");
         require(
             blocks.stream().noneMatch(one -> one.network().overlaps(network)),
@@ -145,18 +146,18 @@ final class TenantNetworkReader {
         && !word(ipam, "lifecycle", List.of("Persistent")).isEmpty();
   }
 
-  private List<Cidr> parts(Fields config, String field, List<Block> blocks) {
+  private List<Prefix> parts(Fields config, String field, List<Block> blocks) {
     var parts = config.at(field).texts().stream().flatMap(text -> network(text).stream()).toList();
     require(
         config.at(field).isPresent() != config.at(field).list().isEmpty()
             && parts.size() <= SUBNETS
-            && parts.stream().allMatch(part -> isIn(part.first(), blocks)),
+            && parts.stream().allMatch(part -> isIn(part.network(), blocks)),
         field + " must list 1 to " + SUBNETS + " parts of the subnets");
     return parts;
   }
 
   private List<Address> gateways(Fields list, List<Block> blocks) {
-    var gateways = Cidr.addresses(list.texts());
+    var gateways = Cidrs.addresses(list.texts());
     require(
         list.isPresent() != gateways.isEmpty()
             && gateways.stream()
@@ -180,8 +181,8 @@ final class TenantNetworkReader {
     return blocks.stream().anyMatch(block -> block.network().contains(ip));
   }
 
-  private Optional<Cidr> network(String text) {
-    var network = Cidr.parse(text).filter(one -> AddressRange.of(one).isUnicast());
+  private Optional<Prefix> network(String text) {
+    var network = Cidrs.parse(text).filter(one -> AddressRange.of(one).isUnicast());
     require(network.isPresent(), Quoted.of(text) + " is no network of unicast addresses");
     return network;
   }

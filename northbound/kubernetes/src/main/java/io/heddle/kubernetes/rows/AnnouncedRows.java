@@ -13,7 +13,7 @@ import io.heddle.kubernetes.store.Part;
 import io.heddle.model.bgp.RouteKind;
 import io.heddle.model.bgp.RoutingOptions;
 import io.heddle.model.net.Address;
-import io.heddle.model.net.Subnet;
+import io.heddle.model.net.Prefix;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.BgpRoute;
 import io.heddle.v1.LogicalRouter;
@@ -94,7 +94,7 @@ final class AnnouncedRows {
               .collect(
                   Comparators.least(
                       NEXT_HOPS, Comparator.<Address>comparingLong(hop -> rank(hop, address))));
-      add(id.path(), Subnet.of(address).toString(), chosen, part);
+      add(id.path(), Prefix.host(address).toString(), chosen, part);
     }
   }
 
@@ -106,7 +106,7 @@ final class AnnouncedRows {
               "BGP does not announce %s, because node %s has no address of that IP version"
                   .formatted(address, node));
     } else if (announces(RouteKind.LB)) {
-      add(id.toString(), Subnet.of(address).toString(), List.of(nextHop.get()), part);
+      add(id.toString(), Prefix.host(address).toString(), List.of(nextHop.get()), part);
     }
   }
 

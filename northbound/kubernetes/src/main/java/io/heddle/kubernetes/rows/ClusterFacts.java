@@ -3,13 +3,13 @@ package io.heddle.kubernetes.rows;
 import com.google.common.collect.Maps;
 import io.heddle.kubernetes.cluster.ClusterSettings;
 import io.heddle.kubernetes.cluster.NodeRows;
-import io.heddle.kubernetes.object.Cidr;
 import io.heddle.kubernetes.object.ClusterObject;
 import io.heddle.kubernetes.object.NodeRemoval;
 import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.object.ObjectKind;
 import io.heddle.kubernetes.object.ServiceCidr;
 import io.heddle.kubernetes.tenant.TenantInputs;
+import io.heddle.model.net.Prefix;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -51,7 +51,7 @@ final class ClusterFacts {
         changes, object -> object.filter(one -> !(one instanceof NodeRemoval)));
   }
 
-  List<Cidr> serviceNetworks() {
+  List<Prefix> serviceNetworks() {
     var ofObjects = serviceCidrs.values().stream().flatMap(one -> one.networks().stream());
     return Stream.concat(settings.serviceNetworks().stream(), ofObjects).toList();
   }

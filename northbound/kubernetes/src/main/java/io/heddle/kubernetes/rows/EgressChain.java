@@ -5,11 +5,11 @@ import io.heddle.kubernetes.cluster.ClusterRows;
 import io.heddle.kubernetes.cluster.Inventory;
 import io.heddle.kubernetes.cluster.Names;
 import io.heddle.kubernetes.cluster.NodeRows;
-import io.heddle.kubernetes.object.Cidr;
 import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.object.Pod;
 import io.heddle.kubernetes.store.DesiredRows;
 import io.heddle.kubernetes.store.Part;
+import io.heddle.model.net.Prefix;
 import io.heddle.v1.AddressSet;
 import io.heddle.v1.LogicalRouterPolicy;
 import io.heddle.v1.Qos;
@@ -65,7 +65,7 @@ final class EgressChain {
    * @param selected the groups of all pods with an EgressAddress
    * @param inner the networks of pods and services
    */
-  void build(List<Selections.Group> selected, List<Cidr> inner) {
+  void build(List<Selections.Group> selected, List<Prefix> inner) {
     var part = Part.of(OWNER);
     var names =
         selected.isEmpty()
@@ -129,9 +129,9 @@ final class EgressChain {
     rows.replace(part);
   }
 
-  private static void exemptCluster(List<Cidr> inner, Part part) {
+  private static void exemptCluster(List<Prefix> inner, Part part) {
     var networks =
-        Stream.concat(inner.stream().map(Cidr::toString), Stream.of(LINK_LOCAL))
+        Stream.concat(inner.stream().map(Prefix::toString), Stream.of(LINK_LOCAL))
             .distinct()
             .sorted()
             .toList();

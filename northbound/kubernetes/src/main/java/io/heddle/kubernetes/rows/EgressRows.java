@@ -7,7 +7,6 @@ import io.heddle.kubernetes.cluster.NodeAddresses;
 import io.heddle.kubernetes.cluster.NodeRows;
 import io.heddle.kubernetes.cluster.Ports;
 import io.heddle.kubernetes.cluster.SharedEntries;
-import io.heddle.kubernetes.object.Cidr;
 import io.heddle.kubernetes.object.EgressAddress;
 import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.object.ObjectKind;
@@ -15,6 +14,7 @@ import io.heddle.kubernetes.store.DesiredRows;
 import io.heddle.kubernetes.store.Part;
 import io.heddle.model.analysis.ExternalMarks;
 import io.heddle.model.net.Address;
+import io.heddle.model.net.Prefix;
 import io.heddle.v1.LogicalRouterPort;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -127,7 +127,7 @@ final class EgressRows {
    * @param inner the networks of pods and services
    * @param taken the addresses of nodes and services
    */
-  void build(List<Cidr> inner, Set<Address> taken) {
+  void build(List<Prefix> inner, Set<Address> taken) {
     var users = new HashMap<Address, Share>();
     int priority = MOST;
     for (var shares : objects.values()) {
@@ -208,7 +208,7 @@ final class EgressRows {
     var networks =
         share.egress.destinations().stream()
             .filter(one -> one.isIpv6() == ipv6)
-            .map(Cidr::toString)
+            .map(Prefix::toString)
             .collect(Collectors.joining(", "));
     if (!networks.isEmpty()) {
       match += " && %s.dst == {%s}".formatted(version, networks);
@@ -247,7 +247,7 @@ final class EgressRows {
   private Optional<Address> nextHop(String node, Address like) {
     return nodes.networks(node).stream()
         .filter(network -> network.isIpv6() == like.isIpv6())
-        .map(network -> network.address(NodeAddresses.NODE))
+        .map(network -> network.at(NodeAddresses.NODE))
         .findFirst();
   }
 

@@ -5,7 +5,6 @@ import io.heddle.kubernetes.cluster.Inventory;
 import io.heddle.kubernetes.cluster.NodeRows;
 import io.heddle.kubernetes.cluster.SharedEntries;
 import io.heddle.kubernetes.object.AddressPool;
-import io.heddle.kubernetes.object.Cidr;
 import io.heddle.kubernetes.object.ClusterObject;
 import io.heddle.kubernetes.object.EgressAddress;
 import io.heddle.kubernetes.object.Node;
@@ -13,6 +12,7 @@ import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.object.Service;
 import io.heddle.kubernetes.store.DesiredRows;
 import io.heddle.model.net.Address;
+import io.heddle.model.net.Prefix;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
 import java.util.ArrayList;
@@ -93,7 +93,7 @@ final class ExternalAddresses {
 
   void settle(
       Set<ObjectId> changedPods,
-      List<Cidr> serviceNetworks,
+      List<Prefix> serviceNetworks,
       ServiceRows services,
       Snapshot snapshot) {
     changedPods.forEach(chain::podChanged);

@@ -4,12 +4,12 @@ import com.google.common.collect.HashMultimap;
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
 import com.google.common.collect.SetMultimap;
-import io.heddle.kubernetes.object.Cidr;
 import io.heddle.kubernetes.object.ClusterObject;
 import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.object.ObjectKind;
 import io.heddle.kubernetes.object.Service;
 import io.heddle.model.net.Address;
+import io.heddle.model.net.Prefix;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -26,7 +26,7 @@ final class ExternalIpClaims {
   private final Map<ObjectId, Service> written = new HashMap<>();
   private final Multiset<Address> clusterIps = HashMultiset.create();
   private final SetMultimap<Address, ObjectId> claimants = HashMultimap.create();
-  private List<Cidr> networks = List.of();
+  private List<Prefix> networks = List.of();
   private final ReservedAddresses reserved;
 
   ExternalIpClaims(Set<Integer> controllerPorts) {
@@ -37,7 +37,7 @@ final class ExternalIpClaims {
    * Returns the changes without refused addresses, and with the other services that they affect.
    */
   Map<ObjectId, Optional<ClusterObject>> filter(
-      Map<ObjectId, Optional<ClusterObject>> changes, List<Cidr> serviceNetworks) {
+      Map<ObjectId, Optional<ClusterObject>> changes, List<Prefix> serviceNetworks) {
     var affected = new HashSet<ObjectId>();
     changes.forEach(
         (id, object) -> {

@@ -8,7 +8,7 @@ import io.heddle.kubernetes.cluster.Names;
 import io.heddle.kubernetes.cluster.NodeRows;
 import io.heddle.kubernetes.cluster.Notes;
 import io.heddle.kubernetes.cluster.SharedEntries;
-import io.heddle.kubernetes.object.Cidr;
+import io.heddle.kubernetes.object.Cidrs;
 import io.heddle.kubernetes.object.Fields;
 import io.heddle.kubernetes.object.Namespace;
 import io.heddle.kubernetes.object.ObjectId;
@@ -17,6 +17,7 @@ import io.heddle.kubernetes.object.Pod;
 import io.heddle.kubernetes.store.DesiredRows;
 import io.heddle.kubernetes.store.Part;
 import io.heddle.model.net.Address;
+import io.heddle.model.net.Prefix;
 import io.heddle.model.net.Quoted;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.PortGroup;
@@ -36,16 +37,16 @@ import java.util.stream.Stream;
  * pod networks.
  */
 final class FixedNetworks {
-  private static final List<Cidr> SPECIAL =
+  private static final List<Prefix> SPECIAL =
       Stream.of("0.0.0.0/8", "127.0.0.0/8", "169.254.0.0/16", "224.0.0.0/3", "::/8", "fe00::/7")
-          .map(text -> Cidr.parse(text).orElseThrow())
+          .map(text -> Cidrs.parse(text).orElseThrow())
           .toList();
 
   private final DesiredRows rows;
   private final NodeRows nodes;
   private final SharedEntries notes;
   private final Map<ObjectId, Namespace> annotated = new HashMap<>();
-  private Map<String, List<Cidr>> usable = Map.of();
+  private Map<String, List<Prefix>> usable = Map.of();
   private boolean outdated;
 
   /** The fixed addresses of running pods, by namespace. They outlast their network's removal. */
@@ -85,7 +86,7 @@ final class FixedNetworks {
   static boolean names(String annotation, Address ip) {
     return Splitter.on(',')
         .splitToStream(annotation)
-        .flatMap(text -> Cidr.parse(text).stream())
+        .flatMap(text -> Cidrs.parse(text).stream())
         .anyMatch(network -> network.contains(ip));
   }
 
@@ -97,7 +98,7 @@ final class FixedNetworks {
     return snapshot
         .get(PortGroup.class, Names.uuid(Names.NODES))
         .map(group -> group.getExternalIdsMap().get(key))
-        .filter(note -> Fields.parse(note).texts().contains(Cidr.of(ip).toString()))
+        .filter(note -> Fields.parse(note).texts().contains(Prefix.host(ip).toString()))
         .isPresent();
   }
 
@@ -112,7 +113,7 @@ final class FixedNetworks {
   }
 
   /** Updates notes and faults, and returns whether the usable networks have changed. */
-  boolean settle(List<Cidr> services) {
+  boolean settle(List<Prefix> services) {
     if (!outdated) {
       return false;
     }
@@ -127,15 +128,15 @@ final class FixedNetworks {
     return !usable.equals(before);
   }
 
-  private void addStrays(String namespace, Collection<List<Address>> pods, List<Cidr> services) {
+  private void addStrays(String namespace, Collection<List<Address>> pods, List<Prefix> services) {
     var own =
         pods.stream()
             .flatMap(List::stream)
             .filter(ip -> !admits(namespace, ip))
-            .map(Cidr::of)
+            .map(Prefix::host)
             .filter(one -> overlap(one, services).isEmpty())
             .distinct()
-            .sorted(Comparator.comparing(Cidr::toString))
+            .sorted(Comparator.comparing(Prefix::toString))
             .toList();
     if (!own.isEmpty()) {
       strays.add(namespace);
@@ -144,7 +145,7 @@ final class FixedNetworks {
     }
   }
 
-  private static SharedEntries.Entry strayNote(String namespace, List<Cidr> addresses) {
+  private static SharedEntries.Entry strayNote(String namespace, List<Prefix> addresses) {
     return Notes.podNetworks("running/" + namespace, addresses);
   }
 
@@ -152,12 +153,12 @@ final class FixedNetworks {
     return new ObjectId(ObjectKind.NAMESPACE, "", namespace).variant("running");
   }
 
-  private List<Cidr> build(ObjectId id, Namespace namespace, List<Cidr> services) {
+  private List<Prefix> build(ObjectId id, Namespace namespace, List<Prefix> services) {
     var part = Part.of(id, namespace.uid());
-    var networks = new ArrayList<Cidr>();
+    var networks = new ArrayList<Prefix>();
     for (var text :
         Splitter.on(',').trimResults().omitEmptyStrings().split(namespace.fixedNetworks())) {
-      var network = Cidr.parse(text);
+      var network = Cidrs.parse(text);
       var fault =
           network.isEmpty() ? Optional.of("is not a network") : overlap(network.get(), services);
       fault.ifPresentOrElse(
@@ -173,24 +174,25 @@ final class FixedNetworks {
     return networks;
   }
 
-  private Optional<String> overlap(Cidr network, List<Cidr> services) {
+  private Optional<String> overlap(Prefix network, List<Prefix> services) {
     var ofNodes =
         nodes.all().stream()
             .flatMap(
                 node ->
                     Stream.concat(
-                        node.networks().stream(), node.addresses().stream().map(Cidr::of)));
+                        node.networks().stream(), node.addresses().stream().map(Prefix::host)));
     return overlap(network, ofNodes, "of a node")
         .or(() -> overlap(network, services.stream(), "of services"))
         .or(
             () ->
                 overlap(
                     network,
-                    Stream.concat(SPECIAL.stream(), ClusterRows.HAIRPINS.stream().map(Cidr::of)),
+                    Stream.concat(
+                        SPECIAL.stream(), ClusterRows.HAIRPINS.stream().map(Prefix::host)),
                     "with special addresses"));
   }
 
-  private static Optional<String> overlap(Cidr network, Stream<Cidr> others, String use) {
+  private static Optional<String> overlap(Prefix network, Stream<Prefix> others, String use) {
     return others
         .filter(network::overlaps)
         .map(other -> "overlaps " + other + " " + use)

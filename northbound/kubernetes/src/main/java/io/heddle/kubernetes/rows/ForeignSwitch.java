@@ -4,7 +4,7 @@ import com.google.common.base.CharMatcher;
 import com.google.common.base.Splitter;
 import io.heddle.kubernetes.cluster.Attachment;
 import io.heddle.kubernetes.cluster.Names;
-import io.heddle.kubernetes.object.Cidr;
+import io.heddle.kubernetes.object.Cidrs;
 import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.object.Pod;
 import io.heddle.kubernetes.store.OwnedRows;
@@ -82,13 +82,13 @@ final class ForeignSwitch {
         .anyMatch(word -> word.equals("*") || word.equalsIgnoreCase(namespace));
   }
 
-  static List<Cidr> subnets(Row logicalSwitch) {
+  static List<Prefix> subnets(Row logicalSwitch) {
     var config = logicalSwitch.as(LogicalSwitch.class).getOtherConfigMap();
     var prefix = config.getOrDefault("ipv6_prefix", "");
     return Stream.of(
             config.getOrDefault("subnet", ""),
             prefix.contains("/") ? prefix : prefix + "/" + IPV6_LENGTH)
-        .flatMap(text -> Cidr.parse(text).stream())
+        .flatMap(text -> Cidrs.parse(text).stream())
         .toList();
   }
 
@@ -141,7 +141,7 @@ final class ForeignSwitch {
   static Stream<Address> addresses(LogicalRouterPort port) {
     return port.getNetworksList().stream()
         .flatMap(network -> Prefix.parse(network).stream())
-        .map(prefix -> Address.of(prefix.address()));
+        .map(prefix -> prefix.address());
   }
 
   private static Optional<Attachment> request(
@@ -173,7 +173,7 @@ final class ForeignSwitch {
                     subnets(logicalSwitch).stream()
                         .filter(subnet -> subnet.contains(ip))
                         .findFirst()
-                        .orElse(Cidr.of(ip)))
+                        .orElse(Prefix.host(ip)))
             .toList();
     var gateways =
         subnets.stream()

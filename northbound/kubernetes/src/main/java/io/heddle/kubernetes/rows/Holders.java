@@ -189,6 +189,6 @@ final class Holders {
   }
 
   private Address address(String node) {
-    return nodes.networks(node).get(0).address(NodeAddresses.NODE);
+    return nodes.networks(node).get(0).at(NodeAddresses.NODE);
   }
 }

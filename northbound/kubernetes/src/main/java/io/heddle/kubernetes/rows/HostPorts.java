@@ -30,10 +30,10 @@ final class HostPorts {
         part.faults().add("hostPort " + port.hostPort() + " is a port of Heddle; choose another");
         continue;
       }
-      var host = AddressText.ip(port.hostAddress());
+      var host = AddressText.address(port.hostAddress());
       // Linux routes no packet from ::1 to another interface.
       if (!port.hostAddress().isEmpty()
-          && host.filter(ip -> !(ip.isIPv6() && ip.isLoopback())).isEmpty()) {
+          && host.filter(ip -> !(ip.isIpv6() && ip.isLoopback())).isEmpty()) {
         part.faults()
             .add(
                 "hostPort %d has no effect, because its hostIP is %s; name an address of the node's network, 127.0.0.1, or none"
@@ -41,8 +41,8 @@ final class HostPorts {
         continue;
       }
       for (var to : addresses) {
-        if (host.filter(ip -> ip.isIPv6() != to.isIpv6()).isEmpty()) {
-          var address = host.filter(ip -> !ip.isZero()).map(Address::of);
+        if (host.filter(ip -> ip.isIpv6() != to.isIpv6()).isEmpty()) {
+          var address = host.filter(ip -> !ip.isZero());
           entrances.add(
               new Notes.Entrance(
                   address,

@@ -5,13 +5,13 @@ import com.google.common.collect.SetMultimap;
 import io.heddle.kubernetes.cluster.Inventory;
 import io.heddle.kubernetes.cluster.Names;
 import io.heddle.kubernetes.cluster.NodeAddresses;
-import io.heddle.kubernetes.object.Cidr;
 import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.object.Pod;
 import io.heddle.kubernetes.store.DesiredRows;
 import io.heddle.kubernetes.store.Part;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.PortAddresses;
+import io.heddle.model.net.Prefix;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.LogicalSwitchPort;
 import java.util.ArrayList;
@@ -44,7 +44,7 @@ final class Leases {
   }
 
   /** Replaces the networks of a node. Its pods lose their leases, and must be updated. */
-  void setNetworks(String node, List<Cidr> networks, Snapshot snapshot) {
+  void setNetworks(String node, List<Prefix> networks, Snapshot snapshot) {
     inventory.podsOn(node).forEach(leases::remove);
     waiting.removeAll(node);
     nodes.remove(node);

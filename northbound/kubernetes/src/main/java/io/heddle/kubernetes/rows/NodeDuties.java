@@ -2,11 +2,12 @@ package io.heddle.kubernetes.rows;
 
 import io.heddle.kubernetes.cluster.Names;
 import io.heddle.kubernetes.cluster.NodeRows;
-import io.heddle.kubernetes.object.Cidr;
+import io.heddle.kubernetes.object.Cidrs;
 import io.heddle.kubernetes.object.Node;
 import io.heddle.kubernetes.store.DesiredRows;
 import io.heddle.kubernetes.store.Part;
 import io.heddle.kubernetes.store.Patch;
+import io.heddle.model.net.Prefix;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.LogicalSwitchPort;
@@ -27,14 +28,14 @@ final class NodeDuties {
 
   private final DesiredRows rows;
   private final NodeRows nodes;
-  private final List<Cidr> podNetworks;
+  private final List<Prefix> podNetworks;
 
   /** The nodes that need a write, with the podCIDRs that they will get. */
-  private final Map<String, List<Cidr>> open = new TreeMap<>();
+  private final Map<String, List<Prefix>> open = new TreeMap<>();
 
   private boolean outdated;
 
-  NodeDuties(DesiredRows rows, NodeRows nodes, List<Cidr> podNetworks) {
+  NodeDuties(DesiredRows rows, NodeRows nodes, List<Prefix> podNetworks) {
     this.rows = rows;
     this.nodes = nodes;
     this.podNetworks = podNetworks;
@@ -73,14 +74,14 @@ final class NodeDuties {
     outdated = false;
   }
 
-  private void build(String name, List<Iterator<Cidr>> free, Snapshot snapshot) {
+  private void build(String name, List<Iterator<Prefix>> free, Snapshot snapshot) {
     var node = nodes.get(name).orElseThrow();
     var part = Part.about(NodeRows.id(name), node.uid(), owner(name));
     if (lacksNetworks(node)) {
       if (open.get(name).isEmpty() && free.stream().allMatch(Iterator::hasNext)) {
         open.put(name, free.stream().map(Iterator::next).toList());
       }
-      assign(open.get(name).stream().map(Cidr::toString).toList(), part);
+      assign(open.get(name).stream().map(Prefix::toString).toList(), part);
     } else if (snapshot
         .byName(LogicalSwitchPort.class, Names.nodePort(name))
         .filter(LogicalSwitchPort::getUp)
@@ -103,10 +104,10 @@ final class NodeDuties {
     }
   }
 
-  private static Iterator<Cidr> free(Cidr network, List<Cidr> used) {
+  private static Iterator<Prefix> free(Prefix network, List<Prefix> used) {
     int length = network.isIpv6() ? IPV6_LENGTH : IPV4_LENGTH;
-    return IntStream.range(0, network.subnets(length))
-        .mapToObj(index -> network.subnet(length, index))
+    return IntStream.range(0, Cidrs.subnets(network, length))
+        .mapToObj(index -> Cidrs.subnet(network, length, index))
         .filter(subnet -> used.stream().noneMatch(subnet::overlaps))
         .iterator();
   }

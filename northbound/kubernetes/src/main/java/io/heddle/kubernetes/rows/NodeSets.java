@@ -124,8 +124,7 @@ final class NodeSets {
     return NodeRows.networks(node).stream()
         .filter(network -> contained && network.isIpv6() == block.network().isIpv6())
         .flatMap(
-            network ->
-                Stream.of(NodeAddresses.NODE, NodeAddresses.OWN_SOURCE).map(network::address))
+            network -> Stream.of(NodeAddresses.NODE, NodeAddresses.OWN_SOURCE).map(network::at))
         .filter(
             ip ->
                 !block.network().contains(ip)

@@ -11,7 +11,6 @@ import io.heddle.kubernetes.cluster.NodeAddresses;
 import io.heddle.kubernetes.cluster.Notes;
 import io.heddle.kubernetes.cluster.Ports;
 import io.heddle.kubernetes.object.AddressWish;
-import io.heddle.kubernetes.object.Cidr;
 import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.object.Pod;
 import io.heddle.kubernetes.store.Part;
@@ -20,6 +19,7 @@ import io.heddle.kubernetes.vm.Machines;
 import io.heddle.model.analysis.KubernetesMarks;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.PortAddresses;
+import io.heddle.model.net.Prefix;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.LogicalSwitchPort;
@@ -199,7 +199,7 @@ final class PodNetworkPorts {
                         List.of(Names.podPortUuid(id, pod)),
                         snapshot));
     fault.or(wish::fault).ifPresent(why -> part.faults().add("it " + why));
-    var gateways = networks.stream().map(network -> network.address(NodeAddresses.ROUTER)).toList();
+    var gateways = networks.stream().map(network -> network.at(NodeAddresses.ROUTER)).toList();
     return fault.isPresent()
         ? Optional.empty()
         : Optional.of(
@@ -211,7 +211,7 @@ final class PodNetworkPorts {
    * Sends the packets of a VM that would leave by its home to another node. An EgressAddress comes
    * first.
    */
-  private void leaveBy(Cidr exit, ObjectId id, Pod pod, List<Address> ips, Part part) {
+  private void leaveBy(Prefix exit, ObjectId id, Pod pod, List<Address> ips, Part part) {
     for (var ip : ips.stream().filter(one -> one.isIpv6() == exit.isIpv6()).toList()) {
       var match =
           "%s == %s && outport == \"%s\""
@@ -230,7 +230,7 @@ final class PodNetworkPorts {
       for (var policy : policies) {
         part.add(
             Names.uuid(id + " exit " + policy.getMatch()),
-            policy.setAction("reroute").addNexthops(exit.address(NodeAddresses.NODE).toString()));
+            policy.setAction("reroute").addNexthops(exit.at(NodeAddresses.NODE).toString()));
       }
     }
   }

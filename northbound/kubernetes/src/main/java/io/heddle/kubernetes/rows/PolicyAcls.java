@@ -2,7 +2,6 @@ package io.heddle.kubernetes.rows;
 
 import io.heddle.kubernetes.cluster.Acls;
 import io.heddle.kubernetes.cluster.Names;
-import io.heddle.kubernetes.object.Cidr;
 import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.object.Policy;
 import io.heddle.kubernetes.object.Policy.Direction;
@@ -12,6 +11,7 @@ import io.heddle.kubernetes.object.Policy.Rule;
 import io.heddle.kubernetes.rows.Selections.Group;
 import io.heddle.kubernetes.rows.Selections.Selection;
 import io.heddle.kubernetes.store.Part;
+import io.heddle.model.net.Prefix;
 import io.heddle.v1.Acl;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -179,8 +179,8 @@ final class PolicyAcls {
       return Acls.in(side, set, set);
     }
     var block = (Policy.Block) peer;
-    var field = Acls.field(side, block.network().first());
-    var except = block.except().stream().map(Cidr::toString).collect(Collectors.joining(", "));
+    var field = Acls.field(side, block.network().network());
+    var except = block.except().stream().map(Prefix::toString).collect(Collectors.joining(", "));
     var addresses =
         except.isEmpty()
             ? field + " == " + block.network()

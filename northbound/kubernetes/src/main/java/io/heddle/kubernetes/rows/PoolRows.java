@@ -10,7 +10,6 @@ import io.heddle.kubernetes.cluster.SharedEntries;
 import io.heddle.kubernetes.object.AddressPool;
 import io.heddle.kubernetes.object.AddressRange;
 import io.heddle.kubernetes.object.AddressRequest;
-import io.heddle.kubernetes.object.Cidr;
 import io.heddle.kubernetes.object.EndpointSlice;
 import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.object.Selector;
@@ -22,6 +21,7 @@ import io.heddle.kubernetes.store.Grant;
 import io.heddle.kubernetes.store.Part;
 import io.heddle.model.analysis.ExternalMarks;
 import io.heddle.model.net.Address;
+import io.heddle.model.net.Prefix;
 import io.heddle.v1.LoadBalancer;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -101,7 +101,7 @@ final class PoolRows {
    *
    * @param inner the networks of pods and services
    */
-  void check(List<Cidr> inner) {
+  void check(List<Prefix> inner) {
     var checked = new ArrayList<Pool>();
     objects.forEach(
         (id, pool) -> {
@@ -245,7 +245,7 @@ final class PoolRows {
         && Set.copyOf(share.addresses()).equals(Set.copyOf(service.balancerAddresses()));
   }
 
-  private Optional<String> overlap(ObjectId own, AddressRange range, List<Cidr> inner) {
+  private Optional<String> overlap(ObjectId own, AddressRange range, List<Prefix> inner) {
     return Stream.concat(
             objects.keySet().stream()
                 .filter(

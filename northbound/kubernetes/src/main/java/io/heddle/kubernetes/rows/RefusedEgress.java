@@ -4,7 +4,6 @@ import io.heddle.kubernetes.cluster.Names;
 import io.heddle.kubernetes.cluster.NodeRows;
 import io.heddle.kubernetes.cluster.Notes;
 import io.heddle.kubernetes.cluster.SharedEntries;
-import io.heddle.kubernetes.object.Cidr;
 import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.object.ObjectKind;
 import io.heddle.kubernetes.store.DesiredRows;
@@ -12,6 +11,7 @@ import io.heddle.kubernetes.store.Fault;
 import io.heddle.kubernetes.store.Part;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.PortAddresses;
+import io.heddle.model.net.Prefix;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.LogicalSwitchPort;
 import java.util.ArrayList;
@@ -92,6 +92,6 @@ final class RefusedEgress {
   }
 
   private static List<String> sorted(Stream<Address> addresses) {
-    return addresses.map(ip -> Cidr.of(ip).toString()).sorted().toList();
+    return addresses.map(ip -> Prefix.host(ip).toString()).sorted().toList();
   }
 }

@@ -2,7 +2,7 @@ package io.heddle.kubernetes.rows;
 
 import com.google.common.base.Splitter;
 import io.heddle.kubernetes.object.AddressPool;
-import io.heddle.kubernetes.object.Cidr;
+import io.heddle.kubernetes.object.Cidrs;
 import io.heddle.kubernetes.object.ClusterObject;
 import io.heddle.kubernetes.object.EgressAddress;
 import io.heddle.kubernetes.object.Namespace;
@@ -73,7 +73,7 @@ final class ReservedAddresses {
         owner instanceof Node node
             ? node.networks().stream()
             : Splitter.on(',').splitToList(((Namespace) owner).fixedNetworks()).stream()
-                .flatMap(text -> Cidr.parse(text).stream());
+                .flatMap(text -> Cidrs.parse(text).stream());
     return networks.anyMatch(network -> network.contains(ip));
   }
 

@@ -4,10 +4,10 @@ import com.google.common.collect.Sets;
 import io.heddle.kubernetes.cluster.ClusterRows;
 import io.heddle.kubernetes.cluster.Scope;
 import io.heddle.kubernetes.cluster.SharedEntries;
-import io.heddle.kubernetes.object.Cidr;
 import io.heddle.kubernetes.object.Pod;
 import io.heddle.kubernetes.store.Part;
 import io.heddle.kubernetes.tenant.TenantRows;
+import io.heddle.model.net.Prefix;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -32,7 +32,7 @@ final class ScopeRows {
   }
 
   void settle(
-      Topics topics, AnnouncedRows announced, TenantRows tenants, List<Cidr> serviceNetworks) {
+      Topics topics, AnnouncedRows announced, TenantRows tenants, List<Prefix> serviceNetworks) {
     for (var scope : Sets.union(outdatedBalancers, outdatedNotes)) {
       if (scope.level() == Scope.Level.NODE) {
         var part = node(scope, topics);
@@ -57,7 +57,7 @@ final class ScopeRows {
           ClusterRows.nodeGroup(
               notes.of(Scope.CLUSTER),
               serviceNetworks.stream()
-                  .map(Cidr::toString)
+                  .map(Prefix::toString)
                   .collect(Collectors.toCollection(TreeSet::new)));
       if (serviceNetworks.isEmpty() && !topics.settings().secondary()) {
         part.faults()

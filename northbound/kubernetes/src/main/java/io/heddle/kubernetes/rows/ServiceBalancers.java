@@ -10,7 +10,7 @@ import io.heddle.kubernetes.cluster.NodeRows;
 import io.heddle.kubernetes.cluster.Notes;
 import io.heddle.kubernetes.cluster.Scope;
 import io.heddle.kubernetes.cluster.SharedEntries.Entry;
-import io.heddle.kubernetes.object.Cidr;
+import io.heddle.kubernetes.object.Cidrs;
 import io.heddle.kubernetes.object.EndpointSlice;
 import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.object.Protocol;
@@ -18,6 +18,7 @@ import io.heddle.kubernetes.object.Service;
 import io.heddle.kubernetes.rows.Backends.Backend;
 import io.heddle.kubernetes.store.Part;
 import io.heddle.model.net.Address;
+import io.heddle.model.net.Prefix;
 import io.heddle.model.net.Quoted;
 import io.heddle.v1.LoadBalancer;
 import java.util.ArrayList;
@@ -271,10 +272,10 @@ final class ServiceBalancers {
   }
 
   /** Returns the clients that may use the load balancer's addresses; empty for all. */
-  private Optional<List<Cidr>> sources(Address clusterIp) {
-    var sources = new ArrayList<Cidr>();
+  private Optional<List<Prefix>> sources(Address clusterIp) {
+    var sources = new ArrayList<Prefix>();
     for (var text : service.sourceRanges()) {
-      Cidr.parse(text)
+      Cidrs.parse(text)
           .ifPresentOrElse(
               sources::add,
               () ->

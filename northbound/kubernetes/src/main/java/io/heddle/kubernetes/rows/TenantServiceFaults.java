@@ -1,10 +1,11 @@
 package io.heddle.kubernetes.rows;
 
-import io.heddle.kubernetes.object.Cidr;
+import io.heddle.kubernetes.object.Cidrs;
 import io.heddle.kubernetes.object.EndpointSlice;
 import io.heddle.kubernetes.object.EndpointSlice.Endpoint;
 import io.heddle.kubernetes.object.Service;
 import io.heddle.model.net.Address;
+import io.heddle.model.net.Prefix;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -18,7 +19,7 @@ import java.util.function.Function;
  * @param subnets those of the tenant network
  * @param exposed whether the service has node ports or external addresses
  */
-record TenantServiceFaults(Service service, List<Cidr> subnets, Topics topics, boolean exposed) {
+record TenantServiceFaults(Service service, List<Prefix> subnets, Topics topics, boolean exposed) {
   /**
    * @param address returns the address at which the tenant would reach a back end, if any
    */
@@ -77,13 +78,13 @@ record TenantServiceFaults(Service service, List<Cidr> subnets, Topics topics, b
     return subnets.stream().anyMatch(subnet -> subnet.isIpv6() == ip.isIpv6());
   }
 
-  private boolean admits(List<Cidr> networks) {
+  private boolean admits(List<Prefix> networks) {
     return service.sourceRanges().stream()
-        .flatMap(text -> Cidr.parse(text).stream())
+        .flatMap(text -> Cidrs.parse(text).stream())
         .anyMatch(range -> networks.stream().anyMatch(range::overlaps));
   }
 
-  private static boolean contains(List<Cidr> networks, Address ip) {
+  private static boolean contains(List<Prefix> networks, Address ip) {
     return networks.stream().anyMatch(network -> network.contains(ip));
   }
 }

@@ -3,10 +3,10 @@ package io.heddle.kubernetes.tenant;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.kubernetes.cluster.ClusterSettings;
-import io.heddle.kubernetes.object.Cidr;
 import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.object.TenantNetwork;
 import io.heddle.kubernetes.object.TenantNetwork.Spec;
+import io.heddle.model.net.Prefix;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -112,7 +112,7 @@ record EffectiveNetwork(TenantInputs in, ClusterSettings settings, ObjectId id)
         former.filter(Spec::primary).map(Spec::networks).orElse(used ? spec.networks() : List.of());
     var added = spec.networks().stream().filter(one -> !running.contains(one)).toList();
     var links = settings.tenantLinks();
-    var cluster = added.isEmpty() ? List.<Cidr>of() : clusterNetworks();
+    var cluster = added.isEmpty() ? List.<Prefix>of() : clusterNetworks();
     return overlap(running.isEmpty() ? links : List.of(), cluster)
         .map(why -> why + "; set kubernetes.tenant.links to unused networks")
         .or(
@@ -122,17 +122,17 @@ record EffectiveNetwork(TenantInputs in, ClusterSettings settings, ObjectId id)
                     .map(why -> why + "; choose another subnet"));
   }
 
-  private List<Cidr> clusterNetworks() {
+  private List<Prefix> clusterNetworks() {
     var all = new ArrayList<>(in.cluster().innerNetworks());
     all.addAll(settings.podNetworks());
     for (var node : in.nodes.all().values()) {
       all.addAll(node.networks());
-      node.addresses().forEach(ip -> all.add(Cidr.of(ip)));
+      node.addresses().forEach(ip -> all.add(Prefix.host(ip)));
     }
     return all;
   }
 
-  private static Optional<String> overlap(List<Cidr> networks, List<Cidr> others) {
+  private static Optional<String> overlap(List<Prefix> networks, List<Prefix> others) {
     return networks.stream()
         .flatMap(
             one ->

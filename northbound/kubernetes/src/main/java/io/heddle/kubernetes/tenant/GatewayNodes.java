@@ -5,9 +5,9 @@ import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.kubernetes.cluster.Names;
 import io.heddle.kubernetes.cluster.NodeRows;
-import io.heddle.kubernetes.object.Cidr;
 import io.heddle.kubernetes.object.Node;
 import io.heddle.model.net.Address;
+import io.heddle.model.net.Prefix;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -29,7 +29,7 @@ record GatewayNodes(TenantInputs in) implements Query<List<GatewayNodes.Gateway>
   /**
    * @param label the value of {@link #LABEL}
    */
-  record Gateway(String name, boolean works, Optional<String> label, List<Cidr> networks) {}
+  record Gateway(String name, boolean works, Optional<String> label, List<Prefix> networks) {}
 
   /**
    * The link addresses and gateways of one network.

@@ -1,8 +1,9 @@
 package io.heddle.kubernetes.tenant;
 
 import io.heddle.kubernetes.cluster.Names;
-import io.heddle.kubernetes.object.Cidr;
+import io.heddle.kubernetes.object.Cidrs;
 import io.heddle.model.net.Address;
+import io.heddle.model.net.Prefix;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
@@ -20,18 +21,18 @@ final class LinkAddresses {
   /** The cluster's router has 1. */
   private static final int FIRST = 2;
 
-  private final List<Cidr> links;
+  private final List<Prefix> links;
   private final int capacity;
   private final BitSet used = new BitSet();
 
   /** The numbers that a network has had. */
   private final BitSet worn = new BitSet();
 
-  LinkAddresses(List<Cidr> links) {
+  LinkAddresses(List<Prefix> links) {
     this.links = links;
     this.capacity =
         links.stream()
-            .mapToInt(link -> link.subnets(link.first().bits()) - FIRST - 1)
+            .mapToInt(link -> Cidrs.subnets(link, link.network().bits()) - FIRST - 1)
             .reduce(MAX_NETWORKS, Math::min);
   }
 
@@ -40,12 +41,12 @@ final class LinkAddresses {
   }
 
   List<Address> addresses(int number) {
-    return links.stream().map(link -> link.address(number)).toList();
+    return links.stream().map(link -> link.at(number)).toList();
   }
 
   Optional<Integer> number(Address address) {
     return links.stream()
-        .flatMap(link -> link.subnetOf(link.first().bits(), address).stream())
+        .flatMap(link -> Cidrs.subnetOf(link, link.network().bits(), address).stream())
         .findFirst();
   }
 

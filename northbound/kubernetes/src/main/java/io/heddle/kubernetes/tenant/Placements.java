@@ -3,10 +3,10 @@ package io.heddle.kubernetes.tenant;
 import io.heddle.engine.InputEngine.Rule;
 import io.heddle.engine.Reads;
 import io.heddle.kubernetes.cluster.Names;
-import io.heddle.kubernetes.object.Cidr;
 import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.tenant.GatewayNodes.Placement;
 import io.heddle.model.net.PortAddresses;
+import io.heddle.model.net.Prefix;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.GatewayChassis;
 import io.heddle.v1.LogicalRouterPort;
@@ -41,7 +41,7 @@ final class Placements {
   /**
    * @param moved is called for the networks with another placement
    */
-  Placements(TenantInputs in, List<Cidr> links, Consumer<ObjectId> moved) {
+  Placements(TenantInputs in, List<Prefix> links, Consumer<ObjectId> moved) {
     this.in = in;
     this.links = new LinkAddresses(links);
     this.moved = moved;

@@ -6,7 +6,6 @@ import io.heddle.kubernetes.cluster.Notes;
 import io.heddle.kubernetes.cluster.Ports;
 import io.heddle.kubernetes.object.AddressRange;
 import io.heddle.kubernetes.object.AddressWish;
-import io.heddle.kubernetes.object.Cidr;
 import io.heddle.kubernetes.object.InterfaceRecord;
 import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.object.Pod;
@@ -18,6 +17,7 @@ import io.heddle.kubernetes.vm.Machines;
 import io.heddle.model.analysis.KubernetesMarks;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.PortAddresses;
+import io.heddle.model.net.Prefix;
 import io.heddle.model.net.Quoted;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.LogicalSwitchPort;
@@ -146,7 +146,7 @@ public final class PodInterface {
         mac.orElseThrow().toString(),
         ips(),
         segment.subnets.isEmpty()
-            ? ips().stream().map(ip -> wish.subnet(ip).orElse(Cidr.of(ip))).toList()
+            ? ips().stream().map(ip -> wish.subnet(ip).orElse(Prefix.host(ip))).toList()
             : segment.subnets,
         segment.gateways,
         spec.hasRouter() && !spec.primary() ? spec.networks() : List.of(),
@@ -164,7 +164,8 @@ public final class PodInterface {
                     .filter(ip -> tenant.spec.blocks().isEmpty())
                     .filter(
                         ip ->
-                            wish.subnet(ip).isEmpty() || !AddressRange.of(Cidr.of(ip)).isUnicast())
+                            wish.subnet(ip).isEmpty()
+                                || !AddressRange.of(Prefix.host(ip)).isUnicast())
                     .findFirst()
                     .map(
                         ip ->

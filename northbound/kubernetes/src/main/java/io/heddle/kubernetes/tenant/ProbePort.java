@@ -3,13 +3,13 @@ package io.heddle.kubernetes.tenant;
 import io.heddle.kubernetes.cluster.Acls;
 import io.heddle.kubernetes.cluster.Names;
 import io.heddle.kubernetes.cluster.NodeAddresses;
-import io.heddle.kubernetes.object.Cidr;
 import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.object.OpenPorts;
 import io.heddle.kubernetes.object.Pod;
 import io.heddle.kubernetes.object.Protocol;
 import io.heddle.kubernetes.store.Part;
 import io.heddle.model.analysis.KubernetesMarks;
+import io.heddle.model.net.Prefix;
 import io.heddle.v1.Acl;
 import io.heddle.v1.LogicalSwitchPort;
 import java.util.ArrayList;
@@ -29,7 +29,7 @@ public final class ProbePort {
    * @param networks the pod networks of that node
    */
   public static void open(
-      ObjectId id, Pod pod, LogicalSwitchPort.Builder port, List<Cidr> networks, Part part) {
+      ObjectId id, Pod pod, LogicalSwitchPort.Builder port, List<Prefix> networks, Part part) {
     var open = pod.annotation(Pod.OPEN_PORTS).map(OpenPorts::matches).orElse(List.of());
     if (open.isEmpty()) {
       // Only its node reaches the port, so guards about the namespace leave it out.
@@ -44,8 +44,7 @@ public final class ProbePort {
     if (!forNode.isEmpty() && !networks.isEmpty()) {
       var node =
           networks.stream()
-              .flatMap(
-                  one -> Stream.of(NodeAddresses.NODE, NodeAddresses.OWN_SOURCE).map(one::address))
+              .flatMap(one -> Stream.of(NodeAddresses.NODE, NodeAddresses.OWN_SOURCE).map(one::at))
               .toList();
       var rule = rule("probes", port, Acls.any("src", node) + " && " + Acls.or(forNode));
       part.add(

@@ -3,10 +3,10 @@ package io.heddle.kubernetes.tenant;
 import io.heddle.kubernetes.cluster.Names;
 import io.heddle.kubernetes.cluster.Scope;
 import io.heddle.kubernetes.object.AddressClaim;
-import io.heddle.kubernetes.object.Cidr;
 import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.object.ObjectKind;
 import io.heddle.kubernetes.object.TenantNetwork;
+import io.heddle.model.net.Prefix;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -40,7 +40,7 @@ public final class Tenant {
     return new Scope(level, name());
   }
 
-  public List<Cidr> subnets() {
+  public List<Prefix> subnets() {
     return spec.networks();
   }
 

@@ -3,10 +3,11 @@ package io.heddle.kubernetes.tenant;
 import com.google.common.primitives.Ints;
 import io.heddle.kubernetes.cluster.Names;
 import io.heddle.kubernetes.object.AddressRange;
-import io.heddle.kubernetes.object.Cidr;
+import io.heddle.kubernetes.object.Cidrs;
 import io.heddle.kubernetes.object.TenantNetwork;
 import io.heddle.kubernetes.object.TenantNetwork.Block;
 import io.heddle.model.net.Address;
+import io.heddle.model.net.Prefix;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
@@ -34,7 +35,7 @@ final class TenantAddresses {
   /** The addresses of one switch. */
   static final class Segment {
     final int index;
-    final List<Cidr> subnets;
+    final List<Prefix> subnets;
     final List<Address> gateways;
     private final String node;
 
@@ -46,7 +47,7 @@ final class TenantAddresses {
 
     private int leases;
 
-    private Segment(int index, List<Cidr> subnets, List<Address> gateways, String node) {
+    private Segment(int index, List<Prefix> subnets, List<Address> gateways, String node) {
       this.index = index;
       this.subnets = subnets;
       this.gateways = gateways;
@@ -67,7 +68,7 @@ final class TenantAddresses {
         spec.blocks().stream()
             .collect(
                 Collectors.groupingBy(
-                    block -> block.network().first().bits(), TreeMap::new, Collectors.toList()));
+                    block -> block.network().network().bits(), TreeMap::new, Collectors.toList()));
     segments.put(0, newSegment(0, "").orElseThrow());
     settle();
   }
@@ -161,7 +162,7 @@ final class TenantAddresses {
       for (long offset = start; offset < last(subnet); offset++) {
         var ip =
             new Address(
-                subnet.first().bits(), subnet.first().high(), subnet.first().low() + offset);
+                subnet.network().bits(), subnet.network().high(), subnet.network().low() + offset);
         var skipped =
             Stream.concat(spec.reserved().stream(), spec.excluded().stream())
                 .filter(part -> part.contains(ip))
@@ -178,18 +179,18 @@ final class TenantAddresses {
     return Optional.empty();
   }
 
-  private static long last(Cidr network) {
+  private static long last(Prefix network) {
     return (1L << Math.min(Long.SIZE - 2, network.hostBits())) - 1;
   }
 
   private Optional<Integer> index(Address ip) {
     long before = 0;
     for (var block : versions.getOrDefault(ip.bits(), List.of())) {
-      var index = block.network().subnetOf(block.length(), ip);
+      var index = Cidrs.subnetOf(block.network(), block.length(), ip);
       if (index.isPresent()) {
         return Optional.of(Ints.saturatedCast(before + index.get()));
       }
-      before += block.network().subnets(block.length());
+      before += Cidrs.subnets(block.network(), block.length());
     }
     return Optional.empty();
   }
@@ -203,23 +204,23 @@ final class TenantAddresses {
         : Optional.of(new Segment(index, subnets, gateways, node));
   }
 
-  private Address gateway(Cidr subnet) {
+  private Address gateway(Prefix subnet) {
     var infrastructure =
         spec.excluded().stream()
-            .map(part -> part.first().equals(subnet.first()) ? part.address(1) : part.first());
+            .map(part -> part.network().equals(subnet.network()) ? part.at(1) : part.network());
     return Stream.concat(spec.gateways().stream(), infrastructure)
         .filter(subnet::contains)
         .findFirst()
-        .orElse(subnet.address(1));
+        .orElse(subnet.at(1));
   }
 
-  private static Optional<Cidr> subnet(List<Block> blocks, int index) {
+  private static Optional<Prefix> subnet(List<Block> blocks, int index) {
     int rest = index;
     for (var block : blocks) {
-      if (rest < block.network().subnets(block.length())) {
-        return Optional.of(block.network().subnet(block.length(), rest));
+      if (rest < Cidrs.subnets(block.network(), block.length())) {
+        return Optional.of(Cidrs.subnet(block.network(), block.length(), rest));
       }
-      rest -= block.network().subnets(block.length());
+      rest -= Cidrs.subnets(block.network(), block.length());
     }
     return Optional.empty();
   }

@@ -11,12 +11,12 @@ import io.heddle.kubernetes.cluster.NodeRows;
 import io.heddle.kubernetes.cluster.Notes;
 import io.heddle.kubernetes.cluster.Scope;
 import io.heddle.kubernetes.cluster.SharedEntries;
-import io.heddle.kubernetes.object.Cidr;
 import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.store.DesiredRows;
 import io.heddle.kubernetes.store.Part;
 import io.heddle.kubernetes.tenant.GatewayNodes.Gateway;
 import io.heddle.model.net.Address;
+import io.heddle.model.net.Prefix;
 import io.heddle.v1.GatewayChassis;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
@@ -53,7 +53,7 @@ public final class TenantEgress {
   private static final int PROTECTS = ENTERS + 5;
 
   /** What the rows that all primary networks share depend on. */
-  private record Surroundings(boolean needed, List<Gateway> gateways, List<Cidr> innerNetworks) {}
+  private record Surroundings(boolean needed, List<Gateway> gateways, List<Prefix> innerNetworks) {}
 
   private final TenantInputs in;
   private final DesiredRows rows;
@@ -144,7 +144,7 @@ public final class TenantEgress {
       part.add(Names.uuid(name + " " + node), row);
     }
     for (var network : tenant.spec.networks()) {
-      link(network.first())
+      link(network.network())
           .ifPresent(
               link -> {
                 route(tenant.router(), "", link, part);
@@ -154,7 +154,7 @@ public final class TenantEgress {
                         .addRouters(tenant.router().toString())
                         .setType("snat")
                         .setLogicalIp(network.toString())
-                        .setExternalIp(link.address(number).toString()));
+                        .setExternalIp(link.at(number).toString()));
               });
     }
   }
@@ -230,7 +230,7 @@ public final class TenantEgress {
           "%s && outport == \"%s\" && is_chassis_resident(\"%s\") && "
               .formatted(LEAVING, PORT, Names.nodePort(node.name()));
       for (var network : node.networks()) {
-        var own = network.address(NodeAddresses.NODE);
+        var own = network.at(NodeAddresses.NODE);
         policy(LEAVES, here + (own.isIpv6() ? "ip6" : "ip4"), own, part);
         settings.dnsServers().stream()
             .filter(ip -> ip.bits() == own.bits())
@@ -254,18 +254,18 @@ public final class TenantEgress {
         .setMac(Address.mac(MACS | number).toString())
         .addAllNetworks(
             settings.tenantLinks().stream()
-                .map(link -> link.address(number) + "/" + link.length())
+                .map(link -> link.at(number) + "/" + link.length())
                 .toList());
   }
 
-  private static void route(UUID router, String table, Cidr link, Part part) {
+  private static void route(UUID router, String table, Prefix link, Part part) {
     part.add(
         Names.uuid(part.owner() + " route " + link),
         StaticRoute.newBuilder()
             .setLogicalRouter(router.toString())
             .setRouteTable(table)
             .setIpPrefix(link.isIpv6() ? "::/0" : "0.0.0.0/0")
-            .setNexthop(link.address(1).toString()));
+            .setNexthop(link.at(1).toString()));
   }
 
   private static void policy(int priority, String match, Address nextHop, Part part) {
@@ -283,15 +283,15 @@ public final class TenantEgress {
     return Acls.in(side, Names.NODES + "_ip4", Names.NODES + "_ip6");
   }
 
-  private static String any(String side, List<Cidr> networks) {
+  private static String any(String side, List<Prefix> networks) {
     return Acls.or(
         networks.stream()
-            .map(one -> Acls.field(side, one.first()) + " == " + one)
+            .map(one -> Acls.field(side, one.network()) + " == " + one)
             .sorted()
             .toList());
   }
 
-  private Optional<Cidr> link(Address like) {
+  private Optional<Prefix> link(Address like) {
     return settings.tenantLinks().stream()
         .filter(link -> link.isIpv6() == like.isIpv6())
         .findFirst();

@@ -4,11 +4,11 @@ import io.heddle.engine.Input;
 import io.heddle.engine.InputEngine;
 import io.heddle.engine.PairInput;
 import io.heddle.kubernetes.object.AttachmentDefinition;
-import io.heddle.kubernetes.object.Cidr;
 import io.heddle.kubernetes.object.Namespace;
 import io.heddle.kubernetes.object.Node;
 import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.object.TenantNetwork;
+import io.heddle.model.net.Prefix;
 import java.util.List;
 import java.util.Optional;
 
@@ -20,7 +20,7 @@ public final class TenantInputs {
    * @param innerNetworks the networks of services and fixed addresses
    * @param uninstalling whether Heddle is being removed
    */
-  public record Cluster(List<Cidr> innerNetworks, boolean uninstalling) {}
+  public record Cluster(List<Prefix> innerNetworks, boolean uninstalling) {}
 
   /** The key of the inputs with one value. */
   enum Only {

@@ -5,10 +5,10 @@ import io.heddle.kubernetes.cluster.Acls;
 import io.heddle.kubernetes.cluster.Attachment;
 import io.heddle.kubernetes.cluster.Names;
 import io.heddle.kubernetes.cluster.NodeAddresses;
-import io.heddle.kubernetes.object.Cidr;
 import io.heddle.kubernetes.object.Machine;
 import io.heddle.kubernetes.store.Part;
 import io.heddle.model.net.Address;
+import io.heddle.model.net.Prefix;
 import io.heddle.v1.Acl;
 import io.heddle.v1.DhcpOptions;
 import io.heddle.v1.LogicalSwitchPort;
@@ -41,7 +41,7 @@ public final class GuestRows {
       }
       var server =
           attachment.gateways().isEmpty()
-              ? attachment.subnets().get(i).address(1)
+              ? attachment.subnets().get(i).at(1)
               : attachment.gateways().get(i);
       var uuid = Names.uuid("DHCP of " + port.getName() + " " + ipv6);
       var row = DhcpOptions.newBuilder().setCidr(attachment.neighbours(i).toString());
@@ -95,8 +95,8 @@ public final class GuestRows {
   }
 
   /** Admits kubelet's probes to a VM that has left its home. */
-  public static void admitNode(LogicalSwitchPort.Builder port, List<Cidr> networks, Part part) {
-    var node = networks.stream().map(network -> network.address(NodeAddresses.NODE)).toList();
+  public static void admitNode(LogicalSwitchPort.Builder port, List<Prefix> networks, Part part) {
+    var node = networks.stream().map(network -> network.at(NodeAddresses.NODE)).toList();
     add(
         port,
         Acls.ingress(

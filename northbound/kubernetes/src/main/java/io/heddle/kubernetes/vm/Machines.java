@@ -8,7 +8,7 @@ import com.google.common.collect.Table;
 import io.heddle.kubernetes.cluster.Names;
 import io.heddle.kubernetes.cluster.NodeRows;
 import io.heddle.kubernetes.cluster.Ports;
-import io.heddle.kubernetes.object.Cidr;
+import io.heddle.kubernetes.object.Cidrs;
 import io.heddle.kubernetes.object.ClusterObject;
 import io.heddle.kubernetes.object.InterfaceRecord;
 import io.heddle.kubernetes.object.Launcher;
@@ -18,6 +18,7 @@ import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.object.ObjectKind;
 import io.heddle.kubernetes.object.Pod;
 import io.heddle.model.analysis.KubernetesMarks;
+import io.heddle.model.net.Prefix;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.LogicalSwitchPort;
@@ -53,10 +54,10 @@ public final class Machines {
 
   private final Map<ObjectId, ObjectId> machineOfPod = new HashMap<>();
   private final Map<String, Node> nodes = new HashMap<>();
-  private final Map<Cidr, String> homes = new HashMap<>();
+  private final Map<Prefix, String> homes = new HashMap<>();
 
   /** The networks of the VMs with a deleted home. */
-  private final Map<ObjectId, List<Cidr>> homeless = new HashMap<>();
+  private final Map<ObjectId, List<Prefix>> homeless = new HashMap<>();
 
   private final Set<ObjectId> outdated = new HashSet<>();
 
@@ -197,7 +198,7 @@ public final class Machines {
 
   private String home(ObjectId id, Pod pod, String stored) {
     var networks =
-        Splitter.on(' ').splitToStream(stored).flatMap(text -> Cidr.parse(text).stream()).toList();
+        Splitter.on(' ').splitToStream(stored).flatMap(text -> Cidrs.parse(text).stream()).toList();
     if (networks.isEmpty()) {
       return homes.keySet().stream()
           .filter(network -> pod.addresses().stream().anyMatch(network::contains))
@@ -221,7 +222,7 @@ public final class Machines {
     return pod.launcher().orElseThrow();
   }
 
-  private static ObjectId former(List<Cidr> networks) {
+  private static ObjectId former(List<Prefix> networks) {
     return NodeRows.id("former:" + networks.get(0));
   }
 }

@@ -3,7 +3,7 @@ package io.heddle.northbound.bgp.wire;
 import io.heddle.model.bgp.EvpnNlri;
 import io.heddle.model.bgp.Nlri;
 import io.heddle.model.net.Address;
-import io.heddle.model.net.Subnet;
+import io.heddle.model.net.Prefix;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -80,7 +80,7 @@ final class EvpnCodec implements NlriCodec {
       return Optional.empty();
     }
     boolean gateway = !ip(in, bits).orElseThrow().equals(new Address(bits, 0, 0));
-    var network = new Subnet(prefix.get(), length);
+    var network = Prefix.containing(prefix.get(), length);
     return Optional.of(
         new EvpnNlri.Network(distinguisher, tag, network, Bytes.u24(in), segment || gateway));
   }

@@ -2,7 +2,7 @@ package io.heddle.northbound.bgp.wire;
 
 import io.heddle.model.bgp.Nlri;
 import io.heddle.model.net.Address;
-import io.heddle.model.net.Subnet;
+import io.heddle.model.net.Prefix;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 
@@ -19,7 +19,7 @@ record UnicastCodec(int addressBytes) implements NlriCodec {
     }
     var address = new byte[addressBytes];
     in.get(address, 0, (length + 7) / 8);
-    return Optional.of(new Nlri.Unicast(new Subnet(Address.ip(address), length)));
+    return Optional.of(new Nlri.Unicast(Prefix.containing(Address.ip(address), length)));
   }
 
   @Override

@@ -7,7 +7,7 @@ import io.heddle.model.bgp.EvpnNlri;
 import io.heddle.model.bgp.Nlri;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
-import io.heddle.model.net.Subnet;
+import io.heddle.model.net.Prefix;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
@@ -62,7 +62,7 @@ class EvpnCodecTest {
   }
 
   private static Nlri network(String prefix, boolean indirect) {
-    return new EvpnNlri.Network(RD, 0, Subnet.parse(prefix).orElseThrow(), 5000, indirect);
+    return new EvpnNlri.Network(RD, 0, Prefix.parseNetwork(prefix).orElseThrow(), 5000, indirect);
   }
 
   private static Optional<Nlri> read(String hex) {

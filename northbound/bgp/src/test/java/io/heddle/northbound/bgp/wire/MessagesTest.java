@@ -11,7 +11,7 @@ import io.heddle.model.bgp.Attributes;
 import io.heddle.model.bgp.Nlri;
 import io.heddle.model.net.AddressText;
 import io.heddle.model.net.Community;
-import io.heddle.model.net.Subnet;
+import io.heddle.model.net.Prefix;
 import io.heddle.northbound.bgp.wire.Message.Entry;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -35,7 +35,7 @@ class MessagesTest {
   }
 
   private static Entry entry(String network, int pathId) {
-    return new Entry(new Nlri.Unicast(Subnet.parse(network).orElseThrow()), pathId);
+    return new Entry(new Nlri.Unicast(Prefix.parseNetwork(network).orElseThrow()), pathId);
   }
 
   private static Attributes via(String address) {

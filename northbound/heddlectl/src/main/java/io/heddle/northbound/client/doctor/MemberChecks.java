@@ -194,7 +194,7 @@ record MemberChecks(Evidence evidence) {
 
   private static boolean isLoopback(String address) {
     return address.equals("localhost")
-        || AddressText.ip(address).filter(ip -> ip.isLoopback()).isPresent();
+        || AddressText.address(address).filter(ip -> ip.isLoopback()).isPresent();
   }
 
   private static String size(long bytes) {

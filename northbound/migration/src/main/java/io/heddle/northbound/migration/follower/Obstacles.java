@@ -45,7 +45,7 @@ public final class Obstacles {
               .formatted(String.join(" and ", types)));
     }
     var ip = geneve.get(0).text("ip");
-    return AddressText.ip(ip).isPresent()
+    return AddressText.address(ip).isPresent()
         ? Optional.empty()
         : Optional.of("its tunnel address \"" + ip + "\" is no IP address; correct ovn-encap-ip");
   }

@@ -63,10 +63,10 @@ final class OwnHosts extends WholeStep {
     values.put("name", Values.text(own.getName()));
     values.put("hostname", Values.text(own.getHostname()));
     values.put("other_config", Values.pairs(settings));
-    var ip = AddressText.ip(encap.getIp());
+    var ip = AddressText.address(encap.getIp());
     if (registered.stream()
         .flatMap(row -> network.geneve(row).stream())
-        .noneMatch(row -> AddressText.ip(row.text("ip")).equals(ip))) {
+        .noneMatch(row -> AddressText.address(row.text("ip")).equals(ip))) {
       var endpoint =
           Map.of(
               "type", Values.text(OvnNetwork.GENEVE),

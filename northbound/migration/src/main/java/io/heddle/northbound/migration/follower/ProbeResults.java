@@ -1,7 +1,7 @@
 package io.heddle.northbound.migration.follower;
 
-import inet.ipaddr.IPAddress;
 import io.heddle.model.host.ServiceMonitors;
+import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
 import io.heddle.model.store.Edit;
 import io.heddle.northbound.ovsdb.client.DatabaseRow;
@@ -36,7 +36,7 @@ final class ProbeResults extends WholeStep {
   }
 
   private void compareCheck(Round round, DatabaseRow original) {
-    var ip = AddressText.ip(original.text("ip")).map(IPAddress::toCanonicalString);
+    var ip = AddressText.address(original.text("ip")).map(Address::toString);
     var protocol = original.text("protocol").isEmpty() ? "tcp" : original.text("protocol");
     var key =
         String.join(

@@ -112,13 +112,13 @@ final class RemoteHosts extends WholeStep {
 
   private static Optional<Encap> endpoint(UUID chassis, DatabaseRow encap) {
     var checksums = !encap.entry("options", "csum").equals("false");
-    return AddressText.ip(encap.text("ip"))
+    return AddressText.address(encap.text("ip"))
         .map(
             ip ->
                 Encap.newBuilder()
                     .setChassis(chassis.toString())
                     .setType(OvnNetwork.GENEVE)
-                    .setIp(ip.toCanonicalString())
+                    .setIp(ip.toString())
                     .putOptions("csum", String.valueOf(checksums))
                     .build());
   }
