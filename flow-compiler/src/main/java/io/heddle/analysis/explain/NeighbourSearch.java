@@ -181,7 +181,7 @@ final class NeighbourSearch {
                 words ->
                     words.stream()
                         .flatMap(word -> Prefix.parse(word).stream())
-                        .anyMatch(prefix -> Segment.address(prefix).equals(target)))
+                        .anyMatch(prefix -> prefix.address().equals(target)))
             .flatMap(words -> AddressText.mac(words.get(0)).stream())
             .map(Address::low);
     return Stream.concat(listed, permitted).findFirst();

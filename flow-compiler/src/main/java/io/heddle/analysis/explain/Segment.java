@@ -1,6 +1,5 @@
 package io.heddle.analysis.explain;
 
-import io.heddle.framework.flow.Family;
 import io.heddle.model.host.ProviderPort;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
@@ -34,11 +33,11 @@ final class Segment {
     }
 
     Optional<Prefix> network(Address member) {
-      return networks().filter(network -> contains(network, member)).findFirst();
+      return networks().filter(network -> network.contains(member)).findFirst();
     }
 
     boolean has(Address address) {
-      return networks().map(Segment::address).anyMatch(address::equals);
+      return networks().map(Prefix::address).anyMatch(address::equals);
     }
   }
 
@@ -61,16 +60,6 @@ final class Segment {
         }
       }
     }
-  }
-
-  static boolean contains(Prefix network, Address address) {
-    var own = address(network);
-    return Family.of(own) == Family.of(address)
-        && own.network(network.length()).equals(address.network(network.length()));
-  }
-
-  static Address address(Prefix prefix) {
-    return prefix.address();
   }
 
   private Optional<UUID> linked(LogicalSwitchPort link) {

@@ -82,7 +82,7 @@ final class VmRoutes {
     return routers.stream()
         .filter(any -> vm.port().containsExternalIds(KubernetesMarks.FIXED))
         .flatMap(Router::networks)
-        .map(Segment::address)
+        .map(Prefix::address)
         .filter(ip -> Family.of(ip) == family)
         .findFirst();
   }
@@ -118,7 +118,7 @@ final class VmRoutes {
     return Optional.of(vm.port())
         .filter(port -> port.hasDhcpv6Options() && address.isIpv6())
         .flatMap(port -> snapshot.get(DhcpOptions.class, UUID.fromString(port.getDhcpv6Options())))
-        .filter(options -> Segment.contains(Prefix.of(options.getCidr()), address))
+        .filter(options -> Prefix.of(options.getCidr()).contains(address))
         .filter(Dhcp::isStateful)
         .isPresent();
   }
@@ -136,7 +136,7 @@ final class VmRoutes {
   boolean shareSubnet(Address own, Address other) {
     return routers.stream()
         .flatMap(Router::networks)
-        .anyMatch(network -> Segment.contains(network, own) && Segment.contains(network, other));
+        .anyMatch(network -> network.contains(own) && network.contains(other));
   }
 
   private Way direct(Address destination) throws Obstacle {
@@ -160,7 +160,7 @@ final class VmRoutes {
     if (destination.isIpv6LinkLocal()
         || all.stream()
             .flatMap(one -> one.prefixes().stream())
-            .anyMatch(prefix -> Segment.contains(prefix, destination))) {
+            .anyMatch(prefix -> prefix.contains(destination))) {
       return Optional.of(new Way(destination, Origin.ADVERTISEMENT, Optional.empty()));
     }
     var usable = all.stream().filter(one -> one.lifetime() > 0).toList();
@@ -195,7 +195,7 @@ final class VmRoutes {
     } else if (router.get().fault().isPresent()) {
       throw new Obstacle(router.get().fault().get());
     }
-    var via = Segment.address(router.get().network(source.ip()).orElseThrow());
+    var via = router.get().network(source.ip()).orElseThrow().address();
     var protocol = via.isIpv4() ? "DHCP option" : "router advertisement";
     return new Way(
         via, Origin.ROUTER, Optional.of(gateway(via, "which no " + protocol + " names")));

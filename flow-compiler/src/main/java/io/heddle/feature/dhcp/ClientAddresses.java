@@ -2,7 +2,6 @@ package io.heddle.feature.dhcp;
 
 import com.google.common.collect.Iterables;
 import io.heddle.framework.flow.Bits;
-import io.heddle.model.net.Address;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.model.net.PortAddresses.Known;
 import io.heddle.model.net.Prefix;
@@ -28,7 +27,7 @@ final class ClientAddresses {
     return PortAddresses.known(port)
         .filter(known -> known.mac() == client)
         .flatMap(known -> known.ips().stream())
-        .filter(ip -> contains(network, ip))
+        .filter(ip -> network.contains(ip))
         .map(ip -> new Bits(ip.high(), ip.low()).bytes(ip.bits() / Byte.SIZE))
         .findFirst();
   }
@@ -37,19 +36,10 @@ final class ClientAddresses {
   static boolean in(Prefix network, LogicalSwitchPort port) {
     for (var element : PortAddresses.of(port)) {
       if (element instanceof Known known
-          && Iterables.any(known.ips(), ip -> contains(network, ip))) {
+          && Iterables.any(known.ips(), ip -> network.contains(ip))) {
         return true;
       }
     }
     return false;
-  }
-
-  static boolean contains(Prefix network, Address ip) {
-    var other = network.address();
-    if (other.isIpv4() && ip.isIpv4()) {
-      return (other.low() ^ ip.low()) >>> (ip.bits() - network.length()) == 0;
-    }
-    return other.bits() == ip.bits()
-        && ip.network(network.length()).equals(other.network(network.length()));
   }
 }

@@ -182,9 +182,7 @@ public final class Dhcp implements Feature {
     var ips = network.ask(new AddressesOf(uuid)).held().get(0).ips();
     return !ips.isEmpty()
         && ips.get(0).isIpv4()
-        && ClientAddresses.contains(
-            network.ask(new ServedBy(row.getDhcpv4Options())).network(),
-            Address.ipv4(ips.get(0).low()));
+        && network.ask(new ServedBy(row.getDhcpv4Options())).network().contains(ips.get(0));
   }
 
   /** Whether clients get their addresses from a row for IPv6, and not only other settings. */

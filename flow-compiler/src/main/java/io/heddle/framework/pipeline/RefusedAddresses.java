@@ -25,7 +25,6 @@ import io.heddle.framework.topology.Topology;
 import io.heddle.framework.topology.Topology.Port;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressPairs;
-import io.heddle.model.net.Prefix;
 import io.heddle.v1.LogicalSwitchPort;
 import java.util.ArrayList;
 import java.util.List;
@@ -175,7 +174,7 @@ public final class RefusedAddresses {
       // The port sends nothing, and these flows would match the frames of the MAC address' owner.
       return;
     }
-    if (port.networks().stream().noneMatch(own -> contains(own, ip))) {
+    if (port.networks().stream().noneMatch(own -> own.contains(ip))) {
       return;
     }
     var from = Match.of(Field.DATAPATH, at.datapath()).and(Field.ETH_SRC, port.mac());
@@ -189,11 +188,5 @@ public final class RefusedAddresses {
           Flow.of(Table.SWITCH_IN_LOOKUP, LookupBands.REFUSED_SOURCES.plus(order), some)
               .because(DropCause.SECURITY_OF_SENDER));
     }
-  }
-
-  private static boolean contains(Prefix network, Address ip) {
-    var own = network.address();
-    return Family.of(own) == Family.of(ip)
-        && own.network(network.length()).equals(ip.network(network.length()));
   }
 }

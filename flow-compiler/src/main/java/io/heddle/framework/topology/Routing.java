@@ -307,7 +307,8 @@ public final class Routing {
           "ROUTER_ADDRESSES",
           port ->
               port.networks().stream()
-                  .map(n -> new Pair<>(new RouterAddress(port.router(), ip(n)), port.uuid())));
+                  .map(
+                      n -> new Pair<>(new RouterAddress(port.router(), n.address()), port.uuid())));
 
   /** Working ports in a network, normally one. */
   public static final Relation<RouterNetwork, UUID> ROUTER_NETWORKS =
@@ -320,14 +321,13 @@ public final class Routing {
           "PREFIX_LENGTHS",
           port ->
               port.networks().stream()
-                  .map(n -> new Pair<>(new Lengths(port.router(), Family.of(ip(n))), n.length())));
-
-  private static Address ip(Prefix prefix) {
-    return prefix.address();
-  }
+                  .map(
+                      n ->
+                          new Pair<>(
+                              new Lengths(port.router(), Family.of(n.address())), n.length())));
 
   public static RouterNetwork network(RouterPort port, Prefix prefix) {
-    return new RouterNetwork(port.router(), ip(prefix).network(prefix.length()), prefix.length());
+    return new RouterNetwork(port.router(), prefix.network(), prefix.length());
   }
 
   private static <K, V> Relation<K, V> ofRouterPorts(
@@ -366,11 +366,11 @@ public final class Routing {
     var port = network.ask(new RouterPortOf(uuid)).orElseThrow();
     return !port.peer().isEmpty()
         && port.networks().stream()
-            .filter(own -> own.length() == ip(own).bits())
+            .filter(own -> own.hostBits() == 0)
             .anyMatch(
                 own ->
                     key.equals(network(port, own))
-                        || key.equals(new RouterAddress(port.router(), ip(own))));
+                        || key.equals(new RouterAddress(port.router(), own.address())));
   }
 
   /** Several ports may lead into one network, for instance as gateways on different hosts. */

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.heddle.compiler.TestNetwork;
 import io.heddle.engine.Query;
 import io.heddle.framework.plan.Layer;
-import io.heddle.model.net.Address;
 import io.heddle.model.store.Edit;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.IgmpGroup;
@@ -16,6 +15,7 @@ import io.heddle.v1.Operation;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /** The work for a report does not depend on the number of groups and ports. */
@@ -44,9 +44,9 @@ class GroupLocalityTest {
     // Both chassis have members of the group already, so only its own one changes.
     assertEquals(Set.of(new Layer.Host(world.uuid(Chassis.class, "hv0"))), step.units().keySet());
     assertTrue(ran.size() < 6, ran::toString);
-    var other = Address.ip(new byte[] {(byte) 239, 0, 0, 1}).toString();
+    var other = Pattern.compile("239\\.0\\.0\\.1\\b");
     for (var query : ran) {
-      assertTrue(!query.toString().contains(other), query::toString);
+      assertTrue(!other.matcher(query.toString()).find(), query::toString);
       ports.forEach(
           port -> assertTrue(!query.toString().contains(port.toString()), query::toString));
     }
