@@ -27,7 +27,9 @@ final class OddCommits {
           "",
           "dynamic",
           "010.0.0.9/33",
-          "FD00::9/64");
+          "FD00::9/64",
+          "0a:fe:00:00:00:09",
+          "10.0.0.0/255.255.255.0");
 
   /** Options that the state machine or an index reads, and the key of no option. */
   private static final List<String> KEYS =

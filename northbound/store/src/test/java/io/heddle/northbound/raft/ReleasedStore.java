@@ -6,8 +6,6 @@ import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Edit;
 import io.heddle.northbound.raft.settings.StoreSettings;
-import io.heddle.v1.Guard;
-import io.heddle.v1.Migration;
 import io.heddle.v1.Transaction;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -48,13 +46,19 @@ public final class ReleasedStore {
     pack(data, Path.of(arguments[2] + ".zip"));
   }
 
-  private static void commit(RaftStore store, List<String> texts) {
-    // These rows would refuse the commits of clients.
-    for (var type : List.of(Migration.class, Guard.class)) {
-      for (var uuid : store.snapshot().rows(type).keySet()) {
-        store.commit(Edit.observation(Edit.delete(type, uuid))).join();
+  /** Deletes the rows that would refuse the commits of clients. */
+  static void admitClients(RaftStore store) {
+    for (var name : List.of("Migration", "Guard")) {
+      for (var kind : Schema.rows().kind(name).stream().toList()) {
+        for (var uuid : store.snapshot().rows(kind).keySet()) {
+          store.commit(Edit.observation(Edit.delete(kind.type(), uuid))).join();
+        }
       }
     }
+  }
+
+  private static void commit(RaftStore store, List<String> texts) {
+    admitClients(store);
     var rows = samples(store.snapshot());
     for (var row : rows) {
       for (var transaction : OddCommits.of(row, texts)) {
@@ -115,7 +119,7 @@ public final class ReleasedStore {
     }
   }
 
-  private static void pack(Path data, Path archive) throws IOException {
+  static void pack(Path data, Path archive) throws IOException {
     try (var out = new ZipOutputStream(Files.newOutputStream(archive));
         var files = Files.walk(data)) {
       for (var file : files.filter(Files::isRegularFile).sorted().toList()) {
