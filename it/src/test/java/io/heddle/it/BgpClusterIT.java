@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.it.lab.Frr;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LearnedRoute;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -58,9 +57,7 @@ class BgpClusterIT {
           "ip link add one up type veth peer name two; ip link set two up; ip address add 198.51.100.254/24 dev one");
       try (var frr = new Frr(spine, FRR)) {
         cluster.start(ThreeControllers.NAMES);
-        eventually(
-            "format version 8",
-            () -> cluster.northbound("m1").rows(ClusterVersion.class).size() == 1);
+
         cluster
             .northbound("m1")
             .commit(ROWS.formatted(spine.managementAddress()) + POOL.formatted("198.51.100.7"));

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.it.lab.GoBgp;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.northbound.client.Heddlectl;
 import io.heddle.v1.LearnedRoute;
 import java.io.IOException;
@@ -74,9 +73,6 @@ class BgpRestoreIT {
 
   private LabMember start(String data) throws Exception {
     var controller = new LabMember(folder.resolve(data), ports);
-    eventually(
-        "the format is the newest",
-        () -> FormatVersion.of(controller.store().snapshot()) == FormatVersion.VERSION);
     return controller;
   }
 

@@ -14,15 +14,12 @@ import io.heddle.model.bgp.Announcements;
 import io.heddle.model.cluster.Membership.View;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.progress.Progress;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Outcome;
-import io.heddle.model.store.Edit;
 import io.heddle.northbound.bgp.PeerSockets;
 import io.heddle.northbound.bgp.RouteLearner;
 import io.heddle.northbound.bgp.Speaker;
 import io.heddle.northbound.rowfile.RowFile;
 import io.heddle.runtime.Scheduler;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LearnedNextHops;
 import io.heddle.v1.LearnedRoute;
 import java.nio.file.Path;
@@ -74,11 +71,6 @@ class GoBgpIT {
   void routesPassInBothDirections(@TempDir Path folder) throws Exception {
     var announcements = new Announcements();
     var alone = new SettableMembership(View.alone("m1", 1));
-    store
-        .commit(
-            Edit.observation(
-                Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build())))
-        .join();
     try (var peer = new GoBgp(folder, 4_200_000_002L, NEIGHBOUR);
         var compiler =
             new CompileLoop(

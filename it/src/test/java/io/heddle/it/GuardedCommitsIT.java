@@ -24,7 +24,6 @@ import io.heddle.model.problem.MatchCheck;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.progress.Progress;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Outcome.Reason;
 import io.heddle.model.store.Edit;
@@ -43,7 +42,6 @@ import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Acl;
 import io.heddle.v1.AddressSet;
 import io.heddle.v1.Chassis;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Guard;
 import io.heddle.v1.GuardCheck;
 import io.heddle.v1.LogicalSwitch;
@@ -127,11 +125,6 @@ class GuardedCommitsIT {
       part(new GuardWatch(store, analyzer, members.size() == 3 ? problems : new Problems()));
       follower = store;
     }
-    follower
-        .commit(
-            Edit.observation(
-                Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build())))
-        .join();
     var store = members.get(2);
     var history = part(new CommitHistory(store, 100));
     var settings = GrpcSettings.DEFAULT.withPort(0);

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.northbound.access.AccessControl;
 import io.heddle.northbound.access.BearerToken;
 import io.heddle.northbound.access.Role;
@@ -52,9 +51,6 @@ class PasswordsTest {
             Optional.empty(),
             AccessControl.of(roles),
             Optional.empty());
-    eventually(
-        "the format is the newest",
-        () -> FormatVersion.of(controller.store().snapshot()) == FormatVersion.VERSION);
     run(0, "apply", peer("sesame-1"));
     run(0, "apply", peer("sesame-2"));
     changed = controller.store().snapshot().history.newest();

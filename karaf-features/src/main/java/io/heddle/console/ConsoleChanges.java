@@ -49,11 +49,7 @@ final class ConsoleChanges {
 
   /** The history with every commit that was acknowledged before. */
   static PastChanges past(HeddleCommand command) {
-    var past = new PastChanges(available(() -> command.service(Store.class).fresh().join()));
-    if (past.lack().isPresent()) {
-      throw new IllegalArgumentException(past.lack().get());
-    }
-    return past;
+    return new PastChanges(available(() -> command.service(Store.class).fresh().join()));
   }
 
   static Planner.Planned plan(HeddleCommand command, Transaction transaction) {

@@ -4,8 +4,6 @@ import com.google.protobuf.Timestamp;
 import io.heddle.model.apply.Restoration;
 import io.heddle.model.change.PastChanges;
 import io.heddle.model.cluster.Membership;
-import io.heddle.model.schema.FormatVersion;
-import io.heddle.model.schema.NewerParts;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.TextCheck;
 import io.heddle.model.state.Outcome;
@@ -93,11 +91,6 @@ record LocalController(HeddleCommand command, Session session) implements Contro
   public Receipt commit(RowFile rows)
       throws InterruptedException, ExecutionException, TimeoutException {
     var transaction = rows.transaction();
-    var newer =
-        NewerParts.of(transaction, FormatVersion.of(command.service(Store.class).snapshot()));
-    if (!newer.isEmpty()) {
-      throw refusal(newer);
-    }
     var withOrigin = transaction.toBuilder().clearChecked().setOrigin(origin()).build();
     var commit = command.service(Store.class).commit(withOrigin);
     Outcome outcome;

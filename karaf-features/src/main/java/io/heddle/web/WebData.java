@@ -112,11 +112,7 @@ final class WebData {
   }
 
   private PastChanges past() {
-    var past = new PastChanges(sources.store().snapshot());
-    if (past.lack().isPresent()) {
-      throw new Refusal(409, past.lack().get());
-    }
-    return past;
+    return new PastChanges(sources.store().snapshot());
   }
 
   private List<HistoryEntry> commits(Request request) {

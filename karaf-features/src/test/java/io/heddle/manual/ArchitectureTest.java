@@ -9,6 +9,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static java.util.stream.Collectors.counting;
 import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.toSet;
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -24,17 +25,26 @@ import io.heddle.framework.flow.Bits;
 import io.heddle.framework.flow.Family;
 import io.heddle.framework.plan.Layer;
 import io.heddle.model.Thorough;
+import io.heddle.model.cluster.FormatRaise;
 import io.heddle.model.net.Address;
+import io.heddle.model.replay.OldRefusals;
+import io.heddle.model.replay.OldRule;
+import io.heddle.model.schema.FormatVersion;
 import io.heddle.northbound.migration.follower.OvnConnections;
 import io.heddle.northbound.migration.follower.OvnNetwork;
 import java.io.File;
 import java.io.IOException;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -562,6 +572,53 @@ class ArchitectureTest {
         .haveNameNotMatching(".*\\.raft\\.(Raft|Stopped)Store")
         .should()
         .callMethod("io.heddle.runtime.Scheduler", "system")
+        .check(CLASSES);
+  }
+
+  /**
+   * The first commit after a release deletes that release's gates, or makes them rules of the
+   * replay. So a gate elsewhere can only wait for the format under development.
+   */
+  @Test
+  void noGateNamesAnOldFormat() throws IOException {
+    var constants =
+        Stream.of(FormatVersion.class.getDeclaredFields())
+            .filter(
+                field -> Modifier.isStatic(field.getModifiers()) && field.getType() == int.class)
+            .map(Field::getName);
+    assertEquals(Set.of("VERSION", "OLDEST"), constants.collect(toSet()));
+    assertEquals(FormatVersion.VERSION - 1, FormatVersion.OLDEST);
+    var version = "(FormatVersion\\.of\\([\\w.()]*\\)|[fF]ormatVersion(\\(\\))?|getVersion\\(\\))";
+    var gate =
+        Pattern.compile(
+            version + "\\s*([<>]=?|[=!]=)\\s*[1-9]|FormatVersion\\.(VERSION|OLDEST)\\s*-");
+    var gated = new ArrayList<String>();
+    for (var source : Sources.all()) {
+      if (!source.className().startsWith("io.heddle.model.replay.")
+          && gate.matcher(Files.readString(source.file())).find()) {
+        gated.add(source.className());
+      }
+    }
+    assertEquals(List.of(), gated);
+  }
+
+  /** Only the code that executes log entries may follow the rules of an old format. */
+  @Test
+  void oldRulesStayInTheStateMachine() {
+    noClasses()
+        .that()
+        .resideOutsideOfPackages(
+            "io.heddle.model.replay",
+            "io.heddle.model.schema",
+            "io.heddle.model.state",
+            "io.heddle.model.allocation",
+            "io.heddle.model.apply",
+            "io.heddle.model.ovn..",
+            "io.heddle.northbound.raft.state")
+        .and()
+        .doNotBelongToAnyOf(FormatRaise.class)
+        .should()
+        .dependOnClassesThat(belongToAnyOf(OldRule.class, OldRefusals.class))
         .check(CLASSES);
   }
 

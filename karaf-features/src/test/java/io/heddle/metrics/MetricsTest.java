@@ -54,7 +54,7 @@ class MetricsTest {
   @Test
   void valuesAreThoseOfTheParts() {
     var values = values();
-    assertEquals(2, values.get("heddle_commits_total"));
+    assertEquals(3, values.get("heddle_commits_total"));
     assertEquals(0, values.get("heddle_compile_lag_revisions"));
     assertEquals(0.002, values.get("heddle_compile_seconds_sum"), 1e-9);
     assertEquals(1, values.get("heddle_host_lag_revisions{host=\"hv1\"}"));
@@ -104,7 +104,7 @@ class MetricsTest {
         .join();
     var report = new MemberReport(controller.sources).get();
     assertEquals("m1", report.getMember());
-    assertEquals(3, report.getRevision());
+    assertEquals(4, report.getRevision());
     assertEquals(2, report.getCompiled());
     assertEquals(1, report.getCompilerRuns());
     assertEquals(2_000_000, report.getCompilerNanoseconds());

@@ -61,7 +61,7 @@ class StoreCheckTest {
     for (int i = 0; i < 20; i++) {
       await(store, List::isEmpty);
     }
-    assertEquals(1, store.snapshot().revision());
+    assertEquals(2, store.snapshot().revision());
   }
 
   @Test

@@ -16,7 +16,6 @@ import io.heddle.model.counter.CounterReader;
 import io.heddle.model.observation.ConnectionReader;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.progress.Progress;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.store.Edit;
 import io.heddle.northbound.access.AccessControl;
@@ -27,7 +26,6 @@ import io.heddle.runtime.Scheduler;
 import io.heddle.tls.Pki;
 import io.heddle.tls.Tls;
 import io.heddle.v1.BgpPeer;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.DomainSet;
 import io.heddle.v1.LoadBalancer;
 import io.heddle.v1.LogicalSwitch;
@@ -160,11 +158,6 @@ class WebServerTest {
 
   @Test
   void dataNeedsTheRoleReadAndTheNamesOfClientsTheRoleAdmin() throws Exception {
-    store
-        .commit(
-            Edit.observation(
-                Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build())))
-        .join();
     commit(LogicalSwitch.newBuilder().setName("blue").build());
     var reader = BearerToken.generate("reader");
     var admin = BearerToken.generate("admin");
@@ -182,11 +175,6 @@ class WebServerTest {
 
   @Test
   void aPortShowsItsDomainNames() throws IOException {
-    store
-        .commit(
-            Edit.observation(
-                Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build())))
-        .join();
     commit(
         LogicalSwitch.newBuilder().setName("s").build(),
         PortGroup.newBuilder().setName("g").build(),
@@ -208,11 +196,6 @@ class WebServerTest {
 
   @Test
   void secretsAreHiddenEvenFromAdmins() throws IOException {
-    store
-        .commit(
-            Edit.observation(
-                Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build())))
-        .join();
     var peer = BgpPeer.newBuilder().setName("leaf").setAddress("192.0.2.254").setLocalAs(65000);
     commit(peer.setPassword("sesame-1").putExternalIds("api-token", "sesame=2").build());
     commit(peer.setPassword("sesame-3").putExternalIds("api-token", "sesame=4").build());

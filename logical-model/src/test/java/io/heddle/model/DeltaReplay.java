@@ -19,27 +19,13 @@ public final class DeltaReplay {
   private DeltaReplay() {}
 
   /** Same as {@link StateMachine#apply}. */
-  public static TransactionResult apply(Snapshot before, Transaction given) {
-    var transaction = withOneFormatRow(before, given);
+  public static TransactionResult apply(Snapshot before, Transaction transaction) {
     var applied = StateMachine.apply(before, transaction);
     StateDeltas.of(before, transaction, applied)
         .ifPresentOrElse(
             effect -> assertSameEffect(before, transaction, applied, effect),
             () -> assertCompleteChanges(before, applied));
     return applied;
-  }
-
-  /** Lets tests that still write the format version replace that of their fixture. */
-  private static Transaction withOneFormatRow(Snapshot before, Transaction transaction) {
-    var changed = transaction.toBuilder();
-    for (var uuid : before.rows(io.heddle.v1.ClusterVersion.class).keySet()) {
-      for (var operation : changed.getOperationsBuilderList()) {
-        if (operation.getPut().getRow().is(io.heddle.v1.ClusterVersion.class)) {
-          operation.getPutBuilder().setUuid(uuid.toString());
-        }
-      }
-    }
-    return changed.build();
   }
 
   /** Members update the hash of their rows from the changes. */

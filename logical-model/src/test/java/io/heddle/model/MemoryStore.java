@@ -12,8 +12,16 @@ import java.util.concurrent.CopyOnWriteArrayList;
 /** A store for tests: the real state machine without a Raft log. */
 public final class MemoryStore implements Store {
   private final List<Listener> listeners = new CopyOnWriteArrayList<>();
-  private volatile Snapshot snapshot = FirstRows.NEW_STORE;
+  private volatile Snapshot snapshot;
   private volatile boolean available = true;
+
+  public MemoryStore() {
+    this(FirstRows.NEW_STORE);
+  }
+
+  public MemoryStore(Snapshot first) {
+    snapshot = first;
+  }
 
   @Override
   public synchronized CompletableFuture<Outcome> commit(Transaction transaction) {

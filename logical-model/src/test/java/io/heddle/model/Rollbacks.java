@@ -3,14 +3,11 @@ package io.heddle.model;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.state.History;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
-import io.heddle.model.store.Edit;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Transaction;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -69,7 +66,6 @@ public final class Rollbacks {
   /** An empty network whose members all support the history. */
   public static TestRows current() {
     var rows = new TestRows();
-    rows.observe(Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build()));
     return rows;
   }
 

@@ -13,7 +13,6 @@ import io.heddle.it.lab.GoBgp;
 import io.heddle.it.lab.Lab;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.store.Edit;
 import io.heddle.northbound.rowfile.RowFile;
@@ -77,9 +76,7 @@ class BgpBench {
   @BeforeEach
   void start() throws Exception {
     controller = new LabMember(folder.resolve("store"), LabMember.Ports.free());
-    eventually(
-        "the format version",
-        () -> FormatVersion.of(controller.store().snapshot()) >= FormatVersion.BGP);
+
     commit(RowFile.parse("rows", ROUTER).transaction());
   }
 

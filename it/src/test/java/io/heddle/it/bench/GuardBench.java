@@ -13,7 +13,6 @@ import io.heddle.model.analysis.AccessAnalysis;
 import io.heddle.model.apply.StateMachine;
 import io.heddle.model.cluster.MemberMessenger;
 import io.heddle.model.problem.Problems;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Edit;
@@ -23,7 +22,6 @@ import io.heddle.northbound.raft.RaftStore;
 import io.heddle.northbound.raft.settings.StoreSettings;
 import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Acl;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.GatewayChassis;
 import io.heddle.v1.Guard;
 import io.heddle.v1.LogicalRouter;
@@ -164,7 +162,6 @@ class GuardBench {
 
   private static List<List<Operation>> network() {
     var first = new ArrayList<Operation>();
-    first.add(Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build()));
     var groups =
         new ArrayList<>(List.of(Edit.put(LogicalRouter.newBuilder().setName("r").build())));
     IntStream.range(0, GROUPS)

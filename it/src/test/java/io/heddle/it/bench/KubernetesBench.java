@@ -15,12 +15,10 @@ import io.heddle.feature.Features;
 import io.heddle.it.Northbound;
 import io.heddle.kubernetes.Manifests;
 import io.heddle.kubernetes.TestCluster;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.store.Edit;
 import io.heddle.northbound.raft.RaftStore;
 import io.heddle.northbound.raft.settings.StoreSettings;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.PortBinding;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -192,8 +190,6 @@ class KubernetesBench {
     var commits = new ConcurrentLinkedQueue<Runnable>();
     try (var store = RaftStore.open(StoreSettings.alone(folder));
         var cluster = new TestCluster(store)) {
-      var version = ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build();
-      store.commit(Edit.observation(Edit.put(version))).get();
       network.update(store.snapshot(), List.of());
       var unused =
           store.subscribe((after, changes) -> commits.add(() -> network.update(after, changes)));

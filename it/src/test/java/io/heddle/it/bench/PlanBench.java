@@ -16,12 +16,10 @@ import io.heddle.model.bgp.Announcements;
 import io.heddle.model.change.Planner;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.progress.Progress;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.store.Edit;
 import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Acl;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Guard;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
@@ -52,8 +50,6 @@ class PlanBench {
   }
 
   private void build() {
-    commit(
-        List.of(Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build())));
     RoutedSwitches.transactions(SWITCHES, PORTS_PER_SWITCH).forEach(this::commit);
     for (int s = 0; s < SWITCHES; s++) {
       var rows = new ArrayList<Operation>();

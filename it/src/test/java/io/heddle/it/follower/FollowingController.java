@@ -11,7 +11,6 @@ import io.heddle.model.migration.Migrations;
 import io.heddle.model.ovn.OvnDatabase;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.progress.Progress;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.store.Edit;
@@ -25,7 +24,6 @@ import io.heddle.northbound.ovsdb.OvsdbServer;
 import io.heddle.northbound.ovsdb.settings.OvsdbServerSettings;
 import io.heddle.northbound.raft.RaftStore;
 import io.heddle.northbound.writer.ConfigurationNumbers;
-import io.heddle.northbound.writer.RollingUpgrade;
 import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.Operation;
@@ -56,7 +54,7 @@ final class FollowingController implements AutoCloseable {
   FollowingController(RaftStore store) throws CannotListenException {
     this.store = store;
     progress.divided(1, Set.of(), Set.of(), Set.of());
-    part(new RollingUpgrade(store, store.membership(), store.cluster(), Scheduler.system()));
+
     var history = part(new CommitHistory(store, CommitHistory.DEFAULT_CAPACITY));
     this.api =
         part(
@@ -89,9 +87,6 @@ final class FollowingController implements AutoCloseable {
   }
 
   Answer heddlectl(String... arguments) {
-    eventually(
-        "the format is the newest",
-        () -> FormatVersion.of(store.snapshot()) == FormatVersion.VERSION);
     var server = Stream.of("--server", "127.0.0.1:" + api.port());
     return alone(Stream.concat(Stream.of(arguments), server).toArray(String[]::new));
   }

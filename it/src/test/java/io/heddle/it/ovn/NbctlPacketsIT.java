@@ -12,7 +12,7 @@ import io.heddle.it.packets.PacketFiles;
 import io.heddle.model.Depth;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.Rotation;
-import io.heddle.model.schema.FormatVersion;
+import io.heddle.model.replay.ReplayRules;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.store.Edit;
@@ -123,8 +123,7 @@ class NbctlPacketsIT {
   /** All tables of OVN 23.03 except NB_Global, which changes with each run of ovn-nbctl. */
   private static final String LISTING =
       Schema.rows().kinds().stream()
-          .filter(
-              kind -> kind.isKnown(FormatVersion.OVN_26_03 - 1) && !kind.options().getSouthbound())
+          .filter(kind -> kind.isKnown(ReplayRules.OVN_23_03) && !kind.options().getSouthbound())
           .map(kind -> kind.options().getOvnTable())
           .filter(table -> !table.isEmpty() && !table.equals("NB_Global"))
           .sorted()

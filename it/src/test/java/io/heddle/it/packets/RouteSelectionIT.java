@@ -5,10 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.compiler.TestNetwork;
 import io.heddle.framework.packet.Packet;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.store.Edit;
 import io.heddle.openflow.wire.ListenException;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPolicy;
 import io.heddle.v1.LogicalRouterPort;
@@ -59,9 +57,9 @@ class RouteSelectionIT {
   @Test
   void onlyTheSelectedHeadersChooseTheRoute() throws IOException, ListenException {
     var ports = Map.of(1, "p1", 2, "p2", 3, "p3", 4, "p4");
-    var version = Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build());
+
     try (var pool = new SwitchPool(1);
-        var at = new SingleSwitchNetwork(pool, List.of(version), rows(), ports)) {
+        var at = new SingleSwitchNetwork(pool, List.of(), rows(), ports)) {
       assertEquals(List.of(), List.copyOf(at.problems()));
       for (int number = 0; number < CASES.size(); number++) {
         var choosing = new HashSet<String>();

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import com.google.gson.JsonObject;
 import io.heddle.compiler.TestNetwork;
 import io.heddle.model.DeltaReplay;
+import io.heddle.model.FirstRows;
 import io.heddle.model.ovn.OvnDatabase;
 import io.heddle.model.relation.OperationMessages;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Edit;
 import io.heddle.northbound.ovsdb.cloud.OvnRows;
@@ -17,7 +17,6 @@ import io.heddle.northbound.ovsdb.json.OperationReader;
 import io.heddle.northbound.ovsdb.settings.OvsdbLimits;
 import io.heddle.northbound.raft.state.Batch;
 import io.heddle.northbound.raft.state.SpeculativeExecution;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Operation;
@@ -57,13 +56,13 @@ class TenantEffectsTest {
   }
 
   private final UUID source = UUID.randomUUID();
-  private Snapshot snapshot = Snapshot.empty();
+  private Snapshot snapshot = FirstRows.NEW_STORE;
   private final SpeculativeExecution receiver =
       new SpeculativeExecution(source, () -> snapshot, () -> true);
 
   @Test
   void otherMembersExecuteNoTenant() throws Exception {
-    assertEquals(List.of(), executedByOthers(FormatVersion.VERSION, tenant -> Report.NONE));
+    assertEquals(List.of(), executedByOthers(tenant -> Report.NONE));
     assertEquals(2 * TENANTS, portsUp(), "no commit for the links comes between two tenants");
   }
 
@@ -72,22 +71,13 @@ class TenantEffectsTest {
     var reports = List.of(Report.APPLIED, Report.SAME_BATCH, Report.OVERTAKING);
     assertEquals(
         List.of(2, 5, 8, 11, 14, 17, 20),
-        executedByOthers(
-            FormatVersion.VERSION, tenant -> tenant == 1 ? Report.NONE : reports.get(tenant % 3)));
+        executedByOthers(tenant -> tenant == 1 ? Report.NONE : reports.get(tenant % 3)));
     assertEquals((TENANTS - 1) * VMS, snapshot.rows(PortBinding.class).size());
   }
 
-  @Test
-  void membersOfOlderVersionsGetNoDeltaThatChangesAddresses() throws Exception {
-    assertEquals(
-        TENANTS, executedByOthers(FormatVersion.ALL_EFFECTS - 1, tenant -> Report.NONE).size());
-    assertEquals(0, portsUp());
-  }
-
   /** Returns the tenants whose log entry has no state delta for the revision before it. */
-  private List<Integer> executedByOthers(int version, IntFunction<Report> reports)
-      throws Exception {
-    apply(Edit.observation(Edit.put(ClusterVersion.newBuilder().setVersion(version).build())));
+  private List<Integer> executedByOthers(IntFunction<Report> reports) throws Exception {
+
     apply(Edit.observation(TestNetwork.chassis(HOST, 0, "geneve")));
     // The first transaction has the rows that all tenants share.
     var network = new Tenants(10, TENANTS, VMS).network().toList();

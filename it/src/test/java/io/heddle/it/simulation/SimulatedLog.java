@@ -3,8 +3,10 @@ package io.heddle.it.simulation;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import com.google.protobuf.Message;
+import io.heddle.model.FirstRows;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.apply.StateMachine;
+import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
@@ -51,6 +53,9 @@ final class SimulatedLog {
 
   record Entry(Proposal proposal, Snapshot before, TransactionResult result) {}
 
+  /** A store opens at this format at least. The leader then raises it, if all members agree. */
+  private static final Snapshot FIRST = FirstRows.ofFormat(FormatVersion.OLDEST);
+
   private final SortedSet<String> members;
   private final Story story;
   private final List<Entry> entries = new ArrayList<>();
@@ -80,7 +85,7 @@ final class SimulatedLog {
 
   /** The state after so many entries. */
   Snapshot state(int size) {
-    return size == 0 ? Snapshot.empty() : entries.get(size - 1).result().snapshot();
+    return size == 0 ? FIRST : entries.get(size - 1).result().snapshot();
   }
 
   Snapshot newest() {
@@ -126,7 +131,7 @@ final class SimulatedLog {
 
   /** Continues as the log of a new cluster, which begins with the rows of a backup. */
   void recover(Snapshot backup, Scheduler scheduler) {
-    var store = new MemoryStore();
+    var store = new MemoryStore(FirstRows.ofFormat(FormatVersion.of(backup)));
     assertDoesNotThrow(() -> StoreSeed.commit(backup, store, scheduler));
     var rows = jumps ? store.snapshot() : store.snapshot().at(backup.revision() + 1);
     term++;

@@ -15,7 +15,7 @@ final class Upgrade {
   /** Call it before the members start. */
   Upgrade(SimulatedCluster cluster) {
     this.cluster = cluster;
-    cluster.members().forEach(member -> member.install(FormatVersion.VERSION - 1));
+    cluster.members().forEach(member -> member.install(FormatVersion.OLDEST));
     cluster.log().observe(entry -> allSupport(FormatVersion.of(entry.result().snapshot())));
   }
 

@@ -5,7 +5,8 @@ import io.heddle.model.net.AddressText;
 import io.heddle.model.net.OvnSpelling;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.model.net.PortAddresses.Dynamic;
-import io.heddle.model.schema.FormatVersion;
+import io.heddle.model.replay.OldRefusals;
+import io.heddle.model.replay.OldRule;
 import io.heddle.v1.LogicalSwitchPort;
 import java.util.List;
 import java.util.Locale;
@@ -54,7 +55,7 @@ public record AddressPlan(Optional<Subnet> subnet, OptionalLong ipv6Prefix, long
    *
    * @param macPrefix the upper 24 bits of MAC addresses in switches without a mac_prefix
    * @param asOvn whether to accept every notation that OVN accepts
-   * @param allMacs see {@link FormatVersion#ALL_MACS}
+   * @param allMacs false under {@link OldRule#RESERVED_MACS}
    */
   public record Terms(long macPrefix, boolean asOvn, boolean allMacs) {
     public static final Terms FIRST = new Terms(DEFAULT_MAC_PREFIX, false, false);
@@ -191,7 +192,7 @@ public record AddressPlan(Optional<Subnet> subnet, OptionalLong ipv6Prefix, long
         fault("mac_prefix", text, "the prefix of unicast addresses");
         return terms.macPrefix;
       }
-      if (!terms.allMacs && PortAddresses.standsForNextHop(prefix << 24)) {
+      if (!terms.allMacs && OldRefusals.isReserved(prefix << 24)) {
         fault("mac_prefix", text, "available until all members of the cluster are updated");
         return terms.asOvn ? terms.macPrefix : prefix;
       }

@@ -3,7 +3,7 @@ package io.heddle.model.allocation;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.PortSecurity;
 import io.heddle.model.net.Prefix;
-import io.heddle.model.schema.FormatVersion;
+import io.heddle.model.replay.OldRule;
 import io.heddle.model.schema.IndexKey;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.RowIdentity;
@@ -52,10 +52,10 @@ public final class GatewayNetworks {
     }
   }
 
-  public GatewayNetworks(PendingTransaction draft, UsedAddresses before, int formatVersion) {
+  public GatewayNetworks(PendingTransaction draft, UsedAddresses before) {
     this.draft = draft;
     this.before = before;
-    this.servesWaiting = formatVersion >= FormatVersion.WAITING_GATEWAYS;
+    this.servesWaiting = !draft.rules().has(OldRule.NO_WAITING_GATEWAYS);
     this.rollsBack = draft.places().stream().anyMatch(draft::restores);
   }
 

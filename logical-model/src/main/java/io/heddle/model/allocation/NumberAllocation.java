@@ -2,6 +2,7 @@ package io.heddle.model.allocation;
 
 import com.google.protobuf.MapEntry;
 import com.google.protobuf.Message;
+import io.heddle.model.replay.OldRule;
 import io.heddle.model.schema.Column;
 import io.heddle.model.schema.Kind;
 import io.heddle.model.schema.Row;
@@ -53,7 +54,7 @@ public final class NumberAllocation {
   public PersistentMap<String, NumberPool> settle() {
     draft.places().forEach(this::release);
     new UnnumberedRows(draft, before).drawIn().forEach(this::release);
-    if (draft.honoursRequests()) {
+    if (!draft.rules().has(OldRule.IGNORED_KEY_REQUESTS)) {
       requested.settle();
     }
     var places = draft.places();
@@ -153,7 +154,8 @@ public final class NumberAllocation {
       draft.violation(
           row, column.name(), "must be from " + allocation.getMin() + " to " + allocation.getMax());
     } else if (pool(name).isTaken(wanted)
-        && ((wanted == kept && draft.honoursRequests()) || isOfOvn(column))) {
+        && ((wanted == kept && !draft.rules().has(OldRule.IGNORED_KEY_REQUESTS))
+            || isOfOvn(column))) {
       // Another row requested it.
       write(row, column, 0);
     } else if (pool(name).isTaken(wanted)) {
@@ -167,7 +169,7 @@ public final class NumberAllocation {
   private void give(RowIdentity place) {
     for (var column : place.kind().allocated()) {
       var row = draft.row(place);
-      if (row.isPresent() && isMissing(column, row.get()) && draft.isKnown(column)) {
+      if (row.isPresent() && isMissing(column, row.get()) && column.isKnown(draft.rules())) {
         give(row.get(), column);
       }
     }
@@ -177,7 +179,8 @@ public final class NumberAllocation {
     var allocation = column.allocated().orElseThrow();
     var name = pool(row.kind(), allocation, row.value());
     var pool = pool(name);
-    boolean reserves = allocation.getFreeMax() != 0 && draft.honoursRequests();
+    boolean reserves =
+        allocation.getFreeMax() != 0 && !draft.rules().has(OldRule.IGNORED_KEY_REQUESTS);
     int max = reserves ? allocation.getFreeMax() : allocation.getMax();
     // OVN allocates from below, so a key that a row has until it gets OVN's is rarely another
     // row's.

@@ -1,7 +1,7 @@
 package io.heddle.model.allocation;
 
 import com.google.protobuf.Message;
-import io.heddle.model.schema.Column;
+import io.heddle.model.replay.ReplayRules;
 import io.heddle.model.schema.IndexKey;
 import io.heddle.model.schema.Kind;
 import io.heddle.model.schema.Row;
@@ -82,14 +82,7 @@ public interface PendingTransaction {
   /** Returns whether OVN allocates addresses and tunnel keys, during a migration. */
   boolean followsOvn();
 
-  /** Returns whether requested numbers are supported. */
-  boolean honoursRequests();
-
-  /** Returns whether routers get {@link SpareZones}, and no zones that other programs use. */
-  boolean reservesZones();
-
-  /** Returns whether all members support the column. */
-  boolean isKnown(Column column);
+  ReplayRules rules();
 
   /**
    * Reports a value that Heddle cannot use; it fails the transaction unless {@link #isTolerant}.

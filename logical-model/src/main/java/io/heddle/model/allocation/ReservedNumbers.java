@@ -1,5 +1,6 @@
 package io.heddle.model.allocation;
 
+import io.heddle.model.replay.OldRule;
 import io.heddle.v1.Allocation;
 
 /**
@@ -17,7 +18,7 @@ record ReservedNumbers(int first, int count) {
       new ReservedNumbers(SpareZones.FIRST, SpareZones.COUNT);
 
   static ReservedNumbers of(Allocation allocation, PendingTransaction draft) {
-    if (!draft.reservesZones()) {
+    if (draft.rules().has(OldRule.NO_RESERVED_ZONES)) {
       return NONE;
     }
     return switch (allocation.getPool()) {

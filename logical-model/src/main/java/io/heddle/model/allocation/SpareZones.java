@@ -1,5 +1,6 @@
 package io.heddle.model.allocation;
 
+import io.heddle.model.replay.OldRule;
 import io.heddle.model.schema.Schema;
 import io.heddle.v1.Allocation;
 import io.heddle.v1.Chassis;
@@ -30,7 +31,7 @@ final class SpareZones {
   }
 
   boolean areFor(Allocation allocation) {
-    return allocation.getPool().equals("nat_zone") && draft.reservesZones();
+    return allocation.getPool().equals("nat_zone") && !draft.rules().has(OldRule.NO_RESERVED_ZONES);
   }
 
   static boolean contain(int zone) {

@@ -1,6 +1,6 @@
 package io.heddle.model.allocation;
 
-import io.heddle.model.schema.FormatVersion;
+import io.heddle.model.replay.OldRule;
 import io.heddle.model.schema.IndexKey;
 import io.heddle.model.schema.RowIdentity;
 import io.heddle.v1.LogicalSwitchPort;
@@ -24,13 +24,12 @@ public final class TagAllocation {
   static final int LAST = 4095;
 
   private final PendingTransaction draft;
-  private final int formatVersion;
+
   private final Set<UUID> asking = new LinkedHashSet<>();
   private final Map<String, BitSet> taken = new HashMap<>();
 
-  public TagAllocation(PendingTransaction draft, int formatVersion) {
+  public TagAllocation(PendingTransaction draft) {
     this.draft = draft;
-    this.formatVersion = formatVersion;
   }
 
   public void settle() {
@@ -55,7 +54,7 @@ public final class TagAllocation {
       }
     } else if (port.hasTagRequest() && isTag(port.getTagRequest())) {
       write(place.uuid(), port.toBuilder().setTag(port.getTagRequest()).build());
-    } else if (formatVersion >= FormatVersion.ENDING_TAGS && isLeftOver(place, port)) {
+    } else if (!draft.rules().has(OldRule.LASTING_TAGS) && isLeftOver(place, port)) {
       write(place.uuid(), port.toBuilder().clearTag().build());
     }
   }

@@ -105,7 +105,8 @@ final class UnnumberedRows {
 
   private Stream<Row> waiting(Kind kind, Column column, Returned returned) {
     var allocation = column.allocated().orElseThrow();
-    if (!draft.isKnown(column) || !allocation.getPool().equals(returned.allocation.getPool())) {
+    if (!column.isKnown(draft.rules())
+        || !allocation.getPool().equals(returned.allocation.getPool())) {
       return Stream.empty();
     }
     var rows =

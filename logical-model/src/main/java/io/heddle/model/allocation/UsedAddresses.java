@@ -6,8 +6,8 @@ import io.heddle.model.net.PortAddresses;
 import io.heddle.model.net.PortAddresses.Known;
 import io.heddle.model.net.Prefix;
 import io.heddle.model.relation.UuidSets;
+import io.heddle.model.replay.OldRule;
 import io.heddle.model.schema.AllRows;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Kind;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.Schema;
@@ -114,7 +114,7 @@ public record UsedAddresses(
   }
 
   /** Derives the addresses in use from accepted rows. */
-  public static UsedAddresses of(AllRows valid, int formatVersion) {
+  public static UsedAddresses of(AllRows valid) {
     RouterPorts routerPorts =
         name ->
             valid.named(ROUTER_PORTS, name).stream()
@@ -123,8 +123,8 @@ public record UsedAddresses(
     var terms =
         new Terms(
             AddressPlan.DEFAULT_MAC_PREFIX,
-            formatVersion >= FormatVersion.OVN_SPELLING,
-            formatVersion >= FormatVersion.ALL_MACS);
+            !valid.rules().has(OldRule.NARROW_SPELLING),
+            !valid.rules().has(OldRule.RESERVED_MACS));
     var global = valid.rows(GLOBAL).values().stream().findFirst();
     var used = EMPTY.with(terms);
     used = used.with(terms.with(used.macPrefix(global, (key, why) -> {})));

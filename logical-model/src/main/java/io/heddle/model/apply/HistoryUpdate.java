@@ -1,6 +1,6 @@
 package io.heddle.model.apply;
 
-import io.heddle.model.schema.FormatVersion;
+import io.heddle.model.replay.OldRule;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Configuration;
 import io.heddle.model.state.History;
@@ -26,7 +26,7 @@ final class HistoryUpdate {
     }
     var history = before.history;
     boolean recovery = transaction.getObservation() && !transaction.getBackup().isEmpty();
-    if (FormatVersion.of(before) < FormatVersion.HISTORY || recovery) {
+    if (before.rules().has(OldRule.NO_HISTORY) || recovery) {
       history = History.after(after.revision());
     } else if (!transaction.getObservation()) {
       history = next(history, after, transaction, Configuration.changes(applied.changes()));

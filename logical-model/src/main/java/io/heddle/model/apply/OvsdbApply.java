@@ -8,7 +8,7 @@ import io.heddle.model.relation.OperationMessages;
 import io.heddle.model.relation.OperationResult;
 import io.heddle.model.relation.OvsdbError;
 import io.heddle.model.relation.TransactionBudget;
-import io.heddle.model.schema.FormatVersion;
+import io.heddle.model.replay.OldRule;
 import io.heddle.model.schema.ModelLimits;
 import io.heddle.model.state.Draft;
 import io.heddle.model.state.Outcome;
@@ -44,9 +44,7 @@ final class OvsdbApply {
           "more than " + ModelLimits.OVSDB_OPERATIONS_PER_TRANSACTION + " operations");
     }
     var allowance =
-        FormatVersion.of(before) < FormatVersion.BOUNDED_SEARCHES
-            ? TransactionBudget.UNLIMITED
-            : ALLOWANCE;
+        before.rules().has(OldRule.UNBOUNDED_SEARCHES) ? TransactionBudget.UNLIMITED : ALLOWANCE;
     var database = transaction.getSouthbound() ? OvnDatabase.SOUTHBOUND : OvnDatabase.NORTHBOUND;
     var execution = database.execute(before, OperationMessages.read(transaction), allowance);
     if (execution.changes().isEmpty()) {

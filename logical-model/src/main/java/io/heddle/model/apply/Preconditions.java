@@ -1,7 +1,6 @@
 package io.heddle.model.apply;
 
-import io.heddle.model.schema.FormatVersion;
-import io.heddle.model.schema.NewerParts;
+import io.heddle.model.replay.OldRefusals;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.schema.SelectedRows;
@@ -27,7 +26,9 @@ record Preconditions(Snapshot before, SelectedRows selected) {
     var unmet = new ArrayList<Violation>();
     for (int i = 0; i < transaction.getPreconditionsCount(); i++) {
       var field = "preconditions[" + i + "]";
-      unmet(transaction.getPreconditions(i))
+      var precondition = transaction.getPreconditions(i);
+      OldRefusals.of(precondition, before.rules())
+          .or(() -> unmet(precondition))
           .ifPresent(why -> unmet.add(new Violation(-1, "", field, why)));
     }
     return unmet.isEmpty()
@@ -54,7 +55,7 @@ record Preconditions(Snapshot before, SelectedRows selected) {
    */
   private Optional<String> unmet(RowVersion expected) {
     var ref = expected.getRow();
-    var kind = Schema.rows().kind(ref.getKind()).filter(k -> k.isKnown(FormatVersion.of(before)));
+    var kind = Schema.rows().kind(ref.getKind()).filter(k -> k.isKnown(before.rules()));
     if (kind.isEmpty()) {
       return Optional.of(StateMachine.noKind(ref.getKind()));
     }
@@ -72,9 +73,6 @@ record Preconditions(Snapshot before, SelectedRows selected) {
   }
 
   private Optional<String> stale(long planned) {
-    if (FormatVersion.of(before) < FormatVersion.HISTORY) {
-      return Optional.of("a saved plan " + NewerParts.CAUSE);
-    }
     long newest = before.history.newest();
     return planned == newest
         ? Optional.empty()
@@ -84,9 +82,6 @@ record Preconditions(Snapshot before, SelectedRows selected) {
   }
 
   private Optional<String> changed(UnchangedRows read) {
-    if (FormatVersion.of(before) < FormatVersion.UNCHANGED_ROWS) {
-      return Optional.of("a precondition about several rows " + NewerParts.CAUSE);
-    }
     var rows = selected.of(read);
     if (rows.isEmpty()) {
       return Optional.of("rows of kind " + read.getKind() + " cannot be selected in this way");

@@ -6,7 +6,8 @@ import io.heddle.model.allocation.NumberAllocation;
 import io.heddle.model.allocation.RequestedNumbers;
 import io.heddle.model.allocation.SubnetPool;
 import io.heddle.model.allocation.UsedAddresses;
-import io.heddle.model.schema.FormatVersion;
+import io.heddle.model.replay.OldRule;
+import io.heddle.model.replay.ReplayRules;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.RowIdentity;
 import io.heddle.model.state.Difference;
@@ -23,10 +24,9 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Interprets all rows again when the format version changes the meaning of their texts: when all
- * members support {@link FormatVersion#OVN_SPELLING} or a later version, or when a backup from an
- * older version is restored. Values that were rejected or misread before take effect without being
- * written again.
+ * Interprets all rows again when the format version changes the meaning of their texts: when the
+ * version rises, or when a backup from an older version is restored. Values that were rejected or
+ * misread before take effect without being written again.
  */
 final class Reinterpretation {
   private Reinterpretation() {}
@@ -37,13 +37,12 @@ final class Reinterpretation {
    */
   static TransactionResult follow(Snapshot before, TransactionResult applied) {
     var after = applied.snapshot();
-    return after == before || isCurrent(after, FormatVersion.of(before))
-        ? applied
-        : again(before, applied);
+    return after == before || isCurrent(after, before.rules()) ? applied : again(before, applied);
   }
 
   /** The same for the rows of a backup, which were interpreted under its format version. */
-  static TransactionResult ofBackup(Snapshot before, TransactionResult applied, int savedWith) {
+  static TransactionResult ofBackup(
+      Snapshot before, TransactionResult applied, ReplayRules savedWith) {
     return isCurrent(applied.snapshot(), savedWith) ? applied : again(before, applied);
   }
 
@@ -52,19 +51,19 @@ final class Reinterpretation {
     return new TransactionResult(read, Difference.between(before, read), applied.outcome());
   }
 
-  private static boolean isCurrent(Snapshot snapshot, int readWith) {
-    int formatVersion = FormatVersion.of(snapshot);
-    return snapshot.addresses.terms().asOvn() == formatVersion >= FormatVersion.OVN_SPELLING
-        && (formatVersion == readWith || formatVersion < FormatVersion.LARGE_FIELDS);
+  private static boolean isCurrent(Snapshot snapshot, ReplayRules readWith) {
+    var rules = snapshot.rules();
+    return snapshot.addresses.terms().asOvn() != rules.has(OldRule.NARROW_SPELLING)
+        && (rules.equals(readWith) || rules.has(OldRule.RARE_REREADING));
   }
 
   private static Snapshot reread(Snapshot old) {
-    int formatVersion = FormatVersion.of(old);
+
     var rows = new ArrayList<Row>();
     old.allRows().values().forEach(ofKind -> rows.addAll(ofKind.values()));
-    var invalid = InvalidRows.of(rows, formatVersion);
+    var invalid = InvalidRows.of(rows, old.rules());
     var valid = old.reading(UsedAddresses.EMPTY, invalid).valid();
-    var read = old.reading(UsedAddresses.of(valid, formatVersion), invalid);
+    var read = old.reading(UsedAddresses.of(valid), invalid);
     var draft = Draft.rereading(read);
     rows.stream()
         .filter(row -> isAffected(row, read))

@@ -106,7 +106,7 @@ public final class Restoration {
     var restored =
         new TransactionResult(
             after, Difference.between(before, after), new Outcome.Committed(receipt));
-    return Reinterpretation.ofBackup(before, restored, FormatVersion.of(saved));
+    return Reinterpretation.ofBackup(before, restored, saved.rules());
   }
 
   private static IOException newer(Snapshot saved, Snapshot before) {

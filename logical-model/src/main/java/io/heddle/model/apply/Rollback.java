@@ -3,7 +3,6 @@ package io.heddle.model.apply;
 import io.heddle.model.migration.Migrations;
 import io.heddle.model.ovn.northbound.OvnSchema;
 import io.heddle.model.schema.Column;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.RowIdentity;
 import io.heddle.model.schema.Violation;
@@ -157,10 +156,7 @@ final class Rollback {
         value.clearField(column.field());
       }
     }
-    deleted
-        .kind()
-        .startingFalse(FormatVersion.of(snapshot))
-        .forEach(column -> column.write(value, false));
+    deleted.kind().startingFalse(snapshot.rules()).forEach(column -> column.write(value, false));
     return new Row(deleted.uuid(), value.build(), deleted.created(), deleted.version());
   }
 

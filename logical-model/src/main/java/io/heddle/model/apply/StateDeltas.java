@@ -59,13 +59,6 @@ public final class StateDeltas {
     return Optional.of(effect.build());
   }
 
-  /** Whether all members can apply the delta. Older ones do not update the addresses in use. */
-  @SuppressWarnings("ReferenceEquality") // As above.
-  public static boolean isUnderstood(Snapshot before, Snapshot after) {
-    return after.addresses == before.addresses
-        || FormatVersion.of(before) >= FormatVersion.ALL_EFFECTS;
-  }
-
   private static Transaction asked(Transaction transaction) {
     var asked =
         Transaction.newBuilder()

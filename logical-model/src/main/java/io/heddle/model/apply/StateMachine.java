@@ -6,7 +6,9 @@ import com.google.protobuf.Message;
 import io.heddle.model.migration.Migrations;
 import io.heddle.model.net.AddressText;
 import io.heddle.model.ovn.northbound.OvnSchema;
-import io.heddle.model.schema.FormatVersion;
+import io.heddle.model.replay.OldRefusals;
+import io.heddle.model.replay.OldRule;
+import io.heddle.model.replay.ReplayRules;
 import io.heddle.model.schema.Kind;
 import io.heddle.model.schema.ModelLimits;
 import io.heddle.model.schema.NewerParts;
@@ -41,7 +43,7 @@ import java.util.UUID;
 public final class StateMachine {
   private final Snapshot before;
   private final Transaction transaction;
-  private final int formatVersion;
+  private final ReplayRules rules;
   private final Draft draft;
   private final List<Violation> violations = new ArrayList<>();
   private final List<Optional<Target>> targets = new ArrayList<>();
@@ -51,8 +53,8 @@ public final class StateMachine {
 
   private StateMachine(Snapshot before, Transaction transaction) {
     this.before = before;
-    this.formatVersion = FormatVersion.of(before);
-    this.transaction = NewerParts.without(transaction, formatVersion);
+    this.rules = before.rules();
+    this.transaction = OldRefusals.visible(transaction, rules);
     this.draft = new Draft(before, writer(this.transaction));
   }
 
@@ -69,9 +71,8 @@ public final class StateMachine {
   }
 
   /**
-   * @param acceptsOverlong whether an address with an overlong part is only an invalid value below
-   *     {@link FormatVersion#OVERLONG_ADDRESSES} too, as in release 0.4.0. Otherwise it refuses the
-   *     transaction there, as in earlier releases
+   * @param acceptsOverlong whether to ignore {@link OldRule#OVERLONG_REFUSED}, as the release that
+   *     wrote the log did
    */
   public static TransactionResult apply(
       Snapshot before, Transaction transaction, boolean acceptsOverlong) {
@@ -87,7 +88,7 @@ public final class StateMachine {
   private static TransactionResult preview(
       Snapshot before, Transaction transaction, boolean acceptsOverlong) {
     var executed =
-        acceptsOverlong || FormatVersion.of(before) >= FormatVersion.OVERLONG_ADDRESSES
+        acceptsOverlong || !before.rules().has(OldRule.OVERLONG_REFUSED)
             ? execute(before, transaction)
             : refusingOverlong(before, transaction);
     return HistoryUpdate.follow(before, transaction, Reinterpretation.follow(before, executed));
@@ -192,7 +193,7 @@ public final class StateMachine {
    * and all members must produce the same result.
    */
   private Optional<Kind> known(Optional<Kind> kind) {
-    return kind.filter(k -> k.isKnown(formatVersion));
+    return kind.filter(k -> k.isKnown(rules));
   }
 
   /** Returns the reason why the author of the transaction cannot write a kind of row. */
@@ -308,7 +309,7 @@ public final class StateMachine {
       if (kind.descriptor().findFieldByName(path) == null) {
         return Optional.of("there is no field " + path);
       }
-      if (!kind.column(path).isKnown(formatVersion)) {
+      if (!kind.column(path).isKnown(rules)) {
         return Optional.of("the field " + path + " " + NewerParts.CAUSE);
       }
     }

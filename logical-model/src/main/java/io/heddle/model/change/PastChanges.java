@@ -1,8 +1,6 @@
 package io.heddle.model.change;
 
 import io.heddle.model.apply.Confirmations;
-import io.heddle.model.schema.FormatVersion;
-import io.heddle.model.schema.NewerParts;
 import io.heddle.model.schema.RowIdentity;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.PastCommit;
@@ -11,7 +9,6 @@ import io.heddle.v1.Difference;
 import io.heddle.v1.HistoryEntry;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Optional;
 
 /** Answers questions about the history of a snapshot. */
 public record PastChanges(Snapshot snapshot) {
@@ -20,13 +17,6 @@ public record PastChanges(Snapshot snapshot) {
     UnknownRevisionException(String message) {
       super(message);
     }
-  }
-
-  /** Returns the reason why there is no history and no plan yet, if there is one. */
-  public Optional<String> lack() {
-    return FormatVersion.of(snapshot) < FormatVersion.HISTORY
-        ? Optional.of("planning and rolling back " + NewerParts.CAUSE)
-        : Optional.empty();
   }
 
   /**

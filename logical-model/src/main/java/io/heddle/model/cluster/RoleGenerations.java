@@ -1,6 +1,5 @@
 package io.heddle.model.cluster;
 
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Edit;
@@ -29,11 +28,6 @@ public final class RoleGenerations {
     long ahead =
         row(snapshot, chassis).map(row -> row.as(RoleGeneration.class).getAhead()).orElse(0L);
     return ownership.epoch() + ahead;
-  }
-
-  /** Returns whether all members support {@link #surpass}. */
-  public static boolean canSurpass(Snapshot snapshot) {
-    return FormatVersion.of(snapshot) >= FormatVersion.ROLE_GENERATIONS;
   }
 
   /**

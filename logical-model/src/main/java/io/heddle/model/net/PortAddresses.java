@@ -239,14 +239,6 @@ public sealed interface PortAddresses {
         : Optional.empty();
   }
 
-  /**
-   * Returns whether the MAC address (48 bits) has the form of those that represent next hops in
-   * frames between chassis. Older format versions allow no such address in rows.
-   */
-  static boolean standsForNextHop(long mac) {
-    return (mac & NEXT_HOPS_MASK) == NEXT_HOPS;
-  }
-
   /** Formats a MAC address of 48 bits; empty if no port can have it. */
   static Optional<String> text(long mac) {
     return Optional.of(Address.mac(mac).toString())

@@ -13,7 +13,7 @@ import io.heddle.model.relation.Operation;
 import io.heddle.model.relation.OvsdbError;
 import io.heddle.model.relation.RowChange;
 import io.heddle.model.relation.TransactionBudget;
-import io.heddle.model.schema.FormatVersion;
+import io.heddle.model.replay.ReplayRules;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
 import java.util.List;
@@ -45,18 +45,13 @@ public enum OvnDatabase {
     }
 
     @Override
-    public List<Operation> permitted(List<Operation> operations, Snapshot snapshot) {
-      return known(operations, snapshot);
+    Interpreter interpreter(ReplayRules rules) {
+      return OvnSchema.of(rules).interpreter();
     }
 
     @Override
-    Interpreter interpreter(int formatVersion) {
-      return OvnSchema.of(formatVersion).interpreter();
-    }
-
-    @Override
-    SnapshotTables tables(Snapshot snapshot, int formatVersion) {
-      return new OvnTables(snapshot, OvnSchema.of(formatVersion));
+    SnapshotTables tables(Snapshot snapshot, ReplayRules rules) {
+      return new OvnTables(snapshot, OvnSchema.of(rules));
     }
 
     @Override
@@ -91,17 +86,17 @@ public enum OvnDatabase {
 
     @Override
     public List<Operation> permitted(List<Operation> operations, Snapshot snapshot) {
-      return known(Southbound.permitted(operations, snapshot), snapshot);
+      return Southbound.permitted(operations, snapshot);
     }
 
     @Override
-    Interpreter interpreter(int formatVersion) {
-      return Southbound.interpreter(formatVersion);
+    Interpreter interpreter(ReplayRules rules) {
+      return Southbound.interpreter(rules);
     }
 
     @Override
-    SnapshotTables tables(Snapshot snapshot, int formatVersion) {
-      return Southbound.tables(snapshot, formatVersion);
+    SnapshotTables tables(Snapshot snapshot, ReplayRules rules) {
+      return Southbound.tables(snapshot, rules);
     }
 
     @Override
@@ -135,10 +130,10 @@ public enum OvnDatabase {
     return interpreter;
   }
 
-  /** Returns the interpreter for the schema of a format version. */
-  abstract Interpreter interpreter(int formatVersion);
+  /** Returns the interpreter for the schema of these rules. */
+  abstract Interpreter interpreter(ReplayRules rules);
 
-  abstract SnapshotTables tables(Snapshot snapshot, int formatVersion);
+  abstract SnapshotTables tables(Snapshot snapshot, ReplayRules rules);
 
   /**
    * Executes a transaction from the log with the schema of the cluster's format version, so that
@@ -146,35 +141,8 @@ public enum OvnDatabase {
    */
   public Execution execute(
       Snapshot before, List<Operation> operations, TransactionBudget transactionBudget) {
-    int formatVersion = FormatVersion.of(before);
-    return interpreter(formatVersion)
-        .execute(tables(before, formatVersion), operations, transactionBudget);
-  }
-
-  /**
-   * Replaces operations by errors if they write to tables or columns, or write values, that some
-   * members do not support yet.
-   */
-  List<Operation> known(List<Operation> operations, Snapshot snapshot) {
-    int formatVersion = FormatVersion.of(snapshot);
-    if (formatVersion >= FormatVersion.OVN_26_03 || Operation.isReadOnly(operations)) {
-      return operations;
-    }
-    return operations.stream().map(operation -> known(operation, formatVersion)).toList();
-  }
-
-  private Operation known(Operation operation, int formatVersion) {
-    return interpreter(formatVersion)
-        .objection(operation)
-        .filter(objection -> interpreter.objection(operation).isEmpty())
-        .map(
-            objection ->
-                OvsdbError.of(
-                    objection.error(),
-                    objection.details()
-                        + " (It is possible once all members of the cluster are updated.)"))
-        .<Operation>map(Operation.Faulty::of)
-        .orElse(operation);
+    var rules = before.rules();
+    return interpreter(rules).execute(tables(before, rules), operations, transactionBudget);
   }
 
   public abstract SnapshotTables tables(Snapshot snapshot);
@@ -192,7 +160,9 @@ public enum OvnDatabase {
   public abstract List<RowChange> changes(Snapshot before, Snapshot after, List<Change> changes);
 
   /** Replaces operations that clients may not perform in this database by errors. */
-  public abstract List<Operation> permitted(List<Operation> operations, Snapshot snapshot);
+  public List<Operation> permitted(List<Operation> operations, Snapshot snapshot) {
+    return operations;
+  }
 
   /** Returns the error for changes of a permitted transaction that clients may not make. */
   public Optional<OvsdbError> refusal(Snapshot before, List<RowChange> changes) {

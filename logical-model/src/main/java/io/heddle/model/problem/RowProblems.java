@@ -8,8 +8,8 @@ import io.heddle.model.allocation.UsedAddresses;
 import io.heddle.model.gateway.WatchTimers;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.model.net.PortAddresses.Dynamic;
+import io.heddle.model.replay.ReplayRules;
 import io.heddle.model.schema.FieldRules;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.IndexKey;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.RowIdentity;
@@ -53,6 +53,8 @@ public final class RowProblems {
   /** Problems with invalid values, up to the limit per source. */
   private List<Problem> wrong = List.of();
 
+  private boolean lenient;
+
   /**
    * Processes the changes up to a snapshot.
    *
@@ -63,13 +65,15 @@ public final class RowProblems {
    */
   public Optional<List<Problem>> follow(Snapshot after, Collection<Change> changes) {
     boolean idle = false;
-    boolean faults = false;
+    boolean faults = lenient != LenientRows.in(after);
+    lenient = LenientRows.in(after);
     for (var change : changes) {
       idle |= withoutEffect.follow(change);
       faults |= check(after, new RowIdentity(change.kind(), change.uuid()));
       if (change.kind().type() == ClusterVersion.class) {
         faults |= checkAll(after);
       }
+
       if (change.kind().equals(UsedAddresses.SWITCHES) && !samePlan(change)) {
         var key = new IndexKey(UsedAddresses.PORTS, "logical_switch", change.uuid().toString());
         for (var port : after.index(key)) {
@@ -122,6 +126,7 @@ public final class RowProblems {
 
   private List<Problem> wrong(Snapshot snapshot) {
     var problems = new ArrayList<Problem>();
+    LenientRows.problem(snapshot).ifPresent(problems::add);
     for (var place : faulty) {
       snapshot.row(place.kind(), place.uuid()).ifPresent(r -> problems.addAll(of(snapshot, r)));
       if (problems.size() >= Problems.PER_SOURCE) {
@@ -140,11 +145,11 @@ public final class RowProblems {
   /** Returns the problems of one row, without unsupported features. */
   List<Problem> of(Snapshot snapshot, Row row) {
     var found = new ArrayList<Problem>();
-    int formatVersion = FormatVersion.of(snapshot);
+
     snapshot
         .invalid
         .part(row.kind(), row.uuid())
-        .ifPresent(part -> faults(part, formatVersion, found));
+        .ifPresent(part -> faults(part, snapshot.rules(), found));
     for (var column : row.kind().requestable()) {
       RequestedNumbers.fault(column, row.value())
           .ifPresent(
@@ -161,9 +166,7 @@ public final class RowProblems {
     if (row.kind().equals(UsedAddresses.SWITCHES)) {
       snapshot.addresses.plan(
           row, (key, why) -> found.add(ignored(row, "other_config[" + key + "]: " + why)));
-      if (formatVersion >= FormatVersion.SUBNET_POOLS) {
-        subnets(row, found);
-      }
+      subnets(row, found);
     } else if (row.kind().equals(UsedAddresses.GLOBAL)) {
       WatchTimers.of(snapshot).faults().forEach(why -> found.add(ignored(row, why)));
       snapshot.addresses.macPrefix(
@@ -201,7 +204,7 @@ public final class RowProblems {
 
   /** Reports the problem for the logical port, which is the one that is affected. */
   private static Optional<Problem> zone(Snapshot snapshot, Row row, PortBinding binding) {
-    if (binding.getCtZone() != 0 || FormatVersion.of(snapshot) < FormatVersion.ZONES) {
+    if (binding.getCtZone() != 0) {
       return Optional.empty();
     }
     var chassis =
@@ -222,11 +225,11 @@ public final class RowProblems {
             Optional.of(row.uuid())));
   }
 
-  private static void faults(InvalidRows.Part part, int formatVersion, List<Problem> found) {
+  private static void faults(InvalidRows.Part part, ReplayRules rules, List<Problem> found) {
     var row = part.whole();
     boolean partly = part.valid().isPresent();
     var more = (partly ? "" : ": the row has no effect") + CORRECT;
-    for (var fault : FieldRules.faults(row.kind(), row.value(), formatVersion)) {
+    for (var fault : FieldRules.faults(row.kind(), row.value(), rules)) {
       if (fault.isSpelling() || fault.kept()) {
         continue;
       }

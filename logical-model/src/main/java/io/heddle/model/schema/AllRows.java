@@ -1,6 +1,7 @@
 package io.heddle.model.schema;
 
 import com.google.protobuf.Message;
+import io.heddle.model.replay.ReplayRules;
 import io.heddle.v1.ClusterVersion;
 import java.util.Map;
 import java.util.Optional;
@@ -24,7 +25,14 @@ public interface AllRows extends RowSource {
   /** See {@link FormatVersion#of(AllRows)}. */
   default int formatVersion() {
     var rows = rows(ClusterVersion.class).values().iterator();
-    return rows.hasNext() ? rows.next().as(ClusterVersion.class).getVersion() : 1;
+    return rows.hasNext()
+        ? rows.next().as(ClusterVersion.class).getVersion()
+        : ReplayRules.FIRST_VERSION;
+  }
+
+  /** Returns the rules of the next log entry. */
+  default ReplayRules rules() {
+    return FormatVersion.rules(formatVersion());
   }
 
   /** Returns the rows with that name: at most one if names of the kind are unique. */

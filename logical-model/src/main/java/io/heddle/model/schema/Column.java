@@ -4,6 +4,8 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor.JavaType;
 import com.google.protobuf.Message;
 import com.google.protobuf.MessageOrBuilder;
+import io.heddle.model.replay.OldRule;
+import io.heddle.model.replay.ReplayRules;
 import io.heddle.v1.Allocation;
 import io.heddle.v1.ColumnOptions;
 import io.heddle.v1.Format;
@@ -141,55 +143,48 @@ public final class Column {
     return options.getOvnColumn().isEmpty() ? name() : options.getOvnColumn();
   }
 
-  /** Returns whether the field exists in this format version. */
-  public boolean isKnown(int formatVersion) {
-    return options.getSince() <= formatVersion;
+  /** Returns whether the field exists under these rules. */
+  public boolean isKnown(ReplayRules rules) {
+    return rules.knows(field);
   }
 
-  /** Returns the first widening after this format version, if any. */
-  private Optional<Widening> unknown(int formatVersion) {
-    for (int i = 0; i < options.getWidenedCount(); i++) {
-      if (options.getWidened(i).getSince() > formatVersion) {
-        return Optional.of(options.getWidened(i));
-      }
-    }
-    return Optional.empty();
+  private Optional<Widening> unknown(ReplayRules rules) {
+    var later = rules.later(field);
+    return later.isEmpty() ? Optional.empty() : Optional.of(later.get(0));
   }
 
-  /** Returns the values of {@link #oneOf} that exist in this format version. */
-  public List<String> oneOf(int formatVersion) {
-    if (unknown(formatVersion).isEmpty()) {
+  /** Returns the values of {@link #oneOf} that these rules allow. */
+  public List<String> oneOf(ReplayRules rules) {
+    if (unknown(rules).isEmpty()) {
       return oneOf();
     }
     var values = new ArrayList<>(oneOf());
-    options.getWidenedList().stream()
-        .filter(widening -> widening.getSince() > formatVersion)
-        .forEach(later -> values.removeAll(later.getOneOfList()));
+    rules.later(field).forEach(later -> values.removeAll(later.getOneOfList()));
     return List.copyOf(values);
   }
 
-  /** Returns the largest value that this format version allows. */
-  public long atMost(int formatVersion) {
-    return unknown(formatVersion)
+  /** Returns the largest value that these rules allow. */
+  public long atMost(ReplayRules rules) {
+    return unknown(rules)
         .map(widening -> Integer.toUnsignedLong(widening.getAtMost()))
         .filter(most -> most > 0)
         .orElseGet(this::atMost);
   }
 
-  /** Returns the maximum length in characters that this format version allows. */
-  public int maxLength(int formatVersion) {
-    if (ofClients && formatVersion < FormatVersion.LARGE_FIELDS) {
+  /** Returns the maximum length in characters that these rules allow. */
+  public int maxLength(ReplayRules rules) {
+    if (ofClients && rules.has(OldRule.SMALL_FIELDS)) {
       return DEFAULT_MAX_LENGTH;
     }
-    return unknown(formatVersion)
+    return unknown(rules)
         .map(Widening::getMaxLength)
         .filter(most -> most > 0)
         .orElseGet(this::maxLength);
   }
 
-  /** Returns the minimum number of elements in the OVN schema of this format version. */
-  public int ovnMin(int formatVersion) {
-    return unknown(formatVersion).map(Widening::getOvnMin).orElse(options.getOvnMin());
+  /** Returns the minimum number of elements in the OVN schema of these rules. */
+  public int ovnMin(ReplayRules rules) {
+    return unknown(rules).map(Widening::getOvnMin).orElse(options.getOvnMin());
   }
 
   public boolean isMap() {
@@ -283,15 +278,15 @@ public final class Column {
   }
 
   public int maxElements() {
-    return maxElements(FormatVersion.VERSION);
+    return maxElements(ReplayRules.NONE);
   }
 
-  /** Returns the maximum number of elements that this format version allows. */
-  public int maxElements(int formatVersion) {
+  /** Returns the maximum number of elements that these rules allow. */
+  public int maxElements(ReplayRules rules) {
     if (options.getMaxElements() != 0) {
       return options.getMaxElements();
     }
-    return (ofClients || references.isPresent()) && formatVersion >= FormatVersion.LARGE_FIELDS
+    return (ofClients || references.isPresent()) && !rules.has(OldRule.SMALL_FIELDS)
         ? ModelLimits.REFERENCES_PER_FIELD
         : ModelLimits.ELEMENTS_PER_FIELD;
   }

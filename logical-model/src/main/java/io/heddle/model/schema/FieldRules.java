@@ -1,10 +1,11 @@
 package io.heddle.model.schema;
 
 import com.google.protobuf.Message;
-import io.heddle.model.net.AddressText;
 import io.heddle.model.net.Formats;
 import io.heddle.model.net.OvnSpelling;
-import io.heddle.model.net.PortAddresses;
+import io.heddle.model.replay.OldRefusals;
+import io.heddle.model.replay.OldRule;
+import io.heddle.model.replay.ReplayRules;
 import io.heddle.v1.Format;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,31 +15,27 @@ import java.util.Optional;
 public final class FieldRules {
   private FieldRules() {}
 
-  /**
-   * Returns the faults in the row's fields.
-   *
-   * @param formatVersion the format version of the cluster: older ones allow fewer values
-   */
-  public static List<InvalidValue> faults(Kind kind, Message row, int formatVersion) {
+  /** Returns the faults in the row's fields. Older rules allow fewer values. */
+  public static List<InvalidValue> faults(Kind kind, Message row, ReplayRules rules) {
     var faults = new ArrayList<InvalidValue>();
     var unknown = row.getUnknownFields().asMap().keySet();
     if (!unknown.isEmpty()) {
       faults.add(new InvalidValue(Optional.empty(), -1, "has unknown fields: " + unknown));
     }
     for (var column : kind.columns()) {
-      check(column, row, formatVersion, faults);
+      check(column, row, rules, faults);
     }
-    if (formatVersion >= FormatVersion.RESTRICTING_VALUES) {
+    if (!rules.has(OldRule.DROPPED_RESTRICTIONS)) {
       faults.replaceAll(fault -> RestrictingValues.treated(kind, row, fault));
     }
     return faults;
   }
 
   private static void check(
-      Column column, Message row, int formatVersion, List<InvalidValue> faults) {
+      Column column, Message row, ReplayRules rules, List<InvalidValue> faults) {
     if (column.isRepeated()) {
       if (!column.isDefault(row)) {
-        checkElements(column, column.elements(row), formatVersion, faults);
+        checkElements(column, column.elements(row), rules, faults);
       }
       return;
     }
@@ -55,21 +52,20 @@ public final class FieldRules {
           InvalidValue.of(column, Secrets.HIDDEN + " is only a placeholder; write the real value"));
       return;
     }
-    checkElement(column, value, formatVersion)
-        .ifPresent(why -> faults.add(InvalidValue.of(column, why)));
+    checkElement(column, value, rules).ifPresent(why -> faults.add(InvalidValue.of(column, why)));
   }
 
   private static void checkElements(
-      Column column, List<?> elements, int formatVersion, List<InvalidValue> faults) {
-    int most = column.maxElements(formatVersion);
+      Column column, List<?> elements, ReplayRules rules, List<InvalidValue> faults) {
+    int most = column.maxElements(rules);
     if (elements.size() > most) {
       faults.add(InvalidValue.of(column, elements.size() + " elements, more than " + most));
     }
     for (int i = 0; i < elements.size(); i++) {
-      var fault = checkListed(column, elements.get(i), formatVersion);
+      var fault = checkListed(column, elements.get(i), rules);
       if (fault.isPresent()) {
         faults.add(
-            asOvn(column, i, elements.get(i), formatVersion)
+            asOvn(column, i, elements.get(i), rules)
                 .orElse(new InvalidValue(Optional.of(column), i, fault.get())));
       }
     }
@@ -77,64 +73,53 @@ public final class FieldRules {
 
   /** Returns the fault of an invalid element if OVN can parse at least a part of it. */
   private static Optional<InvalidValue> asOvn(
-      Column column, int index, Object element, int formatVersion) {
-    return formatVersion < FormatVersion.OVN_SPELLING
+      Column column, int index, Object element, ReplayRules rules) {
+    return rules.has(OldRule.NARROW_SPELLING)
             || !(element instanceof String text)
-            || tooLong(column, text, formatVersion).isPresent()
+            || tooLong(column, text, rules).isPresent()
         ? Optional.empty()
         : OvnSpelling.of(column.format(), text)
-            .filter(spelling -> newerMac(column, spelling.text(), formatVersion).isEmpty())
+            .filter(
+                spelling -> OldRefusals.ofText(column.format(), spelling.text(), rules).isEmpty())
             .map(spelling -> InvalidValue.of(column, index, text, spelling));
   }
 
   /** Rejects empty elements. An empty singular field, in contrast, counts as absent. */
-  private static Optional<String> checkListed(Column column, Object element, int formatVersion) {
+  private static Optional<String> checkListed(Column column, Object element, ReplayRules rules) {
     boolean formless = column.format() == Format.TEXT || column.format() == Format.PORT_ADDRESSES;
     return element.equals("") && !formless
         ? Optional.of("an element may not be empty")
-        : checkElement(column, element, formatVersion);
+        : checkElement(column, element, rules);
   }
 
-  private static Optional<String> checkElement(Column column, Object value, int formatVersion) {
+  private static Optional<String> checkElement(Column column, Object value, ReplayRules rules) {
     if (value instanceof Message entry && column.isMap()) {
       var fields = entry.getDescriptorForType().getFields();
       var key = String.valueOf(entry.getField(fields.get(0)));
       var mapped = entry.getField(fields.get(1));
-      return noneOf(column, key, formatVersion)
-          .or(() -> tooLong(column, key, formatVersion))
+      return noneOf(column, key, rules)
+          .or(() -> tooLong(column, key, rules))
           .or(
               () ->
                   mapped instanceof String text
-                      ? tooLong(column, text, formatVersion)
-                      : number(column, mapped, formatVersion));
+                      ? tooLong(column, text, rules)
+                      : number(column, mapped, rules));
     }
     if (!(value instanceof String text)) {
-      return number(column, value, formatVersion);
+      return number(column, value, rules);
     }
-    var fault = noneOf(column, text, formatVersion);
+    var fault = noneOf(column, text, rules);
     if (fault.isEmpty()) {
-      fault = tooLong(column, text, formatVersion);
+      fault = tooLong(column, text, rules);
     }
     if (fault.isEmpty()) {
-      fault = newerMac(column, text, formatVersion);
+      fault = OldRefusals.ofText(column.format(), text, rules);
     }
     return fault.isEmpty() ? Formats.fault(column.format(), text) : fault;
   }
 
-  /** Returns the fault of a text that begins with a MAC address that older members refuse. */
-  private static Optional<String> newerMac(Column column, String text, int formatVersion) {
-    if (formatVersion >= FormatVersion.ALL_MACS
-        || (column.format() != Format.MAC_ADDRESS && column.format() != Format.PORT_ADDRESSES)) {
-      return Optional.empty();
-    }
-    var word = text.strip().split(" ", 2)[0];
-    return AddressText.mac(word)
-        .filter(mac -> PortAddresses.standsForNextHop(mac.low()))
-        .map(mac -> "a MAC address that begins with 0a:fe or 0a:ff " + NewerParts.CAUSE);
-  }
-
-  private static Optional<String> noneOf(Column column, String text, int formatVersion) {
-    var known = column.oneOf(formatVersion);
+  private static Optional<String> noneOf(Column column, String text, ReplayRules rules) {
+    var known = column.oneOf(rules);
     if (known.isEmpty() || known.contains(text)) {
       return Optional.empty();
     }
@@ -155,17 +140,15 @@ public final class FieldRules {
         : "the supported values (" + String.join(", ", named) + " or empty)";
   }
 
-  private static Optional<String> number(Column column, Object value, int formatVersion) {
+  private static Optional<String> number(Column column, Object value, ReplayRules rules) {
     if (value instanceof Integer number) {
-      return outOfRange(column, Integer.toUnsignedLong(number), formatVersion);
+      return outOfRange(column, Integer.toUnsignedLong(number), rules);
     }
-    return value instanceof Long number
-        ? outOfRange(column, number, formatVersion)
-        : Optional.empty();
+    return value instanceof Long number ? outOfRange(column, number, rules) : Optional.empty();
   }
 
-  private static Optional<String> outOfRange(Column column, long number, int formatVersion) {
-    long most = column.atMost(formatVersion);
+  private static Optional<String> outOfRange(Column column, long number, ReplayRules rules) {
+    long most = column.atMost(rules);
     if (number > most) {
       return Optional.of(number + " is more than " + most);
     }
@@ -174,8 +157,8 @@ public final class FieldRules {
         : Optional.empty();
   }
 
-  private static Optional<String> tooLong(Column column, String text, int formatVersion) {
-    int most = column.maxLength(formatVersion);
+  private static Optional<String> tooLong(Column column, String text, ReplayRules rules) {
+    int most = column.maxLength(rules);
     return text.length() > most
         ? Optional.of(text.length() + " characters, more than " + most)
         : Optional.empty();

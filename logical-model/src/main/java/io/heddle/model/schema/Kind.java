@@ -4,6 +4,8 @@ import com.google.protobuf.Any;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
+import io.heddle.model.replay.OldRule;
+import io.heddle.model.replay.ReplayRules;
 import io.heddle.v1.KindOptions;
 import io.heddle.v1.SchemaProto;
 import java.util.Arrays;
@@ -112,9 +114,9 @@ public final class Kind {
     return options().getObserved();
   }
 
-  /** Returns whether rows of this kind exist in this format version. */
-  public boolean isKnown(int formatVersion) {
-    return options().getSince() <= formatVersion;
+  /** Returns whether rows of this kind exist under these rules. */
+  public boolean isKnown(ReplayRules rules) {
+    return rules.knows(descriptor);
   }
 
   /**
@@ -169,18 +171,14 @@ public final class Kind {
   }
 
   /** Returns the columns of a new row that are explicitly false unless its writer sets them. */
-  public List<Column> startingFalse(int formatVersion) {
-    return formatVersion < FormatVersion.STARTING_FALSE ? List.of() : startingFalse;
+  public List<Column> startingFalse(ReplayRules rules) {
+    return rules.has(OldRule.ABSENT_FALSE) ? List.of() : startingFalse;
   }
 
-  /**
-   * Returns the builder of a new row with its initial values.
-   *
-   * @param formatVersion the format version of the cluster
-   */
-  public Message.Builder begin(int formatVersion) {
+  /** Returns the builder of a new row with its initial values. */
+  public Message.Builder begin(ReplayRules rules) {
     var row = prototype.newBuilderForType();
-    startingFalse(formatVersion).forEach(column -> column.write(row, false));
+    startingFalse(rules).forEach(column -> column.write(row, false));
     return row;
   }
 

@@ -3,6 +3,7 @@ package io.heddle.model.schema;
 import com.google.protobuf.Any;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
+import io.heddle.model.replay.ReplayRules;
 import io.heddle.v1.Transaction;
 import java.util.UUID;
 import java.util.regex.Pattern;
@@ -61,7 +62,7 @@ public final class Secrets {
       var row = kind.parse(packed);
       var blind = row.toBuilder();
       var invalid =
-          FieldRules.faults(kind, row, FormatVersion.VERSION).stream()
+          FieldRules.faults(kind, row, ReplayRules.NONE).stream()
               .flatMap(fault -> fault.column().stream())
               .toList();
       kind.columns().stream()

@@ -1,6 +1,7 @@
 package io.heddle.model.state;
 
 import com.google.protobuf.Message;
+import io.heddle.model.replay.OldRule;
 import io.heddle.model.schema.Column;
 import io.heddle.model.schema.IndexKey;
 import io.heddle.model.schema.Kind;
@@ -68,7 +69,7 @@ final class CascadingDelete {
       case REMOVE -> write(place, row, without(column, row.value(), place.uuid()));
       case RESTRICT, UNRECOGNIZED -> {
         var restriction = new Restriction(place, column, row);
-        if (draft.deletesTogether()) {
+        if (!draft.rules().has(OldRule.SEPARATE_DELETION)) {
           restrictions.add(restriction);
         } else {
           refuse(restriction);

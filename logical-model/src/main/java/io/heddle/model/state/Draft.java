@@ -9,8 +9,8 @@ import io.heddle.model.allocation.PendingTransaction;
 import io.heddle.model.allocation.SubnetAllocation;
 import io.heddle.model.allocation.TagAllocation;
 import io.heddle.model.allocation.UsedAddresses;
-import io.heddle.model.schema.Column;
-import io.heddle.model.schema.FormatVersion;
+import io.heddle.model.replay.OldRule;
+import io.heddle.model.replay.ReplayRules;
 import io.heddle.model.schema.IndexKey;
 import io.heddle.model.schema.Kind;
 import io.heddle.model.schema.ModelLimits;
@@ -56,7 +56,7 @@ public final class Draft implements PendingTransaction {
   private final Snapshot before;
   private final Writer writer;
   private final long revision;
-  private final int formatVersion;
+  private final ReplayRules rules;
   private final Map<RowIdentity, Integer> touched = new LinkedHashMap<>();
 
   private List<RowIdentity> places = List.of();
@@ -75,9 +75,9 @@ public final class Draft implements PendingTransaction {
     this.before = before;
     this.writer = writer;
     this.revision = revision;
-    this.formatVersion = FormatVersion.of(before);
+    this.rules = before.rules();
     this.rows = new PendingRows(before);
-    this.rowCheck = new RowCheck(this, rows, before.invalid, formatVersion);
+    this.rowCheck = new RowCheck(this, rows, before.invalid, rules);
     this.pools = before.pools;
     this.addresses = before.addresses;
   }
@@ -173,23 +173,8 @@ public final class Draft implements PendingTransaction {
   }
 
   @Override
-  public boolean honoursRequests() {
-    return formatVersion >= FormatVersion.REQUESTED_KEYS;
-  }
-
-  @Override
-  public boolean reservesZones() {
-    return formatVersion >= FormatVersion.AFTER_0_2;
-  }
-
-  /** Whether a row can be deleted together with a row that refers to it and has another owner. */
-  boolean deletesTogether() {
-    return formatVersion >= FormatVersion.COMMON_DELETION;
-  }
-
-  @Override
-  public boolean isKnown(Column column) {
-    return column.isKnown(formatVersion);
+  public ReplayRules rules() {
+    return rules;
   }
 
   @Override
@@ -228,7 +213,7 @@ public final class Draft implements PendingTransaction {
   public void put(int operation, Kind kind, UUID uuid, Message value) {
     var place = new RowIdentity(kind, uuid);
     touched.put(place, operation);
-    write(kind, uuid, ProtectedColumns.apply(kind, old(place), value, writer, formatVersion));
+    write(kind, uuid, ProtectedColumns.apply(kind, old(place), value, writer, rules));
   }
 
   /**
@@ -312,10 +297,10 @@ public final class Draft implements PendingTransaction {
     new CascadingDelete(this).settle();
     new NameResolution(this).settle();
     pools = new NumberAllocation(this, before.pools).settle();
-    new TagAllocation(this, formatVersion).settle();
-    if (formatVersion >= FormatVersion.SUBNET_POOLS) {
+    new TagAllocation(this).settle();
+    if (!rules.has(OldRule.NO_SUBNET_POOLS)) {
       new SubnetAllocation(this, before.addresses).settle();
-      new GatewayNetworks(this, before.addresses, formatVersion).settle();
+      new GatewayNetworks(this, before.addresses).settle();
     }
     touched.keySet().forEach(rowCheck::check);
     if (violations.isEmpty()) {

@@ -1,6 +1,5 @@
 package io.heddle.model.state;
 
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.v1.HistoryRecord;
 import io.vavr.collection.TreeMap;
 import java.io.DataInputStream;
@@ -123,16 +122,14 @@ public final class History {
 
   /**
    * Writes the history of a snapshot: two revisions, then the commits and the held ones, each list
-   * after its length. Writes nothing while older members may have to read the result.
+   * after its length.
    */
   public static void write(Snapshot snapshot, DataOutputStream to) throws IOException {
-    if (FormatVersion.of(snapshot) >= FormatVersion.HISTORY) {
-      var history = snapshot.history;
-      to.writeLong(history.completeAfter);
-      to.writeLong(history.newest);
-      write(history.commits.valuesIterator().toJavaList(), to);
-      write(history.held, to);
-    }
+    var history = snapshot.history;
+    to.writeLong(history.completeAfter);
+    to.writeLong(history.newest);
+    write(history.commits.valuesIterator().toJavaList(), to);
+    write(history.held, to);
   }
 
   private static void write(List<PastCommit> commits, DataOutputStream to) throws IOException {

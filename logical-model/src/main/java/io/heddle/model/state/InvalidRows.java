@@ -3,6 +3,7 @@ package io.heddle.model.state;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnknownFieldSet;
 import io.heddle.model.relation.UuidSets;
+import io.heddle.model.replay.ReplayRules;
 import io.heddle.model.schema.Column;
 import io.heddle.model.schema.FieldRules;
 import io.heddle.model.schema.IndexKey;
@@ -45,7 +46,7 @@ public record InvalidRows(
    * and other invalid values are removed, unless they restrict traffic. Empty if the row would mean
    * something else without an invalid value.
    */
-  public static Optional<Message> part(Message row, List<InvalidValue> faults, int formatVersion) {
+  public static Optional<Message> part(Message row, List<InvalidValue> faults, ReplayRules rules) {
     var valid = row.toBuilder();
     for (var fault : faults) {
       if (fault.kept()) {
@@ -67,13 +68,12 @@ public record InvalidRows(
         .flatMap(fault -> fault.column().stream())
         .filter(Column::isRepeated)
         .distinct()
-        .forEach(
-            column -> valid.setField(column.field(), elements(column, row, faults, formatVersion)));
+        .forEach(column -> valid.setField(column.field(), elements(column, row, faults, rules)));
     return Optional.of(valid.build());
   }
 
   private static List<Object> elements(
-      Column column, Message row, List<InvalidValue> faults, int formatVersion) {
+      Column column, Message row, List<InvalidValue> faults, ReplayRules rules) {
     var all = column.elements(row);
     var readings =
         faults.stream()
@@ -81,7 +81,7 @@ public record InvalidRows(
             .collect(Collectors.toMap(InvalidValue::element, InvalidValue::reading));
     var kept = new ArrayList<>();
     // A fault of the field as a whole is that it has too many elements.
-    int count = readings.containsKey(-1) ? column.maxElements(formatVersion) : all.size();
+    int count = readings.containsKey(-1) ? column.maxElements(rules) : all.size();
     for (int i = 0; i < count; i++) {
       var reading = readings.get(i);
       if (reading == null) {
@@ -93,13 +93,10 @@ public record InvalidRows(
     return kept;
   }
 
-  /** Checks the rows by the rules of a format version. */
-  public static InvalidRows of(Iterable<Row> rows, int formatVersion) {
+  public static InvalidRows of(Iterable<Row> rows, ReplayRules rules) {
     var invalid = NONE;
     for (var row : rows) {
-      invalid =
-          invalid.with(
-              row, FieldRules.faults(row.kind(), row.value(), formatVersion), formatVersion);
+      invalid = invalid.with(row, FieldRules.faults(row.kind(), row.value(), rules), rules);
     }
     return invalid;
   }
@@ -113,13 +110,13 @@ public record InvalidRows(
   }
 
   /** Replaces the entry of a row by one with these faults. */
-  InvalidRows with(Row row, List<InvalidValue> faults, int formatVersion) {
+  InvalidRows with(Row row, List<InvalidValue> faults, ReplayRules rules) {
     var others = without(row.kind(), row.uuid());
     if (faults.isEmpty()) {
       return others;
     }
     var valid =
-        part(row.value(), faults, formatVersion)
+        part(row.value(), faults, rules)
             .map(value -> new Row(row.uuid(), value, row.created(), row.version()));
     var kind = row.kind();
     var part = new Part(row, valid);

@@ -1,8 +1,9 @@
 package io.heddle.model.state;
 
 import com.google.protobuf.Message;
+import io.heddle.model.replay.OldRule;
+import io.heddle.model.replay.ReplayRules;
 import io.heddle.model.schema.Column;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Kind;
 import io.heddle.model.schema.Row;
 import io.heddle.v1.LogicalSwitchPort;
@@ -19,9 +20,9 @@ final class ProtectedColumns {
    * @param value the row that the writer sent
    */
   static Message apply(
-      Kind kind, Optional<Row> old, Message value, Draft.Writer writer, int formatVersion) {
+      Kind kind, Optional<Row> old, Message value, Draft.Writer writer, ReplayRules rules) {
     var kept = writer == Draft.Writer.IMPORT ? value : keep(kind, old, value, writer);
-    return old.isPresent() ? kept : begin(kind, kept, formatVersion);
+    return old.isPresent() ? kept : begin(kind, kept, rules);
   }
 
   /** Restores the columns that the writer may not change. */
@@ -47,15 +48,15 @@ final class ProtectedColumns {
   }
 
   /** Sets the initial values of columns that the writer of a new row left out. */
-  private static Message begin(Kind kind, Message value, int formatVersion) {
+  private static Message begin(Kind kind, Message value, ReplayRules rules) {
     // A commit of its own would outdate the state delta of the client's next transaction.
-    if (formatVersion >= FormatVersion.LINKS_START_UP
+    if (!rules.has(OldRule.LINKS_START_DOWN)
         && value instanceof LogicalSwitchPort port
         && port.getType().equals("router")) {
       return port.toBuilder().setUp(true).build();
     }
     Message.Builder begun = null;
-    for (var column : kind.startingFalse(formatVersion)) {
+    for (var column : kind.startingFalse(rules)) {
       if (column.isDefault(value)) {
         begun = begun == null ? kind.edit(value) : begun;
         column.write(begun, false);

@@ -1,12 +1,12 @@
 package io.heddle.model.state;
 
+import io.heddle.model.replay.OldRefusals;
+import io.heddle.model.replay.ReplayRules;
 import io.heddle.model.schema.Column;
 import io.heddle.model.schema.FieldRules;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.NewerParts;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.RowIdentity;
-import io.heddle.v1.Chassis;
 import java.util.Optional;
 
 /**
@@ -16,17 +16,17 @@ import java.util.Optional;
 final class RowCheck {
   private final Draft draft;
   private final PendingRows rows;
-  private final int formatVersion;
+  private final ReplayRules rules;
   private final UniquenessCheck uniqueness;
   private InvalidRows invalid;
 
   /**
    * @param invalid the invalid rows before the draft
    */
-  RowCheck(Draft draft, PendingRows rows, InvalidRows invalid, int formatVersion) {
+  RowCheck(Draft draft, PendingRows rows, InvalidRows invalid, ReplayRules rules) {
     this.draft = draft;
     this.rows = rows;
-    this.formatVersion = formatVersion;
+    this.rules = rules;
     this.uniqueness = new UniquenessCheck(draft::index, draft::row);
     this.invalid = invalid;
   }
@@ -48,24 +48,16 @@ final class RowCheck {
   }
 
   private void check(Row row) {
-    var faults = FieldRules.faults(row.kind(), row.value(), formatVersion);
-    invalid = invalid.with(row, faults, formatVersion);
+    var faults = FieldRules.faults(row.kind(), row.value(), rules);
+    invalid = invalid.with(row, faults, rules);
     for (var fault : faults) {
       if (!fault.isSpelling() && fault.column().filter(c -> !isNew(row, c)).isEmpty()) {
         draft.fault(row, fault.path(), fault.message());
       }
     }
-    if (formatVersion < FormatVersion.ENCRYPTED_TARGETS
-        && row.value() instanceof Chassis chassis
-        && chassis.getTarget().startsWith("ssl:")) {
-      draft.fault(
-          row,
-          "target",
-          "connecting to hosts by TLS is possible once all members of the cluster are updated");
-    }
-    if (formatVersion < FormatVersion.VERSION) {
-      NewerParts.check(
-          row, formatVersion, (field, message) -> draft.violation(row, field, message));
+    if (!rules.isNewest()) {
+      OldRefusals.ofTarget(row.value(), rules).ifPresent(why -> draft.fault(row, "target", why));
+      NewerParts.check(row, rules, (field, message) -> draft.violation(row, field, message));
     }
     // OVSDB's indexes keep the rows of its clients unique, but a rollback does not pass them.
     if (draft.restores(new RowIdentity(row.kind(), row.uuid()))) {
@@ -81,9 +73,7 @@ final class RowCheck {
   void repeat(RowIdentity place) {
     if (invalid.part(place.kind(), place.uuid()).isPresent()) {
       var now = draft.row(place).orElseThrow();
-      invalid =
-          invalid.with(
-              now, FieldRules.faults(now.kind(), now.value(), formatVersion), formatVersion);
+      invalid = invalid.with(now, FieldRules.faults(now.kind(), now.value(), rules), rules);
     }
   }
 

@@ -5,6 +5,7 @@ import io.heddle.model.allocation.NumberAllocation;
 import io.heddle.model.allocation.NumberPool;
 import io.heddle.model.allocation.UsedAddresses;
 import io.heddle.model.relation.UuidSets;
+import io.heddle.model.replay.ReplayRules;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.IndexKey;
 import io.heddle.model.schema.Kind;
@@ -196,14 +197,14 @@ public final class SnapshotFile {
               .filter(row -> row.kind().type() == ClusterVersion.class)
               .findFirst()
               .map(row -> row.as(ClusterVersion.class).getVersion())
-              .orElse(1);
-      var invalid = InvalidRows.of(rows, formatVersion);
+              .orElse(ReplayRules.FIRST_VERSION);
+      var invalid = InvalidRows.of(rows, FormatVersion.rules(formatVersion));
       var pools = pools();
       var valid =
           new Snapshot(
                   revision, byKind, indexes.join(), pools, UsedAddresses.EMPTY, receipts, invalid)
               .valid();
-      var addresses = UsedAddresses.of(valid, FormatVersion.of(valid));
+      var addresses = UsedAddresses.of(valid);
       return new Snapshot(revision, byKind, indexes.join(), pools, addresses, receipts, invalid);
     }
 

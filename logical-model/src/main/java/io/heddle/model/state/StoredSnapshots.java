@@ -1,7 +1,7 @@
 package io.heddle.model.state;
 
 import io.heddle.model.allocation.NumberAllocation;
-import io.heddle.model.schema.FormatVersion;
+import io.heddle.model.replay.OldRule;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.RowIdentity;
 import io.heddle.model.schema.Schema;
@@ -35,12 +35,12 @@ public final class StoredSnapshots {
   /**
    * Returns the rows of a backup together with the running cluster's rows about itself. These get
    * the new revision as their version, because their versions must grow, whichever of the two
-   * snapshots was ahead. From {@link FormatVersion#RESTORE_KEEPS_FACTS} on, its facts stay too.
+   * snapshots was ahead. Its facts stay too.
    */
   public static Snapshot restore(Snapshot saved, Snapshot running, long revision) {
-    return FormatVersion.of(running) >= FormatVersion.RESTORE_KEEPS_FACTS
-        ? numbered(RestoredRows.of(saved, running, revision))
-        : withOldFacts(saved, running, revision);
+    return running.rules().has(OldRule.RESTORED_FACTS)
+        ? withOldFacts(saved, running, revision)
+        : numbered(RestoredRows.of(saved, running, revision));
   }
 
   /** Gives new numbers to the hosts and facts that have lost theirs. */

@@ -1,7 +1,6 @@
 package io.heddle.model.store;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.TransactionResult;
 import io.heddle.v1.AuditRecord;
@@ -68,9 +67,6 @@ public final class AuditLog {
    * asked for them.
    */
   private static String access(TransactionResult applied) {
-    if (FormatVersion.of(applied.snapshot()) < FormatVersion.AUDITED_ACCESS) {
-      return "";
-    }
     if (applied.changes().stream()
         .anyMatch(change -> change.kind().type() == AuthorityChange.class)) {
       return "began to replace the authority";

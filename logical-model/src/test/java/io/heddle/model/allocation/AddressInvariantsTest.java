@@ -10,10 +10,8 @@ import io.heddle.model.net.PortAddresses;
 import io.heddle.model.net.PortAddresses.Dynamic;
 import io.heddle.model.net.PortAddresses.Known;
 import io.heddle.model.net.Prefix;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Edit;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitch;
@@ -123,9 +121,7 @@ class AddressInvariantsTest {
   void givenAddressesAreUniqueAllowedAndStable(long seed) throws IOException {
     var random = new Random(seed);
     var rows = new TestRows();
-    if (seed % 2 != 0) {
-      rows.observe(Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build()));
-    }
+    if (seed % 2 != 0) {}
     rows.commit(Edit.put(LogicalRouter.newBuilder().setName("router").build()));
     for (int i = 0; i < 3; i++) {
       rows.commit(Edit.put(LogicalSwitch.newBuilder().setName("s" + i).build()));

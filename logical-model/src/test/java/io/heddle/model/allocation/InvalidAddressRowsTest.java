@@ -8,11 +8,9 @@ import io.heddle.model.TestRows;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.model.net.PortAddresses.Known;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Draft;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Edit;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Receipt;
@@ -75,7 +73,6 @@ class InvalidAddressRowsTest {
   void addressesAreUniqueAndFreeOnesAreGiven(long seed) throws IOException {
     var random = new Random(seed);
     var rows = new TestRows();
-    rows.observe(Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build()));
     rows.commit(Edit.put(SWITCH, TestRows.sw("s")));
     var snapshot = rows.snapshot;
     for (int i = 0; i < 150; i++) {

@@ -6,6 +6,7 @@ import static io.heddle.model.store.Edit.update;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.heddle.model.FirstRows;
 import io.heddle.model.TestRows;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.RowProblems;
@@ -13,7 +14,6 @@ import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Difference;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.state.TakenNumbers;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitch;
@@ -22,7 +22,6 @@ import io.heddle.v1.Operation;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** The tunnel keys that rows request in their options. */
@@ -30,17 +29,6 @@ class RequestedKeysTest {
   private static final String KEY = "requested-tnl-key";
 
   private final TestRows rows = new TestRows();
-
-  @BeforeEach
-  void understand() {
-    version(FormatVersion.REQUESTED_KEYS);
-  }
-
-  private void version(int version) {
-    var row = ClusterVersion.newBuilder().setVersion(version).build();
-    var there = rows.snapshot.rows(ClusterVersion.class).keySet().stream().findFirst();
-    rows.observe(there.map(uuid -> update(uuid, row, "version")).orElse(put(row)));
-  }
 
   private static Operation logicalSwitch(String name, String key) {
     return put(TestRows.sw(name).toBuilder().putOtherConfig(KEY, key).build());
@@ -97,9 +85,10 @@ class RequestedKeysTest {
   void theFirstOfSeveralEqualRequestsWins() throws IOException {
     rows.commit(put(TestRows.sw("s")), port("p1", "7"));
     rows.refuseOnce(port("p2", "7"));
-    version(FormatVersion.REQUESTED_KEYS - 1);
+    rows.snapshot = FirstRows.ofFormat(5);
+    rows.commit(put(TestRows.sw("s")), port("p1", "7"));
     rows.commit(port("p2", "7"), port("p3", "9"));
-    version(FormatVersion.REQUESTED_KEYS);
+    rows.observe(FirstRows.format(FormatVersion.VERSION));
     assertEquals(7, rows.port("p1").getTunnelKey());
     assertTrue(rows.port("p2").getTunnelKey() != 7);
     assertEquals(9, rows.port("p3").getTunnelKey(), "what was requested before is honoured");

@@ -15,7 +15,6 @@ import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Difference;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Edit;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitch;
@@ -39,9 +38,7 @@ class SubnetAllocationTest {
   private final TestRows rows = new TestRows();
 
   @BeforeEach
-  void support() {
-    rows.observe(put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build()));
-  }
+  void support() {}
 
   private static Operation node(String name) {
     return giving(name, "subnet_pool", POOL);

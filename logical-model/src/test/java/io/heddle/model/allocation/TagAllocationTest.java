@@ -7,8 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.heddle.model.TestRows;
-import io.heddle.model.schema.FormatVersion;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Operation;
 import java.util.List;
@@ -107,7 +105,6 @@ class TagAllocationTest {
   /** Otherwise a port of type localnet would go on sending to the VLAN. */
   @Test
   void aTagEndsWithItsRequest() {
-    rows.observe(put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build()));
     rows.commit(put(child("net", "", 100).build()), any("a", "vm"), any("b", "vm"));
     clearRequest("net");
     clearRequest("a");

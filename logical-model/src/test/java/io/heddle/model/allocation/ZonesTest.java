@@ -3,6 +3,7 @@ package io.heddle.model.allocation;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.heddle.model.FirstRows;
 import io.heddle.model.TestRows;
 import io.heddle.model.Thorough;
 import io.heddle.model.apply.Restoration;
@@ -15,7 +16,6 @@ import io.heddle.model.state.SnapshotFile;
 import io.heddle.model.state.TakenNumbers;
 import io.heddle.model.store.Edit;
 import io.heddle.v1.Chassis;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.Operation;
 import io.heddle.v1.PortBinding;
@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 
 /** The connection tracking zones of ports at their chassis. */
 class ZonesTest {
-  private static final int ZONES = 40959;
+  private static final int ZONES = 24_575;
 
   private final TestRows rows = new TestRows();
   private int ofport;
@@ -40,10 +40,9 @@ class ZonesTest {
     rows.commit(Edit.put(TestRows.chassis("hv1")), Edit.put(TestRows.chassis("hv2")));
   }
 
-  private void version(int version) {
-    var row = ClusterVersion.newBuilder().setVersion(version).build();
-    var there = rows.snapshot.rows(ClusterVersion.class).keySet().stream().findFirst();
-    rows.observe(there.map(uuid -> Edit.put(uuid, row)).orElse(Edit.put(row)));
+  private void beginAt(int format) {
+    rows.snapshot = FirstRows.ofFormat(format);
+    hosts();
   }
 
   private PortBinding.Builder binding(String chassis, String port) {
@@ -74,7 +73,7 @@ class ZonesTest {
 
   @Test
   void eachBoundPortHasItsOwnZone() throws IOException {
-    version(FormatVersion.ZONES);
+
     rows.observe(bind("hv1", "a"), bind("hv1", "b"), bind("hv2", "c"));
     assertEquals(List.of(1, 2, 1), List.of(zone("a"), zone("b"), zone("c")));
     rows.observe(Edit.put(row("a").uuid(), binding("hv1", "a").build()));
@@ -94,8 +93,8 @@ class ZonesTest {
   }
 
   @Test
-  void routersWaitForAZone() {
-    version(FormatVersion.ZONES);
+  void routersOfFormat6WaitForAZone() {
+    beginAt(6);
     int zones = 8_192;
     rows.commit(
         IntStream.rangeClosed(0, zones)
@@ -110,7 +109,7 @@ class ZonesTest {
 
   @Test
   void routersGetNoZoneOfOvnKubernetes() {
-    version(FormatVersion.AFTER_0_2);
+
     int zones = 8_192 - 5;
     rows.commit(
         IntStream.rangeClosed(0, zones)
@@ -131,7 +130,7 @@ class ZonesTest {
   @Test
   @Thorough
   void moreThanTwentyThousandRoutersHaveZonesOfTheirOwn() {
-    version(FormatVersion.AFTER_0_2);
+
     int most = 8_192 - 5 + 16_384;
     routers(0, 16_384);
     routers(16_384, most + 1 - 16_384);
@@ -152,14 +151,14 @@ class ZonesTest {
 
   @Test
   void portsKeepTheirZonesWhenRoutersGetThatRange() throws IOException {
-    version(FormatVersion.ZONES);
+    beginAt(6);
     var pool = "zone/" + rows.uuid(Chassis.class, "hv1");
     rows.snapshot = TakenNumbers.in(rows.snapshot, pool, 1, 24_575);
     rows.observe(bind("hv1", "old"));
     routers(0, 8_193);
     assertEquals(List.of(24_576, 0), List.of(zone("old"), router(8_192).getNatZone()));
 
-    version(FormatVersion.AFTER_0_2);
+    rows.observe(FirstRows.format(FormatVersion.VERSION));
     assertEquals(List.of(24_576, 24_577), List.of(zone("old"), router(8_192).getNatZone()));
     rows.snapshot = TestRows.reloaded(rows.snapshot);
     rows.observe(bind("hv1", "new"));
@@ -173,16 +172,16 @@ class ZonesTest {
   }
 
   @Test
-  void boundPortsGetZonesOnceAllMembersAreUpdated() throws IOException {
-    version(FormatVersion.ZONES - 1);
+  void boundPortsOfFormat5GetZonesWithTheRaise() throws IOException {
+    beginAt(5);
     rows.observe(bind("hv1", "a"), bind("hv1", "b"));
     assertEquals(0, zone("a"));
-    assertEquals(List.of(), problems(), "nothing is missing yet");
+
     assertEquals(rows.snapshot.pools, TestRows.reloaded(rows.snapshot).pools);
     var older = new ByteArrayOutputStream();
     SnapshotFile.write(rows.snapshot, older);
 
-    version(FormatVersion.ZONES);
+    rows.observe(FirstRows.format(FormatVersion.VERSION));
     assertEquals(3, zone("a") + zone("b"));
     assertEquals(3, rows.changes.size(), "the version and both ports: " + rows.changes);
     assertEquals(rows.snapshot.pools, TestRows.reloaded(rows.snapshot).pools);
@@ -193,12 +192,12 @@ class ZonesTest {
 
   @Test
   void backupsContainZones() throws IOException {
-    version(FormatVersion.ZONES);
+
     rows.observe(bind("hv1", "gone"), bind("hv1", "a"));
     rows.observe(unbind("gone"));
     var backup = new ByteArrayOutputStream();
     SnapshotFile.write(rows.snapshot, backup);
-    rows.observe(unbind("a"));
+    rows.snapshot = FirstRows.NEW_STORE;
     rows.commit(Restoration.of(backup.toByteArray()));
     assertEquals(2, zone("a"));
     rows.observe(bind("hv1", "b"));
@@ -223,7 +222,7 @@ class ZonesTest {
 
   @Test
   void portsWithoutAZoneAreAProblemAndGetTheNextFreeOne() throws IOException {
-    version(FormatVersion.ZONES);
+
     crowd();
     rows.observe(bind("hv1", "a"), bind("hv1", "b"), bind("hv1", "c"), bind("hv1", "d"));
     var used = Stream.of("a", "b", "c", "d").map(this::zone).toList();

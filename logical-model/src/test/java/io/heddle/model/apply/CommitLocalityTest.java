@@ -6,15 +6,14 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.model.Depth;
+import io.heddle.model.FirstRows;
 import io.heddle.model.Rollbacks;
 import io.heddle.model.Work;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Edit;
 import io.heddle.v1.Acl;
 import io.heddle.v1.Chassis;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Operation;
@@ -40,11 +39,9 @@ class CommitLocalityTest {
   /** All ports are in all groups, and there are three ACLs for every four ports. */
   private static final class Cluster {
     final Work work = new Work();
-    private Snapshot snapshot = Snapshot.empty();
+    private Snapshot snapshot = FirstRows.NEW_STORE;
 
     Cluster(int ports) {
-      commit(
-          List.of(Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build())));
       var rows = new ArrayList<Operation>();
       rows.add(Edit.put(Chassis.newBuilder().setName("hv").build()));
       GROUPS.forEach(name -> rows.add(Edit.put(PortGroup.newBuilder().setName(name).build())));

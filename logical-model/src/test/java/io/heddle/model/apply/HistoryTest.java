@@ -6,17 +6,16 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Timestamp;
+import io.heddle.model.FirstRows;
 import io.heddle.model.Rollbacks;
 import io.heddle.model.TestRows;
 import io.heddle.model.Thorough;
 import io.heddle.model.schema.ModelLimits;
-import io.heddle.model.schema.NewerParts;
 import io.heddle.model.state.History;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.PastCommit;
 import io.heddle.model.state.SnapshotFile;
 import io.heddle.model.store.Edit;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.NbGlobal;
 import io.heddle.v1.Operation;
@@ -25,12 +24,10 @@ import io.heddle.v1.Precondition;
 import io.heddle.v1.Transaction;
 import io.heddle.v1.UnconfirmedCommit;
 import java.io.ByteArrayOutputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 /** The history's limits, stale plans, and commits that wait for a confirmation. */
@@ -151,24 +148,16 @@ class HistoryTest {
     Rollbacks.assertRestores(before, rows.snapshot);
   }
 
-  /** Members of version 6 skip fields that they do not know, and all must do the same. */
+  /** Release 0.2.0 has skipped the fields that it did not know. */
   @Test
-  void olderClustersIgnoreTheNewFields() throws IOException {
-    var old = new TestRows();
-    var uuid = UUID.randomUUID();
-    old.observe(Edit.put(uuid, ClusterVersion.newBuilder().setVersion(6).build()));
+  void entriesOfFormat6IgnoreTheNewFields() {
+    var old = TestRows.ofFormat(6);
     var transaction =
         unconfirmed(Edit.put(sw("blue"))).toBuilder().setOwner("file").setRollback(1).build();
     assertFalse(old.commit(transaction).hasConfirmBy());
     assertEquals(Map.of(), old.network("blue").getExternalIdsMap());
-    assertEquals(3, NewerParts.of(transaction, 6).size());
-    var written = new ByteArrayOutputStream();
-    History.write(old.snapshot, new DataOutputStream(written));
-    assertEquals(0, written.size());
 
-    long raised =
-        old.observe(Edit.put(uuid, ClusterVersion.newBuilder().setVersion(7).build()))
-            .getRevision();
+    long raised = old.observe(FirstRows.format(7)).getRevision();
     assertEquals(raised, old.snapshot.history.completeAfter());
   }
 }

@@ -10,13 +10,11 @@ import io.heddle.model.migration.Migrations;
 import io.heddle.model.relation.Operation;
 import io.heddle.model.relation.OperationMessages;
 import io.heddle.model.relation.UuidBytes;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.state.SnapshotFile;
 import io.heddle.model.store.Edit;
 import io.heddle.v1.Chassis;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Guard;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.Migration;
@@ -38,8 +36,6 @@ class ImportTest {
 
   @BeforeEach
   void beginMigration() {
-    var version = ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build();
-    store.commit(Edit.observation(Edit.put(version))).join();
     var migration =
         Migration.newBuilder()
             .setNorthbound("unix:/nb")

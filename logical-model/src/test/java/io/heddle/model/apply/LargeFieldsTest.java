@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.heddle.model.FirstRows;
 import io.heddle.model.TestRows;
 import io.heddle.model.relation.Atom;
 import io.heddle.model.relation.Datum;
@@ -12,7 +13,6 @@ import io.heddle.model.relation.OperationMessages;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.SnapshotFile;
 import io.heddle.model.store.Edit;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.Transaction;
@@ -27,22 +27,18 @@ import org.junit.jupiter.api.Test;
 /** Values that were too large for an older format version take effect without another write. */
 class LargeFieldsTest {
   private static final UUID SWITCH = new UUID(1, 1);
-  private static final UUID VERSION = new UUID(2, 2);
+
   private static final String LONG = "x".repeat(300);
 
-  private final TestRows rows = new TestRows();
+  private final TestRows rows = TestRows.ofFormat(6);
 
   @BeforeEach
   void writeUnderTheOlderVersion() {
-    version(FormatVersion.LARGE_FIELDS - 1);
+
     Datum ids = Datum.Pairs.EMPTY.with(Atom.of("groups"), Atom.of(LONG));
     var insert = new Operation.Insert("Logical_Switch", SWITCH, HashMap.of("external_ids", ids));
     rows.apply(Transaction.newBuilder().setOvsdb(OperationMessages.write(List.of(insert))).build());
     assertEquals("", value());
-  }
-
-  private void version(int number) {
-    rows.observe(Edit.put(VERSION, ClusterVersion.newBuilder().setVersion(number).build()));
   }
 
   private String value() {
@@ -51,8 +47,8 @@ class LargeFieldsTest {
   }
 
   @Test
-  void theyTakeEffectWhenAllMembersAreUpdated() {
-    version(FormatVersion.LARGE_FIELDS);
+  void theyTakeEffectWithTheRaise() {
+    rows.observe(FirstRows.format(FormatVersion.VERSION));
     assertEquals(LONG, value());
     assertTrue(rows.changes.stream().anyMatch(change -> change.uuid().equals(SWITCH)));
   }
@@ -61,7 +57,7 @@ class LargeFieldsTest {
   void theyTakeEffectWhenAnOlderBackupIsRestored() throws IOException {
     var backup = new ByteArrayOutputStream();
     SnapshotFile.write(rows.snapshot, backup);
-    version(FormatVersion.LARGE_FIELDS);
+    rows.observe(FirstRows.format(FormatVersion.VERSION));
     rows.commit(Restoration.of(backup.toByteArray()));
     assertEquals(LONG, value());
   }
@@ -72,7 +68,7 @@ class LargeFieldsTest {
         Edit.put(LogicalRouter.newBuilder().setName("g").putOptions("chassis", "hv1").build()),
         Edit.put(LogicalRouter.newBuilder().setName("r").putOptions("transport", "auto").build()));
     assertEquals(0, zone("g"));
-    version(FormatVersion.LARGE_FIELDS);
+    rows.observe(FirstRows.format(FormatVersion.VERSION));
     assertNotEquals(0, zone("g"));
     assertEquals(0, zone("r"));
   }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Message;
+import io.heddle.model.FirstRows;
 import io.heddle.model.TestRows;
 import io.heddle.model.cluster.Ownership;
 import io.heddle.model.schema.FormatVersion;
@@ -47,7 +48,7 @@ class RestorationTest {
                     Controller.newBuilder().setName(name).setIncarnation(incarnation).build())));
     var shares = members.keySet().stream().collect(Collectors.toMap(name -> name, name -> 100));
     cluster.observe(Edit.put(Division.newBuilder().putAllShares(shares).build()));
-    cluster.observe(Edit.put(ClusterVersion.newBuilder().setVersion(version).build()));
+    cluster.observe(FirstRows.format(version));
   }
 
   private static byte[] file(Snapshot snapshot) throws IOException {
@@ -64,14 +65,14 @@ class RestorationTest {
   @ParameterizedTest
   @ValueSource(ints = {0, 50})
   void restoresRowsExceptThoseOfTheRunningCluster(int farther) throws IOException {
-    run(backup, 1, Map.of("m1", "before", "gone", "before"));
+    run(backup, FormatVersion.OLDEST, Map.of("m1", "before", "gone", "before"));
     IntStream.range(0, farther)
         .forEach(
             i ->
                 backup.commit(
                     Edit.put(TestRows.sw("s").toBuilder().putExternalIds("n", "" + i).build())));
     backup.commit(Edit.put(TestRows.sw("saved")));
-    run(running, 2, Map.of("m1", "now", "m2", "now", "m3", "now"));
+    run(running, FormatVersion.VERSION, Map.of("m1", "now", "m2", "now", "m3", "now"));
     running.commit(Edit.put(TestRows.sw("later")));
     var before = running.snapshot;
 
@@ -84,7 +85,7 @@ class RestorationTest {
       assertEquals(values(before, type), values(after, type));
       assertEquals(before.rows(type).keySet(), after.rows(type).keySet());
     }
-    assertEquals(2, FormatVersion.of(after));
+    assertEquals(FormatVersion.VERSION, FormatVersion.of(after));
     var gone = Schema.rows().kind(Controller.class);
     assertTrue(after.named(gone, "gone").isEmpty());
     // Switches refuse old epochs, and the backup's switches may have seen a later one than this

@@ -5,13 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.model.TestRows;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Difference;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.state.SnapshotFile;
 import io.heddle.model.store.Edit;
 import io.heddle.v1.Chassis;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LearnedNextHops;
 import io.heddle.v1.LearnedRoute;
 import io.heddle.v1.LogicalRouter;
@@ -31,13 +29,7 @@ import org.junit.jupiter.api.Test;
 
 /** A restore takes the configuration from the backup, and the facts from the running cluster. */
 class RestoredFactsTest {
-  private final TestRows rows = cluster(FormatVersion.VERSION);
-
-  private static TestRows cluster(int version) {
-    var rows = new TestRows();
-    rows.observe(Edit.put(ClusterVersion.newBuilder().setVersion(version).build()));
-    return rows;
-  }
+  private final TestRows rows = new TestRows();
 
   private static Snapshot network(TestRows rows) {
     rows.observe(Edit.put(TestRows.chassis("hv1")), Edit.put(TestRows.chassis("hv2")));
@@ -169,7 +161,7 @@ class RestoredFactsTest {
 
   @Test
   void aNewClusterTakesAllFacts() throws IOException {
-    var backup = network(cluster(FormatVersion.VERSION));
+    var backup = network(new TestRows());
     restore(rows, backup);
     assertEquals(
         List.of(),
@@ -178,7 +170,7 @@ class RestoredFactsTest {
 
   @Test
   void aHostOfANewClusterKeepsItsUuidAndKey() throws IOException {
-    var backup = network(cluster(FormatVersion.VERSION));
+    var backup = network(new TestRows());
     rows.observe(Edit.put(TestRows.chassis("early")));
     var early = rows.row(Chassis.class, "early");
     assertEquals("hv1", backup.row(Chassis.class, early.uuid()).orElseThrow().name());
@@ -191,8 +183,8 @@ class RestoredFactsTest {
   }
 
   @Test
-  void duringAnUpgradeAllMembersTakeTheOldFacts() throws IOException {
-    var old = cluster(FormatVersion.RESTORE_KEEPS_FACTS - 1);
+  void anEntryOfFormat8RestoresTheOldFacts() throws IOException {
+    var old = TestRows.ofFormat(8);
     var backup = network(old);
     old.observe(neighbour("00:00:5e:00:53:02"));
     restore(old, backup);

@@ -14,14 +14,12 @@ import io.heddle.model.relation.Clause;
 import io.heddle.model.relation.Datum;
 import io.heddle.model.relation.Operation;
 import io.heddle.model.relation.OperationMessages;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Kind;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.store.Edit;
 import io.heddle.v1.Acl;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
@@ -143,8 +141,6 @@ class UnusableRowsTest {
 
   @Test
   void keepsRulesWhoseMatchIsTooLong() {
-    var version = ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build();
-    rows.observe(Edit.put(version));
     var rule = new UUID(2, 3);
     var longest = "1" + " ".repeat(1_048_575);
     ovsdb(

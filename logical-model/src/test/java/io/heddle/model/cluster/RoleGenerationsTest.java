@@ -5,13 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.model.MemoryStore;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Edit;
 import io.heddle.v1.Chassis;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Division;
 import io.heddle.v1.RoleGeneration;
 import java.util.List;
@@ -29,8 +27,6 @@ class RoleGenerationsTest {
 
   @BeforeEach
   void start() {
-    var version = ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build();
-    store.commit(Edit.observation(Edit.put(version))).join();
     chassis = chassis("hv1");
     other = chassis("hv2");
     divide(1);

@@ -8,12 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.Timestamp;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.net.AddressText;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.store.Edit;
 import io.heddle.v1.Acl;
 import io.heddle.v1.Chassis;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.ConnectionQuery;
 import io.heddle.v1.ConnectionReport;
 import io.heddle.v1.LogicalRouter;
@@ -43,11 +41,6 @@ class ObservationsTest {
 
   ObservationsTest() {
     store.subscribe(names::committed);
-    store
-        .commit(
-            Edit.observation(
-                Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build())))
-        .join();
     commit(Edit.put(HOST, Chassis.newBuilder().setName("hv1").build()));
     for (var tenant : List.of("a", "b")) {
       commit(Edit.put(LogicalRouter.newBuilder().setName(tenant).build()));

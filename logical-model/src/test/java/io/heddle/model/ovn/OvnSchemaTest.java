@@ -18,7 +18,7 @@ import io.heddle.model.relation.ColumnSchema;
 import io.heddle.model.relation.ColumnType;
 import io.heddle.model.relation.DatabaseSchema;
 import io.heddle.model.relation.TableSchema;
-import io.heddle.model.schema.FormatVersion;
+import io.heddle.model.replay.ReplayRules;
 import io.vavr.collection.TreeMap;
 import io.vavr.collection.TreeSet;
 import java.io.IOException;
@@ -113,10 +113,10 @@ class OvnSchemaTest {
   }
 
   private static DatabaseSchema former(OvnDatabase database) {
-    int formatVersion = FormatVersion.OVN_26_03 - 1;
+
     return database == OvnDatabase.NORTHBOUND
-        ? OvnSchema.of(formatVersion).schema()
-        : Southbound.schema(formatVersion);
+        ? OvnSchema.of(ReplayRules.OVN_23_03).schema()
+        : Southbound.schema(ReplayRules.OVN_23_03);
   }
 
   private static void compare(JsonObject json, DatabaseSchema database, int tables, int columns) {

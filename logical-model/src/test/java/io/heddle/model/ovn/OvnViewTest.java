@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import com.google.protobuf.Message;
 import io.heddle.model.DeltaReplay;
+import io.heddle.model.FirstRows;
 import io.heddle.model.net.SwitchPeer;
 import io.heddle.model.ovn.northbound.OvnChanges;
 import io.heddle.model.ovn.northbound.OvnTables;
@@ -19,7 +20,6 @@ import io.heddle.model.schema.Row;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Edit;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitch;
@@ -37,10 +37,7 @@ class OvnViewTest {
   private static final Datum NO_TEXT = Datum.of(Atom.of(""));
   private static final Datum NO_FLAG = Datum.Atoms.EMPTY;
 
-  private static final ClusterVersion NEWEST =
-      ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build();
-
-  private Snapshot snapshot = Snapshot.empty();
+  private Snapshot snapshot = FirstRows.NEW_STORE;
 
   private void commit(Transaction transaction) {
     var applied = DeltaReplay.apply(snapshot, transaction);
@@ -112,7 +109,7 @@ class OvnViewTest {
 
   @Test
   void toolsOfEachVersionFindThePeerInTheColumnTheyWrote() {
-    commit(Edit.observation(Edit.put(NEWEST)));
+
     var port =
         LogicalSwitchPort.newBuilder().setName("one").setLogicalSwitch("s").setType("switch");
     commit(
@@ -130,7 +127,7 @@ class OvnViewTest {
 
   @Test
   void aNetworkFunctionKeepsItsPortsWhenTheirSwitchIsDeleted() {
-    commit(Edit.observation(Edit.put(NEWEST)));
+
     var port = new UUID(1, 1);
     var id = Datum.of(Atom.of(port));
     var function =
@@ -159,7 +156,7 @@ class OvnViewTest {
 
   @Test
   void newPortsAreDownUnlessTheClientSetsUp() {
-    commit(Edit.observation(Edit.put(NEWEST)));
+
     for (var up : List.of(NO_FLAG, Datum.of(Atom.of(true)), Datum.of(Atom.of(false)))) {
       var port = HashMap.of("name", Datum.of(Atom.of("p")), "up", up);
       var id = new UUID(1, 1);
@@ -177,6 +174,7 @@ class OvnViewTest {
 
   @Test
   void anAbsentTextIsEmptyWhereOvnRequiresOne() {
+    snapshot = FirstRows.ofFormat(5);
     var port =
         LogicalRouterPort.newBuilder()
             .setName("one")
@@ -194,7 +192,8 @@ class OvnViewTest {
     assertEquals(List.of(), row(LogicalRouterPort.class).getNetworksList());
 
     // Since OVN 26.03, the column may be an empty set.
-    commit(Edit.observation(Edit.put(NEWEST)));
+    commit(Edit.observation(FirstRows.format(FormatVersion.VERSION)));
+
     assertEquals(NO_FLAG, seen("Logical_Router_Port").get("networks"));
     update("Logical_Router_Port", HashMap.of("networks", Datum.of(Atom.of("10.0.0.1/24"))));
     update("Logical_Router_Port", HashMap.of("networks", NO_FLAG));

@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.model.DeltaReplay;
+import io.heddle.model.FirstRows;
 import io.heddle.model.Rollbacks;
 import io.heddle.model.Seeds;
-import io.heddle.model.apply.StateMachine;
 import io.heddle.model.ovn.northbound.OvnChanges;
 import io.heddle.model.ovn.northbound.OvnSchema;
 import io.heddle.model.ovn.northbound.OvnTables;
@@ -29,13 +29,10 @@ import io.heddle.model.relation.RowChange;
 import io.heddle.model.relation.TableSchema;
 import io.heddle.model.relation.Tables;
 import io.heddle.model.relation.UuidSets;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.state.SnapshotFile;
-import io.heddle.model.store.Edit;
 import io.heddle.model.store.LastCommits;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Transaction;
 import io.vavr.collection.HashMap;
 import io.vavr.collection.HashSet;
@@ -80,7 +77,7 @@ class OvsdbHistoryTest {
   private DatabaseSchema schema = OvnSchema.database();
   private Interpreter interpreter = new Interpreter(schema);
   private MemoryTables plain = MemoryTables.empty(schema);
-  private Snapshot snapshot = Snapshot.empty();
+  private Snapshot snapshot = FirstRows.NEW_STORE;
   private LastCommits last = LastCommits.none(0);
   private final List<Snapshot> history = new ArrayList<>();
   private Random random = new Random(0);
@@ -88,16 +85,16 @@ class OvsdbHistoryTest {
   @ParameterizedTest
   @Seeds(6)
   void rowsAndTablesStayEqual(long seed) throws IOException {
-    var version = ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build();
-    snapshot = StateMachine.apply(snapshot, Edit.observation(Edit.put(version))).snapshot();
+
     compareHistories(seed);
   }
 
-  /** Clusters with members of an older version have fewer tables and columns. */
+  /** Log entries of release 0.1.0 have fewer tables and columns. */
   @ParameterizedTest
   @Seeds(value = 2, kept = 406_654_019)
-  void rowsAndTablesOfOvn2303StayEqualInOlderClusters(long seed) throws IOException {
-    schema = OvnSchema.of(FormatVersion.of(snapshot)).schema();
+  void rowsAndTablesOfOvn2303StayEqualInAReplay(long seed) throws IOException {
+    snapshot = FirstRows.ofFormat(5);
+    schema = OvnSchema.of(snapshot.rules()).schema();
     interpreter = new Interpreter(schema);
     plain = MemoryTables.empty(schema);
     compareHistories(seed);
@@ -120,7 +117,7 @@ class OvsdbHistoryTest {
       var told = OvnChanges.of(snapshot, applied.snapshot(), applied.changes());
       assertEquals(changes(expected.changes()), changes(told), () -> "" + operations);
       told.forEach(OvsdbHistoryTest::assertNewVersion);
-      if (FormatVersion.of(snapshot) >= FormatVersion.HISTORY) {
+      if (snapshot.rules().isNewest()) {
         Rollbacks.assertRestores(snapshot, applied.snapshot());
       }
       plain = plain.after(expected.changes());

@@ -3,6 +3,7 @@ package io.heddle.model.ovn;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.heddle.model.DeltaReplay;
+import io.heddle.model.FirstRows;
 import io.heddle.model.relation.Atom;
 import io.heddle.model.relation.Clause;
 import io.heddle.model.relation.Datum;
@@ -14,7 +15,6 @@ import io.heddle.model.schema.ModelLimits;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Edit;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.Transaction;
 import io.vavr.collection.HashMap;
@@ -42,8 +42,9 @@ class SearchLimitsTest {
   }
 
   private Snapshot upgraded() {
-    var version = ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build();
-    return DeltaReplay.apply(old, Edit.observation(Edit.put(version))).snapshot();
+
+    return DeltaReplay.apply(old, Edit.observation(FirstRows.format(FormatVersion.VERSION)))
+        .snapshot();
   }
 
   /** The first error of a transaction that repeats an operation and then inserts a row. */

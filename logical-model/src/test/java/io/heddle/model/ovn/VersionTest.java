@@ -3,6 +3,7 @@ package io.heddle.model.ovn;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
+import io.heddle.model.FirstRows;
 import io.heddle.model.apply.StateMachine;
 import io.heddle.model.ovn.northbound.OvnTables;
 import io.heddle.model.state.Snapshot;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class VersionTest {
   private static final UUID SWITCH = new UUID(1, 0);
 
-  private Snapshot snapshot = Snapshot.empty();
+  private Snapshot snapshot = FirstRows.NEW_STORE;
 
   /** Applies the operations and returns the switch's {@code _version}. */
   private UUID apply(Operation... operations) {

@@ -3,6 +3,7 @@ package io.heddle.model.problem;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
+import io.heddle.model.FirstRows;
 import io.heddle.model.apply.StateMachine;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
@@ -22,7 +23,7 @@ class DifferentMacsTest {
   private static final String WRONG = "0a:00:00:00:00:99";
 
   private final DifferentMacs macs = new DifferentMacs();
-  private Snapshot snapshot = Snapshot.empty();
+  private Snapshot snapshot = FirstRows.NEW_STORE;
   private List<Problem> told = List.of();
 
   @BeforeEach

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.heddle.model.FirstRows;
 import io.heddle.model.apply.StateMachine;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
@@ -26,7 +27,7 @@ class UnmatchedInterfacesTest {
 
   private final UnmatchedInterfaces interfaces = new UnmatchedInterfaces();
   private final Map<String, List<String>> told = new TreeMap<>();
-  private Snapshot snapshot = Snapshot.empty();
+  private Snapshot snapshot = FirstRows.NEW_STORE;
 
   @BeforeEach
   void fill() {

@@ -2,6 +2,7 @@ package io.heddle.model.problem;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.heddle.model.FirstRows;
 import io.heddle.model.apply.StateMachine;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
@@ -23,7 +24,7 @@ class WrittenRowsTest {
           + " remove it if you set it yourself";
 
   private final Problems board = new Problems();
-  private Snapshot snapshot = Snapshot.empty();
+  private Snapshot snapshot = FirstRows.NEW_STORE;
 
   private List<RowId> write(Operation... operations) {
     var applied = StateMachine.apply(snapshot, Edit.transaction(operations));

@@ -4,19 +4,18 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.heddle.model.FirstRows;
 import io.heddle.model.apply.StateMachine;
 import io.heddle.model.relation.Atom;
 import io.heddle.model.relation.Datum;
 import io.heddle.model.relation.Operation;
 import io.heddle.model.relation.OperationMessages;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.state.TransactionResult;
 import io.heddle.v1.AuditRecord;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.ChassisPrivate;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.KindChanges;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
@@ -36,7 +35,7 @@ class AuditLogTest {
   private static final Origin OPERATOR =
       Origin.newBuilder().setProof(Origin.Proof.CERTIFICATE).setWho("operator").build();
 
-  private Snapshot snapshot = Snapshot.empty();
+  private Snapshot snapshot = FirstRows.NEW_STORE;
   private AuditLog log = AuditLog.EMPTY;
 
   private void apply(Transaction transaction) {
@@ -79,7 +78,7 @@ class AuditLogTest {
             .build());
     apply(Edit.transaction(Edit.delete(LogicalSwitchPort.class, "p1")));
     var records = all(log);
-    assertEquals(List.of(3L, 2L, 1L), records.stream().map(AuditRecord::getRevision).toList());
+    assertEquals(List.of(4L, 3L, 2L), records.stream().map(AuditRecord::getRevision).toList());
     assertEquals(OPERATOR, records.get(2).getOrigin());
     assertEquals(List.of(changes("LogicalSwitch", 1, 0, 0)), records.get(2).getChangesList());
     assertEquals(
@@ -87,7 +86,7 @@ class AuditLogTest {
         records.get(1).getChangesList());
     assertTrue(!records.get(0).hasOrigin());
     assertEquals(List.of(changes("LogicalSwitchPort", 0, 0, 1)), records.get(0).getChangesList());
-    assertEquals(List.of(2L), log.newestFirst(1, 3).map(AuditRecord::getRevision).toList());
+    assertEquals(List.of(3L), log.newestFirst(2, 4).map(AuditRecord::getRevision).toList());
   }
 
   @Test
@@ -110,13 +109,12 @@ class AuditLogTest {
     apply(
         Edit.observation(
             List.of(
-                Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.SOUTHBOUND).build()),
                 Edit.put(Chassis.newBuilder().setName("hv1").build()),
                 Edit.put(ChassisPrivate.newBuilder().setChassis("hv1").build()))));
     var alive = Datum.Pairs.EMPTY.with(Atom.of("neutron:ovn-metadata-sb-cfg"), Atom.of("7"));
     southbound(
         new Operation.Update("Chassis_Private", List.of(), HashMap.of("external_ids", alive)));
-    assertEquals(2, snapshot.revision());
+    assertEquals(3, snapshot.revision());
     assertEquals(List.of(), all(log));
     southbound(new Operation.Delete("Chassis_Private", List.of()));
     assertEquals(List.of(changes("ChassisPrivate", 0, 0, 1)), all(log).get(0).getChangesList());
@@ -162,7 +160,7 @@ class AuditLogTest {
     assertEquals(7, log.forgotten());
     snapshot = snapshot.at(7);
     apply(aSwitch("red"));
-    assertEquals(List.of(8L, 1L), all(log).stream().map(AuditRecord::getRevision).toList());
+    assertEquals(List.of(8L, 2L), all(log).stream().map(AuditRecord::getRevision).toList());
     var read = reread();
     assertEquals(7, read.forgotten());
     assertEquals(all(log), all(read));

@@ -14,13 +14,11 @@ import io.heddle.model.MemoryStore;
 import io.heddle.model.apply.GuardAdmission;
 import io.heddle.model.apply.StateMachine;
 import io.heddle.model.host.HostNotes;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Edit;
 import io.heddle.model.store.Store;
 import io.heddle.v1.Acl;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Guard;
 import io.heddle.v1.Transaction;
 import java.util.List;
@@ -81,8 +79,6 @@ class GuardRefusalsTest {
 
   @BeforeEach
   void start() {
-    var version = ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build();
-    store.store.commit(Edit.observation(Edit.put(version))).join();
     cluster.apply(twoNodes() + pod("shop/a", "n1", "") + pod("shop/b", "n1", "") + CLOSED);
   }
 

@@ -16,14 +16,12 @@ import com.google.protobuf.Message;
 import io.heddle.kubernetes.store.RowWriter;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.TestRows;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Edit;
 import io.heddle.v1.Acl;
 import io.heddle.v1.Chassis;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.PortGroup;
@@ -151,11 +149,6 @@ class OwnershipTest {
   @Test
   void noPodIsWithoutItsPolicyBetweenTheTransactionsOfALargeChange() {
     var store = new MemoryStore();
-    store
-        .commit(
-            Edit.observation(
-                Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build())))
-        .join();
     var open = new ArrayList<String>();
     try (var small = new TestCluster(store, 2);
         var unused = store.subscribe((after, changes) -> open.addAll(unprotected(after)))) {
@@ -174,8 +167,6 @@ class OwnershipTest {
   @Test
   void newPodsWaitForTheirOwnPoliciesAndThoseOfRunningPodsOnly() {
     var store = new MemoryStore();
-    var version = ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build();
-    store.commit(Edit.observation(Edit.put(version))).join();
     var objects = new StringBuilder();
     for (var name : List.of("a", "b", "c")) {
       objects.append(namespace(name, "") + pod(name + "/p", "n1", "app: x"));

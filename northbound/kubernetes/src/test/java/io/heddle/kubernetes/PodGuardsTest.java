@@ -12,9 +12,6 @@ import io.heddle.analysis.reach.Analyzer;
 import io.heddle.analysis.reach.OrdinaryGuards;
 import io.heddle.analysis.reach.UntimedAnalysis;
 import io.heddle.model.MemoryStore;
-import io.heddle.model.schema.FormatVersion;
-import io.heddle.model.store.Edit;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Guard;
 import io.heddle.v1.GuardResult.Verdict;
 import java.util.List;
@@ -31,8 +28,6 @@ class PodGuardsTest {
 
   @BeforeEach
   void start() {
-    var version = ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build();
-    store.commit(Edit.observation(Edit.put(version))).join();
     cluster.apply(
         twoNodes()
             + namespace("bank", "")

@@ -16,12 +16,10 @@ import io.heddle.model.analysis.KubernetesMarks;
 import io.heddle.model.analysis.Reachability;
 import io.heddle.model.host.PortClaims;
 import io.heddle.model.problem.Problem;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.store.Edit;
 import io.heddle.v1.Chassis;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Operation;
 import io.heddle.v1.PortBinding;
@@ -41,8 +39,6 @@ final class TracedCluster {
   TracedCluster() {
     network.update(store.snapshot(), List.of());
     var unused = store.subscribe((after, changes) -> uncompiled.addAll(changes));
-    observe(
-        List.of(Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build())));
   }
 
   void commit(Operation... operations) {

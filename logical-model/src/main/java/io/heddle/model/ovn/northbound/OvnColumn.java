@@ -3,8 +3,8 @@ package io.heddle.model.ovn.northbound;
 import com.google.protobuf.Message;
 import io.heddle.model.relation.Atom;
 import io.heddle.model.relation.ColumnSchema;
+import io.heddle.model.replay.ReplayRules;
 import io.heddle.model.schema.Column;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Kind;
 import io.heddle.model.state.Snapshot;
 import java.util.List;
@@ -25,18 +25,12 @@ public sealed interface OvnColumn {
      * version.
      */
     boolean needed(Snapshot snapshot) {
-      return everNeeded() && column.ovnMin(FormatVersion.of(snapshot)) > 0;
+      return column.ovnMin(snapshot.rules()) > 0;
     }
 
     /** Returns whether OVN requires at least one element, or did so in an older schema. */
     boolean everNeeded() {
-      var options = column.options();
-      for (var older : options.getWidenedList()) {
-        if (older.getOvnMin() > 0) {
-          return true;
-        }
-      }
-      return options.getOvnMin() > 0;
+      return column.ovnMin(ReplayRules.NONE) > 0 || column.ovnMin(ReplayRules.OVN_23_03) > 0;
     }
 
     /** Returns whether the column is equal in both rows. */

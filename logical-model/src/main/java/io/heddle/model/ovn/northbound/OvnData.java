@@ -96,7 +96,7 @@ final class OvnData {
         set(entry, type.findFieldByName("value"), pair._2);
         row.addRepeatedField(field, entry.build());
       }
-    } else if (own.everNeeded() && datum.equals(NO_TEXT)) {
+    } else if (datum.equals(NO_TEXT) && own.everNeeded()) {
       return;
     } else if (column.isRepeated()) {
       datum.keys().forEach(key -> row.addRepeatedField(field, value(field, key)));

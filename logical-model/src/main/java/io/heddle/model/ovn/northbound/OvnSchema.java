@@ -10,8 +10,9 @@ import io.heddle.model.relation.ColumnType;
 import io.heddle.model.relation.DatabaseSchema;
 import io.heddle.model.relation.Interpreter;
 import io.heddle.model.relation.TableSchema;
+import io.heddle.model.replay.OldRule;
+import io.heddle.model.replay.ReplayRules;
 import io.heddle.model.schema.Column;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Kind;
 import io.heddle.model.schema.Schema;
 import io.heddle.v1.OnDelete;
@@ -33,23 +34,23 @@ public final class OvnSchema {
 
   public static final String NAME = "OVN_Northbound";
 
-  private static final OvnSchema NEWEST = new OvnSchema(VERSION, FormatVersion.VERSION);
+  private static final OvnSchema NEWEST = new OvnSchema(VERSION, ReplayRules.NONE);
 
-  /** The schema of OVN 23.03, with which clusters of older versions execute transactions. */
-  private static final OvnSchema FORMER = new OvnSchema("7.0.0", FormatVersion.OVN_26_03 - 1);
+  /** The schema of OVN 23.03, for the replay of old log entries. */
+  private static final OvnSchema FORMER = new OvnSchema("7.0.0", ReplayRules.OVN_23_03);
 
   private final Map<String, OvnTable> tables = new LinkedHashMap<>();
   private final Map<Kind, OvnTable> byKind = new HashMap<>();
-  private final int formatVersion;
+  private final ReplayRules rules;
   private final DatabaseSchema database;
   private final Interpreter interpreter;
 
-  private OvnSchema(String version, int formatVersion) {
-    this.formatVersion = formatVersion;
+  private OvnSchema(String version, ReplayRules rules) {
+    this.rules = rules;
     TreeMap<String, TableSchema> schemas = TreeMap.empty();
     for (var kind : Schema.rows().kinds()) {
       boolean ofOvn = !kind.options().getOvnTable().isEmpty() && !kind.options().getSouthbound();
-      if (ofOvn && kind.isKnown(formatVersion)) {
+      if (ofOvn && kind.isKnown(rules)) {
         var table = make(kind);
         tables.put(table.name(), table);
         byKind.put(kind, table);
@@ -69,13 +70,9 @@ public final class OvnSchema {
     return NEWEST;
   }
 
-  /**
-   * Returns the schema with which all members of a cluster execute transactions from the log.
-   *
-   * @param formatVersion the format version of the cluster
-   */
-  public static OvnSchema of(int formatVersion) {
-    return formatVersion < FormatVersion.OVN_26_03 ? FORMER : NEWEST;
+  /** Returns the schema with which all members of a cluster execute transactions from the log. */
+  public static OvnSchema of(ReplayRules rules) {
+    return rules.has(OldRule.OVN_23_03) ? FORMER : NEWEST;
   }
 
   public static Optional<OvnTable> of(Kind kind) {
@@ -109,13 +106,13 @@ public final class OvnSchema {
           column.allocated().isPresent()
               || column.ovnKey().isPresent()
               || column.options().getNotInOvn();
-      if (column.owner().isEmpty() && !outside && column.isKnown(formatVersion)) {
+      if (column.owner().isEmpty() && !outside && column.isKnown(rules)) {
         var own = new OvnColumn.Own(column, keyed(kind, column), schema(column));
         columns.put(column.ovnName(), own);
       }
     }
     for (var reference : Schema.rows().references(kind)) {
-      if (reference.from().isKnown(formatVersion)) {
+      if (reference.from().isKnown(rules)) {
         reference
             .column()
             .owner()
@@ -155,7 +152,7 @@ public final class OvnSchema {
     for (var column : kind.columns()) {
       column
           .ovnKey()
-          .filter(place -> place.startsWith(prefix) && column.isKnown(formatVersion))
+          .filter(place -> place.startsWith(prefix) && column.isKnown(rules))
           .ifPresent(place -> keyed.put(Atom.of(place.substring(prefix.length())), column));
     }
     return Map.copyOf(keyed);
@@ -195,7 +192,7 @@ public final class OvnSchema {
     }
     var key = base(column, field);
     if (field.isRepeated()) {
-      int least = column.ovnMin(formatVersion);
+      int least = column.ovnMin(rules);
       return new ColumnType(key, Optional.empty(), least, ColumnType.UNLIMITED);
     }
     return field.hasPresence() ? ColumnType.optional(key) : ColumnType.scalar(key);
@@ -204,7 +201,7 @@ public final class OvnSchema {
   private BaseType base(Column column, FieldDescriptor field) {
     return switch (field.getJavaType()) {
       case BOOLEAN -> BaseType.BOOLEAN;
-      case INT, LONG -> new BaseType.Integers(column.atLeast(), column.atMost(formatVersion));
+      case INT, LONG -> new BaseType.Integers(column.atLeast(), column.atMost(rules));
       case STRING ->
           column.references().map(to -> reference(column, to)).orElseGet(() -> text(column));
       default -> throw new IllegalArgumentException(field + " has no type in OVSDB");
@@ -220,7 +217,7 @@ public final class OvnSchema {
   /** Heddle's default length limit is not part of the schema; only shorter limits are. */
   private BaseType text(Column column) {
     List<Atom> allowed =
-        column.oneOf(formatVersion).stream().filter(text -> !text.isEmpty()).map(Atom::of).toList();
+        column.oneOf(rules).stream().filter(text -> !text.isEmpty()).map(Atom::of).toList();
     if (!allowed.isEmpty() && !column.options().getOpenInOvn()) {
       return new BaseType.OneOf(AtomType.STRING, TreeSet.ofAll(allowed));
     }

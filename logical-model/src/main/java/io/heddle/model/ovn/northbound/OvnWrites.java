@@ -4,8 +4,8 @@ import com.google.protobuf.Message;
 import io.heddle.model.relation.Atom;
 import io.heddle.model.relation.OvsdbRow;
 import io.heddle.model.relation.RowChange;
+import io.heddle.model.replay.ReplayRules;
 import io.heddle.model.schema.Column;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Kind;
 import io.heddle.model.schema.Owners;
 import io.heddle.model.state.Snapshot;
@@ -33,7 +33,7 @@ public final class OvnWrites {
   private record Move(OvnColumn.Children column, UUID parent, UUID child) {}
 
   private final Snapshot before;
-  private final int formatVersion;
+  private final ReplayRules rules;
   private final OvnSchema schema;
   private final Map<Id, Optional<Message.Builder>> rows = new LinkedHashMap<>();
   private final List<Move> left = new ArrayList<>();
@@ -41,8 +41,8 @@ public final class OvnWrites {
 
   private OvnWrites(Snapshot before) {
     this.before = before;
-    this.formatVersion = FormatVersion.of(before);
-    this.schema = OvnSchema.of(formatVersion);
+    this.rules = before.rules();
+    this.schema = OvnSchema.of(rules);
   }
 
   /** Translates the changes of a transaction on the snapshot. */
@@ -67,7 +67,7 @@ public final class OvnWrites {
       rows.put(id, Optional.empty());
       table.children().forEach(c -> moves(left, c, id, keys(change.before().orElseThrow(), c)));
     } else if (change.before().isEmpty()) {
-      var row = table.kind().begin(formatVersion);
+      var row = table.kind().begin(rules);
       var after = change.after().get();
       table.own().forEach(own -> write(row, own, after));
       rows.put(id, Optional.of(row));

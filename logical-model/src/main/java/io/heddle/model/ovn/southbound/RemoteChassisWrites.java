@@ -8,7 +8,6 @@ import io.heddle.model.relation.Mutation;
 import io.heddle.model.relation.Operation;
 import io.heddle.model.relation.OvsdbRow;
 import io.heddle.model.relation.RowChange;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.Chassis;
@@ -44,11 +43,10 @@ final class RemoteChassisWrites {
 
   /** Returns whether a transaction may be about remote chassis. {@link #refusal} has the rest. */
   static boolean mayApply(List<Operation> operations, Snapshot snapshot) {
-    return FormatVersion.of(snapshot) >= FormatVersion.REMOTE_CHASSIS
-        && (operations.stream()
-                .flatMap(RemoteChassisWrites::otherConfigs)
-                .anyMatch(config -> config.containsKey(KEY))
-            || snapshot.rows(Chassis.class).values().stream().anyMatch(RemoteChassis::is));
+    return operations.stream()
+            .flatMap(RemoteChassisWrites::otherConfigs)
+            .anyMatch(config -> config.containsKey(KEY))
+        || snapshot.rows(Chassis.class).values().stream().anyMatch(RemoteChassis::is);
   }
 
   private static Stream<Datum> otherConfigs(Operation operation) {

@@ -5,7 +5,6 @@ import io.heddle.model.ovn.northbound.OvnWrites.Write;
 import io.heddle.model.relation.Atom;
 import io.heddle.model.relation.Operation;
 import io.heddle.model.relation.RowChange;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.Chassis;
@@ -25,9 +24,8 @@ final class RemotePortWrites {
   private RemotePortWrites() {}
 
   /** Returns whether an operation writes only this column. {@link #refusal} checks the rows. */
-  static boolean permits(Operation.Writing operation, Snapshot snapshot) {
-    return FormatVersion.of(snapshot) >= FormatVersion.REMOTE_BINDINGS
-        && operation instanceof Operation.Update update
+  static boolean permits(Operation.Writing operation) {
+    return operation instanceof Operation.Update update
         && update.table().equals(RouterPortTable.TABLE)
         && update.row().keySet().forAll(COLUMN::equals);
   }

@@ -13,7 +13,8 @@ import io.heddle.model.relation.OvsdbRow;
 import io.heddle.model.relation.RowChange;
 import io.heddle.model.relation.RowChange.ColumnChange;
 import io.heddle.model.relation.TableSchema;
-import io.heddle.model.schema.FormatVersion;
+import io.heddle.model.replay.OldRule;
+import io.heddle.model.replay.ReplayRules;
 import io.heddle.model.schema.Kind;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Change;
@@ -134,18 +135,18 @@ public final class Southbound {
     return new SouthboundTables(snapshot, SCHEMA);
   }
 
-  /** Returns the tables in the schema of a format version. */
-  public static SnapshotTables tables(Snapshot snapshot, int formatVersion) {
-    return new SouthboundTables(snapshot, schema(formatVersion));
+  /** Returns the tables in the schema of these rules. */
+  public static SnapshotTables tables(Snapshot snapshot, ReplayRules rules) {
+    return new SouthboundTables(snapshot, schema(rules));
   }
 
-  public static DatabaseSchema schema(int formatVersion) {
-    return formatVersion < FormatVersion.OVN_26_03 ? SouthboundSchema.FORMER : SCHEMA;
+  public static DatabaseSchema schema(ReplayRules rules) {
+    return rules.has(OldRule.OVN_23_03) ? SouthboundSchema.FORMER : SCHEMA;
   }
 
-  /** Returns the interpreter for the schema of a format version. */
-  public static Interpreter interpreter(int formatVersion) {
-    return formatVersion < FormatVersion.OVN_26_03 ? FORMER : INTERPRETER;
+  /** Returns the interpreter for the schema of these rules. */
+  public static Interpreter interpreter(ReplayRules rules) {
+    return rules.has(OldRule.OVN_23_03) ? FORMER : INTERPRETER;
   }
 
   /** See {@link io.heddle.model.ovn.OvnDatabase#tables(List)}. */
@@ -207,9 +208,7 @@ public final class Southbound {
                         && !(RemoteChassisWrites.concerns(writing)
                             && !permits(writing)
                             && remote.get())
-                    ? refusal(writing, snapshot)
-                        .<Operation>map(Operation.Faulty::of)
-                        .orElse(writing)
+                    ? refusal(writing).<Operation>map(Operation.Faulty::of).orElse(writing)
                     : operation)
         .toList();
   }
@@ -221,17 +220,12 @@ public final class Southbound {
         .map(why -> OvsdbError.of(REFUSED, why));
   }
 
-  private static Optional<OvsdbError> refusal(Operation.Writing operation, Snapshot snapshot) {
-    boolean listeners = isOfListeners(operation);
-    if (!listeners && !permits(operation) && !RemotePortWrites.permits(operation, snapshot)) {
+  private static Optional<OvsdbError> refusal(Operation.Writing operation) {
+    if (!isOfListeners(operation) && !permits(operation) && !RemotePortWrites.permits(operation)) {
       var why = " follows from the northbound database and from the hosts";
       return Optional.of(OvsdbError.of(REFUSED, "what " + operation.table() + " holds" + why));
     }
-    int required = listeners ? FormatVersion.LISTENERS : FormatVersion.SOUTHBOUND;
-    return FormatVersion.of(snapshot) < required
-        ? Optional.of(
-            OvsdbError.of(REFUSED, "possible once all members of the cluster are updated"))
-        : Optional.empty();
+    return Optional.empty();
   }
 
   private static boolean isOfListeners(Operation.Writing operation) {
@@ -270,7 +264,7 @@ public final class Southbound {
   /** See {@link io.heddle.model.ovn.OvnDatabase#writes}. */
   public static List<Write> writes(Snapshot before, List<RowChange> changes) {
     var listeners =
-        FormatVersion.of(before) < FormatVersion.STORED_LISTENERS
+        before.rules().has(OldRule.UNSTORED_LISTENERS)
             ? Stream.<Write>of()
             : ListenerTable.ALL.stream().flatMap(table -> table.writes(before, changes));
     var others =

@@ -1,5 +1,6 @@
 package io.heddle.model.ovn.southbound;
 
+import io.heddle.model.ovn.southbound.SouthboundTable.Release;
 import io.heddle.model.relation.Atom;
 import io.heddle.model.relation.AtomType;
 import io.heddle.model.relation.BaseType;
@@ -8,7 +9,6 @@ import io.heddle.model.relation.BaseType.Strength;
 import io.heddle.model.relation.ColumnType;
 import io.heddle.model.relation.DatabaseSchema;
 import io.heddle.model.relation.TableSchema;
-import io.heddle.model.schema.FormatVersion;
 import io.vavr.collection.TreeMap;
 import io.vavr.collection.TreeSet;
 import java.util.Optional;
@@ -26,21 +26,21 @@ final class SouthboundSchema {
   private static final ColumnType PAIRS = ColumnType.map(STRING, STRING);
 
   /** The schema for clients, that of OVN 26.03. */
-  static final DatabaseSchema DATABASE = database("21.8.0", FormatVersion.VERSION);
+  static final DatabaseSchema DATABASE = database("21.8.0", Release.OVN_26_03);
 
-  /** The schema of OVN 23.03, with which clusters of older versions execute transactions. */
-  static final DatabaseSchema FORMER = database("20.27.0", FormatVersion.OVN_26_03 - 1);
+  /** The schema of OVN 23.03, for the replay of old log entries. */
+  static final DatabaseSchema FORMER = database("20.27.0", Release.OVN_23_03);
 
   private SouthboundSchema() {}
 
-  private static DatabaseSchema database(String version, int formatVersion) {
+  private static DatabaseSchema database(String version, Release release) {
     return new DatabaseSchema(
         "OVN_Southbound",
         version,
-        TreeMap.ofAll(tables(formatVersion), TableSchema::name, table -> table));
+        TreeMap.ofAll(tables(release), TableSchema::name, table -> table));
   }
 
-  private static Stream<TableSchema> tables(int formatVersion) {
+  private static Stream<TableSchema> tables(Release release) {
     return Stream.of(
             newer("ACL_ID").column("id", one(between(0, 32767))),
             newer("Advertised_MAC_Binding")
@@ -356,22 +356,22 @@ final class SouthboundSchema {
                 .column("logical_port", one(STRING))
                 .column("mac", one(STRING))
                 .column("override_dynamic_mac", one(BOOLEAN)))
-        .filter(table -> table.isKnown(formatVersion))
-        .map(table -> table.schema(formatVersion));
+        .filter(table -> table.isKnown(release))
+        .map(table -> table.schema(release));
   }
 
   /** A table whose rows are deleted with the last reference to them. */
   private static SouthboundTable table(String name) {
-    return new SouthboundTable(name, false, 0);
+    return new SouthboundTable(name, false, Release.OVN_23_03);
   }
 
   private static SouthboundTable root(String name) {
-    return new SouthboundTable(name, true, 0);
+    return new SouthboundTable(name, true, Release.OVN_23_03);
   }
 
   /** A table that OVN 26.03 has and OVN 23.03 lacks. */
   private static SouthboundTable newer(String name) {
-    return new SouthboundTable(name, true, FormatVersion.OVN_26_03);
+    return new SouthboundTable(name, true, Release.OVN_26_03);
   }
 
   private static ColumnType one(BaseType key) {

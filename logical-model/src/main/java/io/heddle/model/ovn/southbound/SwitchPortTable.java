@@ -12,7 +12,7 @@ import io.heddle.model.host.VirtualPort;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.SwitchPeer;
 import io.heddle.model.relation.Datum;
-import io.heddle.model.schema.FormatVersion;
+import io.heddle.model.replay.OldRule;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Change;
@@ -138,8 +138,7 @@ final class SwitchPortTable implements RowDerivation {
   }
 
   private static Optional<UUID> chassis(LogicalSwitchPort port, Snapshot snapshot) {
-    if (ON_EACH_HOST.contains(port.getType())
-        && FormatVersion.of(snapshot) >= FormatVersion.UNBOUND_LOCAL_PORTS) {
+    if (ON_EACH_HOST.contains(port.getType()) && !snapshot.rules().has(OldRule.BOUND_LOCAL_PORTS)) {
       return Optional.empty();
     } else if (ServedMachines.is(port)) {
       return ServedMachines.chassis(port, snapshot)

@@ -3,6 +3,7 @@ package io.heddle.model.ovn.southbound;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.heddle.model.DeltaReplay;
+import io.heddle.model.FirstRows;
 import io.heddle.model.apply.StateMachine;
 import io.heddle.model.ovn.OvnDatabase;
 import io.heddle.model.relation.Atom;
@@ -10,7 +11,6 @@ import io.heddle.model.relation.Datum;
 import io.heddle.model.state.Change;
 import io.heddle.model.store.Edit;
 import io.heddle.v1.Chassis;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Encap;
 import io.heddle.v1.GatewayChassis;
 import io.heddle.v1.HaChassis;
@@ -127,10 +127,10 @@ class PortBindingsTest extends SouthboundDatabase {
         LogicalSwitch.newBuilder().setName("s").build(),
         port("vm").setType("localport").build(),
         claim("hv1").build());
-    var row = snapshot.rows(ClusterVersion.class).keySet().iterator().next();
+
     for (int version : List.of(8, 9)) {
       var before = snapshot;
-      var raise = Edit.put(row, ClusterVersion.newBuilder().setVersion(version).build());
+      var raise = FirstRows.format(version);
       var applied = StateMachine.apply(before, Edit.observation(raise));
       snapshot = applied.snapshot();
       assertEquals(version == 8 ? "hv1" : "none", gatewayOf("vm"));

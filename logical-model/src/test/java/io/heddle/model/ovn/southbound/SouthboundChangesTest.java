@@ -6,17 +6,16 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.Message;
 import io.heddle.model.DeltaReplay;
 import io.heddle.model.Depth;
+import io.heddle.model.FirstRows;
 import io.heddle.model.Seeds;
 import io.heddle.model.ovn.OvnDatabase;
 import io.heddle.model.relation.OvsdbRow;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Difference;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Edit;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.ChassisPrivate;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Encap;
 import io.heddle.v1.GatewayChassis;
 import io.heddle.v1.HaChassis;
@@ -58,8 +57,8 @@ class SouthboundChangesTest extends SouthboundDatabase {
     random = new Random(seed);
     int told = 0;
     for (int i = 0; i < NETWORKS || (i < 100 && told <= ENOUGH); i++) {
-      snapshot = Snapshot.empty();
-      observe(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build());
+      snapshot = FirstRows.NEW_STORE;
+
       routers();
       told += changeAtRandom();
     }

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Message;
 import io.heddle.model.DeltaReplay;
+import io.heddle.model.FirstRows;
 import io.heddle.model.ovn.OvnDatabase;
 import io.heddle.model.relation.Atom;
 import io.heddle.model.relation.Datum;
@@ -12,13 +13,11 @@ import io.heddle.model.relation.Operation;
 import io.heddle.model.relation.OperationMessages;
 import io.heddle.model.relation.OperationResult;
 import io.heddle.model.relation.OvsdbRow;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Edit;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.ChassisPrivate;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Encap;
 import io.heddle.v1.NbGlobal;
 import io.heddle.v1.Transaction;
@@ -27,7 +26,7 @@ import java.util.List;
 
 /** OVN's southbound database of one network, for tests that read and write it like clients. */
 abstract class SouthboundDatabase {
-  Snapshot snapshot = Snapshot.empty();
+  Snapshot snapshot = FirstRows.NEW_STORE;
 
   /** Writes rows as Heddle itself does. */
   void observe(Message... rows) {
@@ -41,7 +40,6 @@ abstract class SouthboundDatabase {
   /** Creates the chassis hv1, and the rows that are always there. */
   void host() {
     observe(
-        ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build(),
         NbGlobal.getDefaultInstance(),
         Chassis.newBuilder().setName("hv1").putOtherConfig("ovn-bridge-mappings", "a:b").build(),
         Encap.newBuilder().setChassis("hv1").setType("geneve").setIp("192.0.2.1").build(),

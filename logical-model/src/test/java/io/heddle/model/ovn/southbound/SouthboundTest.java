@@ -12,10 +12,8 @@ import io.heddle.model.relation.Datum;
 import io.heddle.model.relation.Mutation;
 import io.heddle.model.relation.Operation;
 import io.heddle.model.relation.OperationResult;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.store.Edit;
 import io.heddle.v1.Chassis;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.ControllerEvent;
 import io.heddle.v1.Encap;
 import io.heddle.v1.IgmpGroup;
@@ -25,7 +23,6 @@ import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.MacBinding;
-import io.heddle.v1.NbGlobal;
 import io.heddle.v1.PortBinding;
 import io.vavr.collection.HashMap;
 import java.util.List;
@@ -58,7 +55,6 @@ class SouthboundTest extends SouthboundDatabase {
   @Test
   void aHostWithOnlyGreHasATypeThatOvnKnows() {
     observe(
-        ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build(),
         Chassis.newBuilder().setName("hv1").build(),
         Encap.newBuilder().setChassis("hv1").setType("gre").setIp("192.0.2.1").build());
     assertEquals(Datum.of(Atom.of("vxlan")), only("Encap").get("type"));
@@ -94,7 +90,6 @@ class SouthboundTest extends SouthboundDatabase {
 
   private HashMap<String, Datum> neighbour() {
     observe(
-        ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build(),
         LogicalRouter.newBuilder().setName("r").build(),
         LogicalRouterPort.newBuilder()
             .setName("rp")
@@ -147,7 +142,6 @@ class SouthboundTest extends SouthboundDatabase {
   @Test
   void clientsDeleteTheEventsThatTheyHaveHandled() {
     observe(
-        ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build(),
         Chassis.newBuilder().setName("hv1").build(),
         LoadBalancer.newBuilder().setName("web").putVips("192.0.2.1:80", "").build());
     observe(
@@ -248,18 +242,5 @@ class SouthboundTest extends SouthboundDatabase {
     assertEquals(Datum.of(Atom.of(true)), only("SSL").get("bootstrap_ca_cert"));
     transact(set("SB_Global", "connections", SouthboundData.rows(List.of()).orElseThrow()));
     assertEquals(List.of(0L, 1L), List.of(count("Connection"), count("SSL")));
-  }
-
-  @Test
-  void refusesWritesUntilAllMembersAreUpdated() {
-    observe(NbGlobal.getDefaultInstance());
-    for (var operation :
-        List.of(
-            set("SB_Global", "external_ids", pair("a", "b")),
-            new Operation.Insert("Connection", new UUID(1, 2), HashMap.empty()))) {
-      assertEquals(
-          "possible once all members of the cluster are updated",
-          ((OperationResult.Failed) transact(operation).get(0)).error().details());
-    }
   }
 }

@@ -148,11 +148,7 @@ final class ChangeRequests {
               if (failure != null) {
                 throw GrpcErrors.unavailable(failure);
               }
-              var past = new PastChanges(fresh);
-              if (past.lack().isPresent()) {
-                throw GrpcErrors.plain(Code.FAILED_PRECONDITION, past.lack().get());
-              }
-              return reading.apply(past);
+              return reading.apply(new PastChanges(fresh));
             },
             executor);
   }

@@ -5,9 +5,7 @@ import io.grpc.Context;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import io.heddle.model.problem.MatchCheck;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.ModelLimits;
-import io.heddle.model.schema.NewerParts;
 import io.heddle.model.schema.TextCheck;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.store.Store;
@@ -102,10 +100,7 @@ final class CommitRequests {
       return Optional.of(
           refusals.of(new Outcome.Refused(Outcome.Reason.LIMIT, tooMuch), transaction));
     }
-    var faults = NewerParts.of(transaction, FormatVersion.of(store.snapshot()));
-    if (faults.isEmpty()) {
-      faults = TextCheck.faults(transaction);
-    }
+    var faults = TextCheck.faults(transaction);
     if (faults.isEmpty()) {
       faults = language.faults(transaction, store.snapshot());
     }

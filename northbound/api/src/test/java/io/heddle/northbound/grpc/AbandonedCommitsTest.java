@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.model.analysis.AccessAnalysis;
 import io.heddle.model.cluster.MemberMessenger;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
@@ -22,7 +21,6 @@ import io.heddle.northbound.raft.settings.StoreSettings;
 import io.heddle.runtime.BackgroundTasks;
 import io.heddle.runtime.StoppableTime;
 import io.heddle.v1.AccessReport;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Guard;
 import io.heddle.v1.GuardResult;
 import io.heddle.v1.LogicalSwitch;
@@ -62,8 +60,6 @@ class AbandonedCommitsTest {
   @BeforeEach
   void open(@TempDir Path folder) {
     raft = RaftStore.open(StoreSettings.alone(folder).withCommitTimeout(Duration.ofMinutes(2)));
-    var version = ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build();
-    raft.commit(Edit.observation(Edit.put(version))).join();
     var analysis = AccessAnalysis.of(new SlowAnalysis());
     guarded = new GuardedStore(raft, analysis, MemberMessenger.NONE, StoppableTime.stopped());
   }

@@ -64,14 +64,14 @@ class CommitTest {
   @Test
   void committedRowCanBeRead() throws Exception {
     var receipt = served.commit(aSwitch("s1"), aPort("p1", "s1", "0a:00:00:00:00:01 10.0.0.1"));
-    assertEquals(1, receipt.getRevision());
+    assertEquals(2, receipt.getRevision());
     assertEquals(2, receipt.getRowsCount());
     var row =
         served
             .api()
             .get(GetRequest.newBuilder().setKind("LogicalSwitchPort").setName("p1").build());
     assertEquals(receipt.getRows(1).getUuid(), row.getUuid());
-    assertEquals(1, row.getVersion());
+    assertEquals(2, row.getVersion());
     var port = row.getRow().unpack(LogicalSwitchPort.class);
     assertEquals(receipt.getRows(0).getUuid(), port.getLogicalSwitch());
     assertEquals(
@@ -91,7 +91,7 @@ class CommitTest {
     var first = served.commit(transaction);
     served.commit(aSwitch("s2"));
     assertEquals(first, served.commit(transaction));
-    assertEquals(2, served.store.snapshot().revision());
+    assertEquals(3, served.store.snapshot().revision());
   }
 
   @Test

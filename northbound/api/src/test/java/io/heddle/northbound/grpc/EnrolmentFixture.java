@@ -5,9 +5,7 @@ import io.heddle.model.Needs;
 import io.heddle.model.RefusingStore;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.progress.Progress;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Snapshot;
-import io.heddle.model.store.Edit;
 import io.heddle.model.wiring.Replication;
 import io.heddle.northbound.access.AccessControl;
 import io.heddle.northbound.authority.AuthorityUpkeep;
@@ -19,7 +17,6 @@ import io.heddle.northbound.raft.RaftStore;
 import io.heddle.runtime.Assembly;
 import io.heddle.runtime.Scheduler;
 import io.heddle.tls.Tls;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.api.InviteRequest;
 import io.heddle.v1.api.InviteResponse;
 import java.lang.ref.WeakReference;
@@ -66,11 +63,6 @@ abstract class EnrolmentFixture {
 
   void start(String name) throws Exception {
     store = parts.add(RaftStore.open(PatientSettings.alone(top.resolve(name))));
-    store
-        .commit(
-            Edit.observation(
-                Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build())))
-        .join();
     firstRows = new WeakReference<>(store.snapshot());
     tls = parts.add(new Tls(folder.tls()));
     tls.watch(Duration.ofMillis(200), renewed -> {}, complaint -> {});

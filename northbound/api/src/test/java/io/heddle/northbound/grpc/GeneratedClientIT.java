@@ -4,10 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.model.Needs;
-import io.heddle.model.schema.FormatVersion;
-import io.heddle.model.store.Edit;
 import io.heddle.northbound.access.AccessControl;
-import io.heddle.v1.ClusterVersion;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -41,12 +38,6 @@ node client.js "$2"
         var http =
             server.server.serveHttp(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), Optional.empty())) {
-      server
-          .store
-          .commit(
-              Edit.observation(
-                  Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build())))
-          .join();
       var url = "http://127.0.0.1:" + http.address().getPort();
       var process =
           new ProcessBuilder("sh", "-ec", SCRIPT, "sh", folder.toString(), url)

@@ -7,14 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonParser;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.store.Edit;
 import io.heddle.northbound.access.AccessControl;
 import io.heddle.northbound.access.BearerToken;
 import io.heddle.northbound.access.Role;
 import io.heddle.northbound.http.HttpLimits;
 import io.heddle.northbound.http.HttpListener;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalSwitch;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -80,12 +78,6 @@ class HttpApiTest {
 
   @Test
   void resourcesAreCreatedReadAndDeleted() throws Exception {
-    server
-        .store
-        .commit(
-            Edit.observation(
-                Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build())))
-        .join();
     var web = "{\"network\": {\"name\": \"web\", \"subnets\": [\"10.0.1.0/24\"]}}";
     var vm = "{\"port\": {\"name\": \"vm1\", \"network\": \"web\"}}";
     var both = "\"resources\": [" + web + ", " + vm + "]}";

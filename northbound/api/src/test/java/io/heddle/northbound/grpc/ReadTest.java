@@ -174,7 +174,7 @@ class ReadTest {
     all.addAll(names(third));
     assertEquals(IntStream.range(0, 25).mapToObj("p%02d"::formatted).toList(), all);
     assertEquals(
-        List.of(1L, 1L, 1L),
+        List.of(2L, 2L, 2L),
         List.of(first.getRevision(), second.getRevision(), third.getRevision()));
     assertEquals("", third.getNextPageToken());
     // A page can be requested again.
@@ -264,7 +264,7 @@ class ReadTest {
     served.progress.installed(UUID.fromString(get("Chassis", "hv2").getUuid()), 1);
     var status = served.api().getStatus(GetStatusRequest.getDefaultInstance());
     assertTrue(status.getReady());
-    assertEquals(1, status.getRevision());
+    assertEquals(2, status.getRevision());
     assertEquals(1, status.getCompiled());
     assertEquals("hv1", status.getChassis(0).getName());
     assertFalse(status.getChassis(0).getConnected());

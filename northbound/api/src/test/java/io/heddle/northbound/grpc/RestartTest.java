@@ -45,21 +45,21 @@ class RestartTest {
     try (var again = RaftStore.open(settings);
         var second = new TestServer(again)) {
       assertEquals(receipt, second.commit(transaction), "the retry of a commit");
-      assertEquals(2, again.snapshot().revision());
+      assertEquals(3, again.snapshot().revision());
 
-      var upToDate = watch(second, 2);
+      var upToDate = watch(second, 3);
       assertEquals(WatchEvent.Type.CHANGES, upToDate.next().getType());
-      var behind = watch(second, 1);
-      assertEquals(1, behind.next().getRevision());
+      var behind = watch(second, 2);
+      assertEquals(2, behind.next().getRevision());
       var missed = behind.next();
       assertEquals(
           WatchEvent.Type.CHANGES, missed.getType(), "changes from before the restart are known");
-      assertEquals(2, missed.getRevision());
+      assertEquals(3, missed.getRevision());
       assertEquals(1, missed.getChangesCount());
 
       second.commit(aSwitch("s3"));
-      assertEquals(3, upToDate.next().getRevision());
-      assertEquals(3, behind.next().getRevision());
+      assertEquals(4, upToDate.next().getRevision());
+      assertEquals(4, behind.next().getRevision());
     }
   }
 }

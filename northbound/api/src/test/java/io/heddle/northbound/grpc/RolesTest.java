@@ -275,7 +275,7 @@ class RolesTest {
         refused.getStatus().getDescription());
     assertEquals("ROLE_LACKING", TestServer.info(refused).getReason());
     assertEquals("write", TestServer.info(refused).getMetadataOrThrow("role"));
-    assertEquals(0, served.store.snapshot().revision());
+    assertEquals(1, served.store.snapshot().revision());
   }
 
   @Test
@@ -339,7 +339,7 @@ class RolesTest {
 
     var audit = AuditGrpc.newBlockingStub(operator);
     var all = audit.listCommits(ListCommitsRequest.getDefaultInstance()).getCommitsList();
-    assertEquals(List.of(3L, 2L, 1L), revisions(all));
+    assertEquals(List.of(4L, 3L, 2L), revisions(all));
     var second = all.get(1);
     assertEquals("ci", second.getOrigin().getWho());
     assertEquals(Origin.Proof.TOKEN, second.getOrigin().getProof());
@@ -351,19 +351,19 @@ class RolesTest {
 
     var request = ListCommitsRequest.newBuilder();
     assertEquals(
-        List.of(3L, 1L),
+        List.of(4L, 2L),
         revisions(audit.listCommits(request.setWho("neutron").build()).getCommitsList()));
     assertEquals(
-        List.of(3L), revisions(audit.listCommits(request.setLimit(1).build()).getCommitsList()));
+        List.of(4L), revisions(audit.listCommits(request.setLimit(1).build()).getCommitsList()));
     assertEquals(
-        List.of(1L), revisions(audit.listCommits(request.setBefore(3).build()).getCommitsList()));
+        List.of(2L), revisions(audit.listCommits(request.setBefore(4).build()).getCommitsList()));
     assertEquals(
-        List.of(), revisions(audit.listCommits(request.setAfter(1).build()).getCommitsList()));
+        List.of(), revisions(audit.listCommits(request.setAfter(2).build()).getCommitsList()));
     var time = second.getOrigin().getTime();
     var since = ListCommitsRequest.newBuilder().setSince(time).build();
-    assertEquals(List.of(3L, 2L), revisions(audit.listCommits(since).getCommitsList()));
+    assertEquals(List.of(4L, 3L), revisions(audit.listCommits(since).getCommitsList()));
     var until = ListCommitsRequest.newBuilder().setUntil(time).setStaleOk(true).build();
-    assertEquals(List.of(1L), revisions(audit.listCommits(until).getCommitsList()));
+    assertEquals(List.of(2L), revisions(audit.listCommits(until).getCommitsList()));
     assertTrue(Timestamps.isValid(time));
     var tooMany = ListCommitsRequest.newBuilder().setLimit(100_000).build();
     var excess = assertThrows(StatusRuntimeException.class, () -> audit.listCommits(tooMany));

@@ -8,13 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.grpc.Metadata;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.MetadataUtils;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.store.Edit;
 import io.heddle.northbound.access.AccessControl;
 import io.heddle.northbound.access.BearerToken;
 import io.heddle.northbound.access.Role;
 import io.heddle.v1.BgpPeer;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.FieldDifference;
 import io.heddle.v1.api.DiffRequest;
 import io.heddle.v1.api.Filter;
@@ -59,8 +57,6 @@ class SecretsTest {
     }
     access = AccessControl.of(Files.write(folder.resolve("access"), lines));
     served = new TestServer(Optional.empty(), access);
-    var version = ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build();
-    served.store.commit(Edit.observation(Edit.put(version))).join();
     served.commit(Edit.put(peer("sesame")));
   }
 

@@ -61,30 +61,30 @@ class WaitForTest {
 
   @Test
   void futureRevisionIsAwaited() throws Exception {
-    var second = waitFor(2, Stage.COMMITTED);
-    var first = waitFor(1, Stage.COMMITTED);
+    var second = waitFor(3, Stage.COMMITTED);
+    var first = waitFor(2, Stage.COMMITTED);
     waiting(2);
     served.commit(aSwitch("s1"));
     answered(first);
     assertFalse(second.isDone());
     served.commit(aSwitch("s2"));
     answered(second);
-    answered(waitFor(1, Stage.COMMITTED));
+    answered(waitFor(2, Stage.COMMITTED));
     waiting(0);
   }
 
   @Test
   void compiledAndInstalledAreAwaited() throws Exception {
     served.progress.connected(CHASSIS);
-    var compiled = waitFor(1, Stage.COMPILED);
-    var installed = waitFor(1, Stage.INSTALLED);
+    var compiled = waitFor(2, Stage.COMPILED);
+    var installed = waitFor(2, Stage.INSTALLED);
     waiting(2);
     served.commit(aSwitch("s1"));
     eventually("both wait for the compiler", () -> served.progress.waiting() == 2);
-    served.progress.compiled(1);
+    served.progress.compiled(2);
     answered(compiled);
     assertFalse(installed.isDone());
-    served.progress.installed(CHASSIS, 1);
+    served.progress.installed(CHASSIS, 2);
     answered(installed);
   }
 
@@ -93,7 +93,7 @@ class WaitForTest {
     served.commit(aSwitch("s1"));
     var calls =
         new ListenableFuture<?>[] {
-          waitFor(1, Stage.COMPILED), waitFor(1, Stage.INSTALLED), waitFor(9, Stage.COMMITTED)
+          waitFor(2, Stage.COMPILED), waitFor(2, Stage.INSTALLED), waitFor(10, Stage.COMMITTED)
         };
     waiting(3);
     for (var call : calls) {
@@ -112,7 +112,7 @@ class WaitForTest {
             () ->
                 NorthboundGrpc.newBlockingStub(served.channel)
                     .withDeadlineAfter(200, TimeUnit.MILLISECONDS)
-                    .waitFor(request(1, Stage.INSTALLED)));
+                    .waitFor(request(2, Stage.INSTALLED)));
     assertEquals(Code.DEADLINE_EXCEEDED, refused.getStatus().getCode());
     waiting(0);
     eventually("nothing waits for the compiler", () -> served.progress.waiting() == 0);
@@ -121,7 +121,7 @@ class WaitForTest {
   @Test
   void waitEndsAtTheLimit() throws Exception {
     try (var brief = new TestServer(TestLimits.by("longestWait", Duration.ofMillis(100)), 10)) {
-      var refused = refused(Code.DEADLINE_EXCEEDED, brief, request(1, Stage.COMMITTED));
+      var refused = refused(Code.DEADLINE_EXCEEDED, brief, request(2, Stage.COMMITTED));
       assertTrue(refused.getStatus().getDescription().contains("longest_wait"), refused.toString());
       eventually("nobody waits", () -> brief.server.waiting() == 0);
     }
@@ -130,9 +130,9 @@ class WaitForTest {
   @Test
   void waitersAreBounded() throws Exception {
     try (var few = new TestServer(TestLimits.by("waiters", 1), 10)) {
-      var unused = NorthboundGrpc.newFutureStub(few.channel).waitFor(request(1, Stage.COMMITTED));
+      var unused = NorthboundGrpc.newFutureStub(few.channel).waitFor(request(2, Stage.COMMITTED));
       eventually("one waits", () -> few.server.waiting() == 1);
-      var refused = refused(Code.RESOURCE_EXHAUSTED, few, request(2, Stage.COMMITTED));
+      var refused = refused(Code.RESOURCE_EXHAUSTED, few, request(3, Stage.COMMITTED));
       assertEquals("waiters", TestServer.info(refused).getMetadataOrThrow("limit"));
     }
   }

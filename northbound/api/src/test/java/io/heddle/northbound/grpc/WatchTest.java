@@ -96,30 +96,30 @@ class WatchTest {
   @Test
   void newWatchSendsASnapshotAndThenEachChange() {
     served.commit(aSwitch("s1"), aPort("p1", "s1"));
-    var events = watch(0);
+    var events = watch(0, "LogicalSwitch", "LogicalSwitchPort");
     var snapshot = events.next();
     assertEquals(WatchEvent.Type.SNAPSHOT, snapshot.getType());
-    assertEquals(1, snapshot.getRevision());
+    assertEquals(2, snapshot.getRevision());
     assertTrue(snapshot.getComplete());
     assertEquals(List.of("LogicalSwitch ->s1", "LogicalSwitchPort ->p1"), texts(snapshot));
 
     served.commit(aPort("p1", "s1", "unknown"));
     var changed = events.next();
     assertEquals(WatchEvent.Type.CHANGES, changed.getType());
-    assertEquals(2, changed.getRevision());
+    assertEquals(3, changed.getRevision());
     assertEquals(List.of("LogicalSwitchPort p1>p1"), texts(changed));
-    assertEquals(1, changed.getChanges(0).getBefore().getVersion());
-    assertEquals(2, changed.getChanges(0).getAfter().getVersion());
+    assertEquals(2, changed.getChanges(0).getBefore().getVersion());
+    assertEquals(3, changed.getChanges(0).getAfter().getVersion());
 
     served.commit(Edit.delete(LogicalSwitch.class, "s1"));
     assertEquals(List.of("LogicalSwitch s1>-", "LogicalSwitchPort p1>-"), texts(events.next()));
   }
 
   @Test
-  void emptyStoreHasAnEmptySnapshot() {
-    var snapshot = watch(0).next();
+  void aKindWithoutRowsHasAnEmptySnapshot() {
+    var snapshot = watch(0, "LogicalSwitch").next();
     assertEquals(WatchEvent.Type.SNAPSHOT, snapshot.getType());
-    assertEquals(0, snapshot.getRevision());
+    assertEquals(1, snapshot.getRevision());
     assertTrue(snapshot.getComplete());
   }
 
@@ -128,13 +128,13 @@ class WatchTest {
     for (int i = 1; i <= 5; i++) {
       served.commit(aSwitch("s" + i));
     }
-    var events = watch(3);
+    var events = watch(4);
     var first = events.next();
     assertEquals(
-        WatchEvent.newBuilder().setRevision(3).setComplete(true).build(),
+        WatchEvent.newBuilder().setRevision(4).setComplete(true).build(),
         first,
         "an empty event says that the watch resumed");
-    assertEquals(4, events.next().getRevision());
+    assertEquals(5, events.next().getRevision());
     assertEquals(List.of("LogicalSwitch ->s5"), texts(events.next()));
   }
 
@@ -148,7 +148,7 @@ class WatchTest {
     }
     try (var store = RaftStore.open(PatientSettings.alone(data));
         var after = new TestServer(store)) {
-      var events = watch(after, 1);
+      var events = watch(after, 2);
       assertEquals(WatchEvent.Type.CHANGES, events.next().getType());
       assertEquals(List.of("LogicalSwitch ->s2"), texts(events.next()));
       assertEquals(List.of("LogicalSwitch ->s3"), texts(events.next()));
@@ -163,19 +163,19 @@ class WatchTest {
       for (int i = 1; i <= 5; i++) {
         small.commit(aSwitch("s" + i));
       }
-      assertEquals(WatchEvent.Type.CHANGES, watch(small, 3).next().getType());
-      var snapshot = watch(small, 2).next();
+      assertEquals(WatchEvent.Type.CHANGES, watch(small, 4).next().getType());
+      var snapshot = watch(small, 3, "LogicalSwitch").next();
       assertEquals(WatchEvent.Type.SNAPSHOT, snapshot.getType());
-      assertEquals(5, snapshot.getRevision());
+      assertEquals(6, snapshot.getRevision());
       assertEquals(5, snapshot.getChangesCount());
     }
   }
 
   @Test
   void futureRevisionIsOutOfRange() {
-    var refused = assertThrows(StatusRuntimeException.class, () -> watch(1).next());
+    var refused = assertThrows(StatusRuntimeException.class, () -> watch(2).next());
     assertEquals(Code.OUT_OF_RANGE, refused.getStatus().getCode());
-    assertEquals("0", info(refused).getMetadataOrThrow("newest"));
+    assertEquals("1", info(refused).getMetadataOrThrow("newest"));
     var negative = assertThrows(StatusRuntimeException.class, () -> watch(-1).next());
     assertEquals(Code.OUT_OF_RANGE, negative.getStatus().getCode());
   }
@@ -190,7 +190,7 @@ class WatchTest {
       }
       brief.commit(aPort("p1", "s1"));
       var silent = events.next();
-      assertEquals(3, silent.getRevision(), "a silent watcher learns of revisions now and then");
+      assertEquals(4, silent.getRevision(), "a silent watcher learns of revisions now and then");
       assertEquals(0, silent.getChangesCount());
       assertTrue(silent.getComplete());
       assertEquals(List.of("LogicalSwitchPort ->p1"), texts(events.next()));
@@ -203,7 +203,7 @@ class WatchTest {
   void onlyTheLastEventOfALargeRevisionIsComplete() throws Exception {
     try (var cut = new TestServer(TestLimits.by("eventBytes", 200), 100)) {
       cut.commit(aSwitch("s1"), aSwitch("s2"), aSwitch("s3"), aSwitch("s4"), aSwitch("s5"));
-      var events = watch(cut, 0);
+      var events = watch(cut, 0, "LogicalSwitch");
       var all = new ArrayList<String>();
       int incomplete = 0;
       var event = events.next();
@@ -225,7 +225,7 @@ class WatchTest {
     var rows = new TreeMap<String, RowMessage>();
     long from = 0;
     for (int round = 0; round < Depth.choose(3, 10); round++) {
-      var events = watch(from);
+      var events = watch(from, "LogicalSwitch");
       for (int i = 0; i < 30; i++) {
         int number = random.nextInt(10);
         if (random.nextInt(3) == 0
@@ -302,7 +302,7 @@ class WatchTest {
       long resume = Long.parseLong(info(ended).getMetadataOrThrow("resume_from"));
       assertEquals(received.get(received.size() - 1), resume);
       for (int i = 0; i < received.size(); i++) {
-        assertEquals(i + 1, received.get(i), "no gap before the end");
+        assertEquals(i + 2, received.get(i), "no gap before the end");
       }
     }
   }
@@ -331,6 +331,6 @@ class WatchTest {
     served.server.close();
     var ended = assertThrows(StatusRuntimeException.class, events::next);
     assertEquals(Code.UNAVAILABLE, ended.getStatus().getCode(), ended.toString());
-    assertEquals("1", info(ended).getMetadataOrThrow("resume_from"));
+    assertEquals("2", info(ended).getMetadataOrThrow("resume_from"));
   }
 }

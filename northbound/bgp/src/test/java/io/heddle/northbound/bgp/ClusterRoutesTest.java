@@ -19,10 +19,8 @@ import io.heddle.model.bgp.BgpLimits;
 import io.heddle.model.cluster.MemberMessenger;
 import io.heddle.model.cluster.Membership.View;
 import io.heddle.model.problem.Problems;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.store.Edit;
 import io.heddle.runtime.VirtualTime;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LearnedRoute;
 import java.io.IOException;
 import java.time.Duration;
@@ -110,8 +108,6 @@ class ClusterRoutesTest {
   @BeforeEach
   void build() throws IOException {
     listener = peers.add();
-    var version = ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build();
-    store.commit(Edit.observation(Edit.put(version))).join();
     store.commit(Edit.transaction(SpeakerTestBase.router("r", "198.51.100.1/24"))).join();
     store.commit(Edit.transaction(Edit.put(listener.row("a").setHoldTime(600).build()))).join();
   }

@@ -11,12 +11,10 @@ import io.heddle.model.bgp.EvpnNlri;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
 import io.heddle.model.net.Prefix;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.store.Edit;
 import io.heddle.northbound.bgp.wire.Path;
 import io.heddle.v1.Chassis;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Encap;
 import io.heddle.v1.EvpnRoute;
 import io.heddle.v1.LogicalSwitch;
@@ -44,7 +42,6 @@ class EvpnRoutesTest {
   @BeforeEach
   void fill() {
     store.subscribe((after, changes) -> changes.forEach(change -> routes.committed(change)));
-    commit(Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build()));
     commit(
         Edit.put(vni("blue", 100).putOtherConfig("dynamic-routing-redistribute", "fdb").build()),
         Edit.put(vni("red", 5000).build()),

@@ -16,12 +16,10 @@ import io.heddle.model.net.Address;
 import io.heddle.model.net.Prefix;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.store.Edit;
 import io.heddle.runtime.Scheduler;
 import io.heddle.v1.BgpPeer;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LearnedRoute;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
@@ -59,11 +57,6 @@ abstract class SpeakerTestBase {
   @BeforeEach
   void build() throws IOException {
     peer = newPeer();
-    store
-        .commit(
-            Edit.observation(
-                Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build())))
-        .join();
     commit(router("r", "198.51.100.1/24"));
   }
 

@@ -1,8 +1,9 @@
 package io.heddle.northbound.recovery;
 
 import com.google.common.collect.Lists;
-import com.google.protobuf.Message;
 import io.heddle.model.apply.Restoration;
+import io.heddle.model.cluster.FormatRaise;
+import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.RevisionJump;
 import io.heddle.model.state.Snapshot;
@@ -14,6 +15,7 @@ import io.heddle.runtime.Scheduler;
 import io.heddle.runtime.Timings;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Identity;
+import io.heddle.v1.Operation;
 import io.heddle.v1.Transaction;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
@@ -21,6 +23,7 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 
 /**
  * The rows that {@code heddle recover} leaves in a new store's folder. The next start commits them
@@ -72,8 +75,8 @@ public record StoreSeed(Path folder) {
 
   /** Commits recovered rows to a new store, or completes an interrupted call. */
   public static void commit(Snapshot rows, Store store, Scheduler scheduler) throws IOException {
-    copy(ClusterVersion.class, rows, store, scheduler);
-    if (store.snapshot().revision() <= rows.revision()) {
+    // A new store has one commit, which has raised its format. The jump adds at least two.
+    if (store.snapshot().revision() <= rows.revision() + 1) {
       var file = new ByteArrayOutputStream();
       SnapshotFile.write(
           rows.at(RevisionJump.from(rows.revision(), scheduler.clock().instant())), file);
@@ -83,15 +86,15 @@ public record StoreSeed(Path folder) {
           store,
           scheduler);
     }
-    copy(Identity.class, rows, store, scheduler);
-  }
-
-  /** For the kinds that a restore leaves out. */
-  private static void copy(
-      Class<? extends Message> type, Snapshot rows, Store store, Scheduler scheduler)
-      throws IOException {
-    var puts =
-        rows.rows(type).values().stream().map(row -> Edit.put(row.uuid(), row.value())).toList();
+    // A restore leaves out the rows about the cluster.
+    var version = FormatRaise.row(FormatVersion.of(store.snapshot()), rows);
+    var puts = new ArrayList<Operation>();
+    store
+        .snapshot()
+        .rows(ClusterVersion.class)
+        .keySet()
+        .forEach(uuid -> puts.add(Edit.put(uuid, version)));
+    rows.rows(Identity.class).values().forEach(row -> puts.add(Edit.put(row.uuid(), row.value())));
     for (var batch : Lists.partition(puts, BATCH)) {
       commit(Edit.observation(batch), store, scheduler);
     }

@@ -3,12 +3,10 @@ package io.heddle.northbound.authority;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.heddle.model.MemoryStore;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.RevisionJump;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Edit;
 import io.heddle.runtime.VirtualScheduler;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Identity;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -20,8 +18,6 @@ class RecoveredIdentitiesTest {
 
   private static Snapshot rows(Identity.Builder host) {
     var store = new MemoryStore();
-    var version = ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build();
-    store.commit(Edit.observation(Edit.put(version))).join();
     store.commit(Edit.observation(Edit.put(host.setName("hv1").setType("host").build()))).join();
     return store.snapshot();
   }

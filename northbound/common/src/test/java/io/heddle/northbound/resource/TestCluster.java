@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import com.google.protobuf.MapEntry;
 import com.google.protobuf.Message;
+import io.heddle.model.FirstRows;
 import io.heddle.model.apply.StateMachine;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Outcome;
@@ -17,7 +17,6 @@ import io.heddle.northbound.rowfile.ResourceFile;
 import io.heddle.northbound.rowfile.RowFile;
 import io.heddle.northbound.view.RowJson;
 import io.heddle.v1.Chassis;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.DhcpOptions;
 import io.heddle.v1.Resource;
 import io.heddle.v1.Transaction;
@@ -33,12 +32,9 @@ import java.util.stream.Collectors;
 /** The real state machine with one host, and short ways to declare files and to edit rows. */
 final class TestCluster {
   private final List<Transaction> log = new ArrayList<>();
-  private Snapshot rows = Snapshot.empty();
+  private Snapshot rows = FirstRows.NEW_STORE;
 
   TestCluster() {
-    commit(
-        Edit.observation(
-            Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build())));
     var host =
         Chassis.newBuilder().setName("hv1").putOtherConfig("ovn-bridge-mappings", "public:br-ex");
     commit(Edit.observation(Edit.put(host.build())));

@@ -5,10 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import io.heddle.model.ManualPages;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.SourceTree;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.store.Edit;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.PortGroup;
@@ -54,8 +52,6 @@ class ManualRowsTest {
 
   private static void write(Path page) throws RowFile.MalformedException {
     try (var store = new MemoryStore()) {
-      var version = ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build();
-      store.commit(Edit.observation(Edit.put(version))).join();
       for (var name : List.of("blue", "green")) {
         var row = LogicalSwitch.newBuilder().setName(name).build();
         store.commit(Edit.transaction(Edit.put(row))).join();

@@ -115,7 +115,7 @@ class ClientTlsTest {
     var lines = output.lines().toList();
     assertEquals(2, lines.size(), output);
     assertTrue(lines.get(0).matches("REVISION  TIME +WHO +ENDPOINT +FROM .*"), output);
-    assertTrue(lines.get(1).matches("1  .*Z  token ci  grpc +127.*LogicalSwitch \\+1"), output);
+    assertTrue(lines.get(1).matches("2  .*Z  token ci  grpc +127.*LogicalSwitch \\+1"), output);
     assertEquals("", runAs(pki, "operator", "heddle", "audit", "--until", "1h"));
     var json = runAs(pki, "operator", "heddle", "audit", "--json");
     assertTrue(json.contains("\"who\":\"ci\""), json);

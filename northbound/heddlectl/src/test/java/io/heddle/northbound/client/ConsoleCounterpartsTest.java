@@ -7,12 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.heddle.model.problem.Problem;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.store.Edit;
 import io.heddle.northbound.access.BearerToken;
 import io.heddle.northbound.grpc.TestServer;
 import io.heddle.v1.Chassis;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Encap;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Operation;
@@ -115,7 +113,6 @@ class ConsoleCounterpartsTest {
   /** The VM that has the address now determines the host. */
   @Test
   void showFindsTheHostOfVirtualPorts() {
-    observe(Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build()));
     network();
     var port =
         LogicalSwitchPort.newBuilder()

@@ -12,14 +12,12 @@ import io.heddle.model.counter.CounterReport;
 import io.heddle.model.counter.RowCount;
 import io.heddle.model.problem.Impact;
 import io.heddle.model.problem.Problem;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.store.Edit;
 import io.heddle.northbound.access.CannotListenException;
 import io.heddle.northbound.grpc.TestServer;
 import io.heddle.northbound.recovery.StoreSeed;
 import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Chassis;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalSwitchPort;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -90,7 +88,7 @@ class HeddlectlTest {
 
   @Test
   void rowsAreAppliedListedAndShown() throws Exception {
-    assertEquals("revision 1: 3 rows\n", ok("apply", file(ROWS)).out());
+    assertEquals("revision 2: 3 rows\n", ok("apply", file(ROWS)).out());
     var list = ok("list", "logical_switch_port").lines();
     assertTrue(
         list.get(0).matches("NAME +LOGICAL_SWITCH +ADDRESSES +TUNNEL_KEY +UUID"), list.get(0));
@@ -108,9 +106,9 @@ class HeddlectlTest {
     var json = ok("list", "LogicalSwitchPort", "--json").out();
     var port = ok("get", "LogicalSwitchPort", "vm1", "--json").out();
     assertTrue(port.contains("\"addresses\": ["), port);
-    assertEquals("revision 1: 2 rows\n", ok("apply", file(json)).out(), "nothing changed");
+    assertEquals("revision 2: 2 rows\n", ok("apply", file(json)).out(), "nothing changed");
     ok("delete", "LogicalSwitchPort", "vm1", "vm2");
-    assertEquals("revision 3: 2 rows\n", ok("apply", file(json)).out());
+    assertEquals("revision 4: 2 rows\n", ok("apply", file(json)).out());
     assertEquals(
         json.replaceAll("(created|version)\": 1", "$1\": 3"),
         ok("list", "LogicalSwitchPort", "--json").out());
@@ -162,7 +160,7 @@ class HeddlectlTest {
             .startsWith("heddlectl: " + path + " row 3 (LogicalSwitchPort vm2) addresses[0]: "),
         lines.get(1));
     assertEquals("heddlectl: (2 errors)", lines.get(2));
-    assertEquals(0, served.store.snapshot().revision());
+    assertEquals(1, served.store.snapshot().revision());
   }
 
   @Test
@@ -207,19 +205,17 @@ class HeddlectlTest {
     var applied = CompletableFuture.supplyAsync(() -> run("apply", path, "--wait", "compiled"));
     TestServer.eventually("it waits", () -> served.server.waiting() == 1);
     assertFalse(applied.isDone());
-    served.progress.compiled(1);
+    served.progress.compiled(2);
     assertEquals(0, applied.get(120, TimeUnit.SECONDS).exitCode());
     ok("wait", "latest", "--for", "COMPILED");
     ok("wait", "1");
     served.progress.connected(UUID.randomUUID());
-    var late = run("wait", "1", "--for", "installed", "--timeout", "1");
+    var late = run("wait", "2", "--for", "installed", "--timeout", "1");
     assertEquals(5, late.exitCode(), late.toString());
   }
 
   @Test
   void problemsOfAppliedRowsAreWarnings() throws Exception {
-    var version = ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build();
-    served.store.commit(Edit.observation(Edit.put(version))).join();
     served.progress.compiled(Long.MAX_VALUE);
     assertEquals("", ok("apply", file(ROWS)).err());
     var path =
@@ -251,18 +247,20 @@ class HeddlectlTest {
   @Test
   void watchPrintsTheSnapshotAndThenChanges() throws Exception {
     ok("apply", file(ROWS));
-    var watched = CompletableFuture.supplyAsync(() -> run("watch", "--revisions", "3"));
+    var watched =
+        CompletableFuture.supplyAsync(
+            () -> run("watch", "--revisions", "3", "LogicalSwitch", "LogicalSwitchPort"));
     TestServer.eventually("it watches", () -> served.server.watching() == 1);
     ok("apply", file("{kind: LogicalSwitchPort, name: vm2, logical_switch: blue}"));
     ok("delete", "LogicalSwitch", "blue");
     var lines = watched.get(120, TimeUnit.SECONDS).lines();
-    assertEquals("1 = LogicalSwitch blue", lines.get(0));
-    assertTrue(lines.contains("2 ~ LogicalSwitchPort vm2 addresses="), lines.toString());
-    assertTrue(lines.contains("3 - LogicalSwitch blue"), lines.toString());
-    assertTrue(lines.contains("3 - LogicalSwitchPort vm1"), lines.toString());
-    var resumed = ok("watch", "--from", "2", "--revisions", "1", "LogicalSwitch", "--json").lines();
+    assertEquals("2 = LogicalSwitch blue", lines.get(0));
+    assertTrue(lines.contains("3 ~ LogicalSwitchPort vm2 addresses="), lines.toString());
+    assertTrue(lines.contains("4 - LogicalSwitch blue"), lines.toString());
+    assertTrue(lines.contains("4 - LogicalSwitchPort vm1"), lines.toString());
+    var resumed = ok("watch", "--from", "3", "--revisions", "1", "LogicalSwitch", "--json").lines();
     assertEquals(2, resumed.size(), resumed.toString());
-    assertTrue(resumed.get(1).contains("\"revision\":\"3\""), resumed.get(1));
+    assertTrue(resumed.get(1).contains("\"revision\":\"4\""), resumed.get(1));
   }
 
   /** No commit follows, so the watch would otherwise wait for ever. */
@@ -291,7 +289,7 @@ class HeddlectlTest {
     assertTrue(problems.get(2).matches("Acl +a +is odd +notice"), problems.get(2));
     var json = ok("problems", "--json").lines();
     assertTrue(json.get(0).endsWith("\"impact\":\"OUTAGE\"}"), json.get(0));
-    assertTrue(ok("status").out().startsWith("ready     yes\nrevision  0\n"));
+    assertTrue(ok("status").out().startsWith("ready     yes\nrevision  1\n"));
     served.ready.set(false);
     var status = run("status");
     assertEquals(6, status.exitCode());

@@ -9,13 +9,11 @@ import io.heddle.model.analysis.Reachability.Step;
 import io.heddle.model.analysis.Reachability.StepKind;
 import io.heddle.model.counter.LivePath;
 import io.heddle.model.counter.LivePath.Flow;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.store.Edit;
 import io.heddle.northbound.client.text.ActivityText;
 import io.heddle.northbound.grpc.TestServer;
 import io.heddle.v1.Chassis;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Encap;
 import io.heddle.v1.HostActivity;
 import io.heddle.v1.MemberActivity;
@@ -369,7 +367,6 @@ class OperatorCommandsTest {
 
   @Test
   void aDrainIsRefusedIfItsSuccessorMayNotWork() throws Exception {
-    observe(Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build()));
     var rows =
         """
         - {kind: Chassis, name: gw1}

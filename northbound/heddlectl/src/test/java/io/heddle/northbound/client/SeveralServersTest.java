@@ -50,7 +50,7 @@ class SeveralServersTest {
       client.commit(Edit.transaction(TestServer.aSwitch("s1")));
       assertEquals("s1", RowText.name(client.get(S1)));
       assertEquals(1, client.list("LogicalSwitch", List.of()).size());
-      assertEquals(1, client.status().getRevision());
+      assertEquals(2, client.status().getRevision());
     }
   }
 
@@ -82,7 +82,7 @@ class SeveralServersTest {
       answering.start();
       var other = "127.0.0.1:" + web.getLocalPort();
       try (var client = new HeddleClient(other + ",127.0.0.1:" + served.server.port())) {
-        assertEquals(0, client.status().getRevision());
+        assertEquals(1, client.status().getRevision());
       }
       try (var client = new HeddleClient(other)) {
         var failure = assertThrows(StatusRuntimeException.class, () -> client.get(S1));

@@ -9,10 +9,8 @@ import io.heddle.model.cluster.Membership;
 import io.heddle.model.cluster.Ownership;
 import io.heddle.model.progress.ConnectedHosts.Protocol;
 import io.heddle.model.progress.Progress;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.store.Edit;
 import io.heddle.runtime.VirtualTime;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Division;
 import java.time.Duration;
 import java.util.Map;
@@ -37,7 +35,6 @@ class ChassisDividerTest {
     store
         .commit(
             Edit.observation(
-                Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build()),
                 Edit.put(Ownership.ROW, Division.newBuilder().putShares("m3", 100).build())))
         .join();
     start(first, progress);

@@ -6,14 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import io.heddle.model.LocalMessenger;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.analysis.AccessAnalysis;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Edit;
 import io.heddle.runtime.Scheduler;
 import io.heddle.runtime.VirtualTime;
 import io.heddle.v1.AccessReport;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Guard;
 import io.heddle.v1.GuardResult;
 import io.heddle.v1.LogicalSwitch;
@@ -33,10 +31,8 @@ class TurnsTest {
 
   @Test
   void aBusyMemberDoesNotStarveASlowOne() {
-    var version = ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION);
     var guard =
         Guard.newBuilder().setName("g").setRule("isolated").setFrom("outside").setTo("port:p");
-    store.commit(Edit.observation(Edit.put(version.build()))).join();
     store.commit(Edit.observation(Edit.put(guard.build()))).join();
     try (var busy = member("m1", Duration.ofMillis(10));
         var slow = member("m2", Duration.ofMillis(100))) {

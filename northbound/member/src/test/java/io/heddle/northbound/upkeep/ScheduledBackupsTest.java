@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.heddle.model.FirstRows;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.problem.Problems;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.RevisionJump;
 import io.heddle.model.state.Snapshot;
@@ -17,7 +16,6 @@ import io.heddle.model.store.Edit;
 import io.heddle.northbound.recovery.StoreSeed;
 import io.heddle.runtime.VirtualScheduler;
 import io.heddle.runtime.VirtualTime;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalSwitch;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -101,11 +99,6 @@ class ScheduledBackupsTest {
 
   @Test
   void aGrowingNetworkGetsEarlyBackupsThatReplaceOnlyEachOther() throws IOException {
-    store
-        .commit(
-            Edit.observation(
-                Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build())))
-        .join();
     try (var backups = start("1")) {
       addSwitches(10);
       assertEquals(8, backups.state().getRevision());

@@ -9,13 +9,11 @@ import io.heddle.model.SettableMembership;
 import io.heddle.model.cluster.Membership.View;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.store.Edit;
 import io.heddle.model.store.Refusals;
 import io.heddle.runtime.Timings;
 import io.heddle.runtime.VirtualTime;
 import io.heddle.v1.Chassis;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitch;
@@ -41,10 +39,7 @@ class ChassisSwitchesTest {
 
   @BeforeEach
   void begin() {
-    commit(
-        ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build(),
-        chassis("a"),
-        chassis("b"));
+    commit(chassis("a"), chassis("b"));
   }
 
   @AfterEach

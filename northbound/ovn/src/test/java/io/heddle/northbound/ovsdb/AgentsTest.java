@@ -3,7 +3,6 @@ package io.heddle.northbound.ovsdb;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.heddle.model.ovn.OvnDatabase;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.store.Edit;
 import io.heddle.northbound.access.AccessControl;
 import io.heddle.northbound.ovsdb.settings.OvsdbServerSettings;
@@ -11,7 +10,6 @@ import io.heddle.northbound.raft.PatientSettings;
 import io.heddle.northbound.raft.RaftStore;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.ChassisPrivate;
-import io.heddle.v1.ClusterVersion;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;
@@ -38,7 +36,6 @@ class AgentsTest {
     try (var store = RaftStore.open(PatientSettings.alone(folder.resolve("data")))) {
       var host =
           List.of(
-              Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.SOUTHBOUND).build()),
               Edit.put(Chassis.newBuilder().setName("hv1").build()),
               Edit.put(ChassisPrivate.newBuilder().setChassis("hv1").build()));
       store.commit(Edit.observation(host)).join();

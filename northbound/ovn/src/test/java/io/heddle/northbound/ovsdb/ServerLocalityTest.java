@@ -11,6 +11,7 @@ import com.google.common.collect.Streams;
 import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
 import io.heddle.model.Depth;
+import io.heddle.model.FirstRows;
 import io.heddle.model.SettableMembership;
 import io.heddle.model.Work;
 import io.heddle.model.apply.StateDeltas;
@@ -18,7 +19,6 @@ import io.heddle.model.apply.StateMachine;
 import io.heddle.model.cluster.Membership.View;
 import io.heddle.model.ovn.OvnDatabase;
 import io.heddle.model.relation.OperationResult;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Edit;
@@ -40,7 +40,6 @@ import io.heddle.northbound.ovsdb.monitor.SharedContents;
 import io.heddle.northbound.ovsdb.monitor.SharedUpdates;
 import io.heddle.northbound.ovsdb.settings.OvsdbLimits;
 import io.heddle.v1.Chassis;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Encap;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.NbGlobal;
@@ -75,12 +74,11 @@ class ServerLocalityTest {
             new SharedUpdates(OvsdbLimits.DEFAULT),
             new SharedContents(OvsdbLimits.DEFAULT),
             OvsdbLimits.DEFAULT);
-    private Snapshot snapshot = Snapshot.empty();
+    private Snapshot snapshot = FirstRows.NEW_STORE;
     private final StoreDatabase northbound = database(OvnDatabase.NORTHBOUND);
 
     Server(int tenants) throws OvsdbErrorException {
       shape = new Tenants(Shape.GATEWAYS + 1, tenants, 5);
-      observe(Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build()));
       observe(Edit.put(NbGlobal.getDefaultInstance()));
       for (int host = 1; host <= shape.hosts(); host++) {
         observe(Edit.put(Chassis.newBuilder().setName("c" + host).build()));

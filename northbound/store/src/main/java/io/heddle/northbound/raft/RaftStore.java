@@ -103,7 +103,15 @@ public final class RaftStore implements Store {
     listen((after, changes) -> follow(after));
     listen((after, changes) -> linearizableReads.completeReached());
     peers.failureDetector().setReport(this::report);
-    this.opened = new StoreStart(settings, admission, node, peers).run(start.index());
+    var upgrade =
+        new StoreUpgrade(
+            settings,
+            folder,
+            peers.failureDetector(),
+            this::snapshot,
+            raise -> groupCommit.submit(raise, answering),
+            this::cluster);
+    this.opened = new StoreStart(settings, admission, node, peers, upgrade).run(start.index());
   }
 
   private boolean isAwaited() {
@@ -134,10 +142,7 @@ public final class RaftStore implements Store {
 
   /** Whether this member adds state deltas to its batches. */
   private boolean speculates() {
-    var view = node.members().view();
-    return view.members().size() > 1
-        && FormatVersion.of(snapshot())
-            >= (view.leads() ? FormatVersion.EFFECTS : FormatVersion.ALL_EFFECTS);
+    return node.members().view().members().size() > 1;
   }
 
   /**

@@ -15,8 +15,8 @@ import java.util.function.Supplier;
 
 /**
  * The steps from a data folder to a member that is current: apply the own log, be admitted, join,
- * catch up, and get a vote. They may take any time while they make progress. All run on {@link
- * MemberLinks#thread}.
+ * catch up, get a vote, and have a current format version. They may take any time while they make
+ * progress. All run on {@link MemberLinks#thread}.
  */
 final class StoreStart {
   private static final Duration RETRY = Duration.ofMillis(100);
@@ -25,6 +25,7 @@ final class StoreStart {
   private final RaftAdmission admission;
   private final RaftNode node;
   private final MemberLinks peers;
+  private final StoreUpgrade upgrade;
   private final Loop thread;
   private final OpenFailures failures;
   private final CompletableFuture<Void> opened = new CompletableFuture<>();
@@ -35,7 +36,13 @@ final class StoreStart {
   private long progress;
   private long progressAt;
 
-  StoreStart(StoreSettings settings, RaftAdmission admission, RaftNode node, MemberLinks peers) {
+  StoreStart(
+      StoreSettings settings,
+      RaftAdmission admission,
+      RaftNode node,
+      MemberLinks peers,
+      StoreUpgrade upgrade) {
+    this.upgrade = upgrade;
     this.settings = settings;
     this.admission = admission;
     this.node = node;
@@ -61,10 +68,7 @@ final class StoreStart {
           then(steps, () -> node.open(applied, false))
               .thenRun(() -> replayedAt = OptionalLong.of(peers.scheduler().nanos()));
     }
-    steps =
-        until(
-            steps,
-            () -> CompletableFuture.completedFuture(admission.advance(node.members().voters())));
+    steps = until(steps, this::admit);
     if (!hasData) {
       steps = then(steps, () -> node.open(0, !admission.isFounded()));
     }
@@ -82,8 +86,17 @@ final class StoreStart {
             () ->
                 CompletableFuture.completedFuture(
                     node.members().actual().majority() && node.failure().isEmpty()));
+    steps = until(steps, () -> upgrade.raise(node.members().actual().leads()));
     BackgroundTasks.whenComplete(steps, (nothing, failure) -> ended(failure), thread);
     return opened;
+  }
+
+  private CompletableFuture<Boolean> admit() {
+    return upgrade
+        .refusal()
+        .map(CompletableFuture::<Boolean>failedFuture)
+        .orElseGet(
+            () -> CompletableFuture.completedFuture(admission.advance(node.members().voters())));
   }
 
   private CompletableFuture<Boolean> catchUp() {
@@ -123,7 +136,13 @@ final class StoreStart {
       progress = node.progress();
       progressAt = now;
     }
-    boolean mayBeStale = settings.staleAfter().isPresent() && admission.isFounded();
+    boolean mayBeStale =
+        settings.staleAfter().isPresent() && admission.isFounded() && upgrade.isReadable();
+    var refusal = upgrade.refusal();
+    if (refusal.isPresent()) {
+      fail(refusal.get());
+      return;
+    }
     // A diverged member stays up, so that operators can ask it.
     if (node.damage().isPresent() && !(mayBeStale && node.hasDiverged())) {
       fail(new StoreOpenException(StoreOpenException.Reason.DAMAGED, node.damage().get()));

@@ -137,7 +137,7 @@ class DamagedLogTest {
     try (var store = RaftStore.open(settings(copy()))) {
       assertSame(state, store.snapshot());
       var again = committed(store.commit(large(3)));
-      assertEquals(4, again.receipt().getRevision(), "the request was forgotten");
+      assertEquals(5, again.receipt().getRevision(), "the request was forgotten");
       assertEquals(state.revision(), store.snapshot().revision());
       committed(store.commit(RaftStoreTest.put("next")));
       assertEquals(state.revision() + 1, store.snapshot().revision());

@@ -67,14 +67,14 @@ public class RaftStoreTest {
   @Test
   void commitsSurviveReopening() throws Exception {
     for (int i = 1; i <= 20; i++) {
-      assertEquals(i, committed(store.commit(put("s" + i))).receipt().getRevision());
+      assertEquals(i + 1, committed(store.commit(put("s" + i))).receipt().getRevision());
     }
     var many = IntStream.rangeClosed(21, 1000).mapToObj(i -> store.commit(put("s" + i))).toList();
     for (var outcome : many) {
       committed(outcome);
     }
     reopen();
-    assertEquals(1000, store.snapshot().revision());
+    assertEquals(1001, store.snapshot().revision());
     assertEquals(1000, store.snapshot().rows(LogicalSwitch.class).size());
   }
 
@@ -125,7 +125,7 @@ public class RaftStoreTest {
     var outcome = store.commit(Edit.transaction(Edit.put(port))).get(120, TimeUnit.SECONDS);
     var refused = assertInstanceOf(Outcome.Refused.class, outcome);
     assertEquals("logical_switch", refused.violations().get(0).field());
-    assertEquals(0, store.snapshot().revision());
+    assertEquals(1, store.snapshot().revision());
   }
 
   @Test
@@ -154,11 +154,11 @@ public class RaftStoreTest {
         committed(commit);
       }
       long from = subscription.from().revision();
-      var expected = LongStream.rangeClosed(from + 1, 601).boxed().toList();
+      var expected = LongStream.rangeClosed(from + 1, 602).boxed().toList();
       assertEquals(expected, heard);
     }
     committed(store.commit(put("after")));
-    assertEquals(601, heard.get(heard.size() - 1));
+    assertEquals(602, heard.get(heard.size() - 1));
   }
 
   @Test
@@ -169,7 +169,7 @@ public class RaftStoreTest {
     var first = new WeakReference<>(store.snapshot());
     try (var unused = store.listen((after, changes) -> {});
         var valid = store.valid().subscribe((after, changes) -> {})) {
-      assertEquals(1, valid.from().revision());
+      assertEquals(2, valid.from().revision());
       for (int i = 0; i < 3; i++) {
         committed(store.commit(put("later" + i)));
       }
@@ -183,8 +183,8 @@ public class RaftStoreTest {
     committed(store.commit(put("s")));
     var heard = Collections.synchronizedList(new ArrayList<Snapshot>());
     try (var subscription = store.subscribe((after, changes) -> heard.add(after))) {
-      assertEquals(1, committed(store.commit(put("s"))).receipt().getRevision());
-      assertEquals(1, subscription.from().revision());
+      assertEquals(2, committed(store.commit(put("s"))).receipt().getRevision());
+      assertEquals(2, subscription.from().revision());
     }
     assertEquals(List.of(), heard);
   }
@@ -245,7 +245,7 @@ public class RaftStoreTest {
     var tooLarge = fits.toBuilder().addAllOperations(operations).build();
     var outcome = store.commit(tooLarge).get(120, TimeUnit.SECONDS);
     assertEquals(Outcome.Reason.LIMIT, assertInstanceOf(Outcome.Refused.class, outcome).reason());
-    assertEquals(1, store.snapshot().revision());
+    assertEquals(2, store.snapshot().revision());
   }
 
   @Test
@@ -276,7 +276,7 @@ public class RaftStoreTest {
     }
     assertEquals(many, done + busy);
     assertTrue(busy > 0, "the queue was never full");
-    assertEquals(done, store.snapshot().revision());
+    assertEquals(done + 1, store.snapshot().revision());
   }
 
   @Test
@@ -309,9 +309,9 @@ public class RaftStoreTest {
   @Test
   void storeReopensManyTimesInOneProcess() throws Exception {
     for (int i = 1; i <= Depth.choose(2, 5); i++) {
-      assertEquals(i, committed(store.commit(put("s" + i))).receipt().getRevision());
+      assertEquals(i + 1, committed(store.commit(put("s" + i))).receipt().getRevision());
       reopen();
-      assertEquals(i, store.snapshot().revision());
+      assertEquals(i + 1, store.snapshot().revision());
     }
     assertFalse(store.snapshot().rows(LogicalSwitch.class).isEmpty());
   }

@@ -10,14 +10,12 @@ import io.heddle.model.Rollbacks;
 import io.heddle.model.TestRows;
 import io.heddle.model.change.PastChanges;
 import io.heddle.model.problem.Problems;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.store.Edit;
 import io.heddle.northbound.raft.settings.StoreSettings;
 import io.heddle.northbound.raft.state.Checkpoint;
 import io.heddle.northbound.writer.OverdueCommits;
 import io.heddle.runtime.Scheduler;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.HistoryEntry;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.Receipt;
@@ -38,13 +36,6 @@ class ReplicatedHistoryTest {
   static Receipt commit(RaftStore store, Transaction transaction) {
     var outcome = store.commit(transaction).join();
     return assertInstanceOf(Outcome.Committed.class, outcome, outcome::toString).receipt();
-  }
-
-  static void raiseVersion(RaftStore store) {
-    commit(
-        store,
-        Edit.observation(
-            Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build())));
   }
 
   static Transaction put(String name, String value) {
@@ -79,7 +70,6 @@ class ReplicatedHistoryTest {
     List<HistoryEntry> before;
     long first;
     try (var store = RaftStore.open(settings)) {
-      raiseVersion(store);
       first = commit(store, put("blue", "")).getRevision();
       var start = find(StoreSettings.GROUP + "-1.log");
       // Facts that fill the first files of the log.
@@ -114,7 +104,6 @@ class ReplicatedHistoryTest {
   void conflictDelaysTheRollbackAndIsAProblem() throws Exception {
     var problems = new Problems();
     try (var store = RaftStore.open(PatientSettings.alone(data))) {
-      raiseVersion(store);
       commit(store, overdue("blue"));
       long later = commit(store, put("blue", "newer")).getRevision();
       try (var timer =

@@ -6,13 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import io.heddle.model.cluster.Ownership;
 import io.heddle.model.progress.ConnectedHosts.Protocol;
 import io.heddle.model.progress.Progress;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.store.Edit;
 import io.heddle.northbound.division.ChassisDivider;
 import io.heddle.northbound.division.ChassisDivider.Pace;
 import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Chassis;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Division;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -64,7 +62,6 @@ class ServingDivisionIT {
         .store("m1")
         .commit(
             Edit.observation(
-                Edit.put(ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).build()),
                 Edit.put(Ownership.ROW, Division.newBuilder().putAllShares(TWO).build()),
                 Edit.put(chassis, Chassis.newBuilder().setName(name).build())))
         .join();

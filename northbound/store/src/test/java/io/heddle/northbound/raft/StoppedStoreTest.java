@@ -160,7 +160,7 @@ class StoppedStoreTest {
     assertSalvaged(17);
     flip(file(".log"), damaged + 30);
     var report = assertSalvaged(12);
-    assertTrue(report.matches(".* are left out.*after revision 12 may be missing."), report);
+    assertTrue(report.matches(".* are left out.*after revision 13 may be missing."), report);
     flip(file(".log"), 64 + 10);
     assertThrows(StoreReader.LostException.class, () -> new StoppedStore().salvage(data));
   }

@@ -6,7 +6,6 @@ import static io.heddle.northbound.raft.ReplicatedHistoryTest.has;
 import static io.heddle.northbound.raft.ReplicatedHistoryTest.history;
 import static io.heddle.northbound.raft.ReplicatedHistoryTest.overdue;
 import static io.heddle.northbound.raft.ReplicatedHistoryTest.put;
-import static io.heddle.northbound.raft.ReplicatedHistoryTest.raiseVersion;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -32,7 +31,6 @@ class UnconfirmedCommitsIT {
       members.open("m1", "m2", "m3");
       var leader = members.await("m1", view -> view.leader().isPresent()).leader().orElseThrow();
       var first = members.store(leader);
-      raiseVersion(first);
       long kept = commit(first, overdue("kept")).getRevision();
       long lost = commit(first, overdue("lost")).getRevision();
       commit(

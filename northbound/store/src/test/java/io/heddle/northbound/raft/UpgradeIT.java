@@ -7,12 +7,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.heddle.model.SourceTree;
 import io.heddle.model.schema.FormatVersion;
+import io.heddle.model.store.Edit;
+import io.heddle.northbound.raft.cluster.MemberLinks;
 import io.heddle.northbound.raft.settings.StoreOpenException;
 import io.heddle.northbound.raft.settings.StoreOpenException.Reason;
-import io.heddle.northbound.raft.settings.StoreSettings;
+import io.heddle.northbound.raft.transport.Transport;
 import io.heddle.northbound.writer.RollingUpgrade;
 import io.heddle.runtime.Scheduler;
+import io.heddle.v1.NbGlobal;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -20,6 +24,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -29,8 +34,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Members of two versions run one cluster while they are replaced one by one. */
 @Timeout(120)
 class UpgradeIT {
-  private static final int OLD = FormatVersion.VERSION;
-  private static final int NEW = OLD + 1;
+  private static final int OLD = FormatVersion.OLDEST;
+  private static final int NEW = FormatVersion.VERSION;
 
   @TempDir Path data;
   private final Map<String, RollingUpgrade> upgrades = new TreeMap<>();
@@ -76,13 +81,46 @@ class UpgradeIT {
     return refused.getMessage();
   }
 
+  /** A member of release 0.4.0 answers the heartbeats. */
   @Test
-  void firstClientOfNewClusterCanUseEverything() throws Exception {
-    try (var store = RaftStore.open(StoreSettings.alone(data));
-        var upgrade =
-            new RollingUpgrade(store, store.membership(), store.cluster(), Scheduler.system())) {
-      assertEquals(FormatVersion.VERSION, FormatVersion.of(store.snapshot()));
+  void aRunningClusterBelowTheOldestFormatIsRefused() throws Exception {
+    ReleasedStore.unpack(
+        SourceTree.path("northbound/store/src/test/resources/released/9-cluster.zip"), data);
+    try (var members = new TestCluster(data)) {
+      members.formatVersion("m1", new FormatVersion(9, "schema 9"));
+      var old = members.settings("m1");
+      try (var links = new MemberLinks(old, Transport.of(old), Scheduler.system())) {
+        links.failureDetector().setReport(() -> links.report().setClusterVersion(9).build());
+        links.messaging().start().join();
+        var why = refusal(members, "m2");
+        assertTrue(
+            why.contains("beside m1") && why.contains("upgrade all members to release 0.5.0"), why);
+        assertTrue(folder("m2").contains("format=9"), folder("m2"));
+      }
+      members.open("m2", "m3");
+      assertEquals(OLD, FormatVersion.of(members.store("m2").snapshot()));
     }
+  }
+
+  @Test
+  void aRollingUpgradeWaitsForStrictFilters() throws Exception {
+    try (var members = new TestCluster(data)) {
+      open(members, OLD, "m1", "m2", "m3");
+      filters(members, "false");
+      close(members, "m3");
+      members.formatVersion("m3", FormatVersion.OWN);
+      var why = refusal(members, "m3");
+      assertTrue(why.contains("options:strict_filters=true"), why);
+      filters(members, "true");
+      members.open("m3");
+    } finally {
+      upgrades.values().forEach(RollingUpgrade::close);
+    }
+  }
+
+  private static void filters(TestCluster members, String strict) throws Exception {
+    var row = NbGlobal.newBuilder().putOptions("strict_filters", strict).build();
+    committed(members.store("m1").commit(Edit.transaction(Edit.put(new UUID(1, 1), row))));
   }
 
   @Test

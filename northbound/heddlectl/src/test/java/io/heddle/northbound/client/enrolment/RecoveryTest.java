@@ -53,12 +53,13 @@ class RecoveryTest {
     commit(
         "old",
         Edit.put(
+            FormatVersion.ROW,
             ClusterVersion.newBuilder().setVersion(FormatVersion.VERSION).setLenient(true).build()),
         network("web"),
         identity("m1", "member", "first"),
         identity("m2", "member", "second"),
         identity("hv1", "host", "third"));
-    heddle(0, "old", "backup @keys --with-keys", "has revision 2");
+    heddle(0, "old", "backup @keys --with-keys", "has revision 3");
   }
 
   @Test
@@ -76,7 +77,7 @@ class RecoveryTest {
 
   @Test
   void aMemberKeepsItsRowsAlsoIfTheCommandIsRepeated() throws Exception {
-    heddle(0, "old", "recover", "rows of revision 2");
+    heddle(0, "old", "recover", "rows of revision 3");
     heddle(0, "old", "recover", "only member");
     var rows = commit("old");
     assertEquals(List.of("web"), networks(rows));
@@ -131,11 +132,11 @@ class RecoveryTest {
     heddle(1, "new", "recover --from @rows", "lacks the cluster's authority");
     heddle(0, "new", "recover --from @rows --keys @keys", "only member");
     assertEquals(List.of("db", "web"), networks(commit("new")));
-    heddle(0, "third", "recover --from @old/store --keys @keys", "rows of revision 3");
+    heddle(0, "third", "recover --from @old/store --keys @keys", "rows of revision 4");
   }
 
   @ParameterizedTest
-  @CsvSource({"1, third", "3, ''", ", ''"})
+  @CsvSource({"2, third", "4,  ''", ", ''"})
   void theNewerIdentitiesOfBackupAndFolderCount(String noted, String key) throws Exception {
     if (noted != null) {
       Files.writeString(top.resolve("old/cluster/identities-revision"), noted);
@@ -165,7 +166,7 @@ class RecoveryTest {
         assertTrue(uuids.addAll(rows.named(kind, "lost" + i)));
         highest = rows.revision();
       }
-      heddle(0, "old", "recover --from @keys --discard-data", "rows of revision 2");
+      heddle(0, "old", "recover --from @keys --discard-data", "rows of revision 3");
     }
     Files.move(top.resolve("old/store"), top.resolve("gone"));
     for (var former : Installation.existing(top.resolve("old")).formerStores()) {
@@ -210,7 +211,7 @@ class RecoveryTest {
     Files.delete(top.resolve("old/store/lock"));
     Files.move(top.resolve("old/store"), top.resolve("old/store.old-1"));
     heddle(1, "old", "recover", "store.old-1");
-    heddle(0, "old", "recover --from @old/store.old-1", "rows of revision 2");
+    heddle(0, "old", "recover --from @old/store.old-1", "rows of revision 3");
   }
 
   @Test
@@ -220,11 +221,11 @@ class RecoveryTest {
     var bytes = Files.readAllBytes(log);
     bytes[new String(bytes, 0, 1 << 16, StandardCharsets.ISO_8859_1).indexOf("web")] = 'X';
     Files.write(log, bytes);
-    heddle(1, "old", "backup @rows", "--salvage takes revision 3");
-    heddle(1, "old", "recover", "--salvage takes revision 3");
-    heddle(0, "old", "backup @rows --salvage", "Commits after revision 3 may be missing");
+    heddle(1, "old", "backup @rows", "--salvage takes revision 4");
+    heddle(1, "old", "recover", "--salvage takes revision 4");
+    heddle(0, "old", "backup @rows --salvage", "Commits after revision 4 may be missing");
     heddle(0, "new", "recover --from @old/store --keys @keys --discard-data", "is damaged");
-    heddle(0, "old", "recover --salvage", "rows of revision 3");
+    heddle(0, "old", "recover --salvage", "rows of revision 4");
     assertEquals(List.of("db", "web"), networks(commit("old")));
   }
 
@@ -233,7 +234,7 @@ class RecoveryTest {
     commit("old", network("db"));
     Files.write(top.resolve("cut"), Arrays.copyOf(Files.readAllBytes(top.resolve("keys")), 900));
     heddle(1, "old", "recover --from @cut", "cannot be read");
-    heddle(1, "old", "recover --from @keys", "the store has revision 3, and the backup only 2");
+    heddle(1, "old", "recover --from @keys", "the store has revision 4, and the backup only 3");
     heddle(1, "old", "resync", "no other member");
     heddle(1, "new", "recover", "no member of a cluster");
     heddle(1, "new", "backup @none", "there is no store");

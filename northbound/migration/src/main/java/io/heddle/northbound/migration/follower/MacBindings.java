@@ -2,7 +2,6 @@ package io.heddle.northbound.migration.follower;
 
 import io.heddle.model.relation.Datum;
 import io.heddle.model.schema.FieldRules;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Change;
@@ -118,7 +117,7 @@ final class MacBindings implements Step {
   private static boolean isUsable(Round round, MacBinding binding) {
     var kind = Schema.rows().kind(MacBinding.class);
     return round.find(LogicalRouterPort.class, "name", binding.getLogicalPort()).isPresent()
-        && FieldRules.faults(kind, binding, FormatVersion.of(round.snapshot())).isEmpty();
+        && FieldRules.faults(kind, binding, round.snapshot().rules()).isEmpty();
   }
 
   private void write(Round round, MacBinding own, Optional<DatabaseRow> original) {

@@ -105,7 +105,7 @@ public final class Comparison {
     var ours =
         schema.name().equals(OvnSchema.NAME)
             ? HeddleSide.inSnapshots(
-                schema.version().equals(OvnSchema.VERSION) ? FormatVersion.VERSION : 1)
+                schema.version().equals(OvnSchema.VERSION) ? FormatVersion.VERSION : 5)
             : HeddleSide.inMemory(schema);
     try (var server = PrivateOvsdbServer.start(schemaFile)) {
       var comparison = new Comparison(schema, ours, server, seed);

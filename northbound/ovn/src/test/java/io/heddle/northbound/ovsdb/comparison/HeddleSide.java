@@ -1,5 +1,6 @@
 package io.heddle.northbound.ovsdb.comparison;
 
+import io.heddle.model.FirstRows;
 import io.heddle.model.apply.StateMachine;
 import io.heddle.model.ovn.northbound.OvnTables;
 import io.heddle.model.relation.DatabaseSchema;
@@ -11,8 +12,6 @@ import io.heddle.model.relation.OperationResult;
 import io.heddle.model.relation.Tables;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
-import io.heddle.model.store.Edit;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Transaction;
 import java.util.List;
 
@@ -48,11 +47,10 @@ interface HeddleSide {
   }
 
   /** OVN's rows as a view of Heddle's, changed by the state machine as entries of the log are. */
-  static HeddleSide inSnapshots(int edition) {
-    var version = ClusterVersion.newBuilder().setVersion(edition).build();
-    var first = StateMachine.apply(Snapshot.empty(), Edit.observation(Edit.put(version)));
+  static HeddleSide inSnapshots(int format) {
+
     return new HeddleSide() {
-      private Snapshot snapshot = first.snapshot();
+      private Snapshot snapshot = FirstRows.ofFormat(format);
 
       @Override
       public Tables tables() {

@@ -1,5 +1,7 @@
 package io.heddle.northbound.raft.cluster;
 
+import io.heddle.model.replay.OldRule;
+import io.heddle.model.replay.ReplayRules;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.northbound.raft.log.DurableFiles;
 import io.heddle.northbound.raft.log.LogCheck;
@@ -30,7 +32,7 @@ public final class StoreFolder implements AutoCloseable {
   private final FileChannel channel;
   private final FileLock lock;
   private String member = "";
-  private volatile int format = 1;
+  private volatile int format = ReplayRules.FIRST_VERSION;
   private boolean acceptsOverlong;
 
   private StoreFolder(Path folder, FileChannel channel, FileLock lock) {
@@ -129,10 +131,10 @@ public final class StoreFolder implements AutoCloseable {
   }
 
   /**
-   * Whether release 0.4.0 has used the folder. Below {@link FormatVersion#OVERLONG_ADDRESSES}, it
-   * accepts transactions that 0.3.0 refuses, and the log does not name the release. So a member
-   * continues like its former release. Logs have bounds since 0.4.0, and later releases mark the
-   * other folders before they open their logs.
+   * Whether release 0.4.0 has used the folder. Despite {@link OldRule#OVERLONG_REFUSED}, it accepts
+   * transactions that 0.3.0 refuses, and the log does not name the release. So a member continues
+   * like its former release. Logs have bounds since 0.4.0, and later releases mark the other
+   * folders before they open their logs.
    */
   public static boolean acceptsOverlong(Path folder) {
     return LogCheck.hasBounds(folder.resolve(RAFT)) && !hasRefusal(folder);

@@ -101,7 +101,7 @@ final class CheckedRole extends InactiveRole {
       return refuseMembers(request);
     }
     server.hear(request.leader());
-    installs.announce(request);
+
     return CompletableFuture.completedFuture(new ConfigureResponse(RaftResponse.Status.OK, null));
   }
 

@@ -72,7 +72,7 @@ public final class ClusterStatus implements Cluster {
                   view.members().contains(name),
                   report.isPresent(),
                   view.leader().filter(name::equals).isPresent(),
-                  report.map(s -> new Reached(s.getRevision(), s.getEntry(), version(s))));
+                  report.map(s -> new Reached(s.getRevision(), s.getEntry(), s.getVersion())));
             })
         .toList();
   }
@@ -94,11 +94,6 @@ public final class ClusterStatus implements Cluster {
         name ->
             name.equals(self()) ? !own.get().getDiverged() : !failureDetector.hasDiverged(name));
     return diverged;
-  }
-
-  /** The first version of Heddle did not report its version. */
-  private static int version(MemberReport report) {
-    return Math.max(1, report.getVersion());
   }
 
   private Optional<String> address(MemberReport report) {

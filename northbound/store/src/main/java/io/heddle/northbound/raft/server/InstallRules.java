@@ -1,14 +1,10 @@
 package io.heddle.northbound.raft.server;
 
 import io.atomix.protocols.raft.cluster.RaftMember;
-import io.atomix.protocols.raft.protocol.ConfigureRequest;
 import io.atomix.protocols.raft.protocol.InstallRequest;
 import io.atomix.protocols.raft.protocol.InstallResponse;
 import io.atomix.protocols.raft.protocol.JoinRequest;
-import io.atomix.protocols.raft.protocol.JoinResponse;
 import io.atomix.protocols.raft.protocol.RaftResponse;
-import io.atomix.protocols.raft.storage.system.Configuration;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -20,15 +16,9 @@ final class InstallRules {
 
   private final DurableRaftContext raft;
   private Transfer prepared = new Transfer(0, 0);
-  private Optional<ConfigureRequest> announced = Optional.empty();
 
   InstallRules(DurableRaftContext raft) {
     this.raft = raft;
-  }
-
-  /** Notes the list of members that the current leader uses. */
-  void announce(ConfigureRequest members) {
-    announced = Optional.of(members);
   }
 
   /** Handles a piece from the current leader. */
@@ -62,10 +52,11 @@ final class InstallRules {
                     () -> {
                       if (!raft.takesPart()
                           || request.term() != raft.getTerm()
-                          || !adopts(members, request)) {
+                          || !Replies.isOk(members)) {
                         return Replies.refusal(InstallResponse.builder());
                       }
 
+                      raft.configurations().adopt(members);
                       discardPieces(request);
                       prepared = transfer(request);
                       return onInstall(request);
@@ -82,25 +73,5 @@ final class InstallRules {
             .onInstall(
                 new InstallRequest(
                     request.term(), request.leader(), Long.MAX_VALUE, 0, 0, 1, new byte[0], false));
-  }
-
-  /**
-   * A leader of 0.3.0 refuses the question until its first commit, for which it may need this
-   * member. Its announced list serves instead, if that is known to be committed.
-   */
-  private boolean adopts(JoinResponse members, InstallRequest request) {
-    var lists = raft.configurations();
-    if (Replies.isOk(members)) {
-      lists.adopt(members);
-      return true;
-    }
-    long committed = Math.max(request.snapshotIndex(), lists.committed().orElseThrow().index());
-    var usable =
-        announced.filter(list -> list.term() == request.term() && list.index() <= committed);
-    usable.ifPresent(
-        list ->
-            lists.adopt(
-                new Configuration(list.index(), list.term(), list.timestamp(), list.members())));
-    return usable.isPresent();
   }
 }

@@ -1,13 +1,11 @@
 package io.heddle.northbound.raft.server;
 
-import io.atomix.protocols.raft.RaftError;
 import io.atomix.protocols.raft.ReadConsistency;
 import io.atomix.protocols.raft.protocol.CommandRequest;
 import io.atomix.protocols.raft.protocol.KeepAliveRequest;
 import io.atomix.protocols.raft.protocol.OpenSessionRequest;
 import io.atomix.protocols.raft.protocol.OpenSessionResponse;
 import io.atomix.protocols.raft.protocol.QueryRequest;
-import io.atomix.protocols.raft.protocol.QueryResponse;
 import io.atomix.protocols.raft.protocol.RaftServerProtocol;
 import io.atomix.protocols.raft.roles.RaftRole;
 import io.heddle.northbound.raft.settings.StoreSettings;
@@ -50,9 +48,6 @@ final class LeaderSession {
    * The last applied entry. Empty while one is pending, so a session ends with an unknown outcome.
    */
   private volatile Optional<Position> last = Optional.empty();
-
-  /** Only leaders of releases up to 0.3.0 need a session for a read. */
-  private volatile long readSession = 1;
 
   /**
    * @param failure why this member cannot apply entries, if it cannot
@@ -193,30 +188,16 @@ final class LeaderSession {
     return leader.repeat(settings.commitTimeout(), unless(obstacle, this::read));
   }
 
+  /** The leader ignores the session of a read, but the library's request must name one. */
   private CompletableFuture<Optional<Long>> read() {
     return leader
         .send(
-            new QueryRequest(readSession, 0, RowsPrimitive.newest(), 0),
+            new QueryRequest(1, 0, RowsPrimitive.newest(), 0),
             RaftRole::onQuery,
             RaftServerProtocol::query)
-        .thenCompose(
-            reply -> {
-              if (reply
-                  .map(QueryResponse::error)
-                  .filter(error -> error.type() == RaftError.Type.UNKNOWN_SESSION)
-                  .isEmpty()) {
-                return CompletableFuture.completedFuture(
-                    reply
-                        .filter(Replies::isOk)
-                        .map(answer -> RowsPrimitive.revision(answer.result())));
-              }
-              return open()
-                  .thenApply(
-                      opened -> {
-                        opened.ifPresent(session -> readSession = session);
-                        return Optional.empty();
-                      });
-            });
+        .thenApply(
+            reply ->
+                reply.filter(Replies::isOk).map(answer -> RowsPrimitive.revision(answer.result())));
   }
 
   private static <R> Supplier<CompletableFuture<R>> unless(

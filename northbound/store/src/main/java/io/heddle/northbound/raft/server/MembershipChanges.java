@@ -38,7 +38,7 @@ final class MembershipChanges {
   CompletableFuture<Boolean> join(DurableRaftContext raft, MemberReport report) {
     var at = MemberId.from(report.getMember());
     var self = member(settings.member(), RaftMember.Type.PASSIVE);
-    // Leaders of 0.3.0 never reply to the removal of an unknown member.
+
     var left =
         report.getKnownList().contains(settings.member())
             ? raft.getProtocol()

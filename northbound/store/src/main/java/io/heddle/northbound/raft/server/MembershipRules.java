@@ -47,8 +47,7 @@ final class MembershipRules {
   }
 
   /**
-   * Members of 0.3.0 may know a list under a later term than its entry has, so only its index
-   * counts.
+   * A stored list of release 0.3.0 may have a later term than its entry, so only its index counts.
    */
   CompletableFuture<ReconfigureResponse> onReconfigure(ReconfigureRequest request) {
     long term = raft.getCluster().getConfiguration().term();

@@ -122,7 +122,7 @@ public final class RaftAdmission {
   private void check(MemberReport report) {
     var formatVersion = settings.formatVersion();
     formatVersion
-        .refuses(Math.max(1, report.getClusterVersion()))
+        .refuses(report.getClusterVersion())
         .or(() -> formatVersion.refuses(new FormatVersion(report.getVersion(), report.getSchema())))
         .ifPresent(
             why -> {

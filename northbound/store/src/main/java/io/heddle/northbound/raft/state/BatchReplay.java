@@ -2,6 +2,7 @@ package io.heddle.northbound.raft.state;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.heddle.model.apply.StateDeltas;
+import io.heddle.model.replay.OldRule;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Snapshot;
 import io.heddle.northbound.raft.state.SpeculativeExecution.Step;
@@ -55,7 +56,7 @@ final class BatchReplay {
   /** The first attempt may have come after the recording, if it has made no revision. */
   private boolean isRepeated(Step step, Snapshot before) {
     return before.receipts.of(step.transaction().getRequestId()).isPresent()
-        && FormatVersion.of(before) >= FormatVersion.RECORDED_OUTCOMES;
+        && !before.rules().has(OldRule.UNNOTICED_REPEATS);
   }
 
   private static Optional<Step> delta(byte[] recorded, Snapshot before) {

@@ -2,7 +2,7 @@ package io.heddle.northbound.raft.state;
 
 import com.google.common.hash.HashFunction;
 import com.google.common.hash.Hashing;
-import io.heddle.model.schema.FormatVersion;
+import io.heddle.model.replay.OldRule;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
@@ -17,12 +17,11 @@ import java.util.TreeMap;
  * A running hash of the entries that this member has applied, and of the revisions that they made.
  * Members with different hashes after the same entry have diverged.
  *
- * <p>The hash begins with the entry that raises the cluster to {@link
- * FormatVersion#HISTORY_HASHES}, since earlier snapshots lack it. Its first value covers the
- * versions of all rows, so it also shows differences from before.
+ * <p>The hash begins with the entry that ends {@link OldRule#NO_HASH}, since earlier snapshots lack
+ * it. Its first value covers the versions of all rows, so it also shows differences from before.
  *
- * <p>From {@link FormatVersion#ROW_DIGESTS} on, members compare the sum of that hash and the {@link
- * RowDigest}. The digest is never stored, but computed from the rows that a member has loaded.
+ * <p>Members compare the sum of that hash and the {@link RowDigest}. The digest is never stored,
+ * but computed from the rows that a member has loaded.
  */
 public final class HistoryHashes {
   /** The value before the hash has begun. */
@@ -77,7 +76,7 @@ public final class HistoryHashes {
   }
 
   private long compared(Snapshot rows) {
-    if (running == NONE || FormatVersion.of(rows) < FormatVersion.ROW_DIGESTS) {
+    if (running == NONE || rows.rules().has(OldRule.NO_ROW_DIGEST)) {
       return running;
     }
     digest = OptionalLong.of(digest.orElseGet(() -> RowDigest.of(rows)));
@@ -87,7 +86,7 @@ public final class HistoryHashes {
   /** Adds an entry, and returns the new running hash. */
   long applied(long entry, byte[] bytes, Snapshot after) {
     long before = running;
-    if (before == NONE && FormatVersion.of(after) < FormatVersion.HISTORY_HASHES) {
+    if (before == NONE && after.rules().has(OldRule.NO_HASH)) {
       return NONE;
     }
     var hasher = FUNCTION.newHasher().putLong(before == NONE ? ofRows(after) : before);

@@ -1,7 +1,6 @@
 package io.heddle.northbound.raft.state;
 
 import io.heddle.model.apply.StateDeltas;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.state.TransactionResult;
 import io.heddle.northbound.raft.settings.RaftLimits;
@@ -22,9 +21,8 @@ import org.slf4j.LoggerFactory;
  * need not execute the transactions. At any other revision the deltas are ignored and the
  * transactions are executed.
  *
- * <p>From {@link FormatVersion#RECORDED_OUTCOMES} on, the batch also records refusals. A single
- * controller records digests instead of deltas, which would double its log. See {@link
- * BatchReplay}.
+ * <p>The batch also records refusals. A single controller records digests instead of deltas, which
+ * would double its log. See {@link BatchReplay}.
  */
 public final class SpeculativeExecution {
   private static final Logger LOG = LoggerFactory.getLogger(SpeculativeExecution.class);
@@ -48,7 +46,7 @@ public final class SpeculativeExecution {
   /**
    * @param source identifies this member's batches
    * @param newest the state to which the next batch will most likely be applied
-   * @param worthwhile whether there are other members that understand state deltas
+   * @param worthwhile whether there are other members
    */
   public SpeculativeExecution(
       UUID source, ExecutionRules rules, Supplier<Snapshot> newest, BooleanSupplier worthwhile) {
@@ -66,7 +64,7 @@ public final class SpeculativeExecution {
   public Batch execute(Batch batch, List<Optional<Transaction>> messages) {
     var from = newest.get();
     boolean deltas = worthwhile.getAsBoolean();
-    if (batch.bytes() > RaftLimits.BATCH_BYTES || !(deltas || records(from))) {
+    if (batch.bytes() > RaftLimits.BATCH_BYTES) {
       return batch;
     }
     try {
@@ -75,10 +73,6 @@ public final class SpeculativeExecution {
       LOG.debug("a batch cannot be executed before it is committed", e);
       return batch;
     }
-  }
-
-  private static boolean records(Snapshot before) {
-    return FormatVersion.of(before) >= FormatVersion.RECORDED_OUTCOMES;
   }
 
   private Batch executeAll(
@@ -95,7 +89,7 @@ public final class SpeculativeExecution {
               ? rules.execute(before, message.get())
               : rules.execute(before, encoded);
       byte[] effect;
-      if (records(before) && RecordedOutcome.isRefusal(before, step.applied())) {
+      if (RecordedOutcome.isRefusal(before, step.applied())) {
         effect = RecordedOutcome.refusal();
       } else if (deltas) {
         int room = Math.min(maxEffectBytes(encoded), RaftLimits.BATCH_BYTES - bytes);
@@ -114,7 +108,6 @@ public final class SpeculativeExecution {
 
   private static Optional<byte[]> delta(Snapshot before, Step step) {
     return StateDeltas.of(before, step.transaction(), step.applied())
-        .filter(effect -> StateDeltas.isUnderstood(before, step.applied().snapshot()))
         .map(effect -> effect.toByteArray());
   }
 

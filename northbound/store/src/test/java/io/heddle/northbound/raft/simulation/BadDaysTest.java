@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.atomix.protocols.raft.RaftServer;
 import io.heddle.model.apply.StateMachine;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
@@ -28,8 +27,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Full disks, starts without a majority, and faults that Raft assumes not to happen. */
 class BadDaysTest extends ThreeMembers {
@@ -155,21 +152,16 @@ class BadDaysTest extends ThreeMembers {
   /**
    * The logs agree, but one member's rows do not, as after a commit that release 0.3.0 has lost.
    */
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void aMemberWithOtherRowsStops(boolean beforeTheUpgrade) {
+  @Test
+  void aMemberWithOtherRowsStops() {
     cluster = withStaleStarts();
     cluster.damaged = true;
-    if (!beforeTheUpgrade) {
-      cluster.found();
-    }
+
     cluster.settle();
     one = cluster.follower(0);
     cluster.commit(one, 2);
     one = withCheckpoint(one, BadDaysTest::withRow);
-    if (beforeTheUpgrade) {
-      cluster.found();
-    }
+
     assertStopsUntilItIsReplaced("its history differs from that of");
   }
 
@@ -179,20 +171,6 @@ class BadDaysTest extends ThreeMembers {
     begin(withStaleStarts());
     cluster.damaged = true;
     one = withCheckpoint(one, BadDaysTest::withOtherValue);
-    assertStopsUntilItIsReplaced("its history differs from that of");
-  }
-
-  /** Members of release 0.4.0 compare only the running hash, and must not take others as wrong. */
-  @Test
-  void valuesAreComparedOnlyAfterTheUpgrade() {
-    cluster = withStaleStarts();
-    cluster.damaged = true;
-    cluster.found(FormatVersion.ROW_DIGESTS - 1);
-    cluster.commit(cluster.leader(), 2);
-    one = withCheckpoint(cluster.follower(0), BadDaysTest::withOtherValue);
-    cluster.pass(5_000);
-    cluster.running().forEach(member -> assertEquals("", fault(member)));
-    cluster.found();
     assertStopsUntilItIsReplaced("its history differs from that of");
   }
 

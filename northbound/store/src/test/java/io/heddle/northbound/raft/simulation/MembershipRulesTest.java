@@ -46,7 +46,7 @@ class MembershipRulesTest extends ThreeMembers {
     var old = new FormatVersion(FormatVersion.VERSION - 1, "old schema");
     cluster = new SimulatedCluster(1, 3);
     cluster.settings = usual -> usual.member().equals("m3") ? usual.withFormatVersion(old) : usual;
-    cluster.found(old.version());
+    cluster.found();
     leader = cluster.member("m1");
     elect(leader);
     cluster.commit(leader, 1);

@@ -3,8 +3,6 @@ package io.heddle.northbound.raft.simulation;
 import io.atomix.protocols.raft.impl.RaftContext;
 import io.atomix.protocols.raft.protocol.ConfigureRequest;
 import io.atomix.protocols.raft.roles.InactiveRole;
-import io.heddle.model.schema.AllRows;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.RevisionJump;
 import java.io.File;
 import java.io.FileFilter;
@@ -77,13 +75,6 @@ public final class Redirects {
 
   public static long from(long recovered, Instant now) {
     return isUndone(Repair.REVISION_JUMP) ? recovered : RevisionJump.from(recovered, now);
-  }
-
-  /** Without the repair, a member does not wait for the others. */
-  public static int of(AllRows rows) {
-    return isUndone(Repair.DIGESTS_WAIT_FOR_THE_UPGRADE)
-        ? MemberProcess.current().formatVersion
-        : FormatVersion.of(rows);
   }
 
   /** Leaves a message to the library. */

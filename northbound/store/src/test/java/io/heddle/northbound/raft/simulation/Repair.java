@@ -15,9 +15,7 @@ enum Repair {
   MEMBERS_OF_A_FORMER_LEADER("CheckedRole.refuseMembers"),
   COMMIT_AFTER_A_HEARTBEAT("RaftRequestGuard.repeatingUncounted"),
   /** The call in {@link Redirects#from}. */
-  REVISION_JUMP(""),
-  /** The call in {@link Redirects#of}. */
-  DIGESTS_WAIT_FOR_THE_UPGRADE("");
+  REVISION_JUMP("");
 
   private final String methods;
 

@@ -134,8 +134,7 @@ final class RewritingLoader extends ClassLoader {
     @Override
     public void visitMethodInsn(
         int opcode, String owner, String name, String descriptor, boolean ofInterface) {
-      boolean gate = method.equals("HistoryHashes.compared") && owner.endsWith("/FormatVersion");
-      if (gate || CALLS.matcher(owner + "." + name).matches()) {
+      if (CALLS.matcher(owner + "." + name).matches()) {
         redirect(
             name,
             opcode == Opcodes.INVOKESTATIC

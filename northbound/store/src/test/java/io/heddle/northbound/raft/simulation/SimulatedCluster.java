@@ -1,18 +1,13 @@
 package io.heddle.northbound.raft.simulation;
 
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.atomix.protocols.raft.RaftServer;
-import io.heddle.model.schema.FormatVersion;
-import io.heddle.model.state.Outcome;
-import io.heddle.model.store.Edit;
 import io.heddle.northbound.raft.settings.LogSizes;
 import io.heddle.northbound.raft.settings.StoreSettings;
 import io.heddle.runtime.Loop;
 import io.heddle.runtime.VirtualScheduler;
 import io.heddle.runtime.VirtualTime;
-import io.heddle.v1.ClusterVersion;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -86,19 +81,9 @@ final class SimulatedCluster {
     return CURRENT.get();
   }
 
-  /** Starts all members, and raises the cluster to the newest format version. */
+  /** Starts all members. */
   SimulatedCluster found() {
-    return found(FormatVersion.VERSION);
-  }
-
-  SimulatedCluster found(int formatVersion) {
     settle();
-    var row = ClusterVersion.newBuilder().setVersion(formatVersion).build();
-    var present = leader().store().snapshot().rows(ClusterVersion.class).keySet();
-    var version =
-        Edit.observation(
-            present.isEmpty() ? Edit.put(row) : Edit.put(present.iterator().next(), row));
-    assertInstanceOf(Outcome.Committed.class, await(leader().ask(store -> store.commit(version))));
     return this;
   }
 

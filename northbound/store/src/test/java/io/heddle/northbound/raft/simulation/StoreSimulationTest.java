@@ -44,25 +44,21 @@ class StoreSimulationTest {
   /** The first seed only shortens the search; the test prints a better one. */
   @ParameterizedTest
   @CsvSource({
-    "LAST_ENTRY_BEFORE_AN_EMPTY_FILE, Votes, 12",
+    "LAST_ENTRY_BEFORE_AN_EMPTY_FILE, Votes, 46",
     "REPEATED_FIRST_REQUEST, cannot remove the committed entry, 66",
-    "MEMBERS_OUTLAST_A_RESTART, Members, 14",
-    "REPLACED_MEMBERS_END, Members, 5",
+    "MEMBERS_OUTLAST_A_RESTART, Members, 21",
+    "REPLACED_MEMBERS_END, Members, 10",
     "MEMBERS_OF_A_FORMER_LEADER, Members, 10",
-    "COMMIT_AFTER_A_HEARTBEAT, Commitment, 841"
+    "COMMIT_AFTER_A_HEARTBEAT, Commitment, 1778"
   })
   void anUndoneRepairIsFound(Repair repair, String rule, long first) {
     search(repair, rule, first, RandomFaults::run);
   }
 
-  @ParameterizedTest
-  @CsvSource({
-    "REVISION_JUMP, Clients remember, 3",
-    "DIGESTS_WAIT_FOR_THE_UPGRADE, history differs, 1"
-  })
+  @Test
   @Thorough
-  void anUndoneRepairOfRecoveriesOrUpgradesIsFound(Repair repair, String rule, long first) {
-    search(repair, rule, first, RandomFaults::runMixed);
+  void anUndoneRepairOfRecoveriesIsFound() {
+    search(Repair.REVISION_JUMP, "Clients remember", 3, RandomFaults::runMixed);
   }
 
   private static void search(Repair repair, String rule, long first, Consumer<RandomFaults> run) {

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.model.apply.StateMachine;
+import io.heddle.model.state.History;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Edit;
 import io.heddle.northbound.raft.PatientSettings;
@@ -142,14 +143,16 @@ class CheckpointTest {
     }
   }
 
-  /** Older versions wrote checkpoints without an audit log. */
+  /** Older versions wrote checkpoints without an audit log, a history and a hash. */
   @Test
   void checkpointOfAnOlderReleaseIsRead() throws Exception {
     three();
     var checkpoint = Checkpoint.read(raft(data));
-    assertEquals(3, checkpoint.audit().newestFirst(0, 4).count());
+    assertEquals(3, checkpoint.audit().newestFirst(0, 5).count());
     var audit = new ByteArrayOutputStream();
     checkpoint.audit().write(new DataOutputStream(audit));
+    History.write(checkpoint.snapshot(), new DataOutputStream(audit));
+    new DataOutputStream(audit).writeLong(checkpoint.hash());
     var whole = Files.readAllBytes(file(data));
     var older = Arrays.copyOf(whole, whole.length - audit.size());
     var crc = new CRC32C();
@@ -158,8 +161,8 @@ class CheckpointTest {
     Files.write(file(data), older);
     var read = Checkpoint.read(raft(data));
     assertSame(checkpoint.snapshot(), read.snapshot());
-    assertEquals(0, read.audit().newestFirst(0, 4).count());
-    assertEquals(3, read.audit().forgotten());
+    assertEquals(0, read.audit().newestFirst(0, 5).count());
+    assertEquals(4, read.audit().forgotten());
   }
 
   @Test

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.heddle.model.FirstRows;
 import io.heddle.model.apply.Restoration;
 import io.heddle.model.apply.StateMachine;
 import io.heddle.model.state.Outcome;
@@ -73,7 +74,7 @@ class LargeTransactionIT {
   private static Snapshot incompressible() {
     var random = new Random(1);
     var row = LogicalSwitch.newBuilder();
-    var snapshot = Snapshot.empty();
+    var snapshot = FirstRows.NEW_STORE;
     for (int i = 0; i < 60; i++) {
       row.setName("restored" + i);
       for (int key = 0; key < 1_000; key++) {

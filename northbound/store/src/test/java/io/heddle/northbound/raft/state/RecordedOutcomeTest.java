@@ -6,13 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.heddle.model.FirstRows;
 import io.heddle.model.apply.StateMachine;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Edit;
 import io.heddle.v1.AddressSet;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.Transaction;
 import java.util.Arrays;
@@ -27,12 +27,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Other transactions beside a record stand for a release that gives them other outcomes. */
 class RecordedOutcomeTest {
   private static final UUID SOURCE = new UUID(1, 1);
-  private static final int VERSION = FormatVersion.RECORDED_OUTCOMES;
+  private static final int VERSION = FormatVersion.VERSION;
   private static final ExecutionRules LATER = new ExecutionRules(VERSION + 1, false);
   private static final Transaction REFUSED =
       Edit.transaction(Edit.delete(LogicalSwitch.class, "none"));
 
-  private Snapshot rows = at(VERSION);
+  private Snapshot rows = FirstRows.NEW_STORE;
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
@@ -71,14 +71,6 @@ class RecordedOutcomeTest {
     assertEquals(List.of("b"), names());
   }
 
-  /** Members of release 0.4.0 would take a record for a damaged state delta. */
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void nothingIsRecordedBeforeTheUpgrade(boolean clustered) {
-    rows = at(VERSION - 1);
-    assertEquals(List.of(), recorded(clustered, REFUSED).effects());
-  }
-
   @Test
   void theOrderOfAListCountsButNotThatOfAMap() {
     assertNotEquals(
@@ -92,11 +84,6 @@ class RecordedOutcomeTest {
   private long digest(AddressSet.Builder set) {
     var applied = StateMachine.apply(rows, Edit.transaction(Edit.put(set.setName("s").build())));
     return RowDigest.of(applied.changes());
-  }
-
-  private static Snapshot at(int version) {
-    var row = ClusterVersion.newBuilder().setVersion(version).build();
-    return StateMachine.apply(Snapshot.empty(), Edit.observation(Edit.put(row))).snapshot();
   }
 
   private static Batch batch(Transaction... transactions) {

@@ -33,7 +33,7 @@ class ReplicaTest {
 
   private static Replica replica(Checkpoints checkpoints) {
     return new Replica(
-        Checkpoint.NOTHING,
+        TestCheckpoints.NEW_STORE,
         checkpoints,
         (batch, from) -> Optional.empty(),
         (batch, outcomes) -> {});

@@ -4,7 +4,6 @@ import static io.heddle.northbound.raft.RaftStoreTest.put;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.model.state.Outcome;
@@ -45,7 +44,7 @@ class SpeculativeExecutionTest {
 
   private Replica replica(Checkpoints checkpoints) {
     return new Replica(
-        Checkpoint.NOTHING,
+        TestCheckpoints.NEW_STORE,
         checkpoints,
         (batch, from) -> Optional.empty(),
         (batch, outcomes) -> answers.add(outcomes));
@@ -200,7 +199,7 @@ class SpeculativeExecutionTest {
       var known = new AtomicReference<SpeculativeExecution>();
       var replica =
           new Replica(
-              Checkpoint.NOTHING,
+              TestCheckpoints.NEW_STORE,
               checkpoints,
               (batch, from) -> known.get().of(batch, from),
               (batch, outcomes) -> answers.add(outcomes));
@@ -235,8 +234,8 @@ class SpeculativeExecutionTest {
               .effects()
               .isEmpty());
       var other = batch(3, put("a"));
-      assertSame(
-          other, on(new SpeculativeExecution(SOURCE, replica::snapshot, () -> false), other));
+      var alone = on(new SpeculativeExecution(SOURCE, replica::snapshot, () -> false), other);
+      assertFalse(RecordedOutcome.isDelta(alone.effects().get(0)));
       assertFalse(
           on(new SpeculativeExecution(SOURCE, replica::snapshot, () -> true), other)
               .effects()

@@ -4,12 +4,10 @@ import static io.heddle.northbound.raft.RaftStoreTest.committed;
 import static io.heddle.northbound.raft.RaftStoreTest.put;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.store.Edit;
 import io.heddle.northbound.raft.RaftStore;
 import io.heddle.northbound.raft.TestCluster;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalSwitch;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -35,15 +33,8 @@ class StateDeltasIT {
     try (var members = new TestCluster(folder)) {
       members.open("m1", "m2", "m3");
       var leader = members.view("m1").leader().orElseThrow();
-      committed(members.store(leader).commit(put("too-early")));
-      var version = ClusterVersion.newBuilder().setVersion(FormatVersion.EFFECTS).build();
-      committed(members.store(leader).commit(Edit.observation(Edit.put(version))));
       committed(members.store(leader).commit(put("by-the-leader")));
       var follower = members.store(leader.equals("m1") ? "m2" : "m1");
-      committed(follower.commit(put("by-an-early-follower")));
-      var row = follower.snapshot().rows(ClusterVersion.class).keySet().iterator().next();
-      var newer = ClusterVersion.newBuilder().setVersion(FormatVersion.ALL_EFFECTS).build();
-      committed(follower.commit(Edit.observation(Edit.put(row, newer))));
       committed(follower.commit(put("by-a-follower")));
       committed(follower.commit(put("a-fact").toBuilder().setObservation(true).build()));
       var outcomes = new ArrayList<CompletableFuture<Outcome>>();
@@ -65,8 +56,6 @@ class StateDeltasIT {
       var all = new TreeMap<String, String>();
       members.stores.forEach((name, store) -> all.put(name, rows(store)));
       assertEquals(1, all.values().stream().distinct().count(), () -> "" + all);
-      assertEquals(1, count(folder.resolve(leader), "too-early"));
-      assertEquals(1, count(folder.resolve(leader), "by-an-early-follower"));
       assertEquals(1, count(folder.resolve(leader), "a-fact"));
       assertEquals(2, count(folder.resolve(leader), "by-a-follower"));
       assertEquals(2, count(folder.resolve(leader), "by-the-leader"));

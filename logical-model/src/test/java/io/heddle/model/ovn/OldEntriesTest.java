@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Message;
+import io.heddle.model.FirstRows;
 import io.heddle.model.apply.StateMachine;
-import io.heddle.model.ovn.northbound.OvnSchema;
 import io.heddle.model.relation.Atom;
 import io.heddle.model.relation.Datum;
 import io.heddle.model.relation.Operation;
@@ -18,7 +18,6 @@ import io.heddle.model.state.Snapshot;
 import io.heddle.model.state.TransactionResult;
 import io.heddle.model.store.Edit;
 import io.heddle.v1.Acl;
-import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.DhcpRelay;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
@@ -31,19 +30,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * While a cluster has members that do not support the additions of OVN 26.03, clients cannot write
- * them.
- */
-class OlderMembersTest {
+/** A replay refuses the rows and OVSDB operations that the release of an entry has refused. */
+class OldEntriesTest {
   private static final String CAUSE = "once all members of the cluster are updated";
   private static final UUID SWITCH = new UUID(1, 1);
 
   private static Snapshot at(int formatVersion) {
-    var version = ClusterVersion.newBuilder().setVersion(formatVersion).build();
-    var first = StateMachine.apply(Snapshot.empty(), Edit.observation(Edit.put(version)));
+
     var blue = LogicalSwitch.newBuilder().setName("blue").build();
-    return StateMachine.apply(first.snapshot(), Edit.transaction(Edit.put(SWITCH, blue)))
+    return StateMachine.apply(
+            FirstRows.ofFormat(formatVersion), Edit.transaction(Edit.put(SWITCH, blue)))
         .snapshot();
   }
 
@@ -64,7 +60,7 @@ class OlderMembersTest {
   }
 
   @Test
-  void refusesPartsThatOlderMembersDoNotSupport() {
+  void format5RefusesLaterKindsFieldsAndValues() {
     for (var row :
         List.of(
             DhcpRelay.newBuilder().setName("relay").build(),
@@ -72,18 +68,18 @@ class OlderMembersTest {
             acl().setAction("pass").build(),
             acl().setMatch("1" + " ".repeat(65_536)).build(),
             qos().putAction("mark", 1).build())) {
-      var refused = assertInstanceOf(Outcome.Refused.class, put(FormatVersion.OVN_26_03 - 1, row));
+      var refused = assertInstanceOf(Outcome.Refused.class, put(5, row));
       var why = refused.violations().get(0).toString();
       assertTrue(why.contains(CAUSE) || why.endsWith("more than 65536"), why);
       assertInstanceOf(Outcome.Committed.class, put(FormatVersion.VERSION, row));
     }
-    assertInstanceOf(Outcome.Committed.class, put(1, acl().build()));
-    assertInstanceOf(Outcome.Committed.class, put(1, qos().putAction("dscp", 63).build()));
+    assertInstanceOf(Outcome.Committed.class, put(5, acl().build()));
+    assertInstanceOf(Outcome.Committed.class, put(5, qos().putAction("dscp", 63).build()));
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"tier", "action"})
-  void ovsdbClientsGetTheReasonForTheRefusal(String column) {
+  void format5HasTheSchemaOfOvn2303(String column) {
     var value = column.equals("tier") ? Atom.of(1) : Atom.of("pass");
     var row =
         HashMap.of(
@@ -98,19 +94,14 @@ class OlderMembersTest {
             new Operation.Update(
                 "Logical_Switch", List.of(), HashMap.of("acls", Datum.of(Atom.of(id)))));
 
-    var older = at(FormatVersion.OVN_26_03 - 1);
-    var asked = OvnDatabase.NORTHBOUND.permitted(operations, older);
-    var faulty = assertInstanceOf(Operation.Faulty.class, asked.get(0));
-    assertTrue(faulty.error().details().contains(CAUSE), faulty::toString);
-    assertEquals(operations.get(1), asked.get(1));
-    // If the operations are in the log nevertheless, they fail there and change nothing.
+    var older = at(5);
     var applied = apply(older, operations);
     assertEquals(List.of(), applied.changes());
     assertInstanceOf(
         OperationResult.Failed.class, ((Outcome.Executed) applied.outcome()).results().get(0));
 
     var newest = at(FormatVersion.VERSION);
-    assertEquals(operations, OvnDatabase.NORTHBOUND.permitted(operations, newest));
+
     assertEquals(1, apply(newest, operations).changes().size());
   }
 
@@ -137,17 +128,5 @@ class OlderMembersTest {
     assertInstanceOf(Outcome.Refused.class, refused.outcome());
     assertEquals(List.of(), refused.changes());
     assertEquals(1, apply(at(9), operations).snapshot().rows(LogicalSwitchPort.class).size());
-  }
-
-  @Test
-  void newColumnsReadAsEmpty() {
-    var older = at(1);
-    List<Operation> look =
-        List.of(new Operation.Select("DHCP_Relay", List.of(), java.util.Optional.empty()));
-    assertEquals(look, OvnDatabase.NORTHBOUND.permitted(look, older));
-    var row = OvnDatabase.NORTHBOUND.tables(older).row("Logical_Switch", SWITCH).orElseThrow();
-    for (var column : OvnSchema.database().table("Logical_Switch").get().columns().keySet()) {
-      row.get(column);
-    }
   }
 }
