@@ -42,16 +42,10 @@ final class Checks implements TestScene.Witness {
       var flows = new HashMap<UUID, Set<Flow>>();
       var layers = new HashMap<UUID, Set<Layer>>();
       for (var chassis : network.chassis()) {
-        flows.put(chassis, flows(network, chassis));
+        flows.put(chassis, Checks.flows(network, chassis));
         layers.put(chassis, Set.copyOf(network.layers(chassis)));
       }
       return new View(flows, layers, Set.copyOf(network.problems()));
-    }
-
-    static Set<Flow> flows(Network network, UUID chassis) {
-      var of = new HashSet<Flow>();
-      network.plan(chassis).forEach(unit -> of.addAll(unit.flows()));
-      return of;
     }
   }
 
@@ -155,6 +149,12 @@ final class Checks implements TestScene.Witness {
   private static Change undone(Change change) {
     return new Change(
         change.kind(), change.uuid(), /* before= */ change.after(), /* after= */ change.before());
+  }
+
+  static Set<Flow> flows(Network network, UUID chassis) {
+    var of = new HashSet<Flow>();
+    network.plan(chassis).forEach(unit -> of.addAll(unit.flows()));
+    return of;
   }
 
   static void distinct(Network network) {

@@ -60,13 +60,7 @@ record FlowShape(
 
   /** Flags that are treated as unknown too, because no register depends on them. */
   private static final Set<Register> UNKNOWN_FLAGS =
-      Stream.of(
-              Flag.TRANSLATES,
-              Flag.TRANSLATED_EARLY,
-              Flag.ASKED_ALL,
-              Flag.FROM_STANDBY,
-              Flag.SECOND_MAC,
-              Flag.SILENT_ROUTER)
+      Stream.of(Flag.TRANSLATES, Flag.TRANSLATED_EARLY, Flag.ASKED_ALL, Flag.SILENT_ROUTER)
           .map(Register::of)
           .collect(Collectors.toSet());
 

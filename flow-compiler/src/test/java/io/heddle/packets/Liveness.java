@@ -32,11 +32,13 @@ public final class Liveness {
   /**
    * Checks the flows of one switch.
    *
-   * @throws AssertionError if a flow may read a register that was not written
+   * @throws AssertionError if a flow may read a register that was not written, or the bit of
+   *     another flag ({@link FlagPaths})
    */
   public void check(Collection<Flow> flows) {
     var pipeline = Pipeline.of(flows, this::shape);
     if (!passed.contains(pipeline)) {
+      FlagPaths.check(flows);
       var found = new RegisterUse();
       try {
         new PacketWalk(pipeline, found).all();

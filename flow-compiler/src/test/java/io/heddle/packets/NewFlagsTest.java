@@ -25,34 +25,38 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** There is room for 32 flags. Those that are still free can last through the whole pipeline. */
+/** The free bits can take flags that last through the whole pipeline. */
 class NewFlagsTest {
-  private static final int FLAGS = 32;
+  private static final List<Integer> FREE = List.of(3, 4, 19, 22, 23, 27, 29);
 
-  /** Uses all flags and a network with route tables, and returns the number of flags. */
+  /** Uses all flags and a network with route tables, and returns the number of new flags. */
   public static final class Trial implements Supplier<Integer> {
     @Override
     public Integer get() {
       var all = Match.ALL;
-      for (var flag : Flag.values()) {
+      var added = Arrays.stream(Flag.values()).filter(Trial::added).toList();
+      for (var flag : added) {
         var own = Register.of(flag);
         assertEquals(List.of(own), Register.all().stream().filter(own::shares).toList());
-        all = added(flag) ? all.and(flag, true) : all;
+        all = all.and(flag, true);
       }
-      var added = Arrays.stream(Flag.values()).filter(Trial::added).toList();
       Flow.of(Table.TUNNEL_IN, 1, all, added.stream().map(Action::clear).toList());
-      var bits = added.stream().map(Flag::bit).reduce(Bits.ZERO, Bits::or);
+      var bits =
+          added.stream()
+              .filter(flag -> flag.field() == Field.ROUTE_TABLE)
+              .map(Flag::bit)
+              .reduce(Bits.ZERO, Bits::or);
       var flows = routedFlows();
       assertTrue(flows.stream().anyMatch(flow -> flow.match().get(Field.ROUTE_TABLE).isPresent()));
       flows.forEach(flow -> assertFalse(used(flow).overlaps(bits), flow::toString));
-      return Flag.values().length;
+      return added.size();
     }
 
     private static boolean added(Flag flag) {
       return flag.name().startsWith("ADDED_");
     }
 
-    /** The bits that a flow matches or loads in the field of the new flags. */
+    /** The bits that a flow matches or loads in the field that flags share with route tables. */
     private static Bits used(Flow flow) {
       var matched = flow.match().get(Field.ROUTE_TABLE).map(Match.Masked::mask).orElse(Bits.ZERO);
       return matched.or(loaded(flow.actions()));
@@ -87,14 +91,22 @@ class NewFlagsTest {
   }
 
   @Test
+  void sevenBitsAreFree() {
+    var taken = Arrays.stream(Flag.values()).map(Flag::number).toList();
+    assertEquals(
+        FREE,
+        IntStream.range(0, Integer.SIZE).boxed().filter(bit -> !taken.contains(bit)).toList());
+  }
+
+  @Test
   @Thorough
   void allFreeFlagsCanBeDeclared(@TempDir Path folder) throws Exception {
     var added =
-        IntStream.range(Flag.values().length, FLAGS)
-            .mapToObj("ADDED_%1$d(%1$d, Table.PHYSICAL_IN, Table.MIRROR_OUT),"::formatted)
+        FREE.stream()
+            .map("ADDED_%1$d(%1$d, Table.PHYSICAL_IN, Table.MIRROR_OUT),"::formatted)
             .collect(Collectors.joining());
     try (var changed = new ChangedSource(Flag.class, "public enum Flag {", added, folder)) {
-      assertEquals(FLAGS, changed.result(Trial.class));
+      assertEquals(FREE.size(), changed.result(Trial.class));
     }
   }
 }

@@ -82,6 +82,14 @@ final class ObservedReplay extends Replay {
     }
   }
 
+  /** Observation adds paths to the flows. */
+  @Override
+  List<String> play() {
+    var faults = super.play();
+    scene.network().chassis().forEach(host -> FlagPaths.check(Checks.flows(scene.network(), host)));
+    return faults;
+  }
+
   @Override
   boolean compares(Entry question) {
     return question.sends();

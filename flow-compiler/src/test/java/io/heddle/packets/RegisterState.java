@@ -15,7 +15,9 @@ import java.util.stream.Stream;
  * FlowShape}, and which of them flows have certainly written. Immutable.
  */
 final class RegisterState {
-  static final List<Register> ALL = Register.all();
+  /** Flags on one bit have the place of the first. */
+  static final List<Register> ALL =
+      Register.all().stream().filter(one -> one.equals(firstOnItsBits(one))).toList();
 
   /** The set of all registers, with a bit for the place of each. */
   static final long EVERY = -1L >>> (Long.SIZE - ALL.size());
@@ -23,7 +25,7 @@ final class RegisterState {
   private static final Map<Register, Integer> PLACES = new HashMap<>();
 
   static {
-    ALL.forEach(register -> PLACES.put(register, PLACES.size()));
+    Register.all().forEach(one -> PLACES.put(one, ALL.indexOf(firstOnItsBits(one))));
     if (ALL.size() > Long.SIZE) {
       throw new AssertionError("sets of registers are numbers with a bit for each of them");
     }
@@ -84,6 +86,13 @@ final class RegisterState {
       state = state.written(place(value.getKey()), value.getValue());
     }
     return state;
+  }
+
+  private static Register firstOnItsBits(Register register) {
+    return Register.in(register.field()).stream()
+        .filter(register::shares)
+        .findFirst()
+        .orElseThrow();
   }
 
   static int place(Register register) {

@@ -68,7 +68,12 @@ final class Answers {
           var there = frames.and(Field.CHASSIS, network.ask(new ChassisKey(earlier)));
           out.flow(
               new Layer.Host(gateways.get(own)),
-              Flow.of(Table.UPLINK, UplinkBands.FROM_STANDBYS, there, Action.clear(Flag.ANSWER))
+              Flow.of(
+                      Table.UPLINK,
+                      UplinkBands.FROM_STANDBYS.top(),
+                      there,
+                      Action.clear(Flag.ANSWER),
+                      Action.clear(Flag.FROM_STANDBY))
                   .proceed());
         }
       }

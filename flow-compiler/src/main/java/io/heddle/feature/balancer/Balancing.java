@@ -90,12 +90,12 @@ enum Balancing {
 
   /**
    * Answers the client of a service without back ends. A router does so as for its own addresses,
-   * where no service listens either.
+   * where no service listens either, and also if it has a gateway.
    */
   Flow reject(int priority, Match packets) {
     return this == SWITCH
         ? Flow.of(choose, choice(priority), packets, RejectedPackets.copy(false))
-        : Flow.of(choose, choice(priority), packets, Action.set(Flag.NO_BACK_END))
+        : Flow.of(choose, choice(priority), packets, Action.clear(Flag.SILENT_ROUTER))
             .then(Table.ROUTER_IN_OWN);
   }
 

@@ -95,6 +95,15 @@ public final class PathMtu implements Feature {
     emit(Family.IPV4, Punt.ICMPV4_FRAGMENTATION_NEEDED, Punt.ICMPV4_TUNNEL_TOO_NARROW, out);
     emit(Family.IPV6, Punt.ICMPV6_PACKET_TOO_BIG, Punt.ICMPV6_TUNNEL_TOO_NARROW, out);
     KernelErrors.emit(out);
+    out.flow(
+        new Layer.Pipeline(),
+        Flow.of(
+                Table.TUNNEL_OUT,
+                TunnelOutBands.OWN_PASS,
+                Match.ALL.and(Flag.OWN_PASS, true),
+                Action.clear(Flag.OWN_PASS),
+                KernelErrors.copy())
+            .then(Table.TUNNEL_ERROR));
     // Long frames to group addresses get no error: each chassis would cause one.
     var toGroup = TOO_LARGE.and(Field.ETH_DST, GROUP_BIT, GROUP_BIT);
     out.flow(
@@ -136,15 +145,6 @@ public final class PathMtu implements Feature {
             Action.clear(Flag.TOO_LARGE),
             Action.set(Flag.OWN_PASS),
             ownPass));
-    out.flow(
-        layer,
-        Flow.of(
-                Table.TUNNEL_OUT,
-                TunnelOutBands.OWN_PASS,
-                family.of(Match.ALL.and(Flag.OWN_PASS, true)),
-                Action.clear(Flag.OWN_PASS),
-                KernelErrors.copy())
-            .then(Table.TUNNEL_ERROR));
     // This is no group address, and the error comes from the real one.
     var escaped = family.of(NextHopMacs.ESCAPED.and(TOO_LARGE));
     out.flow(

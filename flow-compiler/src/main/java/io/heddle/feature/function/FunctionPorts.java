@@ -174,6 +174,7 @@ final class FunctionPorts {
                 ctClear(),
                 load(Field.DATAPATH, port.datapath()),
                 Action.set(Flag.EXEMPT),
+                Action.clear(Flag.KERNEL_ERROR),
                 load(Field.PUNT, reason.number()));
         out.flow(
             layer,

@@ -48,9 +48,12 @@ final class Returns {
 
   private static final Bits GROUP = Bits.of(PortAddresses.GROUP);
 
-  /** Flags of frames that have returned already, and of answers to neighbour solicitations. */
-  private static final Bits NOT_SENT =
-      Flag.FROM_TUNNEL.bit().or(Flag.LOOK_UP_AGAIN.bit()).or(Flag.INCOMPLETE.bit());
+  /** Excludes frames that have returned already, and answers to neighbour solicitations. */
+  private static final Match SENT =
+      Match.ALL
+          .and(Flag.FROM_TUNNEL, false)
+          .and(Flag.LOOK_UP_AGAIN, false)
+          .and(Flag.INCOMPLETE, false);
 
   private Returns() {}
 
@@ -103,7 +106,7 @@ final class Returns {
         Decision.dropped(LOOP));
     // Questions for the controller, such as those of DNS, are answered on this host.
     out.flow(host, Flow.of(Table.SWITCH_IN_HAIRPIN, HairpinBands.FROM_FUNCTIONS, from).proceed());
-    var sent = from.and(Field.FLAGS, Bits.ZERO, NOT_SENT);
+    var sent = from.and(SENT);
     out.flow(host, Flow.of(Table.SWITCH_IN_LOOKUP, LookupBands.TO_FUNCTIONS, sent, back.taken()));
     var search =
         List.of(load(Field.OUTPORT, 0), load(Field.CHASSIS, THIS_HOST), resubmit(Table.ORIGINS));

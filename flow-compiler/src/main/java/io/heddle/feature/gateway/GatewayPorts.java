@@ -97,10 +97,11 @@ public final class GatewayPorts implements Feature {
     var passed = Match.ALL.and(Flag.FROM_STANDBY, true);
     out.flow(
         layer,
-        Flow.of(Table.UPLINK, UplinkBands.ROUTED, passed, clear(Flag.FROM_STANDBY)).proceed());
+        Flow.of(Table.UPLINK, UplinkBands.FROM_STANDBYS, passed, clear(Flag.FROM_STANDBY))
+            .proceed());
     // Hosts use the first gateway until they can watch several.
     var unknown = ActiveGateway.unknown(Match.ALL);
-    var toFirst = move(Field.FIRST_GATEWAY, Field.CHASSIS);
+    var toFirst = List.of(clear(Flag.FROM_STANDBY), move(Field.FIRST_GATEWAY, Field.CHASSIS));
     out.flow(layer, Flow.of(Table.UPLINK, UplinkBands.FIRST_GATEWAY, unknown, toFirst).proceed());
   }
 

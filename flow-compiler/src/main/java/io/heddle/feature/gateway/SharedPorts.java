@@ -107,9 +107,14 @@ public final class SharedPorts implements Feature {
           new Layer.Pipeline(),
           Flow.of(Table.SWITCH_IN_ADMISSION, AdmissionBands.RESERVED_ADDRESSES, frames));
     }
+    var unspoken = Match.ALL.and(Flag.SECOND_MAC, true);
     out.flow(
         new Layer.Pipeline(),
-        Flow.of(Table.SPEAK, 10, FirstLive.none(Field.CHASSIS)).then(Stage.EGRESS));
+        Flow.of(Table.SPEAKER, 1, unspoken, Action.clear(Flag.SECOND_MAC)).proceed());
+    out.flow(
+        new Layer.Pipeline(),
+        Flow.of(Table.SPEAK, 10, FirstLive.none(Field.CHASSIS), Action.clear(Flag.SECOND_MAC))
+            .then(Stage.EGRESS));
   }
 
   private static void emit(Seat seat, Reads network, Emission.Sink out) {

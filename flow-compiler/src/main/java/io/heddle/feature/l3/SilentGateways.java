@@ -6,7 +6,6 @@ import static io.heddle.framework.flow.Action.set;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.framework.flow.Action;
-import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flag;
 import io.heddle.framework.flow.Flow;
 import io.heddle.framework.flow.Match;
@@ -62,11 +61,7 @@ public final class SilentGateways implements Feature {
   }
 
   private static void emit(Emission.Sink out) {
-    var packets =
-        Match.ALL.and(
-            Field.ROUTE_TABLE,
-            Flag.SILENT_ROUTER.bit(),
-            Flag.SILENT_ROUTER.bit().or(Flag.NO_BACK_END.bit()));
+    var packets = Match.ALL.and(Flag.SILENT_ROUTER, true);
     out.flow(
         new Layer.Pipeline(),
         Flow.of(Table.ROUTER_IN_OWN, RouterOwnBands.SILENT_GATEWAYS, packets));

@@ -5,7 +5,9 @@ import static io.heddle.framework.flow.Action.load;
 import io.heddle.engine.Reads;
 import io.heddle.feature.gateway.Gateways.PlaceOf;
 import io.heddle.feature.gateway.Passages;
+import io.heddle.framework.flow.Action;
 import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.Flag;
 import io.heddle.framework.flow.Flow;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.Punt;
@@ -53,6 +55,7 @@ final class OwnSources {
             Table.TUNNEL_ERROR,
             TunnelErrorBands.OWN_SOURCES,
             sent.andSource(ip),
+            Action.clear(Flag.KERNEL_ERROR),
             load(Field.PUNT, reason.number()))
         .then(Stage.CONTROL);
   }

@@ -147,6 +147,8 @@ public final class Solicitations implements Feature {
                 Table.SWITCH_IN_LOOKUP,
                 LookupBands.SPECIAL_GROUPS,
                 Match.ALL.and(Flag.INCOMPLETE, true),
+                clear(Flag.HAS_OPTION),
+                clear(Flag.INCOMPLETE),
                 move(Field.OUTPORT, Field.INPORT),
                 TO_COMPLETE)
             .then(Stage.CONTROL));

@@ -7,6 +7,7 @@ import io.heddle.engine.Relation;
 import io.heddle.framework.flow.Action;
 import io.heddle.framework.flow.Bits;
 import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.Flag;
 import io.heddle.framework.flow.Flow;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.Table;
@@ -149,6 +150,10 @@ public final class Observation implements Feature {
     long mark = Mark.source(cause.get(), out.decision(flow).flatMap(Decision::row));
     var copy = new ArrayList<>(List.of(Action.load(Field.ETH_SRC, mark)));
     unknown(flow.table()).forEach(register -> copy.add(Action.load(register, 0)));
+    // In that table, the bit of these flags is REVERSED.
+    Stream.of(Flag.HAS_OPTION, Flag.KERNEL_ERROR)
+        .filter(flag -> flag.isAliveIn(flow.table()))
+        .forEach(flag -> copy.add(Action.clear(flag)));
     copy.add(Action.resubmit(Table.OBSERVE));
     copy.add(new Action.Isolate());
     var actions = Stream.concat(Stream.of(new Action.Clone(copy)), flow.actions().stream());

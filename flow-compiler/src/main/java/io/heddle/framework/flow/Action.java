@@ -253,7 +253,12 @@ public sealed interface Action extends GroupActions, PacketActions, StatefulActi
   }
 
   static Action set(Flag flag) {
-    return Flow.ACTIONS.shared(new Load(flag.field(), flag.number(), 1, Bits.of(1)));
+    return write(flag, Bits.of(1));
+  }
+
+  private static Action write(Flag flag, Bits value) {
+    var shared = Optional.of(flag).filter(Flag::isShared);
+    return Flow.ACTIONS.shared(new Load(flag.field(), flag.number(), 1, value, shared));
   }
 
   static Action set(Mark mark) {
@@ -285,7 +290,7 @@ public sealed interface Action extends GroupActions, PacketActions, StatefulActi
 
   /** Clears a flag. */
   static Action clear(Flag flag) {
-    return Flow.ACTIONS.shared(new Load(flag.field(), flag.number(), 1, Bits.ZERO));
+    return write(flag, Bits.ZERO);
   }
 
   static Action clear(Mark mark) {

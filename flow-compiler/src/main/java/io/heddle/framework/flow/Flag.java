@@ -2,10 +2,15 @@ package io.heddle.framework.flow;
 
 import static com.google.common.base.Preconditions.checkElementIndex;
 
+import java.util.BitSet;
+
 /**
  * Single bits that flows leave for later flows. Flags 0 to 15 are these bits of {@link
- * Field#FLAGS}, and flags 16 to 31 those of {@link Field#ROUTE_TABLE}. Flows contain the numbers,
- * so a released flag keeps its number.
+ * Field#FLAGS}, and flags 16 to 31 those of {@link Field#ROUTE_TABLE}.
+ *
+ * <p>Flags with disjoint lifetimes may share a bit. Flows must clear such a flag before a packet
+ * can reach the lifetime of another one, also by a loop. A released flag keeps its number if it
+ * outlives a pass, because the flows or the controller of another release may read it then.
  */
 public enum Flag {
   /** The packet came by a tunnel: it may be delivered here but not sent on to another chassis. */
@@ -18,9 +23,9 @@ public enum Flag {
   /** The packet is longer than {@link Field#MTU}. */
   TOO_LARGE(2, Table.ROUTER_IN_LENGTH, Table.TUNNEL_OUT),
   /** The packet is a neighbour advertisement that still lacks its link-layer address. */
-  INCOMPLETE(3, Table.SWITCH_IN_ANSWER, Table.SWITCH_IN_LOOKUP),
+  INCOMPLETE(28, Table.SWITCH_IN_ANSWER, Table.SWITCH_IN_LOOKUP),
   /** The neighbour advertisement has room for its link-layer address. */
-  HAS_OPTION(4, Table.SWITCH_IN_ANSWER, Table.SWITCH_IN_LOOKUP),
+  HAS_OPTION(15, Table.SWITCH_IN_ANSWER, Table.SWITCH_IN_LOOKUP),
   /**
    * Access rules let the packet pass, because the controller made it, or it is a copy for a network
    * function.
@@ -49,7 +54,11 @@ public enum Flag {
    */
   ANSWER(14, Table.TUNNEL_EXEMPT, Table.SWITCH_OUT_FILTER),
   /** The packet is a reply with swapped addresses, which access rules judge as a request. */
-  REVERSED(15, Table.SWITCH_IN_ADMISSION, Table.OBSERVE),
+  REVERSED(
+      15,
+      Lifetime.of(Table.SWITCH_IN_ADMISSION, Table.OBSERVE)
+          .without(Table.SWITCH_IN_ANSWER, Table.DELIVER_BATCH)
+          .without(Table.SWITCH_OUT_QOS, Table.GATEWAY_LIST)),
   /** The switch filters in the usual way, whose flows all such switches share. */
   USUAL_FILTER(16, Table.SWITCH_IN_CLASSIFY, Table.SWITCH_OUT_PICKUP),
   /**
@@ -58,16 +67,17 @@ public enum Flag {
   REDIRECTED(17, Table.TO_GATEWAY, Table.REMOTE_OUT),
   /** The packet got the translated destination of its connection when it left a router. */
   TRANSLATED_EARLY(18, Table.PHYSICAL_IN, Table.MIRROR_OUT),
-  /** The packet is for a router's service that has no back ends and refuses its clients. */
-  NO_BACK_END(19, Table.ROUTER_IN_SERVICES, Table.ROUTER_IN_OWN),
   /** The packet may be a reply of a back end beyond the gateway port by which it has entered. */
   FROM_BACK_END(20, Table.ROUTER_IN_SERVICE_TRACK, Table.ROUTER_OUT),
   /** The frame enters a physical network with load balancers on its way to another chassis. */
   BETWEEN_HOSTS(21, Table.UPLINK, Table.SWITCH_OUT_REPLIES),
   /** A standby gateway passes the frame to the active one, which may be itself. */
-  FROM_STANDBY(22, Table.GATEWAY_ENTRANCE, Table.UPLINK),
+  FROM_STANDBY(
+      28,
+      Lifetime.of(Table.GATEWAY_ENTRANCE, Table.UPLINK)
+          .without(Table.SWITCH_LINK, Table.LINK_PEER)),
   /** The announcement is followed by one of the port's second MAC address. */
-  SECOND_MAC(23, Table.ANNOUNCE_BATCH, Table.SPEAK),
+  SECOND_MAC(28, Table.ANNOUNCE_BATCH, Table.SPEAK),
   /** The packet is in a router with a gateway, which does not answer for closed ports. */
   SILENT_ROUTER(24, Table.PHYSICAL_IN, Table.PORT_OUT),
   /** A faulty NAT rule selects the packet, so an established connection needs a translation too. */
@@ -77,28 +87,56 @@ public enum Flag {
    */
   BACKEND_STACKED(26, Table.SWITCH_IN_TRANSLATE, Table.SWITCH_IN_SESSION),
   /** A switch searches for the packet's service, not a router. */
-  SWITCH_SEARCHES(27, Table.SWITCH_IN_TRACK, Table.SERVICE_OF),
+  SWITCH_SEARCHES(28, Table.SWITCH_IN_TRACK, Table.SERVICE_OF),
   /** The packet is too long for its tunnel, and has left the megaflow of shorter ones. */
   OWN_PASS(28, Table.TUNNEL_OUT, Table.TUNNEL_OUT),
   /** The packet is the ICMP error with which Linux has answered such a packet. */
-  KERNEL_ERROR(29, Table.TUNNEL_EXEMPT, Table.ROUTER_ERROR),
+  KERNEL_ERROR(
+      15,
+      Lifetime.of(Table.TUNNEL_EXEMPT, Table.ROUTER_ERROR)
+          .without(Table.TUNNEL_REQUESTS, Table.REPLICATE_BATCH)
+          .without(Table.TUNNEL_SESSION, Table.DNS_READER)),
   /** The ICMP packet has passed a meter on a host with the kernel's datapath. */
   METERED(30, Table.PHYSICAL_IN, Table.METERED),
   /** The packet was addressed to a service on this host; set only with ecmp_dp_hash. */
   FOR_SERVICE(31, Table.PHYSICAL_IN, Table.MIRROR_OUT);
+
+  /** The bits that have several flags. */
+  private static final BitSet SHARED = new BitSet();
+
+  static {
+    var taken = new BitSet();
+    for (var flag : values()) {
+      SHARED.set(flag.number, taken.get(flag.number));
+      taken.set(flag.number);
+    }
+  }
 
   private final int number;
   private final Lifetime lifetime;
 
   /** In all tables of its lifetime a flag is clear unless a flow has set it. */
   Flag(int number, Table first, Table last) {
+    this(number, Lifetime.of(first, last));
+  }
+
+  Flag(int number, Lifetime lifetime) {
     checkElementIndex(number, Integer.SIZE, "flag");
     this.number = number;
-    this.lifetime = Lifetime.of(first, last);
+    this.lifetime = lifetime;
   }
 
   Lifetime lifetime() {
     return lifetime;
+  }
+
+  public boolean isAliveIn(Table table) {
+    return lifetime.includes(table);
+  }
+
+  /** Whether other flags have the same bit. */
+  public boolean isShared() {
+    return SHARED.get(number);
   }
 
   /** The field that contains it. */

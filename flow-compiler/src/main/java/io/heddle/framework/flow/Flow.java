@@ -283,7 +283,7 @@ public final class Flow {
     return Hashing.farmHashFingerprint64().hashBytes(out.array()).asLong();
   }
 
-  /** The text of an action has the name of a table, but the switch gets its number. */
+  /** The text of an action has the name of a table or flag, but the switch gets its number. */
   private static void appendTables(List<Action> actions, StringBuilder out) {
     for (int i = 0; i < actions.size(); i++) {
       var action = actions.get(i);
@@ -297,6 +297,8 @@ public final class Flow {
         out.append((char) select.next().number()).append((char) 0);
       } else if (action instanceof Action.Apart apart) {
         out.append((char) apart.next().number()).append((char) 0);
+      } else if (action instanceof Action.CheckLarger check && check.to().isShared()) {
+        out.append((char) check.to().number()).append((char) 0);
       } else if (action instanceof Action.Clone clone) {
         appendTables(clone.actions(), out);
       }

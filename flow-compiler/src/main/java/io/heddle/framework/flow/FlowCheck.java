@@ -28,6 +28,9 @@ final class FlowCheck {
     for (int i = 0; i < match.size(); i++) {
       checkMatch(flow, match.field(i), match.mask(i));
     }
+    for (int i = 0; i < match.sharedFlags().size(); i++) {
+      checkLifetime(flow, match.sharedFlags().get(i));
+    }
     checkActions(flow, flow.actions());
     require(punts(flow.actions()) <= 1, flow, "punts twice");
     boolean first = polices(flow.actions()) == (flow.police().isPresent() ? 1 : 0);
@@ -203,6 +206,9 @@ final class FlowCheck {
       boolean known = load.field() != Field.IN_PORT_REGISTER || load.equals(Action.mayReturn());
       require(known, flow, "invents an ingress port");
       writes(load.field(), load.offset(), load.width());
+      if (load.flag().isPresent()) {
+        checkLifetime(flow, load.flag().get());
+      }
       return null;
     }
 
@@ -317,7 +323,7 @@ final class FlowCheck {
     @Override
     public Void checkLarger(Action.CheckLarger check) {
       require(check.bytes() > 0 && check.bytes() <= 0xffff, flow, "checks for an invalid length");
-      checkLifetime(flow, flow.table(), check.to().field(), check.to().bit());
+      checkLifetime(flow, check.to());
       return null;
     }
 
@@ -326,7 +332,7 @@ final class FlowCheck {
       punt.reason()
           .registers()
           .forEach(r -> checkLifetime(flow, flow.table(), r, Register.besideFlags(r)));
-      punt.reason().flags().forEach(f -> checkLifetime(flow, flow.table(), f.field(), f.bit()));
+      punt.reason().flags().forEach(f -> checkLifetime(flow, f));
       return null;
     }
 
@@ -465,6 +471,10 @@ final class FlowCheck {
     }
   }
 
+  private static void checkLifetime(Flow flow, Flag flag) {
+    require(flag.isAliveIn(flow.table()), flow, "is outside the lifetime of ", flag);
+  }
+
   private static void checkLifetime(Flow flow, Field field, int offset, int width) {
     checkLifetime(flow, flow.table(), field, Bits.ones(width).shiftLeft(offset));
   }
@@ -499,16 +509,16 @@ final class FlowCheck {
     var nameless = bits;
     for (int i = 0; i < registers.size(); i++) {
       var register = registers.get(i);
-      if (register.overlaps(bits)) {
-        if (!register.lifetime().includes(table)) {
-          require(false, flow, "uses ", register, " in ", table);
-        }
+      if (register.overlaps(bits) && register.lifetime().includes(table)) {
         nameless =
             nameless.within(register.bits()) ? Bits.ZERO : nameless.and(register.bits().not());
       }
     }
     if (!registers.isEmpty() && !nameless.isZero()) {
-      require(false, flow, "uses ", nameless, field);
+      var unnamed = nameless;
+      var dead = registers.stream().filter(register -> register.overlaps(unnamed)).toList();
+      require(
+          false, flow, "uses ", dead.isEmpty() ? nameless + " of " + field : dead, " in ", table);
     }
   }
 

@@ -10,13 +10,14 @@ import java.util.StringJoiner;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * The packets that a flow applies to: the masked bits of every listed field must be equal.
  * Immutable.
  */
 public final class Match {
-  public static final Match ALL = new Match(Shape.NOTHING, new Bits[0]);
+  public static final Match ALL = new Match(Shape.NOTHING, new Bits[0], List.of());
 
   private static final long ARP = 0x0806;
 
@@ -60,9 +61,13 @@ public final class Match {
   /** Value and mask of each field in turn. */
   private final Bits[] bits;
 
-  private Match(Shape shape, Bits[] bits) {
+  /** The flags on shared bits that it was made of, for {@link FlowCheck}. */
+  private final List<Flag> flags;
+
+  private Match(Shape shape, Bits[] bits, List<Flag> flags) {
     this.shape = shape;
     this.bits = bits;
+    this.flags = flags;
   }
 
   public static Match of(Field field, long value) {
@@ -94,7 +99,7 @@ public final class Match {
     System.arraycopy(bits, 2 * at, moreBits, 2 * at + 2, bits.length - 2 * at);
     moreBits[2 * at] = value.shared();
     moreBits[2 * at + 1] = mask.shared();
-    return new Match(shape.with(field, at), moreBits);
+    return new Match(shape.with(field, at), moreBits, flags);
   }
 
   /** Restricts this match to packets of the address's IP version that have it in a field. */
@@ -138,7 +143,7 @@ public final class Match {
     var both = bits.clone();
     both[2 * at] = value.or(bits[2 * at]).shared();
     both[2 * at + 1] = mask.or(mask(at)).shared();
-    return new Match(shape, both);
+    return new Match(shape, both, flags);
   }
 
   /** Adds all fields of another match, which must have no bit in common with this one. */
@@ -147,7 +152,7 @@ public final class Match {
     for (int i = 0; i < other.size(); i++) {
       both = both.and(other.field(i), other.bits[2 * i], other.bits[2 * i + 1]);
     }
-    return both;
+    return both.naming(other.flags);
   }
 
   /** Matches the packets of both, which may name the same bits. Empty if there are none. */
@@ -160,7 +165,7 @@ public final class Match {
       var more = other.mask(i).and(get(other.field(i)).map(Masked::mask).orElse(Bits.ZERO).not());
       both = more.isZero() ? both : both.and(other.field(i), other.bits[2 * i].and(more), more);
     }
-    return Optional.of(both);
+    return Optional.of(both.naming(other.flags));
   }
 
   /** Index of a field, or where it would be inserted. */
@@ -198,7 +203,18 @@ public final class Match {
   }
 
   public Match and(Flag flag, boolean set) {
-    return and(flag.field(), set ? flag.bit() : Bits.ZERO, flag.bit());
+    var more = and(flag.field(), set ? flag.bit() : Bits.ZERO, flag.bit());
+    return flag.isShared() ? more.naming(List.of(flag)) : more;
+  }
+
+  private Match naming(List<Flag> more) {
+    return more.isEmpty()
+        ? this
+        : new Match(shape, bits, Stream.concat(flags.stream(), more.stream()).toList());
+  }
+
+  List<Flag> sharedFlags() {
+    return flags;
   }
 
   public Match and(Mark mark, boolean set) {

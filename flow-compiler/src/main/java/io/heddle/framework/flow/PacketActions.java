@@ -1,9 +1,20 @@
 package io.heddle.framework.flow;
 
+import java.util.Optional;
+
 /** The actions that change, measure or limit a packet. {@link Action} inherits their names. */
 public interface PacketActions {
-  /** Sets {@code width} bits of a field, starting at an offset. */
-  record Load(Field field, int offset, int width, Bits value) implements Action {
+  /**
+   * Sets {@code width} bits of a field, starting at an offset.
+   *
+   * @param flag the flag that it is meant for, if that shares its bit
+   */
+  record Load(Field field, int offset, int width, Bits value, Optional<Flag> flag)
+      implements Action {
+    public Load(Field field, int offset, int width, Bits value) {
+      this(field, offset, width, value, Optional.empty());
+    }
+
     @Override
     public <R> R accept(Visitor<R> visitor) {
       return visitor.load(this);

@@ -302,6 +302,10 @@ public record Register(String name, Field field, Bits bits, Lifetime lifetime) {
   }
 
   private boolean apart(Register other) {
+    if (flag() && other.flag()) {
+      // Flows clear a shared flag at the end of its lifetime.
+      return Table.all().stream().filter(lifetime::includes).noneMatch(other.lifetime::includes);
+    }
     return before(other) || other.before(this) || inGapsOf(other) || other.inGapsOf(this);
   }
 

@@ -82,7 +82,7 @@ public sealed interface TransmissionTables permits Table {
   /** Finds out whether another gateway speaks for a router in the physical network. */
   Table SPEAKER =
       Table.at(Stage.SPEECH, 0)
-          .matching(Field.GATEWAY_LIST, CHASSIS, ETH_DST)
+          .matching(FLAGS, Field.GATEWAY_LIST, CHASSIS, ETH_DST)
           .otherwise(Stage.EGRESS)
           .dropping(DropCause.NONE);
 
@@ -139,16 +139,16 @@ public sealed interface TransmissionTables permits Table {
     Band FIRST_GATEWAY = Band.at(130);
 
     /**
+     * Frames from a gateway to an earlier one, which may lose their mark as replies; above all
+     * flows that would leave their flag set.
+     */
+    Band FROM_STANDBYS = Band.of(127, 128);
+
+    /**
      * Multicast that a router forwards into a physical network, by its gateway; above other frames
      * for this chassis.
      */
     Band RELAYED = Band.of(125, 126);
-
-    /**
-     * Frames from a gateway to an earlier one, which lose their mark as replies; above other frames
-     * for routers.
-     */
-    Band FROM_STANDBYS = Band.at(122);
 
     /**
      * Frames for routers and next hops on another chassis; above the physical network, which they

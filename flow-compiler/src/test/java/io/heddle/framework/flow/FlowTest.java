@@ -119,6 +119,31 @@ class FlowTest {
   }
 
   @Test
+  void flagsOnOneBitHaveDisjointLifetimes() {
+    var second = Register.of(Flag.SECOND_MAC);
+    var later =
+        new Register(
+            "later", second.field(), second.bits(), Lifetime.of(Table.RETURN, Table.UPLINK));
+    assertEquals(List.of(), Register.conflicts(List.of(second, later)));
+    var longer =
+        new Register(
+            "longer", second.field(), second.bits(), Lifetime.of(Table.SPEAK, Table.UPLINK));
+    assertEquals(List.of("SECOND_MAC and longer"), Register.conflicts(List.of(second, longer)));
+  }
+
+  @Test
+  void aSharedBitIsUsedByTheNameOfItsPresentFlag() {
+    var own = Match.ALL.and(Flag.SECOND_MAC, true);
+    Flow.of(Table.SPEAK, 1, own, Action.clear(Flag.SECOND_MAC));
+    var other = Match.ALL.and(Flag.OWN_PASS, true);
+    refused(() -> Flow.of(Table.SPEAK, 1, other));
+    refused(() -> Flow.of(Table.SPEAK, 1, Match.of(Field.DATAPATH, 1).and(other)));
+    refused(() -> Flow.of(Table.SPEAK, 1, own.intersection(other).orElseThrow()));
+    refused(() -> Flow.of(Table.SPEAK, 1, own, Action.clone(Action.clear(Flag.OWN_PASS))));
+    refused(() -> Flow.of(Table.SPEAK, 1, own, new Action.CheckLarger(1, Flag.OWN_PASS)));
+  }
+
+  @Test
   void registersWithCommonStorageDoNotOverlap() {
     var all = Stream.concat(Register.all().stream(), Register.scratch().stream()).toList();
     assertEquals(List.of(), Register.conflicts(all));

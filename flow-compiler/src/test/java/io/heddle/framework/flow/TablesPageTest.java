@@ -1,5 +1,6 @@
 package io.heddle.framework.flow;
 
+import com.google.common.base.Joiner;
 import com.google.common.collect.ImmutableBiMap;
 import io.heddle.model.GeneratedPage;
 import io.heddle.model.Thorough;
@@ -12,8 +13,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.StringJoiner;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -43,6 +46,7 @@ class TablesPageTest {
     marks();
     scratch();
     room();
+    freeFlags();
     ports();
     reasons();
     page.check("develop/tables.md");
@@ -196,10 +200,8 @@ class TablesPageTest {
     page.heading("Free registers");
     page.paragraph(
         """
-        There are %d flags, and room for 32: flags 16 to 31 are these bits of `%s`. A new value of 32 bits can use a
-        register in the tables in which no other value needs it.
-        """
-            .formatted(Flag.values().length, Field.ROUTE_TABLE));
+        A new value of 32 bits can use a register in the tables in which no other value needs it.
+        """);
     page.columns("register", "free in tables");
     for (int i = 0; i < Register.SINGLES; i++) {
       int register = i;
@@ -208,6 +210,34 @@ class TablesPageTest {
         page.row("`reg" + i + "`", free);
       }
     }
+  }
+
+  private void freeFlags() {
+    page.heading("Free flags");
+    var bits =
+        Stream.of(Flag.values())
+            .collect(Collectors.groupingBy(Flag::number, TreeMap::new, Collectors.toList()));
+    var free =
+        IntStream.range(0, Integer.SIZE).filter(bit -> !bits.containsKey(bit)).boxed().toList();
+    page.paragraph(
+        """
+        %d flags use %d of 32 bits: 0 to 15 of `%s`, and 16 to 31 of `%s`. The free bits are %s.
+        A new flag can also use a shared bit in these tables, if flows clear it before a packet reaches another flag there.
+        """
+            .formatted(
+                Flag.values().length,
+                bits.size(),
+                Field.FLAGS,
+                Field.ROUTE_TABLE,
+                Joiner.on(", ").join(free)));
+    page.columns("bit", "flags", "free in tables");
+    bits.values().removeIf(flags -> flags.size() == 1);
+    bits.forEach(
+        (bit, flags) ->
+            page.row(
+                "" + bit,
+                "`" + Joiner.on("`, `").join(flags) + "`",
+                ranges(table -> flags.stream().noneMatch(flag -> flag.isAliveIn(table)))));
   }
 
   private static boolean free(int number, Table table) {

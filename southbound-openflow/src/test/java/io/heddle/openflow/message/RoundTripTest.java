@@ -42,6 +42,10 @@ import org.junit.jupiter.api.TestFactory;
 
 /** Decoding an encoded flow returns the same flow. */
 class RoundTripTest {
+  /** A message does not name the flag of a shared bit. */
+  private static final Flag[] UNSHARED_FLAGS =
+      Arrays.stream(Flag.values()).filter(flag -> !flag.isShared()).toArray(Flag[]::new);
+
   /** All fields, of those with the same register only the first. */
   private static final Field[] FIELDS =
       Arrays.stream(Field.values())
@@ -223,7 +227,7 @@ class RoundTripTest {
             case 7 ->
                 new Action.Multipath(
                     any(Action.Multipath.Hash.values()), 1 + random.nextInt(0x10000), field);
-            case 8 -> new Action.CheckLarger(1 + random.nextInt(0xffff), any(Flag.values()));
+            case 8 -> new Action.CheckLarger(1 + random.nextInt(0xffff), any(UNSHARED_FLAGS));
             case 9 -> ct();
             case 10 -> Action.ctClear();
             case 12 -> new Action.ZoneOwner(1 + random.nextInt(0xffff), random.nextLong());
