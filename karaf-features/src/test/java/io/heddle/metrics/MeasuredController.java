@@ -82,10 +82,10 @@ final class MeasuredController implements AutoCloseable {
                         .build())))
         .join();
     chassis = store.snapshot().rows(Chassis.class).keySet().iterator().next();
-    progress.compiled(2);
+    progress.compiled(3);
     progress.ran(2_000_000);
     progress.connected(chassis);
-    progress.installed(chassis, 1);
+    progress.installed(chassis, 2);
     problems.replace("test", List.of(new Problem("Acl", "a", "has no effect")));
     switches.add(
         new SwitchState(

@@ -105,7 +105,7 @@ class MetricsTest {
     var report = new MemberReport(controller.sources).get();
     assertEquals("m1", report.getMember());
     assertEquals(4, report.getRevision());
-    assertEquals(2, report.getCompiled());
+    assertEquals(3, report.getCompiled());
     assertEquals(1, report.getCompilerRuns());
     assertEquals(2_000_000, report.getCompilerNanoseconds());
     assertEquals(
@@ -113,7 +113,7 @@ class MetricsTest {
             HostActivity.newBuilder()
                 .setUuid(controller.chassis.toString())
                 .setName("hv1")
-                .setInstalled(1)
+                .setInstalled(2)
                 .setOvsdb("p")
                 .setOvsdbSince(Timestamp.getDefaultInstance())
                 .setOpenflow("192.0.2.1:6653")

@@ -91,8 +91,11 @@ class HeddlectlTest {
     assertEquals("revision 2: 3 rows\n", ok("apply", file(ROWS)).out());
     var list = ok("list", "logical_switch_port").lines();
     assertTrue(
-        list.get(0).matches("NAME +LOGICAL_SWITCH +ADDRESSES +TUNNEL_KEY +UUID"), list.get(0));
-    assertTrue(list.get(1).matches("vm1 +blue +0a:00:00:00:00:01 10.0.0.1 +1 +[0-9a-f-]{36}"));
+        list.get(0).matches("NAME +LOGICAL_SWITCH +ADDRESSES +UP +TUNNEL_KEY +SENDER_KEY +UUID"),
+        list.get(0));
+    assertTrue(
+        list.get(1)
+            .matches("vm1 +blue +0a:00:00:00:00:01 10.0.0.1 +false +1 +\\d+ +[0-9a-f-]{36}"));
     assertEquals(3, list.size());
     var one = ok("list", "LogicalSwitchPort", "--where", "addresses=unknown").lines();
     assertTrue(one.get(1).startsWith("vm2 "), one.get(1));
@@ -110,7 +113,7 @@ class HeddlectlTest {
     ok("delete", "LogicalSwitchPort", "vm1", "vm2");
     assertEquals("revision 4: 2 rows\n", ok("apply", file(json)).out());
     assertEquals(
-        json.replaceAll("(created|version)\": 1", "$1\": 3"),
+        json.replaceAll("(created|version)\": 2", "$1\": 4"),
         ok("list", "LogicalSwitchPort", "--json").out());
   }
 

@@ -76,12 +76,12 @@ class ReplicaTest {
       var revisions = new ArrayList<Long>();
       replica.subscribe((after, changes) -> revisions.add(after.revision()));
       replica.apply(1, switches("a", "b", "c").encode());
-      assertEquals(List.of(1L, 2L, 3L), revisions);
+      assertEquals(List.of(2L, 3L, 4L), revisions);
 
       var truncatedDelta = new byte[] {10, 100};
-      var damaged = switches("d", "e").withEffects(3, List.of(Batch.NO_EFFECT, truncatedDelta));
+      var damaged = switches("d", "e").withEffects(4, List.of(Batch.NO_EFFECT, truncatedDelta));
       assertThrows(IllegalStateException.class, () -> replica.apply(2, damaged.encode()));
-      assertEquals(List.of(1L, 2L, 3L), revisions);
+      assertEquals(List.of(2L, 3L, 4L), revisions);
     }
   }
 
@@ -110,7 +110,7 @@ class ReplicaTest {
           });
       behind.restore(saved(ahead));
       behind.restore(saved(ahead));
-      assertEquals(List.of(2L), revisions);
+      assertEquals(List.of(3L), revisions);
     }
   }
 
@@ -123,7 +123,7 @@ class ReplicaTest {
     try (var checkpoints = TestCheckpoints.in(folder)) {
       var replica = replica(checkpoints);
       replica.apply(1, batch("one"));
-      assertEquals(1, replica.newest());
+      assertEquals(2, replica.newest());
       assertEquals(1, replica.save().index());
 
       var unknown = batch("two");
@@ -133,7 +133,7 @@ class ReplicaTest {
       assertThrows(IllegalStateException.class, () -> replica.apply(3, batch("three")));
       assertThrows(IllegalStateException.class, replica::save);
       assertThrows(IllegalStateException.class, replica::newest);
-      assertEquals(1, replica.snapshot().revision());
+      assertEquals(2, replica.snapshot().revision());
     }
   }
 }

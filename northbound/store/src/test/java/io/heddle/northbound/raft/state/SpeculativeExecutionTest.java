@@ -84,11 +84,11 @@ class SpeculativeExecutionTest {
       apply(one, batch(1, put("a")));
       apply(other, batch(1, put("a")));
       var seen = on(speculativeExecution, batch(2, put("b"), put("a"), put("c")));
-      assertEquals(List.of(1L, 1L), List.of(seen.revision(), one.snapshot().revision()));
+      assertEquals(List.of(2L, 2L), List.of(seen.revision(), one.snapshot().revision()));
 
       apply(other, beside(seen, put("x"), put("a"), put("y")));
       assertEquals("a b c", names(other));
-      assertEquals(3, other.snapshot().revision());
+      assertEquals(4, other.snapshot().revision());
 
       apply(one, batch(3, put("before")));
       apply(one, beside(seen, put("x"), put("a"), put("y")));
@@ -185,7 +185,7 @@ class SpeculativeExecutionTest {
           on(
               new SpeculativeExecution(SOURCE, replica::snapshot, () -> true),
               batch(1, put("a").toBuilder().setRequestId("once").build()));
-      assertTrue(seen.hasEffect(0, 0));
+      assertTrue(seen.hasEffect(0, 1));
       apply(replica, batch(2, Transaction.newBuilder().setRequestId("once").build()));
       apply(replica, seen);
       assertEquals("", names(replica));
