@@ -93,7 +93,7 @@
     <!-- For bundles that embed their libraries as jars, because some libraries are not bundles and others
          require different versions than those that work here. bundle.embed excludes libraries that the
          bundles share or do not need, and bundle.imports lists all packages that may come from the container. -->
-    <bundle.embed>*;scope=compile|runtime;artifactId=!logical-model|flow-compiler|protobuf-java|guava|failureaccess|listenablefuture|vavr|vavr-match|kotlinx-collections-immutable-jvm|kotlin-stdlib|antlr4-runtime|dnsjava|jdd|jspecify|ipaddress|slf4j-api|picocli|grpc-context|netty-codec|checker-qual|error_prone_annotations|j2objc-annotations|jsr305|animal-sniffer-annotations|annotations</bundle.embed>
+    <bundle.embed>*;scope=compile|runtime;artifactId=!logical-model|flow-compiler|protobuf-java|guava|failureaccess|listenablefuture|vavr|vavr-match|kotlinx-collections-immutable-jvm|kotlin-stdlib|antlr4-runtime|dnsjava|jdd|jspecify|ipaddress|snakeyaml-engine|slf4j-api|picocli|grpc-context|netty-codec|checker-qual|error_prone_annotations|j2objc-annotations|jsr305|animal-sniffer-annotations|annotations</bundle.embed>
     <bundle.imports>
       io.heddle.*,
       com.google.common.*,
@@ -102,6 +102,7 @@
       io.vavr.*,
       org.osgi.*,
       org.slf4j.*,
+      org.snakeyaml.*,
       javax.*;resolution:=optional,
       org.w3c.dom.*;resolution:=optional,
       org.xml.sax.*;resolution:=optional,

@@ -7,6 +7,7 @@
     <bundle dependency="true">mvn:org.jspecify/jspecify/1.0.1</bundle>
     <bundle dependency="true">mvn:io.vavr/vavr/${vavr.version}</bundle>
     <bundle dependency="true">mvn:com.github.seancfoley/ipaddress/${ipaddress.version}</bundle>
+    <bundle dependency="true">mvn:org.snakeyaml/snakeyaml-engine/${snakeyaml.engine.version}</bundle>
     <bundle dependency="true">mvn:org.antlr/antlr4-runtime/${antlr.version}</bundle>
     <bundle dependency="true">mvn:dnsjava/dnsjava/${dnsjava.version}</bundle>
     <bundle dependency="true">mvn:com.google.guava/guava/${guava.version}</bundle>

@@ -5,10 +5,12 @@ import io.heddle.northbound.authority.ClusterFolder;
 import io.heddle.northbound.ovsdb.settings.OvsdbServerSettings;
 import io.heddle.northbound.upkeep.BackupSchedule;
 import io.heddle.ovsdb.OvsdbSettings;
+import io.heddle.text.UnicodeText;
 import io.heddle.web.WebServer;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.StringReader;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -104,7 +106,11 @@ final class LauncherSettings {
   static LauncherSettings read(Path file, Map<String, String> environment) throws StartFailure {
     var settings = new LauncherSettings(file, environment);
     try {
-      settings.properties.load(new StringReader(SettingsText.read(file)));
+      settings.properties.load(new StringReader(UnicodeText.read(file)));
+    } catch (NoSuchFileException e) {
+      throw new StartFailure("there is no configuration " + file + " (see HEDDLE_ETC)");
+    } catch (AccessDeniedException e) {
+      throw new StartFailure("the configuration " + file + " is not readable for this user");
     } catch (IOException | IllegalArgumentException e) {
       throw new StartFailure("the configuration " + file + " cannot be read: " + e.getMessage());
     }

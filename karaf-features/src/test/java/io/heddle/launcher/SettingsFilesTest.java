@@ -75,11 +75,9 @@ class SettingsFilesTest {
     check(VALUES, read(TEXT.replaceAll("= (.*)", "='$1' "), "UTF-8"));
     check(VALUES, read(TEXT.replace(" = ", " =\u00a0"), "UTF-8"));
     check(VALUES, read(TEXT.replace("\n", "\r"), "UTF-8"));
-    for (var encoding : List.of("UTF-16", "UTF-16LE", "UTF-16BE", "x-UTF-16LE-BOM")) {
+    for (var encoding : List.of("UTF-16", "x-UTF-16LE-BOM")) {
       check(VALUES, read(TEXT, encoding));
     }
-    var ascii = TEXT.replace("/büro", "/x");
-    check(Map.of("data", "/srv/x", "grpc.port", "50052"), read(ascii, "ISO-8859-1"));
   }
 
   /** Otherwise the comment would be a part of the value, such as the name of the data folder. */
@@ -94,7 +92,10 @@ class SettingsFilesTest {
   @Test
   void anUnknownEncodingIsNamed() {
     var message = assertThrows(StartFailure.class, () -> read(TEXT, "ISO-8859-1")).getMessage();
-    assertTrue(message.endsWith("is not in UTF-8 (line 2); save it in UTF-8"), message);
+    assertTrue(
+        message.endsWith(
+            ".cfg cannot be read: line 1 is not in UTF-8; save it as plain text in UTF-8"),
+        message);
   }
 
   @Test

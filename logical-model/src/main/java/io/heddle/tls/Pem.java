@@ -23,11 +23,19 @@ public final class Pem {
   private static final Pattern BLOCK =
       Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----([^-]*)-----END \\1-----");
 
+  private static final Pattern LABEL = Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----");
+
   private static final int SEQUENCE = 0x30;
   private static final int OCTET_STRING = 0x04;
   private static final byte[] VERSION_0 = {0x02, 0x01, 0x00};
 
   private Pem() {}
+
+  /** The end of a message about a missing block: the blocks that the text contains instead. */
+  static String instead(String text) {
+    var labels = LABEL.matcher(text).results().map(label -> label.group(1)).distinct().toList();
+    return labels.isEmpty() ? "" : ", but " + String.join(", ", labels);
+  }
 
   /**
    * Returns the certificate of this end, followed by those of its issuers. Files may contain them
@@ -87,7 +95,7 @@ public final class Pem {
         return key(its, wrapped(bytes(blocks.group(2)), its));
       }
     }
-    throw new GeneralSecurityException("it contains no private key" + PemText.instead(text));
+    throw new GeneralSecurityException("it contains no private key" + instead(text));
   }
 
   private static byte[] bytes(String base64) throws CertificateException {

@@ -1,5 +1,6 @@
 package io.heddle.tls;
 
+import io.heddle.text.UnicodeText;
 import io.heddle.tls.TlsFiles.Source;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -63,13 +64,14 @@ record TlsIdentity(SSLContext context, List<X509Certificate> chain, Authorities 
         if (Files.size(source.file()) > MOST_BYTES) {
           throw new TlsException(source + " has more than " + MOST_BYTES + " bytes");
         }
-        return PemText.decode(Files.readAllBytes(source.file()));
+        // Some tools write line ends as "\n" in two characters; Base64 has no backslash.
+        return UnicodeText.read(source.file()).replace("\\n", "\n");
       } catch (NoSuchFileException e) {
         throw new TlsException(source + ": there is no such file", e);
       } catch (AccessDeniedException e) {
         throw new TlsException(source + " is not readable for the user that runs Heddle", e);
       } catch (IOException e) {
-        throw new TlsException(source + " cannot be read: " + e.getMessage(), e);
+        throw new TlsException(source + " cannot be read as PEM: " + e.getMessage(), e);
       }
     }
   }
@@ -103,7 +105,7 @@ record TlsIdentity(SSLContext context, List<X509Certificate> chain, Authorities 
     try {
       var certificates = Pem.certificates(text);
       if (certificates.isEmpty()) {
-        throw new TlsException(source + " contains no certificate" + PemText.instead(text));
+        throw new TlsException(source + " contains no certificate" + Pem.instead(text));
       }
       return certificates;
     } catch (CertificateException e) {

@@ -150,7 +150,7 @@ class TlsTest {
             .contains("tls.key (" + text + ") cannot be used: it contains no private key"));
     assertTrue(
         refused(TlsFiles.of(folder, good.key().file(), good.authorities().file()))
-            .startsWith("tls.certificate (" + folder + ") cannot be read: "));
+            .startsWith("tls.certificate (" + folder + ") cannot be read as PEM: "));
     var damaged =
         Files.writeString(
             folder.resolve("damaged"),
@@ -188,15 +188,14 @@ class TlsTest {
     var good = pki.files("heddle");
     var der = folder.resolve("der");
     Pki.run("openssl x509 -outform der -in " + good.certificate().file() + " -out " + der);
-    assertRefused(der, good.key().file(), ": it is in DER, not PEM; convert it with openssl x509");
+    assertRefused(der, good.key().file(), "cannot be read as PEM: line ");
     Pki.run("openssl pkey -outform der -in " + good.key().file() + " -out " + der);
-    assertRefused(
-        good.certificate().file(), der, ": it is in DER, not PEM; convert it with openssl pkey");
+    assertRefused(good.certificate().file(), der, "cannot be read as PEM: line ");
     var bundle =
         "openssl pkcs12 -export -passout pass:x -inkey %s -in %s -out %s"
             .formatted(good.key().file(), good.certificate().file(), der);
     Pki.run(bundle);
-    assertRefused(der, good.key().file(), ": it is a PKCS #12 file, not PEM");
+    assertRefused(der, good.key().file(), "cannot be read as PEM: line ");
     assertRefused(good.key().file(), good.key().file(), "no certificate, but PRIVATE KEY");
     assertRefused(good.certificate().file(), pki.authority(), "no private key, but CERTIFICATE");
   }

@@ -1,8 +1,7 @@
 package io.heddle.northbound.access;
 
-import io.heddle.northbound.rowfile.FileText;
-import io.heddle.northbound.rowfile.RowFile.MalformedException;
 import io.heddle.runtime.BackgroundTasks;
+import io.heddle.text.UnicodeText;
 import io.heddle.tls.Tls;
 import io.heddle.tls.TlsPeer;
 import io.heddle.v1.Origin;
@@ -129,9 +128,7 @@ public final class AccessControl implements AutoCloseable {
       if (Files.size(from) > FILE_BYTES) {
         throw new AccessException(source + " has more than " + FILE_BYTES + " bytes");
       }
-      return FileText.decode(source, Files.readAllBytes(from));
-    } catch (MalformedException e) {
-      throw new AccessException(e.getMessage(), e);
+      return UnicodeText.read(from);
     } catch (NoSuchFileException e) {
       throw new AccessException(source + ": there is no such file", e);
     } catch (IOException e) {

@@ -21,6 +21,18 @@ final class OddSpaces {
     return odd.isPresent() ? Optional.of(remedy(odd.getAsInt())) : Optional.empty();
   }
 
+  /** The first odd space outside of words, as "line 2: ...". */
+  static Optional<String> outsideWords(String text) {
+    for (int at = 0; at < text.length(); at++) {
+      char letter = text.charAt(at);
+      if (isOdd(letter) && (at == 0 || "\n:-, \"'{}[]".indexOf(text.charAt(at - 1)) >= 0)) {
+        return Optional.of(
+            "line " + text.substring(0, at + 1).lines().count() + ": " + remedy(letter));
+      }
+    }
+    return Optional.empty();
+  }
+
   static String remedy(int letter) {
     return "replace the %s (U+%04X) with a space"
         .formatted(letter == NO_BREAK ? "no-break space" : "special space", letter);

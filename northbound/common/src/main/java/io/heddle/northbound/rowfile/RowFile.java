@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
@@ -25,6 +26,13 @@ import java.util.stream.IntStream;
 public record RowFile(List<String> labels, Transaction transaction) {
   /** Maximum bytes of a file, and of the rows in it. */
   public static final int LENGTH = 64 << 20;
+
+  /** The start of what "ovn-nbctl show", "list" and "ls-list" print. */
+  private static final Pattern NBCTL_OUTPUT =
+      Pattern.compile("\\s*(?:_uuid |(?:switch |router )?[0-9a-f-]{36} \\()");
+
+  private static final String NBCTL_HINT =
+      "is the output of ovn-nbctl; give rows in YAML or JSON, such as {kind: LogicalSwitch, name: blue}";
 
   /** All faults of a file, by row. */
   public static final class MalformedException extends Exception {
@@ -44,7 +52,6 @@ public record RowFile(List<String> labels, Transaction transaction) {
     }
   }
 
-  /** Reads a file in UTF-8, UTF-16 or UTF-32. */
   public static RowFile read(Path file) throws MalformedException {
     return parse(file.toString(), FileText.read(file));
   }
@@ -135,16 +142,26 @@ public record RowFile(List<String> labels, Transaction transaction) {
     try {
       var values = Documents.read(text);
       if (!values.isEmpty() && values.stream().noneMatch(RowFile::isRow)) {
-        refuseOtherFormats(file, text);
+        refuseKnownMistakes(file, text);
       }
       return values;
-    } catch (SyntaxException.InAnyFormat e) {
-      // The output of "ovn-nbctl list" is YAML, except that each row repeats the names.
-      refuse(file, OtherFormats.byStart(text));
-      throw new MalformedException(file + ": " + e.getMessage());
     } catch (SyntaxException e) {
-      refuseOtherFormats(file, text);
+      // A fault in any format, such as a repeated key, is not caused by an odd space.
+      if (!(e instanceof SyntaxException.InAnyFormat) || NBCTL_OUTPUT.matcher(text).lookingAt()) {
+        refuseKnownMistakes(file, text);
+      }
       throw new MalformedException(file + ": " + e.getMessage());
+    }
+  }
+
+  /** Reports the causes that the parser's message would hide. */
+  private static void refuseKnownMistakes(String file, String text) throws MalformedException {
+    var fault =
+        NBCTL_OUTPUT.matcher(text).lookingAt()
+            ? Optional.of(NBCTL_HINT)
+            : OddSpaces.outsideWords(text);
+    if (fault.isPresent()) {
+      throw new MalformedException(file + ": " + fault.get());
     }
   }
 
@@ -153,23 +170,5 @@ public record RowFile(List<String> labels, Transaction transaction) {
         || (value instanceof Mapping mapping
             && (RowFields.text(mapping, "kind").isPresent()
                 || RowFields.text(mapping, "@type").isPresent()));
-  }
-
-  private static void refuseOtherFormats(String file, String text) throws MalformedException {
-    var mistyped = YamlMistakes.find(text);
-    if (mistyped.isPresent()) {
-      throw new MalformedException(file + ": " + mistyped.get());
-    }
-    refuse(file, OtherFormats.name(text));
-  }
-
-  private static void refuse(String file, Optional<String> name) throws MalformedException {
-    if (name.isPresent()) {
-      throw new MalformedException(
-          file
-              + ": is "
-              + name.get()
-              + "; give rows in YAML or JSON, such as {kind: LogicalSwitch, name: blue}");
-    }
   }
 }

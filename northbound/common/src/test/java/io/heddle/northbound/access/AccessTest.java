@@ -97,19 +97,19 @@ class AccessTest {
         read loopback # "all"
         #end"""
             .replace("\n", "\r\n");
-    for (var encoding : List.of("UTF-8", "UTF-16BE", "UTF-16LE")) {
-      for (var mark : List.of("", "\uFEFF")) {
-        var file = Files.write(folder.resolve("access"), (mark + text).getBytes(encoding));
-        var access = AccessControl.of(file);
-        assertEquals(Optional.of(Role.WRITE), role(access, certificate("Büro")), encoding);
-        assertEquals(Optional.of(Role.READ), role(access, certificate("host #2")), encoding);
-        assertEquals(Optional.of(Role.ADMIN), role(access, certificate("a # b")), encoding);
-        assertEquals(Optional.of(Role.READ), role(access, plain(HERE)), encoding);
-      }
+    for (var encoding : List.of("UTF-8", "UTF-16", "x-UTF-16LE-BOM")) {
+      var file = Files.write(folder.resolve("access"), text.getBytes(encoding));
+      var access = AccessControl.of(file);
+      assertEquals(Optional.of(Role.WRITE), role(access, certificate("Büro")), encoding);
+      assertEquals(Optional.of(Role.READ), role(access, certificate("host #2")), encoding);
+      assertEquals(Optional.of(Role.ADMIN), role(access, certificate("a # b")), encoding);
+      assertEquals(Optional.of(Role.READ), role(access, plain(HERE)), encoding);
     }
     var file = Files.write(folder.resolve("access"), text.getBytes(StandardCharsets.ISO_8859_1));
     var message = assertThrows(AccessException.class, () -> AccessControl.of(file)).getMessage();
-    assertTrue(message.startsWith("access.file (" + file + "): is not in UTF-8 (line 1"), message);
+    assertTrue(
+        message.startsWith("access.file (" + file + ") cannot be read: line 1 is not in UTF-8"),
+        message);
   }
 
   @Test

@@ -19,7 +19,6 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Files are read as common programs save them, or refused with one line that names the cause. */
@@ -57,46 +56,22 @@ class FileFormatsTest {
   void unicodeIsRead(String encoding) throws Exception {
     for (var text :
         List.of(
-            ROW,
             "\uFEFF" + ROW,
             "\uFEFF" + ROW.replace("\n", "\r\n"),
-            ("# Offices\n" + ROW).replace("\n", "\r"))) {
+            ("\uFEFF# Offices\n" + ROW).replace("\n", "\r"))) {
       assertEquals(switches("Büro 東京"), read(text.getBytes(Charset.forName(encoding))));
     }
   }
 
-  @ParameterizedTest
-  @CsvSource({
-    "windows-1252, Büro, WINDOWS-1252",
-    "IBM850, Büro, CP850",
-    "x-MacRoman, Büro, MACINTOSH",
-    "windows-1251, Офис, WINDOWS-1251",
-    "windows-1250, Łódź, WINDOWS-1250",
-    "Shift_JIS, 東京の事務所, SHIFT_JIS",
-    "GB18030, 办公室, GB18030"
-  })
-  void otherEncodingsAreReported(String encoding, String name, String called) {
-    var text = "kind: LogicalSwitch\nname: " + name;
-    var fault = fault(text.getBytes(Charset.forName(encoding)));
-    assertTrue(fault.startsWith("f: is not in UTF-8 (line 2 has the byte "), fault);
-    assertTrue(fault.contains(called), fault);
-  }
-
-  @ParameterizedTest
-  @CsvSource({
-    "Shift_JIS, 東京", "Shift_JIS, 東", "Shift_JIS, sw東", "Shift_JIS, 表示", "Shift_JIS, サーバー",
-    "EUC-JP, 東京", "GB18030, 中文", "GB18030, 北京", "EUC-KR, 서울", "Big5, 臺北"
-  })
-  void eastAsianTextIsNotMistakenForWestern(String encoding, String name) {
-    var fault = fault(("kind: LogicalSwitch\nname: " + name).getBytes(Charset.forName(encoding)));
-    assertFalse(fault.matches(".*(MACINTOSH|CP850|WINDOWS).*"), fault);
-  }
-
   @Test
-  void invalidByteInUtf8IsReported() {
-    var text = "kind: LogicalSwitch\nname: Büro Köln ".getBytes(StandardCharsets.UTF_8);
-    text[text.length - 1] = (byte) 0xEB;
-    assertEquals("f: is in UTF-8 except for the byte EB in line 2; correct that byte", fault(text));
+  void otherEncodingsAreReported() {
+    var text = "kind: LogicalSwitch\nname: Büro";
+    assertEquals(
+        "cannot read f: line 2 is not in UTF-8; save it as plain text in UTF-8",
+        fault(text.getBytes(StandardCharsets.ISO_8859_1)));
+    assertEquals(
+        "cannot read f: line 1 has a zero byte; save it as plain text in UTF-8",
+        fault("HEDL\0\0\0\1"));
   }
 
   @Test
@@ -136,39 +111,24 @@ class FileFormatsTest {
   }
 
   @Test
-  void otherFormatsAreReported() {
-    var uuid = "5a0a5f0e-7a0e-4a8f-8d4c-0c2a3f6b7d11";
-    var show = "switch %s (sw0)\n    port p1\n        addresses: [\"0a:00:00:00:00:01\"]\n";
-    assertTrue(fault(show.formatted(uuid)).contains("is the output of \"ovn-nbctl show\""));
-    assertTrue(fault("_uuid   : " + uuid + "\nname : sw0").contains("\"ovn-nbctl list\""));
-    assertTrue(fault("{\"data\":[],\"headings\":[]}").contains("ovn-nbctl --format=json"));
-    assertTrue(fault("kind,name\nLogicalSwitch,a").contains("is CSV (with commas"));
-    assertTrue(fault("\"kind\";\"name\"\n\"a, b\";\"c\"").contains("is CSV (with semicolons"));
-    assertTrue(fault("kind\tname\nLogicalSwitch\ta").contains("is CSV (with tabs"));
-    assertTrue(fault("name\nweb\ndb\n").contains("CSV with one column"));
-    assertTrue(fault("\"name\"\r\n\"web\"\r\n").contains("CSV with one column"));
-    assertTrue(fault("ovn-nbctl ls-add sw0").contains("is a script"));
-    assertTrue(fault("kind,name\nLogicalSwitch,a,\n").contains("is CSV (with commas"));
-    assertTrue(fault("# all\nkind;name\nLogicalSwitch;a").contains("is CSV (with semicolons"));
-    assertTrue(fault("uuid   " + uuid + "\nname   a\n").contains("\"heddlectl get\""));
-    assertTrue(fault("{\"revision\": 1, \"switches\": []}").contains("is a report"));
-    assertTrue(fault("HEDL\0\0\0\1").contains("is a backup; \"heddlectl restore\""));
-    assertTrue(fault("<html>").contains("is XML or HTML"));
-    assertTrue(fault("{\\rtf1\\ansi {\\b a}}").contains("is RTF"));
-    assertTrue(fault("[switch]\nname = blue\n").contains("is INI or TOML"));
-    assertTrue(fault("> - kind: LogicalSwitch\n>   name: a\n").contains("is quoted"));
-    assertTrue(fault(new byte[] {'P', 'K', 3, 4, 0}).contains("a workbook"));
-    assertTrue(fault(new byte[] {0x1f, (byte) 0x8b, 8}).contains("gunzip"));
+  void otherFormatsAreRefused() {
+    for (var text :
+        List.of(
+            "kind,name\nLogicalSwitch,a",
+            "{\"data\":[],\"headings\":[]}",
+            "ovn-nbctl ls-add sw0",
+            "[switch]\nname = blue\n",
+            "> - kind: LogicalSwitch\n>   name: a\n",
+            "kind\uFF1A LogicalSwitch",
+            "- kind:LogicalSwitch\n  name:a",
+            "\u2022 kind: LogicalSwitch\n  name: a",
+            "kind: LogicalSwitch\n<<<<<<< ours\nname: a\n=======\n")) {
+      assertTrue(fault(text).matches("f.*line \\d.*"), text);
+    }
   }
 
   @Test
-  void mistypedCharactersAreReported() {
-    assertTrue(
-        fault("kind\uFF1A LogicalSwitch").startsWith("f: line 1: replace the full-width colon"));
-    assertTrue(fault("- kind:LogicalSwitch\n  name:a").startsWith("f: line 1: a space is missing"));
-    assertTrue(fault("kind=LogicalSwitch\nname=a").startsWith("f: line 1: replace \"=\""));
-    assertTrue(
-        fault("\u2022 kind: LogicalSwitch\n  name: a").startsWith("f: line 1: a list needs"));
+  void invisibleCharactersAreReported() {
     assertEquals(
         "f: line 2: delete the invisible character U+200B",
         fault("kind: LogicalSwitch\nname: \u200Ba"));
@@ -220,7 +180,6 @@ class FileFormatsTest {
       assertTrue(fault(text).contains("check the indentation"), text);
     }
     assertTrue(fault("%YAML 2.0\n---\n" + row).contains("remove the line with %YAML"));
-    assertTrue(fault(row + "<<<<<<< ours\nname: a\n=======\n").contains("merge conflict"));
     assertEquals("f: line 1: the character U+0001 is not allowed", fault("\u0001" + row));
   }
 
@@ -243,27 +202,14 @@ class FileFormatsTest {
   }
 
   @Test
-  void outputsOfOvnWithSeveralRowsAreReported() {
+  void outputsOfOvnAreReported() {
     var uuid = "5a0a5f0e-7a0e-4a8f-8d4c-0c2a3f6b7d11";
     var listed = "_uuid               : " + uuid + "\nname                : sw\n";
-    for (var text : List.of(listed + "\n" + listed, "name                : a\n".repeat(2))) {
-      assertTrue(fault(text).contains("is the output of \"ovn-nbctl list\""), text);
+    var shown =
+        "switch " + uuid + " (sw0)\n    port p1\n        addresses: [\"0a:00:00:00:00:01\"]\n";
+    for (var text : List.of(listed, listed + "\n" + listed, shown, uuid + " (sw0)\n")) {
+      assertTrue(fault(text).contains("is the output of ovn-nbctl"), text);
     }
-    var table = "_uuid  name\r\n------ ----\r\n5a0a5f sw0\r\n";
-    assertTrue(fault(table).contains("is a table of an \"ovn-nbctl\""));
-    assertTrue(fault("name\n----\nsw0\n").contains("is a table of an \"ovn-nbctl\""));
-    for (var text :
-        List.of(
-            "IPv4 Routes\nRoute Table <main>:\n    0.0.0.0/0    10.0.0.1 dst-ip\n",
-            "TYPE             GATEWAY_PORT          EXTERNAL_IP\nsnat      10.0.0.1\n",
-            "to-lport  1001 (ip4) allow\nto-lport  1002 (ip4) drop\n")) {
-      assertTrue(fault(text).contains("is the output of an \"ovn-nbctl\" command"), text);
-    }
-    assertTrue(fault("$ ovn-nbctl show\nswitch " + uuid).contains("is a terminal's output"));
-    assertTrue(fault("[\"OVN_Northbound\", {\"op\": \"insert\"}]").contains("is a transaction"));
-    assertEquals(
-        "f: line 3: replace the tab with spaces",
-        fault("# heddlectl apply this\nkind: LogicalSwitch\n\tname: a"));
   }
 
   @Test

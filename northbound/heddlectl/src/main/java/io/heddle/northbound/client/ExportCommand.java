@@ -15,8 +15,8 @@ import io.heddle.northbound.migration.follower.OvnNetwork;
 import io.heddle.northbound.rowfile.UnusableFile;
 import io.heddle.northbound.view.ReceiptView;
 import io.heddle.northbound.view.RowJson;
+import io.heddle.text.UnicodeText;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.Optional;
@@ -104,7 +104,7 @@ final class ExportCommand extends Subcommand {
       return ovn.read(OvnNetwork.NORTHBOUND, schema, table -> Optional.empty()).schemaText();
     }
     try {
-      return Files.readString(Path.of(schema));
+      return UnicodeText.read(Path.of(schema));
     } catch (IOException e) {
       var why = UnusableFile.unreadable(Path.of(schema), e);
       throw CommandFailure.invalid(why + "; name OVN's schema with --schema");

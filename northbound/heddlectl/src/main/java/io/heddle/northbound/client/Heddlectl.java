@@ -27,14 +27,12 @@ import io.heddle.northbound.client.text.ErrorMessages;
 import io.heddle.northbound.client.text.RowText;
 import io.heddle.northbound.command.ChangeCommands;
 import io.heddle.northbound.command.CommandFailure;
-import io.heddle.northbound.rowfile.FileText;
-import io.heddle.northbound.rowfile.RowFile.MalformedException;
 import io.heddle.northbound.rowfile.UnusableFile;
+import io.heddle.text.UnicodeText;
 import io.heddle.v1.api.PlanProgress;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -204,10 +202,7 @@ public final class Heddlectl implements Connector {
     }
     String token;
     try {
-      var bytes = Files.readAllBytes(Path.of(tokenFile));
-      token = FileText.decode("--token-file " + tokenFile, bytes).strip();
-    } catch (MalformedException e) {
-      throw new ParameterException(command, e.getMessage(), e);
+      token = UnicodeText.read(Path.of(tokenFile)).strip();
     } catch (IOException e) {
       throw new ParameterException(
           command, "--token-file " + UnusableFile.unreadable(Path.of(tokenFile), e), e);

@@ -14,8 +14,7 @@ import io.heddle.northbound.http.HttpExchange;
 import io.heddle.northbound.http.HttpLimits;
 import io.heddle.northbound.http.HttpReply;
 import io.heddle.northbound.http.HttpService;
-import io.heddle.northbound.rowfile.FileText;
-import io.heddle.northbound.rowfile.RowFile;
+import io.heddle.text.UnicodeText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -106,7 +105,7 @@ public final class JsonApi implements HttpService {
     var marshaller = (MethodDescriptor.PrototypeMarshaller<Q>) descriptor.getRequestMarshaller();
     var requests = new ArrayList<Q>();
     try {
-      var text = body.isEmpty() ? "" : FileText.decode("it", body.toByteArray());
+      var text = UnicodeText.decode(body.toByteArray());
       for (var json :
           descriptor.getType().clientSendsOneMessage()
               ? List.of(text)
@@ -121,7 +120,7 @@ public final class JsonApi implements HttpService {
         }
         requests.add(marshaller.getMessageClass().cast(request));
       }
-    } catch (IOException | RowFile.MalformedException e) {
+    } catch (IOException e) {
       var why = String.valueOf(e.getMessage());
       exchange.reply(
           error(

@@ -17,6 +17,7 @@ public final class PassphraseOption {
 
   public PassphraseOption() {}
 
+  /** The bytes are key material: any other decoding would lock users out of their backups. */
   public Optional<String> read() {
     return file.map(
         path ->
