@@ -10,7 +10,6 @@ import io.heddle.framework.packet.Rejection;
 import io.heddle.framework.punt.Injection;
 import io.heddle.framework.punt.PuntedPacket;
 import io.heddle.framework.punt.Replies;
-import io.heddle.model.store.Store;
 import java.util.HashMap;
 import java.util.List;
 
@@ -18,12 +17,6 @@ import java.util.List;
 final class RejectionReplies implements Replies {
   /** The longest Ethernet header that leaves room for the tag of answers in tunnels. */
   private static final int ONE_TAG = HeaderOffsets.ETHERNET + 4;
-
-  private final Store store;
-
-  RejectionReplies(Store store) {
-    this.store = store;
-  }
 
   @Override
   public List<Injection> replies(PuntedPacket packet) {

@@ -90,7 +90,7 @@ public final class Rejections implements Feature {
 
   @Override
   public List<PacketIns> packetIns() {
-    return List.of(PacketIns.replied(Set.of(Punt.REJECTED), RejectionReplies::new));
+    return List.of(PacketIns.replied(Set.of(Punt.REJECTED), store -> new RejectionReplies()));
   }
 
   private static void emit(Emission.Sink out) {
