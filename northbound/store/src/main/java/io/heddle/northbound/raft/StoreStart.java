@@ -136,8 +136,7 @@ final class StoreStart {
       progress = node.progress();
       progressAt = now;
     }
-    boolean mayBeStale =
-        settings.staleAfter().isPresent() && admission.isFounded() && upgrade.isReadable();
+    boolean mayBeStale = settings.staleAfter().isPresent() && admission.isFounded();
     var refusal = upgrade.refusal();
     if (refusal.isPresent()) {
       fail(refusal.get());
@@ -146,7 +145,7 @@ final class StoreStart {
     // A diverged member stays up, so that operators can ask it.
     if (node.damage().isPresent() && !(mayBeStale && node.hasDiverged())) {
       fail(new StoreOpenException(StoreOpenException.Reason.DAMAGED, node.damage().get()));
-    } else if (mayBeStale && hasFoundNoLeader(now)) {
+    } else if (mayBeStale && upgrade.isReadable() && hasFoundNoLeader(now)) {
       node.members().update();
       opened.complete(null);
     } else if (node.failure().isPresent() && !mayBeStale) {
