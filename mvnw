@@ -3,15 +3,15 @@
 # MVNW_REPOURL names a Maven repository to download it from, instead of Apache's archive.
 set -eu
 
-version=3.9.11
-sha512=bcfe4fe305c962ace56ac7b5fc7a08b87d5abd8b7e89027ab251069faebee516b0ded8961445d6d91ec1985dfe30f8153268843c89aa392733d1a3ec956c9978
+version=3.10.3
+sha512=7d3df2acfb4fd2a6e0e2bd19509e336484cc7c205e6c26bdba4cf5656a6513ee64d97e8de0350eb484b8e905c9b4b0058b9a14086293fed788599b593a3c16ff
 
 fail() {
   echo "mvnw: $*" >&2
   exit 1
 }
 
-case $(mvn --batch-mode --version 2>/dev/null) in *'Apache Maven 3.'[89].* | *'Apache Maven 3.1'[0-9].*) exec mvn "$@" ;; esac
+case $(mvn --batch-mode --version 2>/dev/null) in *'Apache Maven 3.1'[0-9].*) exec mvn "$@" ;; esac
 
 name=apache-maven-$version
 folder=${MAVEN_USER_HOME:-$HOME/.m2}/wrapper
@@ -23,7 +23,7 @@ if [ ! -d "$folder/$name" ]; then
   trap 'rm -rf "$work"' EXIT
   echo "Downloading $url" >&2
   if command -v curl >/dev/null; then curl -fsSL "$url"; else wget -qO - "$url"; fi >"$work/archive" ||
-    fail "cannot download Maven with curl or wget; install Maven 3.8 or 3.9, or set MVNW_REPOURL"
+    fail "cannot download Maven with curl or wget; install Maven 3.10, or set MVNW_REPOURL"
   sum=$(if command -v sha512sum >/dev/null; then sha512sum; else shasum -a 512; fi <"$work/archive")
   [ "${sum%% *}" = "$sha512" ] || fail "$url has a wrong checksum"
   tar -xzf "$work/archive" -C "$work"

@@ -40,9 +40,7 @@
     <!-- For protoc and native libraries. Profiles set them, because IDEs do not run a Maven extension that would. -->
     <native.system>linux</native.system>
     <native.processor>x86_64</native.processor>
-    <!-- Warnings that Java 17 does not have, and that the profiles below turn off. -->
-    <lint.newer/>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
@@ -64,10 +62,10 @@
     <!-- Micrometer's. -->
     <prometheus.version>1.10.0</prometheus.version>
     <netty.version>4.2.22.Final</netty.version>
-    <openflowjava.version>0.16.3</openflowjava.version>
+    <openflowjava.version>0.20.1</openflowjava.version>
     <ovsdb.version>1.12.0</ovsdb.version>
     <protobuf.version>4.37.1</protobuf.version>
-    <vavr.version>1.0.1</vavr.version>
+    <vavr.version>1.1.0</vavr.version>
     <immutable.collections.version>0.5.2</immutable.collections.version>
     <ipaddress.version>5.6.2</ipaddress.version>
     <picocli.version>4.7.7</picocli.version>
@@ -84,7 +82,7 @@
     <jline.version>3.30.17</jline.version>
     <pax.logging.version>2.3.5</pax.logging.version>
     <pax.url.version>2.7.1</pax.url.version>
-    <sshd.version>2.20.1</sshd.version>
+    <sshd.version>2.21.0</sshd.version>
 
     <!-- Newer versions than Atomix's own. -->
     <commons.lang.version>3.22.0</commons.lang.version>
@@ -112,12 +110,11 @@
     </bundle.imports>
 
     <archunit.version>1.5.1</archunit.version>
-    <record-builder.version>47</record-builder.version>
-    <!-- The last version that runs on Java 17. -->
-    <errorprone.version>2.42.0</errorprone.version>
+    <record-builder.version>53</record-builder.version>
+    <errorprone.version>2.54.0</errorprone.version>
     <junit.version>5.14.5</junit.version>
-    <byte-buddy.version>1.18.17</byte-buddy.version>
-    <jacoco.version>0.8.14</jacoco.version>
+    <byte-buddy.version>1.18.18</byte-buddy.version>
+    <jacoco.version>0.8.16</jacoco.version>
     <jazzer.version>0.30.0</jazzer.version>
   </properties>
 
@@ -407,17 +404,17 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-clean-plugin</artifactId>
-          <version>3.4.1</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-resources-plugin</artifactId>
-          <version>3.3.1</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-jar-plugin</artifactId>
-          <version>3.4.2</version>
+          <version>3.5.1</version>
           <configuration>
             <!-- With -Dmaven.test.skip the jars of tests are empty. Maven still resolves the dependencies on them. -->
             <skip>false</skip>
@@ -426,33 +423,33 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-dependency-plugin</artifactId>
-          <version>3.8.1</version>
+          <version>3.11.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-antrun-plugin</artifactId>
-          <version>3.1.0</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-deploy-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-compiler-plugin</artifactId>
-          <version>3.14.0</version>
+          <version>3.16.0</version>
           <configuration>
             <showWarnings>true</showWarnings>
             <failOnWarning>true</failOnWarning>
             <compilerArgs>
               <!-- The cases of protoc's code fall through. Error Prone checks those of all other code. -->
-              <arg>-Xlint:all,-processing,-serial,-classfile,-fallthrough,-try${lint.newer}</arg>
+              <arg>-Xlint:all,-processing,-serial,-classfile,-fallthrough,-try,-this-escape,-lossy-conversions,-dangling-doc-comments</arg>
               <arg>-parameters</arg>
               <!-- A source without a new class file would make each build compile all modules. -->
               <arg>-Xpkginfo:always</arg>
@@ -478,7 +475,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.5.3</version>
+          <version>3.7.0</version>
           <configuration>
             <argLine>"@${test.options}/all" "@${test.options}/short-runs" "@${test.options}/side-by-side" "@${test.options}/unit-tests"</argLine>
             <excludedGroups>${unit.skipped}</excludedGroups>
@@ -493,7 +490,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-failsafe-plugin</artifactId>
-          <version>3.5.3</version>
+          <version>3.7.0</version>
           <configuration>
             <argLine>"@${test.options}/all" "@${test.options}/short-runs"</argLine>
             <classesDirectory>${project.build.outputDirectory}</classesDirectory>
@@ -507,7 +504,7 @@
         <plugin>
           <groupId>org.apache.felix</groupId>
           <artifactId>maven-bundle-plugin</artifactId>
-          <version>6.0.0</version>
+          <version>6.2.0</version>
           <extensions>true</extensions>
           <configuration>
             <instructions>
@@ -547,6 +544,29 @@
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <version>3.8.0</version>
+        <inherited>false</inherited>
+        <executions>
+          <execution>
+            <goals>
+              <goal>enforce</goal>
+            </goals>
+            <configuration>
+              <rules>
+                <requireJavaVersion>
+                  <version>25</version>
+                </requireJavaVersion>
+                <requireMavenVersion>
+                  <version>3.10</version>
+                </requireMavenVersion>
+              </rules>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <executions>
           <execution>
@@ -560,15 +580,15 @@
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
-        <version>2.44.5</version>
+        <version>3.12.0</version>
         <configuration>
           <java>
             <includes>
               <include>src/*/java/**/*.java</include>
             </includes>
-            <!-- It also removes unused imports. -->
+            <!-- It also removes unused imports. Version 2 has another style, and Spotless cannot call 1.37. -->
             <googleJavaFormat>
-              <version>1.28.0</version>
+              <version>1.36.0</version>
             </googleJavaFormat>
           </java>
         </configuration>
@@ -652,25 +672,6 @@
         </plugins>
       </build>
     </profile>
-    <!-- Code that builds with Java 17 must build with later versions, too. -->
-    <profile>
-      <id>java-21</id>
-      <activation>
-        <jdk>[21,23)</jdk>
-      </activation>
-      <properties>
-        <lint.newer>,-this-escape,-lossy-conversions</lint.newer>
-      </properties>
-    </profile>
-    <profile>
-      <id>java-23</id>
-      <activation>
-        <jdk>[23,)</jdk>
-      </activation>
-      <properties>
-        <lint.newer>,-this-escape,-lossy-conversions,-dangling-doc-comments</lint.newer>
-      </properties>
-    </profile>
     <!-- Spotless checks the format, and Error Prone looks for bugs while javac compiles. -Dlint.skip turns both off. -->
     <profile>
       <id>lint</id>
@@ -688,7 +689,6 @@
               <configuration>
                 <compilerArgs combine.children="append">
                   <arg>-XDcompilePolicy=simple</arg>
-                  <!-- Java 21 needs this. -->
                   <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
                   <arg>--should-stop=ifError=FLOW</arg>
                   <arg>
@@ -707,6 +707,15 @@
                     -Xep:MissingSummary:OFF
                     <!-- Action inherits its records from one file per topic; code says Action.Ct. -->
                     -Xep:NonCanonicalType:OFF
+                    <!-- Caches and the query engine compare immutable values by identity on purpose. -->
+                    -Xep:ReferenceEquality:OFF
+                    <!-- Callers never change a collection that a method returns. -->
+                    -Xep:MixedMutabilityReturnType:OFF
+                    <!-- A test may repeat another one in a changed scene. -->
+                    -Xep:JUnitMethodInvoked:OFF
+                    <!-- These only prefer one of two equivalent forms. -->
+                    -Xep:AnnotateFormatMethod:OFF -Xep:BoxingComparator:OFF -Xep:ExposedPrivateType:OFF -Xep:IfChainToSwitch:OFF
+                    -Xep:InlineFormatString:OFF -Xep:RefactorSwitch:OFF -Xep:UnnamedVariable:OFF
                   </arg>
                 </compilerArgs>
                 <annotationProcessorPaths combine.children="append">

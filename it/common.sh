@@ -17,7 +17,7 @@ bold() { # a headline, bold on a terminal
   if [ -t 1 ]; then printf '\n\033[1m%s\033[0m\n' "$*"; else printf '\n%s\n' "$*"; fi
 }
 
-java_release() { # JAVA_HOME → its release, such as 17, or nothing if it is not a JDK
+java_release() { # JAVA_HOME → its release, such as 25, or nothing if it is not a JDK
   [ -x "$1/bin/javac" ] || return 0
   if [ -r "$1/release" ]; then
     sed -n 's/^JAVA_VERSION="\([0-9]*\).*/\1/p' "$1/release"
@@ -26,16 +26,15 @@ java_release() { # JAVA_HOME → its release, such as 17, or nothing if it is no
   fi
 }
 
-# Tested with 17, 21 and 25. The libraries use sun.misc.Unsafe, which later versions remove step by step.
-readonly java_oldest=17 java_newest=25
+# The libraries use sun.misc.Unsafe, which later versions remove step by step.
+readonly required_java=25
 
 find_jdk() { # → the JAVA_HOME for building and running, or nothing
-  local on_path home release
+  local on_path home
   on_path=$(readlink -f "$(command -v javac || true)" || true)
   for home in "${JAVA_HOME:-}" "${on_path%/bin/javac}" /usr/lib/jvm/*; do
     [ -n "$home" ] || continue
-    release=$(java_release "$home")
-    if [ -n "$release" ] && [ "$release" -ge "$java_oldest" ] && [ "$release" -le "$java_newest" ]; then
+    if [ "$(java_release "$home")" = "$required_java" ]; then
       printf '%s' "$home"
       return 0
     fi
@@ -44,7 +43,7 @@ find_jdk() { # → the JAVA_HOME for building and running, or nothing
 
 use_jdk() {
   JAVA_HOME=$(find_jdk)
-  [ -n "$JAVA_HOME" ] || fail "no JDK from $java_oldest to $java_newest found; 'it/setup build' installs one"
+  [ -n "$JAVA_HOME" ] || fail "no JDK $required_java found; set JAVA_HOME, or run 'it/setup build' on Debian 13"
   export JAVA_HOME
 }
 

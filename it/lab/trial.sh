@@ -23,7 +23,7 @@ trial() { # NAME ARGUMENT…: the program gets a new folder and the distribution
   folder=$(mktemp -d "$trials/$1.XXXX")
   # In a session of its own it has a share of the processors to itself, so its calls are not late on a busy machine.
   setsid sh -c 'echo -10 2>/dev/null >/proc/self/autogroup; exec "$@"' sh nice -n "$niceness" \
-    "$JAVA_HOME/bin/java" "${quick[@]}" -Xmx400m -Dsun.misc.unsafe.memory.access=allow -cp "$classes:$client" \
+    "$JAVA_HOME/bin/java" "${quick[@]}" -Xmx400m --sun-misc-unsafe-memory-access=allow -cp "$classes:$client" \
     "$main_class" "$folder" "$distribution" "${@:2}" > >(tee -i "$folder/story") 2>&1 &
   program=$!
   trap 'kill "$program"; wait "$program" || exit 130' INT TERM HUP

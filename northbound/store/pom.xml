@@ -27,7 +27,7 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
-    <!-- For its copy of ASM. The one that Kryo needs cannot read the classes of Java 17. -->
+    <!-- For its copy of ASM. The one that Kryo needs cannot read the classes of Java 25. -->
     <dependency>
       <groupId>net.bytebuddy</groupId>
       <artifactId>byte-buddy</artifactId>

@@ -7,7 +7,7 @@ Summary: SDN controller for Open vSwitch
 License: Apache-2.0 AND BSD-2-Clause AND BSD-3-Clause AND (CDDL-1.1 OR GPL-2.0-only WITH Classpath-exception-2.0) AND EPL-1.0 AND ISC AND MIT AND OpenSSL AND Zlib
 BuildArch: noarch
 AutoReqProv: no
-Requires: (java-17-headless or java-21-headless or java-25-headless)
+Requires: java-25-headless
 Requires: openssh-clients
 Requires(post): systemd
 Suggests: openvswitch

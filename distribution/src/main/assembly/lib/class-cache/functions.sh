@@ -1,21 +1,15 @@
 # shellcheck shell=sh disable=SC2154 # bin/heddle sets $home, $script, $java_home, $class_path and $user_options
 # The cache of classes, sourced by bin/heddle. It has the classes that a start loads, parsed and verified: as an
-# ahead-of-time (AOT) cache from Java 25 on, and as an archive of class data sharing (CDS) before that. Each bundle still
-# loads its own classes, and Java takes one from the cache only if its bytes are equal.
+# ahead-of-time (AOT) cache. Each bundle still loads its own classes, and Java takes one from the cache only if its bytes
+# are equal.
 #
 # Only "heddle cache" writes it, because it is code: a running controller must not be able to change it. The file's name
 # has two checksums. The first covers Java and the distribution. The second covers the file, since Java may crash on a
 # damaged one.
 
 cache_folder=$home/cache
-if [ "$(java_version "$java_home")" -ge 25 ]; then
-  cache_reader=-XX:AOTCache cache_writer=-XX:AOTCacheOutput cache_required=-XX:AOTMode=on cache_silence='-Xlog:aot*=off,cds*=off'
-  # Machine code would fit only the CPU that wrote the cache. Profiles would make Java compile code that only a start runs.
-  cache_flags='-XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching -XX:-AOTRecordTraining -XX:-AOTReplayTraining'
-else
-  cache_reader=-XX:SharedArchiveFile cache_writer=-XX:ArchiveClassesAtExit cache_required=-Xshare:on cache_silence='-Xlog:cds*=off'
-  cache_flags=
-fi
+# Machine code would fit only the CPU that wrote the cache. Profiles would make Java compile code that only a start runs.
+cache_flags='-XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching -XX:-AOTRecordTraining -XX:-AOTReplayTraining'
 
 checksum() { cksum | cut -d ' ' -f 1; }
 
@@ -63,7 +57,7 @@ user_manages_cache() {
 choose_cache() {
   cache=
   user_manages_cache || cache=$(fitting_cache)
-  [ -z "$cache" ] || HEDDLE_JVM_FLAGS="$HEDDLE_JVM_FLAGS $cache_flags $cache_silence"
+  [ -z "$cache" ] || HEDDLE_JVM_FLAGS="$HEDDLE_JVM_FLAGS $cache_flags -Xlog:aot*=off,cds*=off"
 }
 
 cache_failure() {
@@ -91,14 +85,14 @@ train() {
   rm -rf data classes*
   : >log
   (in_training '' "$script" create "127.0.0.1:$port") || return
-  (in_training "$cache_writer=classes" "$script" run) &
+  (in_training "-XX:AOTCacheOutput=classes" "$script" run) &
   member=$!
   until grep -q '^Heddle is ready' log || ! kill -0 "$member" 2>/dev/null; do sleep 0.5; done
   grep -q '^Heddle is ready' log &&
     (in_training '' HEDDLE_CA=data/cluster/ca.pem HEDDLE_CERTIFICATE=data/cluster/certificate.pem HEDDLE_KEY=data/cluster/key.pem \
       "$home/bin/heddlectl" --server "127.0.0.1:$((port + 3))" network add training 192.0.2.0/24)
   trained=$?
-  stop_training && [ "$trained" = 0 ] && (in_training "$cache_reader=classes $cache_required --dry-run" "$script" run)
+  stop_training && [ "$trained" = 0 ] && (in_training "-XX:AOTCache=classes -XX:AOTMode=on --dry-run" "$script" run)
 }
 
 stop_training() {

@@ -46,7 +46,7 @@ class BillOfMaterialsIT {
     var licences =
         Libraries.bill(Instance.HOME).getComponents().stream()
             .filter(component -> component.getName().equals("jdd"))
-            .map(component -> component.getLicenses().getLicenses().get(0).getId());
+            .map(component -> component.getLicenses().getItems().getFirst().getLicense().getId());
     assertEquals(List.of("Zlib"), licences.toList());
   }
 

@@ -7,19 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.distribution.Instance.Ports;
-import io.heddle.model.Depth;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
 /** The cache of classes, in a copy of the distribution. */
 @Tag("long")
@@ -30,29 +25,11 @@ class ClassCacheIT {
   private Path home;
   private Path java;
 
-  /** The newest Java, and in the complete form all of them. */
-  static Stream<Path> javas() throws IOException {
-    return JavaVersionsIT.javas().stream()
-        .sorted(Comparator.comparing(ClassCacheIT::version).reversed())
-        .limit(Depth.choose(1, 1, Integer.MAX_VALUE));
-  }
-
-  private static String version(Path java) {
-    try {
-      return Files.readString(java.resolve("release"))
-          .replaceAll("(?s).*JAVA_VERSION=\"(\\d+).*", "$1");
-    } catch (IOException e) {
-      throw new AssertionError(e);
-    }
-  }
-
   /** One test, because writing the cache takes most of its time. */
-  @ParameterizedTest
-  @MethodSource("javas")
-  void aCacheIsUsedOnlyIfItFitsAndIsProtected(Path chosen) throws Exception {
-    java = chosen;
-    // Older versions leave out the launcher if its path has a space, and isUsed looks for that.
-    home = folder.resolve(version(java).equals("25") ? "with spaces" : "heddle");
+  @Test
+  void aCacheIsUsedOnlyIfItFitsAndIsProtected() throws Exception {
+    java = Path.of(System.getProperty("java.home")).toRealPath();
+    home = folder.resolve("with spaces");
     run(Map.of(), "cp", "-a", Instance.HOME, home);
     run(Map.of(), "rm", "-rf", home.resolve("cache"));
     assertFalse(isUsed(""), "there is none");

@@ -52,6 +52,7 @@ class CommandLineIT {
     var lib = Files.createDirectories(folder.resolve("lib/heddlectl"));
     var command = Files.createDirectory(folder.resolve("bin")).resolve("heddlectl");
     Files.copy(Instance.HOME.resolve("bin/heddlectl"), command, StandardCopyOption.COPY_ATTRIBUTES);
+    Files.copy(Instance.HOME.resolve("lib/java.sh"), folder.resolve("lib/java.sh"));
     for (var file : FILES) {
       Files.copy(Instance.HOME.resolve("lib/heddlectl").resolve(file), lib.resolve(file));
     }

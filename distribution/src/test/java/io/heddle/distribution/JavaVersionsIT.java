@@ -20,11 +20,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The distribution with each supported Java that this machine has. */
+/** The distribution with each build of Java 25 that this machine has. */
 @Tag("long")
 class JavaVersionsIT {
   private static final Path INSTALLED = Path.of("/usr/lib/jvm");
-  private static final Pattern SUPPORTED = Pattern.compile("JAVA_VERSION=\"(17|21|25)\\b");
+  private static final Pattern SUPPORTED = Pattern.compile("JAVA_VERSION=\"25\\b");
 
   @TempDir Path data;
 

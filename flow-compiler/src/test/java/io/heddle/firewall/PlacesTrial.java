@@ -41,11 +41,11 @@ public final class PlacesTrial {
 
   /** One of the two networks, and the commands that it has executed. */
   private record Scene(TestScene scene, List<String> commands) {
-    Scene(Installation installation, List<String> commands) {
+    Scene(Installation installation, List<String> first) {
       this(
           new TestScene(new MemoryStore(), TestScene.Witness.NOBODY, installation),
           new ArrayList<>());
-      commands.forEach(this::perform);
+      first.forEach(this::perform);
     }
 
     List<String> perform(String command) {

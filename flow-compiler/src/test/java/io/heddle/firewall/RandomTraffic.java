@@ -47,7 +47,7 @@ final class RandomTraffic {
   void end(Conversation conversation) {
     int index = conversations.indexOf(conversation);
     conversations.remove(index);
-    packets.remove(index);
+    packets.remove(/* index */ index);
   }
 
   private void begin() {

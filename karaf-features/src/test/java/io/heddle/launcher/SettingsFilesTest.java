@@ -191,7 +191,7 @@ class SettingsFilesTest {
     var java = Files.createDirectories(folder.resolve("java/bin")).resolve("java");
     Files.writeString(java, "#!/bin/sh\nprintf '%s\\n' \"$@\" \"$HEDDLE_LOG_LEVEL\" \"$LC_ALL\"\n");
     assertTrue(java.toFile().setExecutable(true));
-    Files.writeString(folder.resolve("java/release"), "JAVA_VERSION=\"17.0.1\"\n");
+    Files.writeString(folder.resolve("java/release"), "JAVA_VERSION=\"25.0.1\"\n");
     var command = new ProcessBuilder("sh", ASSEMBLY.resolve("bin/heddle").toString(), "run");
     command.redirectErrorStream(true);
     command.environment().keySet().removeIf(name -> name.startsWith("LC_") || name.equals("LANG"));

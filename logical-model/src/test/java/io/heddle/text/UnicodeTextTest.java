@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -16,7 +17,7 @@ class UnicodeTextTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE"})
-  void marksAndLineEndsMakeNoDifference(String encoding) throws IOException {
+  void marksAndLineEndsMakeNoDifference(Charset encoding) throws IOException {
     for (var end : List.of("\n", "\r\n", "\r")) {
       var saved = "\uFEFF" + TEXT.replace("\n", end);
       assertEquals(TEXT, UnicodeText.decode(saved.getBytes(encoding)));
@@ -38,7 +39,7 @@ class UnicodeTextTest {
     "UTF-16LE, b, line 1 has a zero byte",
     "UTF-16BE, b, line 1 has a zero byte"
   })
-  void otherEncodingsAreRefused(String encoding, String last, String fault) throws IOException {
+  void otherEncodingsAreRefused(Charset encoding, String last, String fault) throws IOException {
     var bytes = ("a\r\n".repeat(10_000) + last).getBytes(encoding);
     assertEquals(
         fault + "; save it as plain text in UTF-8",

@@ -19,7 +19,7 @@ import io.heddle.v1.Operation;
 import io.heddle.v1.Transaction;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -56,7 +56,8 @@ final class Tenant {
   private final Map<Integer, SimulatedHost> plugged = new TreeMap<>();
 
   /** The commits without an answer, and the members that have them. */
-  private final Map<CompletableFuture<Outcome>, SimulatedMember.Life> pending = new HashMap<>();
+  private final Map<CompletableFuture<Outcome>, SimulatedMember.Life> pending =
+      new IdentityHashMap<>();
 
   /**
    * @param committed gets the member and the revision of each acknowledged commit

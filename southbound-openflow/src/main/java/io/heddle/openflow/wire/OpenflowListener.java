@@ -4,31 +4,34 @@ import io.heddle.runtime.Pool;
 import io.heddle.tls.Handshakes;
 import io.heddle.tls.Tls;
 import io.heddle.tls.TlsFailure;
+import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.group.DefaultChannelGroup;
+import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.SocketChannel;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.flush.FlushConsolidationHandler;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.AttributeKey;
+import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import org.opendaylight.openflowjava.protocol.api.connection.ConnectionAdapter;
 import org.opendaylight.openflowjava.protocol.api.connection.SwitchConnectionHandler;
-import org.opendaylight.openflowjava.protocol.api.connection.ThreadConfiguration;
 import org.opendaylight.openflowjava.protocol.api.keys.MessageCodeKey;
 import org.opendaylight.openflowjava.protocol.api.keys.TypeToClassKey;
 import org.opendaylight.openflowjava.protocol.impl.core.PipelineHandlers;
 import org.opendaylight.openflowjava.protocol.impl.core.TcpChannelInitializer;
-import org.opendaylight.openflowjava.protocol.impl.core.TcpHandler;
 import org.opendaylight.openflowjava.protocol.impl.deserialization.DeserializationFactory;
 import org.opendaylight.openflowjava.protocol.impl.deserialization.DeserializerRegistryImpl;
 import org.opendaylight.openflowjava.protocol.impl.serialization.SerializationFactory;
@@ -42,7 +45,6 @@ final class OpenflowListener implements SwitchSockets.Listening {
   private static final Logger LOG = LoggerFactory.getLogger(OpenflowListener.class);
   private static final AttributeKey<NettyChannel> LINE =
       AttributeKey.valueOf(OpenflowListener.class, "line");
-  private static final int SECONDS_TO_BIND = 10;
   private static final int SECONDS_TO_CLOSE = 5;
   private static final int MESSAGE_TYPES = 256;
   private static final int NEWEST_VERSION = 255;
@@ -53,10 +55,14 @@ final class OpenflowListener implements SwitchSockets.Listening {
   /** Messages that follow each other closely share a TLS record and a system call. */
   private static final int WRITES_PER_FLUSH = 16;
 
-  private final TcpHandler server;
-  private final FutureTask<Void> running;
+  private final EventLoopGroup threads =
+      new MultiThreadIoEventLoopGroup(
+          IO_THREADS,
+          new DefaultThreadFactory("heddle-openflow-io", true),
+          NioIoHandler.newFactory());
   private final DefaultChannelGroup channels =
       new DefaultChannelGroup("openflow", GlobalEventExecutor.INSTANCE);
+  private final int port;
 
   /** See {@link SwitchSockets#listen}. */
   static OpenflowListener open(
@@ -65,77 +71,45 @@ final class OpenflowListener implements SwitchSockets.Listening {
       Pool pool,
       Function<OpenflowChannel, ChannelReceiver> receiverFactory)
       throws ListenException {
-    var listening = new OpenflowListener(address, tls, pool, receiverFactory);
-    listening.start(address);
-    return listening;
+    return new OpenflowListener(address, tls, pool, receiverFactory);
   }
 
   private OpenflowListener(
       InetSocketAddress address,
       Optional<Tls> tls,
       Pool pool,
-      Function<OpenflowChannel, ChannelReceiver> receiverFactory) {
-    server = new TcpHandler(address.getAddress(), address.getPort(), () -> {});
-    server.initiateNioEventLoopGroups(new Threads());
-    server.setChannelInitializer(new Initializer(channels, tls, pool, receiverFactory));
-    running = new FutureTask<>(server, null);
-  }
-
-  private void start(InetSocketAddress address) throws ListenException {
-    var thread = new Thread(running, "heddle-openflow-listen");
-    thread.setDaemon(true);
-    thread.start();
-    // If binding fails, the library never completes its future, but its task ends.
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(SECONDS_TO_BIND);
-    while (!server.getIsOnlineFuture().isDone()) {
-      try {
-        running.get(10, TimeUnit.MILLISECONDS);
-        throw failed(address, new IllegalStateException("the listener ended"));
-      } catch (ExecutionException e) {
-        throw failed(address, e.getCause());
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        throw failed(address, e);
-      } catch (TimeoutException e) {
-        if (System.nanoTime() > deadline) {
-          throw failed(address, e);
-        }
-      }
+      Function<OpenflowChannel, ChannelReceiver> receiverFactory)
+      throws ListenException {
+    var bound =
+        new ServerBootstrap()
+            .group(threads)
+            .channel(NioServerSocketChannel.class)
+            .option(ChannelOption.SO_REUSEADDR, true)
+            .childOption(ChannelOption.SO_KEEPALIVE, true)
+            .childOption(ChannelOption.TCP_NODELAY, true)
+            .childOption(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT)
+            .childHandler(new Initializer(channels, tls, pool, receiverFactory))
+            .bind(address)
+            .awaitUninterruptibly();
+    if (!bound.isSuccess()) {
+      close();
+      throw new ListenException(address, bound.cause());
     }
-  }
-
-  private ListenException failed(InetSocketAddress address, Throwable cause) {
-    var unused = server.shutdown();
-    return new ListenException(address, cause);
+    port = ((InetSocketAddress) bound.channel().localAddress()).getPort();
   }
 
   @Override
   public int port() {
-    return server.getPort();
+    return port;
   }
 
+  /** The end of the threads closes the listening socket. */
   @Override
   public void close() {
-    var unused = channels.close();
-    var unusedToo = server.shutdown();
-    try {
-      running.get(SECONDS_TO_CLOSE, TimeUnit.SECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    } catch (ExecutionException | TimeoutException e) {
-      LOG.warn("could not close the OpenFlow listener", e);
-    }
-  }
-
-  private record Threads() implements ThreadConfiguration {
-    @Override
-    public int getWorkerThreadCount() {
-      return IO_THREADS;
-    }
-
-    @Override
-    public int getBossThreadCount() {
-      return 1;
+    var _ = channels.close();
+    var ended = threads.shutdownGracefully(0, SECONDS_TO_CLOSE, TimeUnit.SECONDS);
+    if (!ended.awaitUninterruptibly(SECONDS_TO_CLOSE, TimeUnit.SECONDS)) {
+      LOG.warn("could not close the OpenFlow listener");
     }
   }
 

@@ -2,6 +2,7 @@ package io.heddle.openflow.wire;
 
 import org.opendaylight.openflowjava.protocol.api.extensibility.OFDeserializer;
 import org.opendaylight.yang.gen.v1.urn.opendaylight.openflow.protocol.rev130731.OfHeader;
+import org.opendaylight.yangtools.binding.DataObject;
 import org.opendaylight.yangtools.yang.common.Uint32;
 import org.opendaylight.yangtools.yang.common.Uint8;
 
@@ -9,7 +10,7 @@ import org.opendaylight.yangtools.yang.common.Uint8;
  * Passes whole messages through openflowjava without its own message model. The model lacks some
  * messages, above all errors of Open vSwitch's extensions, and the library drops those.
  */
-record RawMessages(OpenflowMessage message) implements OfHeader {
+record RawMessages(OpenflowMessage message) implements DataObject, OfHeader {
   static final Uint8 OPENFLOW_13 = Uint8.valueOf(4);
 
   /** Restores the version byte, which the library removes before it calls the deserializer. */

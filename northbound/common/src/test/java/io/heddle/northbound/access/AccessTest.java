@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.heddle.tls.TlsPeer;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -98,7 +99,7 @@ class AccessTest {
         #end"""
             .replace("\n", "\r\n");
     for (var encoding : List.of("UTF-8", "UTF-16", "x-UTF-16LE-BOM")) {
-      var file = Files.write(folder.resolve("access"), text.getBytes(encoding));
+      var file = Files.write(folder.resolve("access"), text.getBytes(Charset.forName(encoding)));
       var access = AccessControl.of(file);
       assertEquals(Optional.of(Role.WRITE), role(access, certificate("Büro")), encoding);
       assertEquals(Optional.of(Role.READ), role(access, certificate("host #2")), encoding);

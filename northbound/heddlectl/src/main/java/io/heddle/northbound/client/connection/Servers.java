@@ -78,7 +78,7 @@ final class Servers implements AutoCloseable {
           if (silent.isEmpty()) {
             throw best(failures);
           }
-          current = silent.remove(0);
+          current = silent.removeFirst();
         }
       }
     }
