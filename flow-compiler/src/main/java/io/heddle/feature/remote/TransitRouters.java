@@ -13,6 +13,7 @@ import io.heddle.framework.flow.Action;
 import io.heddle.framework.flow.ArrivalTables.RemoteInBands;
 import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.Flag;
 import io.heddle.framework.flow.Flow;
 import io.heddle.framework.flow.LookupTables.LookupBands;
 import io.heddle.framework.flow.Match;
@@ -143,7 +144,7 @@ public final class TransitRouters implements Feature {
         Flow.of(
                 Table.SWITCH_IN_LOOKUP,
                 LookupBands.TRANSIT,
-                left,
+                left.and(Flag.INCOMPLETE, false),
                 load(Field.OUTPORT, port.key()),
                 load(Field.CHASSIS, chassis))
             .then(Stage.TRANSMISSION),
