@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
  * Reports Heddle's state to the service manager that started it, as sd_notify(3) describes. Does
  * nothing if there is none, which means that {@code NOTIFY_SOCKET} is not set.
  *
- * <p>Java 17 cannot send datagrams to UNIX sockets, so the program {@code systemd-notify} does it.
+ * <p>Java cannot send datagrams to UNIX sockets, so the program {@code systemd-notify} does it.
  * Messages are sent one after the other, and no caller waits for them.
  */
 public final class SystemdNotifier {

@@ -52,7 +52,11 @@ enum SystemScheduler implements Scheduler {
   @Override
   public Timer after(Duration delay, Runnable task) {
     var due = new CompletableFuture<Void>();
-    var unused = completeOnTimeout(due, null, delay).thenRunAsync(BackgroundTasks.counted(task));
+    // With two CPUs, the common pool has one thread, in which a blocking task would delay all
+    // others.
+    var _ =
+        completeOnTimeout(due, null, delay)
+            .thenRunAsync(BackgroundTasks.counted(task), Thread::startVirtualThread);
     return () -> due.cancel(false);
   }
 

@@ -190,7 +190,9 @@ public final class SnapshotFile {
     Snapshot snapshot(long revision) {
       // The indexes take half of the time, so they are built in parallel. Both threads only read
       // the rows.
-      var indexes = CompletableFuture.supplyAsync(this::indexes);
+      var indexes =
+          CompletableFuture.supplyAsync(
+              this::indexes, Thread.ofPlatform().name("heddle-indexes").daemon()::start);
       var byKind = byKind();
       int formatVersion =
           rows.stream()

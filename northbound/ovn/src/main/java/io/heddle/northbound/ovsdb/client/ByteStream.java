@@ -10,8 +10,6 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.UnixDomainSocketAddress;
 import java.net.UnknownHostException;
-import java.nio.ByteBuffer;
-import java.nio.channels.ByteChannel;
 import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
 import java.util.Optional;
@@ -57,31 +55,8 @@ record ByteStream(InputStream in, OutputStream out, Closeable socket) {
     return socket;
   }
 
-  /** Hides the channel's class, because Java 17 would let only one of its two streams block. */
   private static ByteStream unix(SocketChannel socket) {
-    var channel =
-        new ByteChannel() {
-          @Override
-          public int read(ByteBuffer into) throws IOException {
-            return socket.read(into);
-          }
-
-          @Override
-          public int write(ByteBuffer from) throws IOException {
-            return socket.write(from);
-          }
-
-          @Override
-          public boolean isOpen() {
-            return socket.isOpen();
-          }
-
-          @Override
-          public void close() throws IOException {
-            socket.close();
-          }
-        };
     return new ByteStream(
-        Channels.newInputStream(channel), Channels.newOutputStream(channel), socket);
+        Channels.newInputStream(socket), Channels.newOutputStream(socket), socket);
   }
 }
