@@ -308,6 +308,23 @@
               </target>
             </configuration>
           </execution>
+          <!-- Karaf's archive gives all files a new time, and Java then refuses the archive of heddlectl's classes. -->
+          <execution>
+            <id>keep-times</id>
+            <phase>package</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <delete file="${project.build.directory}/${project.build.finalName}.tar.gz"/>
+                <tar destfile="${project.build.directory}/${project.build.finalName}.tar.gz" compression="gzip" longfile="gnu">
+                  <tarfileset dir="${project.build.directory}/assembly" prefix="heddle-${project.version}" excludes="bin/*"/>
+                  <tarfileset dir="${project.build.directory}/assembly" prefix="heddle-${project.version}" includes="bin/*" filemode="755"/>
+                </tar>
+              </target>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
       <plugin>

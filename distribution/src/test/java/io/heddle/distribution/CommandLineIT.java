@@ -54,7 +54,10 @@ class CommandLineIT {
     Files.copy(Instance.HOME.resolve("bin/heddlectl"), command, StandardCopyOption.COPY_ATTRIBUTES);
     Files.copy(Instance.HOME.resolve("lib/java.sh"), folder.resolve("lib/java.sh"));
     for (var file : FILES) {
-      Files.copy(Instance.HOME.resolve("lib/heddlectl").resolve(file), lib.resolve(file));
+      Files.copy(
+          Instance.HOME.resolve("lib/heddlectl").resolve(file),
+          lib.resolve(file),
+          StandardCopyOption.COPY_ATTRIBUTES);
     }
     return command;
   }
