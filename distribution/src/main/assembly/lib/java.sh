@@ -19,7 +19,7 @@ java_fits() { [ "$(java_version "$1")" = "$required_java" ]; }
 # Prints the folder of the first Java that fits, or fails.
 find_java() {
   on_path=$(readlink -f "$(command -v java)") || on_path=
-  for candidate in "${JAVA_HOME:-}" "${on_path%/bin/java}" /usr/lib/jvm/*; do
+  for candidate in "${HEDDLE_JAVA_HOME:-}" "${JAVA_HOME:-}" "${on_path%/bin/java}" /usr/lib/jvm/*; do
     if [ -n "$candidate" ] && java_fits "$candidate"; then
       echo "$candidate"
       return

@@ -21,6 +21,7 @@ import io.heddle.framework.packet.Packet;
 import io.heddle.framework.plan.Layer;
 import io.heddle.framework.plan.Unit;
 import io.heddle.framework.plan.UnitKey;
+import io.heddle.model.Rotation;
 import io.heddle.model.net.Address;
 import io.heddle.model.schema.Row;
 import io.heddle.v1.Chassis;
@@ -153,7 +154,7 @@ class ConnectionsIT {
       host.ports(Map.of("p1", dummy(1), "p2", dummy(2), "p3", dummy(3)));
       flows.values().forEach(host::add);
       var learned = LearnedState.NOTHING;
-      var random = new Random(kind.ordinal());
+      var random = Rotation.random(kind.ordinal());
       var packets = new Traffic(random);
       for (int i = 0; i < PACKETS; i++) {
         var packet = packets.next();

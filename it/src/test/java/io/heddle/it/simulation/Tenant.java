@@ -56,7 +56,7 @@ final class Tenant {
   private final Map<Integer, SimulatedHost> plugged = new TreeMap<>();
 
   /** The commits without an answer, and the members that have them. */
-  private final Map<CompletableFuture<Outcome>, SimulatedMember.Life> pending =
+  private final IdentityHashMap<CompletableFuture<Outcome>, SimulatedMember.Life> pending =
       new IdentityHashMap<>();
 
   /**

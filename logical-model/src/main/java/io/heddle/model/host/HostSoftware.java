@@ -5,7 +5,7 @@ package io.heddle.model.host;
  * chassis has them in its {@code other_config}.
  */
 public final class HostSoftware {
-  /** The version of heddle-join. Each host that has joined by invitation has this key. */
+  /** The version of heddle-join. Hosts that have joined by invitation report it. */
   public static final String VERSION = "heddle-host-version";
 
   /**
