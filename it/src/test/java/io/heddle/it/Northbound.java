@@ -179,7 +179,14 @@ public final class Northbound implements AutoCloseable {
 
   /** All rows of a kind, with their UUIDs and versions. */
   List<RowMessage> list(String kind) {
-    return stub().list(ListRequest.newBuilder().setKind(kind).build()).getRowsList();
+    var rows = new ArrayList<RowMessage>();
+    var request = ListRequest.newBuilder().setKind(kind);
+    do {
+      var page = stub().list(request.build());
+      rows.addAll(page.getRowsList());
+      request.setPageToken(page.getNextPageToken());
+    } while (!request.getPageToken().isEmpty());
+    return rows;
   }
 
   /** Deletes everything that clients of OVN's northbound database can create. */
