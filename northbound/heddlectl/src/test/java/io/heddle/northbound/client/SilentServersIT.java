@@ -39,7 +39,7 @@ class SilentServersIT {
         var hanging = new SilentProxy(served.server.port());
         var client = new HeddleClient(hanging.address() + ",127.0.0.1:" + served.server.port())) {
       hanging.fallSilent();
-      assertEquals(0, client.status().getRevision());
+      assertEquals(1, client.status().getRevision());
     }
   }
 
@@ -54,7 +54,7 @@ class SilentServersIT {
       var status = CompletableFuture.supplyAsync(client::status, job -> new Thread(job).start());
       try (var second = silent.accept()) {
         open.countDown();
-        assertEquals(0, status.get().getRevision());
+        assertEquals(1, status.get().getRevision());
       }
     }
   }

@@ -79,7 +79,7 @@ class MonitorResumeIT {
         try (var again = peer(led)) {
           assertResumed(since(again, last), "b");
         }
-        members.awaitRevision(2);
+        members.awaitRevision(3);
         var rows = List.of(server(toLeader), server(toOne), server(toTwo));
         assertEquals(
             List.of(true, false, false), rows.stream().map(MonitorResumeIT::leads).toList());

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.model.cluster.Generation;
 import io.heddle.model.cluster.Ownership;
+import io.heddle.model.progress.ConnectedHosts.Protocol;
 import io.heddle.model.progress.Progress;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
@@ -59,15 +60,15 @@ class ChassisDivisionIT {
     for (var name : names) {
       var store = members.store(name);
       Generation.begin(store, Controller.newBuilder().setName(name).build(), Scheduler.system());
+      var progress = new Progress();
+      progress.compiled(Long.MAX_VALUE);
+      for (var protocol : Protocol.values()) {
+        progress.hosts().listening(protocol, Set.of());
+      }
       dividers.put(
           name,
           new ChassisDivider(
-              store,
-              store.membership(),
-              new Progress(),
-              store.messenger(),
-              QUICK,
-              Scheduler.system()));
+              store, store.membership(), progress, store.messenger(), QUICK, Scheduler.system()));
     }
   }
 

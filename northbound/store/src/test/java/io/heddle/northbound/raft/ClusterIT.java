@@ -71,11 +71,11 @@ class ClusterIT {
     for (var outcome : outcomes) {
       committed(outcome);
     }
-    members.awaitRevision(300);
+    members.awaitRevision(301);
     var rows = members.store("m1").snapshot().rows(LogicalSwitch.class);
     assertEquals(rows, members.store("m2").snapshot().rows(LogicalSwitch.class));
     assertEquals(rows, members.store("m3").snapshot().rows(LogicalSwitch.class));
-    assertEquals(LongStream.rangeClosed(1, 300).boxed().toList(), heard);
+    assertEquals(LongStream.rangeClosed(2, 301).boxed().toList(), heard);
 
     committed(members.store("m1").commit(put("all three")));
     members.close("m1");
@@ -84,9 +84,9 @@ class ClusterIT {
       committed(staying.commit(CommitLoop.transaction("without m1")));
     }
     // A name and a request ID count once each, though both remaining members committed them.
-    members.awaitRevision(303);
+    members.awaitRevision(304);
     members.open("m1");
-    members.awaitRevision(303);
+    members.awaitRevision(304);
 
     members.close("m2");
     members.close("m3");
@@ -187,7 +187,7 @@ class ClusterIT {
     commitThroughEach("again");
 
     members.open(other, last);
-    members.awaitRevision(11);
+    members.awaitRevision(12);
     var rows = members.store(last).snapshot().rows(LogicalSwitch.class);
     for (var store : members.stores.values()) {
       assertEquals(rows, store.snapshot().rows(LogicalSwitch.class));

@@ -56,14 +56,14 @@ class ClusterTlsIT {
       for (int i = 1; i <= 20; i++) {
         committed(members.store("m" + (1 + i % 3)).commit(put("s" + i)));
       }
-      members.awaitRevision(20);
+      members.awaitRevision(21);
       var leader = members.view("m1").leader().orElseThrow();
       members.close(leader);
       var other = members.stores.keySet().iterator().next();
       members.await(other, v -> v.leader().filter(l -> !l.equals(leader)).isPresent());
       committed(members.store(other).commit(put("later")));
       members.open(leader);
-      members.awaitRevision(21);
+      members.awaitRevision(22);
     }
   }
 

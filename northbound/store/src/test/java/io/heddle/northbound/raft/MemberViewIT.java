@@ -180,7 +180,7 @@ class MemberViewIT {
       members.open("m1", "m2", "m3");
       members.await(v -> v.live().equals(ALL) && v.leader().isPresent());
       committed(members.store("m1").commit(put("before")));
-      members.awaitRevision(1);
+      members.awaitRevision(2);
       var leader = members.view("m1").leader().orElseThrow();
       var last = ALL.stream().filter(m -> !m.equals(leader)).findFirst().orElseThrow();
       var store = members.store(last);
@@ -199,7 +199,7 @@ class MemberViewIT {
           refused.getMessage());
       assertTrue(unavailable(store.fresh()).getMessage().contains("no majority"));
       assertTrue(System.nanoTime() - start < COMMIT_TIMEOUT.toNanos(), "it waited for the timeout");
-      assertEquals(1, store.snapshot().revision(), "what it has can still be read");
+      assertEquals(2, store.snapshot().revision(), "what it has can still be read");
 
       members.open(leader);
       members.await(v -> v.leader().isPresent() && v.majority());

@@ -60,7 +60,7 @@ class MembershipChangesIT {
     members.wipe("m3");
     members.open("m3");
     members.await(v -> v.members().equals(Set.of("m1", "m2", "m3")) && v.live().size() == 3);
-    assertEquals(50, members.store("m3").snapshot().revision());
+    assertEquals(51, members.store("m3").snapshot().revision());
     assertEquals(
         members.store("m1").snapshot().rows(LogicalSwitch.class),
         members.store("m3").snapshot().rows(LogicalSwitch.class));
@@ -73,7 +73,7 @@ class MembershipChangesIT {
     members.open("m1");
     members.close("m3");
     members.open("m3");
-    members.awaitRevision(51);
+    members.awaitRevision(52);
     assertEquals(51, audit("m3").size());
     assertEquals(audit("m2"), audit("m3"));
   }
@@ -86,7 +86,7 @@ class MembershipChangesIT {
   void memberWithALostDiskVotesOnlyAfterRejoining() throws Exception {
     members.open("m1", "m2", "m3");
     committed(members.store("m1").commit(put("before")));
-    members.awaitRevision(1);
+    members.awaitRevision(2);
     members.close("m3");
     members.wipe("m3");
     members.close("m2");
@@ -125,7 +125,7 @@ class MembershipChangesIT {
     members.files(StoreSettings.SMALLEST_SEGMENT_BYTES);
     members.open("m1", "m2", "m3");
     committed(members.store("m1").commit(put("before")));
-    members.awaitRevision(1);
+    members.awaitRevision(2);
     members.close("m3");
     for (int i = 0; i < 5; i++) {
       committed(members.store("m1").commit(DamagedLogTest.large(i)));
@@ -174,7 +174,7 @@ class MembershipChangesIT {
     members.open("m3");
     members.await(v -> v.members().equals(Set.of("m1", "m2", "m3")) && v.leader().isPresent());
     committed(members.store("m3").commit(put("all three")));
-    members.awaitRevision(2);
+    members.awaitRevision(3);
 
     members.await(v -> v.live().size() == 3 && v.leader().isPresent());
     assertInstanceOf(
@@ -199,7 +199,7 @@ class MembershipChangesIT {
     members.wipe(gone);
     members.open(gone);
     members.await(v -> v.members().size() == 3 && v.live().size() == 3);
-    members.awaitRevision(4);
+    members.awaitRevision(5);
   }
 
   @Test

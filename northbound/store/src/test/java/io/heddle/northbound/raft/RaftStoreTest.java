@@ -208,6 +208,7 @@ public class RaftStoreTest {
   @Test
   void blockedCallbackDelaysNoOtherCommit() throws Exception {
     var go = new CountDownLatch(1);
+    long both = store.snapshot().revision() + 2;
     // If the commit is already done, the thread that adds the callback runs it. That must not be
     // this thread.
     var blocked =
@@ -215,10 +216,10 @@ public class RaftStoreTest {
             .thenComposeAsync(nothing -> store.commit(put("s1")).thenAccept(outcome -> await(go)));
     var unused = store.commit(put("s2"));
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(120);
-    while (store.snapshot().revision() < 2 && System.nanoTime() < deadline) {
+    while (store.snapshot().revision() < both && System.nanoTime() < deadline) {
       Thread.onSpinWait();
     }
-    assertEquals(2, store.snapshot().revision());
+    assertEquals(both, store.snapshot().revision());
     go.countDown();
     blocked.get(120, TimeUnit.SECONDS);
   }

@@ -51,7 +51,7 @@ class LargeTransactionIT {
       outcomes.add(committing.get());
       outcomes.add(beside.get());
       outcomes.forEach(outcome -> assertInstanceOf(Outcome.Committed.class, outcome));
-      members.awaitRevision(2);
+      members.awaitRevision(3);
       var rows = members.store("m1").snapshot().rows(LogicalSwitch.class);
       assertEquals(41, rows.size());
       assertEquals(rows, members.store("m2").snapshot().rows(LogicalSwitch.class));
@@ -59,11 +59,11 @@ class LargeTransactionIT {
       var restoration = Restoration.of(file(backup));
       assertTrue(restoration.getSerializedSize() > RaftLimits.PART_BYTES);
       assertInstanceOf(Outcome.Committed.class, members.store("m2").commit(restoration).get());
-      members.awaitRevision(3);
+      members.awaitRevision(4);
       var restored = backup.rows(LogicalSwitch.class);
       members.close("m3");
       members.open("m3");
-      members.awaitRevision(3);
+      members.awaitRevision(4);
       for (var store : members.stores.values()) {
         assertEquals(restored, store.snapshot().rows(LogicalSwitch.class));
       }
