@@ -47,6 +47,10 @@
           <groupId>io.netty</groupId>
           <artifactId>netty-resolver</artifactId>
         </exclusion>
+        <exclusion>
+          <groupId>io.netty</groupId>
+          <artifactId>netty-transport-classes-epoll</artifactId>
+        </exclusion>
       </exclusions>
     </dependency>
     <dependency>
