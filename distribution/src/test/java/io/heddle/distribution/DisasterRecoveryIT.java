@@ -19,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
  * The how-tos for backups and recovery work as they are printed, with the Debian package, TLS and
  * two hosts. Their VMs lose no packet meanwhile.
  */
+@Tag("long")
 class DisasterRecoveryIT {
   private static final String BACKUP = "back-up.md";
   private static final String MEMBER = "replace-member.md";
@@ -82,7 +83,6 @@ class DisasterRecoveryIT {
   }
 
   @Test
-  @Tag("long")
   void membersFailAndReturn() throws Exception {
     createCluster();
     addNetwork("m1", "hv2");
@@ -124,7 +124,6 @@ class DisasterRecoveryIT {
   }
 
   @Test
-  @Tag("long")
   void aSingleControllerLosesItsStore() throws Exception {
     site.controller("192.0.2.10");
     on("controller", "cd /tmp; systemctl start heddle");
