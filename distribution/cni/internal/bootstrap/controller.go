@@ -188,6 +188,9 @@ func (c *Controller) settings(all members) []byte {
 		settings["TLS_CERTIFICATE"] = filepath.Join(c.Folder, certificateFile)
 		settings["TLS_AUTHORITIES"] = filepath.Join(c.Folder, authorityFile)
 		settings["OPENFLOW_TLS"], settings["OVSDB_TLS"], settings["CLUSTER_TLS"] = "true", "true", "true"
+	} else {
+		// The administrator has turned off the only proof that a machine is a node.
+		settings["HOSTS_ADMITTED"] = "0.0.0.0/0,::/0"
 	}
 	var lines []string
 	for name, value := range settings {

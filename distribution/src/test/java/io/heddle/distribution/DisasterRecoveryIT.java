@@ -135,6 +135,7 @@ class DisasterRecoveryIT {
               + i
               + " -- set-manager tcp:192.0.2.10:6640");
     }
+    on("controller", "heddlectl status --until-ready 120 && heddlectl admit 192.0.2.0/24");
     addNetwork("controller", "hv2");
     startTraffic();
     on("controller", "heddlectl backup newest.backup");

@@ -126,6 +126,7 @@ final class Instance implements AutoCloseable {
                 "512m"));
     builder.environment().put("HEDDLE_METRICS_PORT", "0");
     builder.environment().put("HEDDLE_WEB_PORT", "0");
+    builder.environment().put("HEDDLE_HOSTS_ADMITTED", "0.0.0.0/0");
     builder.environment().putAll(more);
     return new Instance(builder.start(), data, ports);
   }

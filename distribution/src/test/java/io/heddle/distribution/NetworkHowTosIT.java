@@ -76,6 +76,7 @@ class NetworkHowTosIT {
           """
               .formatted(n, n + 2));
     }
+    run("controller", "heddlectl admit gw1 gw2");
   }
 
   private void addVms() throws Exception {

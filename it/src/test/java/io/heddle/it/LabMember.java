@@ -5,6 +5,7 @@ import io.heddle.compiler.CompileLoop;
 import io.heddle.compiler.wiring.CompilerParts;
 import io.heddle.model.FreePort;
 import io.heddle.model.cluster.Generation;
+import io.heddle.model.host.Admission;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.progress.Progress;
 import io.heddle.model.wiring.Boards;
@@ -168,6 +169,7 @@ public final class LabMember implements AutoCloseable {
           scheduler);
       var switches =
           OpenflowSettings.defaults()
+              .withAdmission(Admission.of("0.0.0.0/0 ::/0"))
               .withListen(new InetSocketAddress("0.0.0.0", ports.openflow()))
               .withTls(tls);
       openflow =
@@ -183,6 +185,7 @@ public final class LabMember implements AutoCloseable {
                   scheduler));
       var hosts =
           OvsdbSettings.defaults()
+              .withAdmission(Admission.of("0.0.0.0/0 ::/0"))
               .withListen(new InetSocketAddress("0.0.0.0", ports.ovsdb()))
               .with(s -> s.openFlowPort(ports.openflow()).tls(tls).openFlowTls(tls.isPresent()));
       parts.add(

@@ -1,6 +1,7 @@
 package io.heddle.launcher;
 
 import io.heddle.metrics.MetricsServer;
+import io.heddle.model.host.Admission;
 import io.heddle.northbound.authority.ClusterFolder;
 import io.heddle.northbound.ovsdb.settings.OvsdbServerSettings;
 import io.heddle.northbound.upkeep.BackupSchedule;
@@ -71,6 +72,7 @@ final class LauncherSettings {
           Map.entry("web.port", "" + WebServer.DEFAULT_PORT),
           Map.entry("web.tls", "false"),
           Map.entry("web.names", ""),
+          Map.entry(Admission.SETTING, ""),
           Map.entry("ipfix.port", "" + OvsdbSettings.IPFIX_PORT),
           Map.entry("backup.interval", ""),
           Map.entry("backup.folder", BackupSchedule.DEFAULT_FOLDER),

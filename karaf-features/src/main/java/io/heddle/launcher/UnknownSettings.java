@@ -15,7 +15,7 @@ final class UnknownSettings {
           """
           data start.timeout access.file tls.certificate tls.key tls.authorities
           openflow.address openflow.port openflow.tls openflow.advertised.address
-          ovsdb.address ovsdb.port ovsdb.tls
+          ovsdb.address ovsdb.port ovsdb.tls hosts.admitted
           grpc.address grpc.port grpc.tls http.address http.port http.tls
           northbound.address northbound.port northbound.tls northbound.probe
           southbound.address southbound.port southbound.tls

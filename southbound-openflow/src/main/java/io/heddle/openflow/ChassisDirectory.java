@@ -2,7 +2,9 @@ package io.heddle.openflow;
 
 import io.heddle.model.cluster.Ownership;
 import io.heddle.model.cluster.RoleGenerations;
+import io.heddle.model.host.Admission;
 import io.heddle.model.host.RemoteChassis;
+import io.heddle.model.net.Address;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Snapshot;
@@ -45,6 +47,14 @@ final class ChassisDirectory {
 
   boolean contains(UUID chassis) {
     return row(chassis).isPresent();
+  }
+
+  /** Whether a switch without a certificate may connect as the chassis from this address. */
+  boolean admits(UUID chassis, Address peer, Admission admission) {
+    var now = network;
+    return now.row(Chassis.class, chassis)
+        .filter(row -> Admission.isAddressOf(row, peer, now) || admission.admitsAll(peer, now))
+        .isPresent();
   }
 
   /** Whether the chassis uses the conntrack zones that OVN has chosen for its ports. */

@@ -1,6 +1,7 @@
 package io.heddle.openflow;
 
 import io.heddle.model.counter.RowCount;
+import io.heddle.model.net.Address;
 import io.heddle.model.net.Durations;
 import io.heddle.openflow.SwitchState.Role;
 import io.heddle.openflow.message.PacketIn;
@@ -125,9 +126,16 @@ final class OpenflowConnection implements ChannelReceiver {
     return host.contains(":") ? "[" + host + "]" : host;
   }
 
-  /** Whether the switch's certificate is that of this chassis. Always true without TLS. */
-  boolean mayServe(String chassis) {
-    return channel.peer().map(peer -> peer.is(chassis)).orElse(true);
+  /**
+   * Whether the switch has the certificate of this chassis, or without TLS one of its addresses.
+   */
+  boolean mayServe(UUID chassis) {
+    var directory = board.directory();
+    var from = Address.ip(channel.remote().getAddress().getAddress());
+    return channel
+        .peer()
+        .map(peer -> peer.is(directory.name(chassis)))
+        .orElseGet(() -> directory.admits(chassis, from, settings.admission()));
   }
 
   /** Assigns the connection to a chassis. Must run on the connection's executor. */

@@ -1,5 +1,6 @@
 package io.heddle.openflow;
 
+import io.heddle.model.host.Admission;
 import io.heddle.tls.Tls;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.net.InetSocketAddress;
@@ -11,6 +12,7 @@ import java.util.Optional;
  *
  * @param listen address that switches connect to; port 0 takes any free port
  * @param tls encrypts connections and authenticates switches by certificate; empty for plain TCP
+ * @param admission the machines that may connect without a certificate
  * @param keepalive longest silence until a switch is sent an echo request
  * @param silenceLimit silence after which the connection is closed
  * @param handshakeLimit time for a connection to complete the OpenFlow handshake
@@ -28,6 +30,7 @@ import java.util.Optional;
 public record OpenflowSettings(
     InetSocketAddress listen,
     Optional<Tls> tls,
+    Admission admission,
     Duration keepalive,
     Duration silenceLimit,
     Duration handshakeLimit,
@@ -54,6 +57,7 @@ public record OpenflowSettings(
     return new OpenflowSettings(
         new InetSocketAddress(PORT),
         Optional.empty(),
+        Admission.DEFAULT,
         Duration.ofSeconds(5),
         Duration.ofSeconds(20),
         Duration.ofSeconds(10),

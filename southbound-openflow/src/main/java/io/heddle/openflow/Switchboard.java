@@ -15,7 +15,6 @@ import io.heddle.openflow.wire.OpenflowChannel;
 import io.heddle.runtime.Alarm;
 import io.heddle.runtime.Loop;
 import io.heddle.runtime.Scheduler;
-import io.heddle.tls.TlsPeer;
 import io.heddle.v1.Chassis;
 import java.time.Duration;
 import java.util.Collections;
@@ -185,6 +184,8 @@ final class Switchboard {
       if (!owners.orElse(List.of()).contains(chassis)) {
         connection.ifPresent(
             c -> c.channel().close("its chassis was deleted or has another datapath id"));
+      } else if (!connection.orElseThrow().mayServe(chassis)) {
+        connection.orElseThrow().channel().close("its chassis is bound to another address");
       }
       if (!directory.contains(chassis)) {
         states.forget(chassis);
@@ -215,7 +216,7 @@ final class Switchboard {
 
   private void assign(OpenflowConnection connection, String datapathId) {
     var owners = directory.withDatapathId(datapathId);
-    var candidates = owners.stream().filter(c -> connection.mayServe(directory.name(c))).toList();
+    var candidates = owners.stream().filter(connection::mayServe).toList();
     if (candidates.isEmpty() && !owners.isEmpty()) {
       refuse(connection, datapathId);
     }
@@ -245,12 +246,19 @@ final class Switchboard {
    * another port.
    */
   private void refuse(OpenflowConnection connection, String datapathId) {
+    var owner = directory.whyUnknown(datapathId);
     var why =
-        "its certificate is that of "
-            + connection.channel().peer().orElse(TlsPeer.ANONYMOUS)
-            + ", but "
-            + directory.whyUnknown(datapathId)
-            + "; correct the certificate or the system-id";
+        connection
+            .channel()
+            .peer()
+            .map(
+                peer ->
+                    "its certificate is that of %s, but %s; correct the certificate or the system-id"
+                        .formatted(peer, owner))
+            .orElse(
+                owner
+                    + ", which is bound to another address; if that host has several, list them with"
+                    + " heddlectl admit HOST --address");
     LOG.warn("{}: {}", connection.remote(), why);
     waiting.remove(connection);
     connectionProblems.add(connection.address(), why);

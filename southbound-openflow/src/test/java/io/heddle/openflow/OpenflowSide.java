@@ -10,6 +10,7 @@ import io.heddle.model.FreePort;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.cluster.Ownership;
 import io.heddle.model.counter.CounterReport;
+import io.heddle.model.host.Admission;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.progress.Progress;
 import io.heddle.model.state.Outcome;
@@ -41,6 +42,7 @@ final class OpenflowSide implements AutoCloseable {
       new OpenflowSettings(
           new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
           Optional.empty(),
+          Admission.DEFAULT,
           Duration.ofSeconds(1),
           NEVER,
           NEVER,

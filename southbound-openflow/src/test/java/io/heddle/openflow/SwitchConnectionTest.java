@@ -54,6 +54,35 @@ class SwitchConnectionTest {
     }
   }
 
+  /** The datapath ID of a new bridge follows from the name of its chassis, so it is no secret. */
+  @Test
+  void aSwitchGetsFlowsOnlyAtAnAddressOfItsChassis() {
+    try (var host = OvsSwitch.start(0x2101)) {
+      var chassis = controller.chassis("hv1", host);
+      bind(chassis, "192.0.2.77");
+      long revision = controller.plans.plan(chassis, units(0, 10));
+      host.connect(controller.port());
+      eventually("it is refused", () -> controller.hasProblem("127.0.0.1", "another address"));
+      assertEquals(0, host.count());
+
+      bind(chassis, "127.0.0.1");
+      eventually(
+          "it is served", () -> controller.progress.installed(chassis).orElse(0) >= revision);
+      assertEquals(10, host.count());
+
+      bind(chassis, "192.0.2.77");
+      becomes(OptionalLong.empty(), () -> controller.progress.installed(chassis));
+    }
+  }
+
+  private void bind(UUID chassis, String address) {
+    var row = Chassis.newBuilder().addAdmittedAddresses(address).build();
+    controller
+        .store
+        .commit(Edit.transaction(Edit.update(chassis, row, "admitted_addresses")))
+        .join();
+  }
+
   @Test
   void disconnectsTheSwitchOfADeletedChassis() {
     try (var host = OvsSwitch.start(0x2002)) {

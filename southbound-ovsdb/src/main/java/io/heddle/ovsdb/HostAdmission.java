@@ -2,7 +2,9 @@ package io.heddle.ovsdb;
 
 import io.heddle.model.host.RemoteChassis;
 import io.heddle.model.migration.Migrations;
+import io.heddle.model.problem.Problem;
 import io.heddle.model.state.Snapshot;
+import io.heddle.ovsdb.host.HostRows.OpenVSwitch;
 import io.heddle.ovsdb.host.HostText;
 import io.heddle.ovsdb.host.Observation;
 import io.heddle.ovsdb.wire.ConnectionEnd;
@@ -13,16 +15,22 @@ import java.util.UUID;
 
 /**
  * Decides whether a connection may configure the chassis that its host names. The certificate has
- * to match the name, and of several connections with the same name only the first may. None may
- * while the chassis is remote, unless it takes part in a migration ({@link Handover}).
+ * to match the name, the host must be admitted ({@link HostTrust}), and of several connections with
+ * the same name only the first may. None may while the chassis is remote, unless it takes part in a
+ * migration ({@link Handover}).
  */
 final class HostAdmission {
   /**
    * The reason why a connection may not configure its host.
    *
    * @param why description for operators; empty if the host's other problems explain it already
+   * @param waiting the problem of a host that is not admitted, which replaces all others
    */
-  record Objection(OvsdbHost.State state, Optional<String> why) {}
+  record Objection(OvsdbHost.State state, Optional<String> why, Optional<Problem> waiting) {
+    Objection(OvsdbHost.State state, Optional<String> why) {
+      this(state, why, Optional.empty());
+    }
+  }
 
   private static final Objection EXPLAINED =
       new Objection(OvsdbHost.State.JOINING, Optional.empty());
@@ -31,6 +39,7 @@ final class HostAdmission {
   private final HostSession session;
   private final OvsdbConnection connection;
   private final Optional<UUID> dialled;
+  private final HostTrust trust;
   private Optional<HostSession> probedHolder = Optional.empty();
 
   /**
@@ -40,11 +49,13 @@ final class HostAdmission {
       SessionContext context,
       HostSession session,
       OvsdbConnection connection,
-      Optional<UUID> dialled) {
+      Optional<UUID> dialled,
+      HostTrust trust) {
     this.context = context;
     this.session = session;
     this.connection = connection;
     this.dialled = dialled;
+    this.trust = trust;
   }
 
   /**
@@ -52,7 +63,7 @@ final class HostAdmission {
    *
    * @param claimed name of the chassis that the host claims to be; empty if it has no valid one
    */
-  Optional<Objection> objection(Optional<String> claimed, Snapshot snapshot) {
+  Optional<Objection> objection(Optional<String> claimed, OpenVSwitch root, Snapshot snapshot) {
     if (claimed.isEmpty()) {
       return Optional.of(EXPLAINED);
     }
@@ -82,6 +93,11 @@ final class HostAdmission {
     if (Observation.chassis(snapshot, name).filter(RemoteChassis::is).isPresent()
         && Migrations.controller(snapshot, name).isEmpty()) {
       return Optional.of(EXPLAINED);
+    }
+    var waiting = trust.refusal(name, root, snapshot);
+    if (waiting.isPresent()) {
+      context.assignment().release(name, session);
+      return Optional.of(new Objection(OvsdbHost.State.WAITING, Optional.empty(), waiting));
     }
     var holder = context.assignment().claim(name, session);
     if (holder.isEmpty()) {

@@ -13,6 +13,7 @@ import io.heddle.ovsdb.host.Managers;
 import io.heddle.ovsdb.host.MemberTargets;
 import io.heddle.ovsdb.host.Observation;
 import io.heddle.ovsdb.host.SampleExport;
+import io.heddle.ovsdb.host.StoreMark;
 import io.heddle.ovsdb.wire.OvsdbConnection;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,6 +32,7 @@ final class HostControl {
   private final HostReading reading;
   private final HostComparison comparison;
   private final HostStatus status;
+  private final HostTrust trust;
   private final boolean dialled;
   private final Runnable check;
   private final FactWriter facts;
@@ -59,6 +61,7 @@ final class HostControl {
       HostReading reading,
       HostComparison comparison,
       HostStatus status,
+      HostTrust trust,
       boolean dialled,
       BooleanSupplier open,
       Runnable check) {
@@ -67,6 +70,7 @@ final class HostControl {
     this.reading = reading;
     this.comparison = comparison;
     this.status = status;
+    this.trust = trust;
     this.dialled = dialled;
     this.check = check;
     this.facts =
@@ -179,7 +183,7 @@ final class HostControl {
       String self,
       HostProblems problems) {
     var observation = comparison.observe(name, request, snapshot);
-    boolean known = facts.write(observation);
+    boolean known = facts.write(observation.and(trust.binding(name, snapshot)));
     boolean complete = request.encap().isPresent() && request.bridge().isPresent();
     problems
         .add(complete ? Impact.DEGRADED : Impact.OUTAGE, request.faults())
@@ -217,6 +221,7 @@ final class HostControl {
     var configuration =
         comparison.configure(chassis, request, snapshot, members.controllers().values());
     var edits = new ArrayList<>(managers);
+    edits.addAll(StoreMark.edits(comparison.host().root().orElseThrow(), context.cluster()));
     edits.addAll(
         firstFlows.due(configuration.edits(), chassis, configurator.isApplied(), snapshot));
     var samples = context.collector().target(chassis.uuid()).map(target::samples);

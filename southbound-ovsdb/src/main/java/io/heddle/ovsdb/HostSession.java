@@ -1,6 +1,7 @@
 package io.heddle.ovsdb;
 
 import io.heddle.model.problem.Impact;
+import io.heddle.model.problem.Problem;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
 import io.heddle.ovsdb.host.HostComparison;
@@ -68,7 +69,8 @@ final class HostSession implements OvsdbConnection.Listener {
     this.changed = changed;
     this.ended = ended;
     this.hostProbe = new HostProbe(context, connection, () -> context.sessions().contains(this));
-    this.admission = new HostAdmission(context, this, connection, dialled);
+    var trust = new HostTrust(context, connection, dialled.isPresent());
+    this.admission = new HostAdmission(context, this, connection, dialled, trust);
     this.comparison = new HostComparison(HostState.empty(), context.moves());
     this.status = new HostStatus(context, connection, comparison);
     this.reading = new HostReading(context, connection);
@@ -79,6 +81,7 @@ final class HostSession implements OvsdbConnection.Listener {
             reading,
             comparison,
             status,
+            trust,
             dialled.isPresent(),
             () -> context.sessions().contains(this),
             this::check);
@@ -195,7 +198,13 @@ final class HostSession implements OvsdbConnection.Listener {
     var changes = registered.map(context.changes()::take);
     changes.ifPresent(taken -> comparison.outdate(taken.outdated()));
     var snapshot = context.store().snapshot();
-    var objection = admission.objection(claimed, snapshot);
+    var objection = admission.objection(claimed, root.get(), snapshot);
+    var waiting = objection.flatMap(HostAdmission.Objection::waiting);
+    if (waiting.isPresent()) {
+      await(waiting.get());
+      return;
+    }
+    context.waiting().remove(this);
     if (objection.isEmpty()) {
       work(request, snapshot, changes.map(StoreChanges.Taken::revision).orElse(0L));
       return;
@@ -208,6 +217,16 @@ final class HostSession implements OvsdbConnection.Listener {
           new HostProblems()
               .add(Impact.OUTAGE, request.faults())
               .add(Impact.OUTAGE, objection.get().why().stream().toList()));
+    }
+  }
+
+  private void await(Problem admissionProblem) {
+    forgetChassis();
+    status.show(claimed.orElseThrow(), OvsdbHost.State.WAITING, 0);
+    status.publish(admissionProblem);
+    // A commit since the snapshot has not found this session there.
+    if (context.waiting().add(this)) {
+      check();
     }
   }
 
@@ -264,6 +283,7 @@ final class HostSession implements OvsdbConnection.Listener {
     open = false;
     reading.closed();
     context.sessions().remove(this);
+    context.waiting().remove(this);
     forgetChassis();
     status.closed(claimed, ending);
     claimed.ifPresent(name -> context.assignment().release(name, this));

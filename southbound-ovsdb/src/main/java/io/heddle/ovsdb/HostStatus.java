@@ -1,5 +1,6 @@
 package io.heddle.ovsdb;
 
+import io.heddle.model.problem.Problem;
 import io.heddle.ovsdb.host.HostComparison;
 import io.heddle.ovsdb.host.HostRows;
 import io.heddle.ovsdb.wire.ConnectionEnd;
@@ -63,6 +64,10 @@ final class HostStatus {
     context.problems().replace(source, problems.of(kind(chassis), subject));
   }
 
+  void publish(Problem only) {
+    context.problems().replace(source, List.of(only));
+  }
+
   void forgetProblems() {
     context.problems().replace(source, List.of());
   }
@@ -71,8 +76,10 @@ final class HostStatus {
     if (!shown.state().known()) {
       context.joining().remove(connection.peer().getAddress());
     }
-    // The owner reports a host that all members have lost.
-    if (ending.fault() && shown.state() != OvsdbHost.State.STANDBY) {
+    // The owner reports a host that all members have lost. A waiting one is not the chassis.
+    if (ending.fault()
+        && shown.state() != OvsdbHost.State.STANDBY
+        && shown.state() != OvsdbHost.State.WAITING) {
       context
           .drops()
           .add(

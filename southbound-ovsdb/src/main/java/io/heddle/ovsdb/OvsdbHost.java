@@ -30,6 +30,8 @@ public record OvsdbHost(
      * remote.
      */
     JOINING,
+    /** The host is not admitted. */
+    WAITING,
     /** This member observes and configures the chassis over this connection. */
     CONNECTED,
     /** Another member owns the chassis, and observes and configures it. */

@@ -1,5 +1,6 @@
 package io.heddle.ovsdb;
 
+import io.heddle.model.host.Admission;
 import io.heddle.model.net.AddressText;
 import io.heddle.tls.Tls;
 import io.soabase.recordbuilder.core.RecordBuilder;
@@ -17,6 +18,7 @@ import java.util.Optional;
  * @param openFlowTls whether hosts use TLS for OpenFlow
  * @param ipfixPort UDP port for the samples of hosts; 0 takes any free port
  * @param tls encrypts connections and authenticates hosts by certificate; empty for plain TCP
+ * @param admission the machines that may join without a certificate
  * @param maxConnections limit on open connections; further ones are closed at once
  * @param maxMessageBytes limit on the length of a message in bytes; a host that exceeds it is
  *     disconnected
@@ -30,6 +32,7 @@ public record OvsdbSettings(
     boolean openFlowTls,
     int ipfixPort,
     Optional<Tls> tls,
+    Admission admission,
     int maxConnections,
     int maxMessageBytes,
     Timing timing)
@@ -87,6 +90,7 @@ public record OvsdbSettings(
         false,
         0,
         Optional.empty(),
+        Admission.DEFAULT,
         10_000,
         32 << 20,
         Timing.defaults());

@@ -91,6 +91,7 @@ public final class OvsdbSouthbound implements OvsdbHosts, AutoCloseable {
       Scheduler scheduler) {
     this(
         store,
+        membership.cluster(),
         boards.progress(),
         boards.problems(),
         Ownership.of(membership),
@@ -108,6 +109,7 @@ public final class OvsdbSouthbound implements OvsdbHosts, AutoCloseable {
    */
   OvsdbSouthbound(
       Store store,
+      UUID cluster,
       Progress progress,
       Problems problems,
       Function<Snapshot, Ownership> ownership,
@@ -124,6 +126,7 @@ public final class OvsdbSouthbound implements OvsdbHosts, AutoCloseable {
     context =
         SessionContext.of(
             store,
+            cluster,
             progress,
             pending,
             problems,
@@ -191,6 +194,9 @@ public final class OvsdbSouthbound implements OvsdbHosts, AutoCloseable {
     var before = newest;
     newest = after;
     context.changes().committed(after.revision(), concerned.parts());
+    if (!context.waiting().isEmpty() && changes.stream().anyMatch(HostTrust::dependsOn)) {
+      context.later(Duration.ZERO, () -> context.waiting().forEach(HostSession::check));
+    }
     boolean divided = changes.stream().anyMatch(change -> Ownership.dependsOn(change.kind()));
     if (divided) {
       // The comparisons of hosts that stay with this member remain valid.

@@ -26,9 +26,11 @@ import java.util.function.Function;
  * Objects that all sessions share.
  *
  * @param joining the addresses of the sessions whose hosts have not joined yet
+ * @param waiting the sessions whose hosts are not admitted
  */
 record SessionContext(
     Store store,
+    UUID cluster,
     Problems problems,
     Function<Snapshot, Ownership> ownership,
     OvsdbSettings settings,
@@ -46,9 +48,11 @@ record SessionContext(
     JoinQueue largeCommits,
     Multiset<InetAddress> joining,
     Set<HostSession> sessions,
+    Set<HostSession> waiting,
     Map<UUID, HostSession> byChassis) {
   static SessionContext of(
       Store store,
+      UUID cluster,
       Progress progress,
       PendingHosts pending,
       Problems problems,
@@ -59,6 +63,7 @@ record SessionContext(
       Loop timer) {
     return new SessionContext(
         store,
+        cluster,
         problems,
         ownership,
         settings,
@@ -79,6 +84,7 @@ record SessionContext(
         new JoinQueue(1),
         new JoinQueue(FactWriter.LARGE_AT_ONCE),
         ConcurrentHashMultiset.create(),
+        ConcurrentHashMap.newKeySet(),
         ConcurrentHashMap.newKeySet(),
         new ConcurrentHashMap<>());
   }

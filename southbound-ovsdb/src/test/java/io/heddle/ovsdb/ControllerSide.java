@@ -6,6 +6,7 @@ import static io.heddle.model.Eventually.eventually;
 import io.heddle.model.FreePort;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.cluster.Ownership;
+import io.heddle.model.host.Admission;
 import io.heddle.model.observation.Observations;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
@@ -39,6 +40,7 @@ final class ControllerSide implements AutoCloseable {
 
   final StoppableTime time = new StoppableTime();
   final MemoryStore store;
+  UUID cluster = new UUID(0, 1);
   final Progress progress = new Progress();
   final Problems problems = new Problems();
   private final Function<Snapshot, Ownership> ownership;
@@ -63,7 +65,10 @@ final class ControllerSide implements AutoCloseable {
   }
 
   static OvsdbSettings loopback() {
-    return OvsdbSettings.defaults().withOpenFlowPort(OPENFLOW_PORT).withListen(FreePort.loopback());
+    return OvsdbSettings.defaults()
+        .withOpenFlowPort(OPENFLOW_PORT)
+        .withListen(FreePort.loopback())
+        .withAdmission(Admission.of("0.0.0.0/0 ::/0"));
   }
 
   static Timing limits(Duration handshake, Duration deadAfter, Duration takeover) {
@@ -101,6 +106,7 @@ final class ControllerSide implements AutoCloseable {
   private OvsdbSouthbound open(OvsdbSettings with) {
     return new OvsdbSouthbound(
         store,
+        cluster,
         progress,
         problems,
         ownership,

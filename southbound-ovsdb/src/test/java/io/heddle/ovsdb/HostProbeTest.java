@@ -17,6 +17,7 @@ import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
@@ -30,6 +31,7 @@ class HostProbeTest {
     var context =
         SessionContext.of(
             new MemoryStore(),
+            new UUID(0, 1),
             progress,
             new PendingHosts(progress, Runnable::run, Scheduler.system()),
             new Problems(),

@@ -89,6 +89,7 @@ public final class Distribution implements AutoCloseable {
                 "HEDDLE_METRICS_PORT",
                 "0"));
     builder.environment().put("HEDDLE_WEB_PORT", "0");
+    builder.environment().put("HEDDLE_HOSTS_ADMITTED", "0.0.0.0/0");
     builder.environment().putAll(settings);
     process = builder.start();
   }

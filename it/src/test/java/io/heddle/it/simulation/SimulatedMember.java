@@ -6,6 +6,7 @@ import io.heddle.it.MemberBundles;
 import io.heddle.kubernetes.TestCluster;
 import io.heddle.kubernetes.Watcher;
 import io.heddle.model.cluster.Generation;
+import io.heddle.model.host.Admission;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.store.Store;
 import io.heddle.model.wiring.Boards;
@@ -240,7 +241,7 @@ final class SimulatedMember {
               boards,
               store,
               replica.replication().membership(),
-              OvsdbSettings.defaults(),
+              OvsdbSettings.defaults().withAdmission(Admission.of("0.0.0.0/0 ::/0")),
               (limit, executors) ->
                   new SimulatedHostSockets(address, cluster, scheduler, executors),
               scheduler));

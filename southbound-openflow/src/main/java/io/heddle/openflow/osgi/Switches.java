@@ -4,6 +4,7 @@ import io.heddle.framework.plan.Plans;
 import io.heddle.framework.punt.PacketInReceiver;
 import io.heddle.model.cluster.Generation;
 import io.heddle.model.cluster.Membership;
+import io.heddle.model.host.Admission;
 import io.heddle.model.store.Store;
 import io.heddle.model.wiring.Boards;
 import io.heddle.model.wiring.LaterParts.SwitchAnswers;
@@ -54,6 +55,8 @@ public final class Switches {
     String cluster_members() default "";
 
     boolean openflow_tls() default false;
+
+    String hosts_admitted() default "";
   }
 
   private static final Logger LOG = LoggerFactory.getLogger(Switches.class);
@@ -74,6 +77,7 @@ public final class Switches {
     var settings =
         OpenflowSettings.defaults()
             .withListen(new InetSocketAddress(config.openflow_address(), config.openflow_port()))
+            .withAdmission(Admission.of(config.hosts_admitted()))
             .withTls(listenerTls.door("openflow.tls", config.openflow_tls()));
     running.add(
         Generation.announce(

@@ -44,7 +44,7 @@ public record Observation(
   }
 
   /** Returns both differences, as far as one transaction may contain them. */
-  Observation and(Observation more) {
+  public Observation and(Observation more) {
     return new Observation(
         preconditions,
         Stream.concat(operations.stream(), more.operations.stream())

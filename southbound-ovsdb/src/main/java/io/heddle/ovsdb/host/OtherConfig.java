@@ -115,6 +115,7 @@ record OtherConfig(Map<String, String> entries, List<String> faults) {
             .clearExternalIds()
             .clearDatapathCapabilities()
             .clearDatapathId()
+            .clearSourceAddress()
             .build();
     return List.of(rest, RemoteChassis.is(row), RemoteChassis.speaksOvn(row));
   }

@@ -204,7 +204,7 @@ public record OvnHost(HostState host, OpenVSwitch root, Bridge bridge) {
     for (var one : host.bridges().values()) {
       host.infrastructureOf(one).forEach(port -> cleanUp(one, port, edits));
     }
-    var keys = new HashSet<>(Set.of(SAVED_REMOTE, ADDED));
+    var keys = new HashSet<>(Set.of(SAVED_REMOTE, ADDED, StoreMark.KEY));
     if (WAIT.equals(root.externalIds().get(ADDED))) {
       keys.add(WAIT);
     }

@@ -1,6 +1,7 @@
 package io.heddle.ovsdb.osgi;
 
 import io.heddle.model.cluster.Membership;
+import io.heddle.model.host.Admission;
 import io.heddle.model.store.Store;
 import io.heddle.model.wiring.Boards;
 import io.heddle.ovsdb.OvsdbHosts;
@@ -42,6 +43,8 @@ public final class Hosts {
     int openflow_port() default OvsdbSettings.OPENFLOW_PORT;
 
     boolean openflow_tls() default false;
+
+    String hosts_admitted() default "";
   }
 
   private final OvsdbSouthbound southbound;
@@ -65,6 +68,7 @@ public final class Hosts {
             .withOpenFlowPort(config.openflow_port())
             .withIpfixPort(config.ipfix_port())
             .withOpenFlowTls(config.openflow_tls())
+            .withAdmission(Admission.of(config.hosts_admitted()))
             .withTls(listenerTls.door("ovsdb.tls", config.ovsdb_tls()));
     this.southbound =
         new OvsdbSouthbound(

@@ -6,6 +6,7 @@ import io.heddle.model.activity.ActivityReader;
 import io.heddle.model.cluster.Cluster;
 import io.heddle.model.host.Mtu;
 import io.heddle.model.host.RemoteChassis;
+import io.heddle.model.host.WaitingHost;
 import io.heddle.model.problem.Impact;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
@@ -209,6 +210,7 @@ final class ReadRequests {
   private SystemStatus status(PlanHashes plans, Map<String, Long> elsewhere) {
     var snapshot = store.snapshot();
     var lacks = lacking.get();
+    var found = problems.list();
     var status =
         SystemStatus.newBuilder()
             .setReady(lacks.isEmpty())
@@ -219,7 +221,13 @@ final class ReadRequests {
             .setPlan(plans.text())
             .setVersion(version)
             .setUptimeSeconds(ManagementFactory.getRuntimeMXBean().getUptime() / 1000)
-            .setProblems(problems.list().size());
+            .setProblems(found.size());
+    found.stream()
+        .flatMap(problem -> WaitingHost.of(problem).stream())
+        .distinct()
+        .sorted(Comparator.comparing(WaitingHost::name).thenComparing(WaitingHost::address))
+        .forEach(
+            host -> status.addWaitingBuilder().setName(host.name()).setAddress(host.address()));
     Mtu.carried(snapshot).ifPresent(status::setMtu);
     var all = members.get();
     status.setMembers(all.size());

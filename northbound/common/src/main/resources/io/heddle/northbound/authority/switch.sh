@@ -49,7 +49,8 @@ connect_host() {
   done
   rows=$(dialling_managers)
   for row in $rows; do set -- "$@" -- remove Open_vSwitch . manager_options "$row"; done
-  vsctl set-ssl "$folder/key.pem" "$folder/certificate.pem" "$folder/ca.pem" "$@" \
+  # An invitation also admits a host whose flows come from another store.
+  vsctl set-ssl "$folder/key.pem" "$folder/certificate.pem" "$folder/ca.pem" "$@" -- remove Open_vSwitch . external_ids heddle-store \
     -- set Open_vSwitch . "external_ids:system-id=\"$name\"" "external_ids:ovn-encap-type=\"$tunnel_type\"" \
     "external_ids:ovn-encap-ip=\"$tunnel_address\"" >/dev/null
   set +f
@@ -78,7 +79,7 @@ plugged_ports() {
 disconnect_host() {
   rows=$(dialling_managers)
   for row in $rows; do set -- "$@" -- remove Open_vSwitch . manager_options "$row"; done
-  vsctl del-ssl "$@" -- remove Open_vSwitch . external_ids heddle-host-version heddle-kept-flows
+  vsctl del-ssl "$@" -- remove Open_vSwitch . external_ids heddle-host-version heddle-kept-flows heddle-store
   ! belongs_to_ovn || return 0
   # The patch ports in the bridges of provider networks.
   set --

@@ -102,6 +102,7 @@ public final class Heddlectl implements Connector {
     COMMANDS.put("doctor", DoctorCommand.class);
     COMMANDS.put("report", ReportCommand.class);
     COMMANDS.put("chassis", ChassisCommand.class);
+    COMMANDS.put("admit", AdmitCommand.class);
     COMMANDS.put("drain", DrainCommand.class);
     COMMANDS.put("undrain", DrainCommand.Undo.class);
     COMMANDS.put("bgp", BgpCommand.class);

@@ -2,6 +2,7 @@ package io.heddle.northbound.client;
 
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
+import io.heddle.model.host.WaitingHost;
 import io.heddle.northbound.client.argument.SecondsParameter;
 import io.heddle.northbound.client.argument.Subcommand;
 import io.heddle.northbound.client.connection.HeddleClient;
@@ -87,6 +88,14 @@ final class StatusCommand extends Subcommand {
       var table =
           new TextTable(Terminal.HEDDLECTL, "CHASSIS", "CONNECTED", "INSTALLED", "PLAN", "UUID");
       status.getChassisList().forEach(chassis -> add(table, chassis));
+      text.append('\n').append(table.text());
+    }
+    if (status.getWaitingCount() > 0) {
+      var table = new TextTable(Terminal.HEDDLECTL, "WAITING", "ADDRESS", "TO ADMIT");
+      for (var host : status.getWaitingList()) {
+        var command = new WaitingHost(host.getName(), host.getAddress()).command();
+        table.add(host.getName(), host.getAddress(), command);
+      }
       text.append('\n').append(table.text());
     }
     return text.toString();
