@@ -11,12 +11,14 @@ class GuardsWithBgpTest extends GuardedNetwork {
   private static final String PEER = "row BgpPeer name=spine address=192.0.2.254 local_as=65000";
 
   @Test
-  void aPeerMayDivertPacketsThatItsFilterLetsIn() {
+  void aPeerMayDivertPacketsOnlyIfItsFilterNamesTheirNetwork() {
     scene.perform("delete Acl name=closed");
     scene.perform("set LogicalRouter r options.dynamic-routing=true");
+    scene.perform(PEER);
     holds("rule=always-reaches from=group:web to=group:db");
-
-    var result = objection(PEER);
+    scene.perform("set BgpPeer spine \"learn_filter=10.0.0.0/8 le 32\"");
+    holds("rule=always-reaches from=group:web to=group:db");
+    var result = objection("set BgpPeer spine \"learn_filter=10.0.2.0/24 le 32\"");
     assertEquals(Verdict.NOT_DECIDED, result.getVerdict());
     assertTrue(result.getReason().contains("spine"), result::getReason);
 
@@ -26,7 +28,7 @@ class GuardsWithBgpTest extends GuardedNetwork {
     scene.perform(
         "set BgpPeer spine \"learn_filter=deny 10.0.0.0/16 le 32\" \"learn_filter=deny fd00::/16 le 128\"");
     holds(always);
-    scene.perform("set BgpPeer spine \"learn_filter=10.0.0.0/16 le 25\"");
+    scene.perform("set BgpPeer spine \"learn_filter=10.0.2.0/24 le 25\"");
     assertEquals(Verdict.NOT_DECIDED, guard(always).getVerdict());
   }
 

@@ -15,7 +15,7 @@ public record PrefixFilter(List<Range> permitted, List<Range> denied) {
 
   /** The parts of a network with these prefix lengths. */
   public record Range(Prefix within, int shortest, int longest) {
-    boolean matches(Prefix route) {
+    public boolean matches(Prefix route) {
       return route.length() >= shortest && route.length() <= longest && within.contains(route);
     }
   }

@@ -8,6 +8,7 @@ import io.heddle.engine.Reads;
 import io.heddle.framework.flow.Family;
 import io.heddle.framework.topology.EvpnSwitches;
 import io.heddle.framework.topology.Routing;
+import io.heddle.model.bgp.OwnNetworks;
 import io.heddle.model.bgp.RoutingOptions;
 import io.heddle.model.gateway.GatewayChoice;
 import io.heddle.model.net.Address;
@@ -18,13 +19,16 @@ import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 
 /**
  * The routes that a router may learn by BGP. Learned routes are facts, which no guard checks. So a
- * guard must hold with every route that the filter of a peer lets in.
+ * guard must hold with every route that the filter of a peer and {@link OwnNetworks} let in.
  */
 final class LearnableRoutes {
   /** Stands for the next hops that are no port of the switch. */
@@ -45,6 +49,7 @@ final class LearnableRoutes {
       return offers;
     }
     var hops = hops(router, options.get(), network);
+    var own = OwnNetworks.of(router, network);
     for (var uuid : new TreeSet<>(network.all(BgpPeer.class))) {
       var peer = network.get(BgpPeer.class, uuid).orElseThrow();
       if ((peer.hasEnabled() && !peer.getEnabled())
@@ -54,9 +59,13 @@ final class LearnableRoutes {
       }
       var filter = PrefixFilter.of(peer.getLearnFilterList());
       var space = Packets.space(network);
+      var named = own.namedBy(peer);
+      var shielded = shielded(own, field, space);
       var longer = space.none();
       for (int length = Family.IPV6.width(); length >= 0; length--) {
-        var packets = passing(filter, length, field, space).minus(longer);
+        var ignored =
+            shielded.lowerEntry(length).getValue().minus(within(named, length, field, space));
+        var packets = passing(filter, length, field, space).minus(ignored).minus(longer);
         if (!packets.isEmpty()) {
           longer = longer.or(packets);
           for (var hop : hops) {
@@ -66,6 +75,19 @@ final class LearnableRoutes {
       }
     }
     return offers;
+  }
+
+  /** The packets for the router's networks of at most each prefix length. */
+  private static NavigableMap<Integer, PacketSet> shielded(
+      OwnNetworks own, HeaderField field, PacketSpace space) {
+    var upTo = new TreeMap<>(Map.of(-1, space.none()));
+    new TreeMap<>(own.byLength())
+        .forEach(
+            (length, networks) ->
+                upTo.put(
+                    length,
+                    upTo.lastEntry().getValue().or(space.subnets(field, List.copyOf(networks)))));
+    return upTo;
   }
 
   /** The packets of all routes with this prefix length that pass the filter. */

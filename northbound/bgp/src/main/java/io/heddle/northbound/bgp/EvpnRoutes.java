@@ -55,7 +55,7 @@ final class EvpnRoutes {
   /** A network at a router's port. */
   record Target(String routerPort, Prefix network) {}
 
-  private record Meaning(Imported imported, Path path) {
+  private record Meaning(Imported imported, UUID peer, Path path) {
     Stream<Target> targets() {
       return imported.network().stream()
           .flatMap(
@@ -260,7 +260,10 @@ final class EvpnRoutes {
       mismatches = Optional.empty();
     }
     for (Received route : ReceivedRoutes.best(received.of(destination))) {
-      rules.orElseThrow().of(route).forEach(one -> now.add(new Meaning(one, route.path())));
+      rules
+          .orElseThrow()
+          .of(route)
+          .forEach(one -> now.add(new Meaning(one, route.peer(), route.path())));
       rules
           .get()
           .mismatched(route)
@@ -294,7 +297,7 @@ final class EvpnRoutes {
     }
     unchecked.add(uuid);
     for (var target : meaning.targets().toList()) {
-      var offer = new Offer(row.getVtep(), target.routerPort(), meaning.path());
+      var offer = new Offer(meaning.peer(), row.getVtep(), target.routerPort(), meaning.path());
       var ofPort = offers.computeIfAbsent(target.routerPort(), port -> ArrayListMultimap.create());
       if (added) {
         ofPort.put(target.network(), offer);

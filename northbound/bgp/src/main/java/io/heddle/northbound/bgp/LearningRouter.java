@@ -3,6 +3,7 @@ package io.heddle.northbound.bgp;
 import io.heddle.engine.Domain;
 import io.heddle.engine.LiveQuery;
 import io.heddle.model.bgp.BgpLimits;
+import io.heddle.model.bgp.OwnNetworks;
 import io.heddle.model.bgp.RoutingOptions;
 import io.heddle.model.gateway.ExitState;
 import io.heddle.model.gateway.ExitState.Hindrance;
@@ -11,9 +12,11 @@ import io.heddle.model.gateway.WatchedExits;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
 import io.heddle.model.net.Prefix;
+import io.heddle.model.net.PrefixFilter;
 import io.heddle.model.schema.AllRows;
 import io.heddle.model.schema.Row;
 import io.heddle.northbound.bgp.wire.Path;
+import io.heddle.v1.BgpPeer;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
@@ -41,6 +44,7 @@ import java.util.stream.Stream;
  * @param hindered the states of the ports that routes should avoid, by their names
  * @param watching the names of the ports that watch each neighbour
  * @param staticDefaults the prefixes of its static default routes
+ * @param named the entries of filters that permit routes into its networks, by peer
  */
 record LearningRouter(
     UUID uuid,
@@ -50,7 +54,9 @@ record LearningRouter(
     Set<String> ports,
     Map<String, ExitState> hindered,
     Map<Address, Set<String>> watching,
-    Set<Prefix> staticDefaults) {
+    Set<Prefix> staticDefaults,
+    OwnNetworks networks,
+    Map<UUID, List<PrefixFilter.Range>> named) {
   /** A router without watched neighbours and static routes. */
   LearningRouter(
       UUID uuid,
@@ -59,14 +65,24 @@ record LearningRouter(
       Set<Address> own,
       Set<String> ports,
       Map<String, ExitState> hindered) {
-    this(uuid, vrf, links, own, ports, hindered, Map.of(), Set.of());
+    this(
+        uuid,
+        vrf,
+        links,
+        own,
+        ports,
+        hindered,
+        Map.of(),
+        Set.of(),
+        new OwnNetworks(Map.of()),
+        Map.of());
   }
 
   /** A network of a port. */
   record Link(Prefix network, String port) {}
 
   /** A next hop that a route offers at a port. */
-  record Offer(String nextHop, String port, Path path) {}
+  record Offer(UUID peer, String nextHop, String port, Path path) {}
 
   /**
    * As in OVN, a router learns at its ports with a gateway. If it has none, it learns at all ports.
@@ -107,6 +123,12 @@ record LearningRouter(
     var hindered = new HashMap<String, ExitState>();
     ports.forEach(port -> hindered.put(port.name(), state(port, snapshot)));
     hindered.values().removeIf(ExitState.WORKING::equals);
+    var networks = OwnNetworks.of(uuid, snapshot);
+    var named = new HashMap<UUID, List<PrefixFilter.Range>>();
+    snapshot
+        .rows(BgpPeer.class)
+        .forEach((peer, row) -> named.put(peer, networks.namedBy(row.as(BgpPeer.class))));
+    named.values().removeIf(List::isEmpty);
     return names.isEmpty()
         ? Optional.empty()
         : Optional.of(
@@ -118,7 +140,9 @@ record LearningRouter(
                 names,
                 hindered,
                 WatchedExits.portsByNeighbour(uuid, snapshot),
-                staticDefaults(uuid, snapshot)));
+                staticDefaults(uuid, snapshot),
+                networks,
+                named));
   }
 
   /**
@@ -127,7 +151,8 @@ record LearningRouter(
    * They stay beside equal ones, because the compiler leaves them out without a change to each
    * route's row.
    */
-  SortedMap<String, String> nextHops(List<ReceivedRoutes.Received> routes, Stream<Offer> byEvpn) {
+  SortedMap<String, String> nextHops(
+      Prefix to, List<ReceivedRoutes.Received> routes, Stream<Offer> byEvpn) {
     var direct =
         routes.stream()
             .flatMap(
@@ -136,11 +161,12 @@ record LearningRouter(
                         .map(
                             port ->
                                 new Offer(
+                                    route.peer(),
                                     route.path().attributes().nextHop().toString(),
                                     port,
                                     route.path()))
                         .stream());
-    var offers = Stream.concat(direct, byEvpn).toList();
+    var offers = Stream.concat(direct, byEvpn).filter(offer -> accepts(to, offer.peer())).toList();
     var best =
         offers.stream()
             .min(Comparator.comparing(this::hindrance).thenComparing(Offer::path, Path.PREFERRED))
@@ -158,6 +184,11 @@ record LearningRouter(
       hops.pollLastEntry();
     }
     return hops;
+  }
+
+  private boolean accepts(Prefix route, UUID peer) {
+    return !networks.isDivertedBy(route)
+        || named.getOrDefault(peer, List.of()).stream().anyMatch(entry -> entry.matches(route));
   }
 
   private Hindrance hindrance(Offer offer) {

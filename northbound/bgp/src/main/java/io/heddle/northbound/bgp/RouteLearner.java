@@ -449,6 +449,7 @@ public final class RouteLearner implements AutoCloseable {
     var own =
         announcements.of(destination).stream().map(one -> one.attributes().nextHop()).toList();
     return router.nextHops(
+        route.subnet(),
         received.of(destination).stream()
             .filter(one -> !own.contains(one.path().attributes().nextHop()))
             .toList(),

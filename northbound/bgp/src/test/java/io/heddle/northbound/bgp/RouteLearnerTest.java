@@ -98,6 +98,28 @@ class RouteLearnerTest extends VirtualSpeakerTestBase {
   }
 
   @Test
+  void aRouteIntoAnOwnNetworkNeedsAnEntryInsideThatNetwork() throws IOException {
+    start(peer.row("a").addLearnFilter("10.0.0.0/7 le 32"));
+    peer.accept(90, PLAIN + REFRESH);
+    peer.send(update("", USUAL, FIRST + SECOND + "08 0a 10 0b01") + END_OF_RIB);
+    becomes(List.of("10.0.0.0/8", "10.1.0.0/16", "10.2.0.0/16", "11.1.0.0/16"), this::learned);
+
+    commit(
+        Edit.put(
+            LogicalRouterPort.newBuilder()
+                .setName("r-vms")
+                .setLogicalRouter("r")
+                .setMac("0e:00:00:00:00:02")
+                .addNetworks("10.0.0.1/14")
+                .build()));
+    becomes(List.of("10.0.0.0/8", "11.1.0.0/16"), this::learned);
+
+    var named = peer.row("a").addLearnFilter("10.0.0.0/7 le 32").addLearnFilter("10.2.0.0/16");
+    commit(Edit.put(named.build()));
+    becomes(List.of("10.0.0.0/8", "10.2.0.0/16", "11.1.0.0/16"), this::learned);
+  }
+
+  @Test
   void aWorsePathReplacesOneWhoseNextHopIsDown() throws IOException {
     start(peer.row("a"));
     peer.accept(90, PLAIN + " 45 04 00010102");
