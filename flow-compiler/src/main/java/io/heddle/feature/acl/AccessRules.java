@@ -30,12 +30,13 @@ import java.util.stream.Collectors;
 
 /**
  * Applies access rules to frames that enter or leave a switch by a port. In each tier the matching
- * rule with the highest priority decides. If several rules have the same match and priority, the
- * oldest decides. The rules of a port group apply in all switches that have ports of the group.
+ * rule with the highest priority decides. If several rules have the same match and priority, one
+ * that drops decides, or else the oldest. The rules of a port group apply in all switches that have
+ * ports of the group.
  */
 public final class AccessRules implements Feature {
   private static final String RIVAL =
-      "has the same priority and match as %s, which is older and decides; set another priority";
+      "has the same priority and match as %s, which %s and decides; set another priority";
 
   @Override
   public List<Relation<?, ?>> relations() {
@@ -109,8 +110,10 @@ public final class AccessRules implements Feature {
   }
 
   private static void reportRival(UUID uuid, Reads network, Emission.Sink out) {
-    var other = label(Acls.decider(network.related(Rivals.BEFORE, uuid), network), network);
-    out.problem(unenforced(uuid, network), "Acl", label(uuid, network), RIVAL.formatted(other));
+    var other = Acls.decider(network.related(Rivals.BEFORE, uuid), network);
+    var message =
+        RIVAL.formatted(label(other, network), Acls.drops(other, network) ? "drops" : "is older");
+    out.problem(unenforced(uuid, network), "Acl", label(uuid, network), message);
   }
 
   private static void reportSamples(UUID uuid, Reads network, Emission.Sink out) {

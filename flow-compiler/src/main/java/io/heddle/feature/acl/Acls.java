@@ -288,9 +288,20 @@ public final class Acls {
     return RulePlaces.layer(applied.chassis(), layer(applied.scope(), network));
   }
 
-  /** The rule that decides if several have the same match and priority: the oldest. */
+  /**
+   * The rule that decides if several have the same match and priority: the oldest that drops, or
+   * else the oldest.
+   */
   static UUID decider(Set<UUID> rivals, Reads network) {
-    return Routing.oldest(Acl.class, rivals, network).orElseThrow();
+    if (rivals.size() == 1) {
+      return rivals.iterator().next();
+    }
+    var dropping = rivals.stream().filter(acl -> drops(acl, network)).toList();
+    return Routing.oldest(Acl.class, dropping.isEmpty() ? rivals : dropping, network).orElseThrow();
+  }
+
+  static boolean drops(UUID acl, Reads network) {
+    return network.ask(new MeaningOf(acl)).verdict() == Verdict.DROP;
   }
 
   /**

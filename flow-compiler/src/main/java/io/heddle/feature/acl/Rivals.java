@@ -12,8 +12,8 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * Finds rules without effect: an older rule has the same priority and match, and does something
- * else with the packets.
+ * Finds rules without effect: another rule has the same priority and match, and does something else
+ * with the packets.
  */
 final class Rivals {
   private Rivals() {}
