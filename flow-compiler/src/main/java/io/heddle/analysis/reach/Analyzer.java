@@ -31,7 +31,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
 
 /**
  * Answers questions about all packets. Checks of commits have one model and thread, and plans and
@@ -50,6 +49,9 @@ public final class Analyzer implements AccessAnalysis.Source, AutoCloseable {
    * @param complete false if the analysis failed, so that no guard is decided
    */
   private record Results(Snapshot of, List<GuardResult> guards, boolean complete) {}
+
+  private static final String UNCHECKED =
+      ", so the commit is unchecked; make the change or the network smaller, delete the guard, or set its action to warn";
 
   private static final Results NO_GUARDS = new Results(Snapshot.empty(), List.of(), true);
 
@@ -216,7 +218,7 @@ public final class Analyzer implements AccessAnalysis.Source, AutoCloseable {
     return sorted(results);
   }
 
-  /** If the analysis fails, no guard is decided. That is worse only for some of them. */
+  /** If the analysis fails, all guards object, because the commit may break any of them. */
   private List<GuardResult> object(
       ModelThread thread, Snapshot before, Snapshot after, Supplier<List<Change>> changes) {
     return guards(after, true).isEmpty()
@@ -224,19 +226,7 @@ public final class Analyzer implements AccessAnalysis.Source, AutoCloseable {
         : thread.answer(
             Purpose.GUARDS,
             now -> worse(now, before, after, changes),
-            why -> undecided(heldOrNew(thread, before, after), why));
-  }
-
-  private List<Guard> heldOrNew(ModelThread thread, Snapshot before, Snapshot after) {
-    var earlier = Set.copyOf(guards(before, true));
-    var held =
-        known(before).orElseGet(() -> judge(thread, before)).guards().stream()
-            .filter(result -> result.getVerdict() == Verdict.HOLDS)
-            .map(GuardResult::getGuard)
-            .collect(Collectors.toSet());
-    return guards(after, true).stream()
-        .filter(guard -> held.contains(guard.getName()) || !earlier.contains(guard))
-        .toList();
+            why -> undecided(guards(after, true), why + UNCHECKED));
   }
 
   /** A guard that did not hold before must not block its repair, nor all other commits. */

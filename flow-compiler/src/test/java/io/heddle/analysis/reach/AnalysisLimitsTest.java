@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.heddle.analysis.reach.network.AnalysisLimits;
 import io.heddle.model.Eventually;
 import io.heddle.model.state.Snapshot;
+import io.heddle.v1.GuardResult;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -44,19 +45,28 @@ class AnalysisLimitsTest extends GuardedNetwork {
   }
 
   @Test
-  void onlyGuardsThatHeldOrAreNewObjectAtTheLimit() {
+  void allGuardsObjectWhileTheAnalysisIsBeyondItsLimit() {
     scene.perform("row Guard name=open rule=never-reaches from=group:web to=port:app1");
     holds(CLOSED);
     var before = store.snapshot();
     time = limit -> Duration.ZERO;
     addRules();
     scene.perform("row Guard name=new " + CLOSED);
-    var late = ": the analysis has reached its time limit";
-    assertEquals(List.of("g" + late, "new" + late), objecting(before));
+    var late =
+        ": the analysis has reached its time limit, so the commit is unchecked; make the change or the network smaller, delete the guard, or set its action to warn";
+    var all = List.of("g" + late, "new" + late, "open" + late);
+    assertEquals(all, objecting(before));
 
     before = store.snapshot();
     scene.perform("switch unrelated");
-    assertEquals(List.of(), objecting(before), "no guard was decided before");
+    assertEquals(all, objecting(before), "also if no guard was decided before");
+    before = store.snapshot();
+    scene.perform("set Guard g action=warn");
+    assertEquals(
+        List.of(false, true, true),
+        analyzer.objections(before, store.snapshot()).join().stream()
+            .map(GuardResult::getRefuses)
+            .toList());
   }
 
   @Test
