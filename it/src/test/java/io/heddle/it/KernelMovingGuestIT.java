@@ -12,10 +12,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * QEMU migrates a Linux guest with restricted egress. The guest is the client of one idle
@@ -78,10 +79,14 @@ client.recv(1)
 
   private static final String ORDER = "exec 3<>/dev/tcp/10.0.0.2/22; echo \"$0\" >&3; cat <&3";
 
-  @Test
-  void idleConnectionsContinue(@TempDir Path folder) throws IOException {
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void idleConnectionsContinue(boolean requested, @TempDir Path folder) throws IOException {
     Command.run(List.of(lab.program("emulated/prepare")), Map.of(), Duration.ofMinutes(10));
     northbound.commit(ROWS);
+    if (!requested) {
+      nbctl("clear", "Logical_Switch_Port", "p2", "options");
+    }
     var peer = vm(1, hv3, "10.0.0.1/24");
     var monitor = folder.resolve("monitor");
     var incoming = folder.resolve("incoming");
@@ -98,6 +103,7 @@ client.recv(1)
         asServer.await(output -> output.contains("open"), PATIENCE);
         Northbound.await("the target: " + target.output(), PATIENCE, () -> Files.exists(incoming));
         northbound.awaitInstalled();
+        peer.assertReaches("10.0.0.2");
 
         hv1.run("python3", "-c", MIGRATE, "" + monitor, "" + incoming);
         hv1.vsctl("del-port", "guest");

@@ -47,6 +47,28 @@ class MigrationIT extends LabTest {
     assertTrue(moving.reaches("fd00::2"));
   }
 
+  @Test
+  void withoutRequestedChassisThePortStaysUntilItsVmSendsElsewhere() {
+    northbound.commit(NETWORK);
+    nbctl("clear", "Logical_Switch_Port", "p1", "options");
+    var moving = vm(1, hv1, "10.0.0.1/24,fd00::1/64");
+    var other = vm(2, hv3, "10.0.0.2/24,fd00::2/64");
+    northbound.awaitUp("p1", "p2");
+    moving.prepareAt(hv2);
+    try {
+      Northbound.await("the second claim", PATIENCE, () -> claims().count() == 2);
+      northbound.awaitInstalled();
+      other.assertReaches("10.0.0.1");
+      assertEquals(List.of(), arrivals());
+      moving.resume();
+      Northbound.await("the arrival", PATIENCE, () -> arrivals().contains(1));
+      other.assertReaches("10.0.0.1");
+      other.awaitReaches("fd00::1", PATIENCE);
+    } finally {
+      hv2.run("ovs-vsctl", "del-port", "tap-" + moving.name());
+    }
+  }
+
   /** A virtual address moves meanwhile too. Its new VM's announcements are lost. */
   @Test
   void vmResumesWithoutAController() {

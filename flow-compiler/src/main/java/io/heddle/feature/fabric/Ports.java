@@ -303,8 +303,21 @@ public final class Ports implements Feature {
               + requested
               + "; change the option or remove the interface's iface-id");
     }
+    var waiting = claims.waiting(port.requested());
+    if (!waiting.isEmpty()) {
+      out.problem(
+          Impact.NOTICE,
+          "LogicalSwitchPort",
+          port.name(),
+          "claim by %s waits until the VM sends there, or %s is gone; remove its iface-id unless the VM moves"
+              .formatted(
+                  interfaces(waiting, network),
+                  interfaces(claims.accepted().subList(0, 1), network)));
+    }
     int additional =
-        AdditionalClaim.of(port.name(), port.carrier(), port.requested(), network).size();
+        port.requested().chassis().isEmpty()
+            ? waiting.size()
+            : AdditionalClaim.of(port.name(), port.carrier(), port.requested(), network).size();
     if (claims.accepted().size() > 1 + additional) {
       out.problem(
           Impact.DEGRADED,

@@ -25,6 +25,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,10 +50,22 @@ final class Arrivals implements PacketInHandler {
           Domain.rows(LogicalSwitchPort.class, Arrivals::hasSeveralChassis),
           (port, rows) -> Optional.of(OtherInterface.of(port, rows)).filter(all -> !all.isEmpty()));
 
+  /** The same for ports without requested chassis, by their silent claims. */
+  private final LiveQuery<UUID, List<OtherInterface>> silent =
+      new LiveQuery<>(
+          "silent interfaces",
+          Domain.rows(PortBinding.class, PortBinding::getSilent),
+          (claim, rows) ->
+              rows.get(PortBinding.class, claim)
+                  .flatMap(row -> rows.rowByName(LogicalSwitchPort.class, row.getLogicalPort()))
+                  .filter(port -> port.as(LogicalSwitchPort.class).getType().isEmpty())
+                  .map(port -> OtherInterface.of(port.uuid(), rows))
+                  .filter(all -> !all.isEmpty()));
+
   private final PacketSender switches;
   private final Loop loop;
   private final Alarm questions;
-  private final Store.Subscription commits;
+  private final List<Store.Subscription> commits;
 
   Arrivals(PacketInServices services) {
     this(services.store(), services.problems(), services.switches(), services.scheduler());
@@ -63,7 +76,12 @@ final class Arrivals implements PacketInHandler {
     this.switches = switches;
     this.loop = scheduler.loop("heddle-arrivals");
     this.questions = new Alarm(loop, scheduler::nanos, MigrationLimits.QUESTIONS, this::ask);
-    this.commits = others.subscribe(store, problems, Runnable::run, (after, changes) -> askSoon());
+    this.commits =
+        Stream.of(others, silent)
+            .<Store.Subscription>map(
+                query ->
+                    query.subscribe(store, problems, Runnable::run, (after, changes) -> askSoon()))
+            .toList();
   }
 
   private static boolean hasSeveralChassis(LogicalSwitchPort port) {
@@ -71,27 +89,25 @@ final class Arrivals implements PacketInHandler {
   }
 
   private void askSoon() {
-    if (!others.answers().isEmpty()) {
+    if (!others.answers().isEmpty() || !silent.answers().isEmpty()) {
       questions.soon();
     }
   }
 
   private void ask() {
     askSoon();
-    others.answers().values().stream()
+    Stream.concat(others.answers().values().stream(), silent.answers().values().stream())
         .flatMap(List::stream)
+        .distinct()
         .forEach(at -> switches.inject(at.chassis(), at.question()));
   }
 
   @Override
   public void punted(UUID chassis, PuntedPacket packet, Injector back) {
-    if (announces(packet.packet().bytes())) {
-      edit(store.snapshot(), chassis, packet.why().subject())
-          .ifPresent(
-              edit ->
-                  BackgroundTasks.whenComplete(
-                      store.commit(Edit.observation(edit)), Arrivals::done));
-    }
+    edit(store.snapshot(), chassis, packet.why().subject(), packet.packet().bytes())
+        .ifPresent(
+            edit ->
+                BackgroundTasks.whenComplete(store.commit(Edit.observation(edit)), Arrivals::done));
   }
 
   /** Whether a frame is an announcement: a VM also sends other ARP packets. */
@@ -101,28 +117,33 @@ final class Arrivals implements PacketInHandler {
         || Arrays.equals(frame, ARP_SENDER, ARP_SENDER + 4, frame, ARP_TARGET, ARP_TARGET + 4);
   }
 
-  private static Optional<Operation> edit(Snapshot snapshot, UUID chassis, int ofport) {
+  private static Optional<Operation> edit(
+      Snapshot snapshot, UUID chassis, int ofport, byte[] frame) {
     return snapshot
         .streamRows(PortBinding.class, "chassis", chassis.toString())
         .filter(claim -> claim.as(PortBinding.class).getOfport() == ofport)
         .findFirst()
-        .flatMap(claim -> arrived(claim, snapshot));
+        .flatMap(claim -> arrived(claim, frame, snapshot));
   }
 
   /** Moves the port to the interface, unless the port is there already or may not be there. */
-  private static Optional<Operation> arrived(Row claim, Snapshot snapshot) {
+  private static Optional<Operation> arrived(Row claim, byte[] frame, Snapshot snapshot) {
     var name = claim.as(PortBinding.class).getLogicalPort();
     return snapshot
         .values(LogicalSwitchPort.class, "name", name)
-        .map(port -> PortClaims.of(port, snapshot))
-        .filter(claims -> waits(claim.uuid(), claims))
+        .filter(port -> waits(claim, frame, port, snapshot))
         .findFirst()
+        .map(port -> PortClaims.of(port, snapshot))
         .map(claims -> PortBinding.newBuilder().setArrival(claims.nextArrival()).build())
-        .map(arrival -> Edit.update(claim.uuid(), arrival, "arrival"));
+        .map(arrival -> Edit.update(claim.uuid(), arrival, "arrival", "silent"));
   }
 
-  private static boolean waits(UUID claim, PortClaims claims) {
-    return claims.accepted().stream().skip(1).anyMatch(row -> row.uuid().equals(claim));
+  private static boolean waits(Row claim, byte[] frame, LogicalSwitchPort port, Snapshot snapshot) {
+    var claims = PortClaims.of(port, snapshot);
+    var requested = PortClaims.requested(port);
+    return requested.chassis().isEmpty()
+        ? claims.waiting(requested).contains(claim)
+        : announces(frame) && claims.accepted().indexOf(claim) > 0;
   }
 
   /** The answer to the next question repeats a failed commit. */
@@ -136,7 +157,7 @@ final class Arrivals implements PacketInHandler {
 
   @Override
   public void close() {
-    commits.close();
+    commits.forEach(Store.Subscription::close);
     questions.end();
     loop.close();
   }

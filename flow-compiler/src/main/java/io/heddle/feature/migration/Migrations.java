@@ -21,10 +21,12 @@ import io.heddle.framework.topology.BoundPorts;
 import io.heddle.framework.topology.BoundPorts.Placed;
 import io.heddle.framework.topology.BoundPorts.WhereaboutsOf;
 import io.heddle.framework.topology.Topology.Port;
+import io.heddle.model.host.PortClaims;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.model.problem.Impact;
 import io.heddle.v1.LogicalSwitchPort;
+import io.heddle.v1.PortBinding;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -42,6 +44,9 @@ import java.util.stream.Stream;
  * <p>Functions that need one place, such as floating addresses, follow the last announcement, which
  * the controller writes down. Without a strategy, each kind of announcement counts that comes from
  * a MAC address of the port. Neutron leaves the strategy out for VMs with DPDK.
+ *
+ * <p>Without requested chassis, a second interface is blocked in the same way, and any frame of the
+ * VM is its announcement. The port then moves for good, so two running VMs cannot fight over it.
  */
 public final class Migrations implements Feature {
 
@@ -64,7 +69,9 @@ public final class Migrations implements Feature {
 
   @Override
   public List<Rule<?>> rules() {
-    return List.of(Rule.forEach(BoundPorts.CONTESTED_PORTS, Migrations::emit));
+    return List.of(
+        Rule.forEach(BoundPorts.CONTESTED_PORTS, Migrations::emit),
+        Rule.forEach(BoundPorts.CONTESTED_PORTS, Migrations::emitUnserved));
   }
 
   @Override
@@ -89,6 +96,44 @@ public final class Migrations implements Feature {
         .forEach(other -> BlockedInterfaces.emit(other, out));
   }
 
+  /**
+   * A host has flows for only one interface of a port. Frames from its other waiting interfaces are
+   * reported and dropped, until the controller has moved the port.
+   */
+  private static void emitUnserved(UUID uuid, Reads network, Emission.Sink out) {
+    var placed = network.ask(new WhereaboutsOf(uuid)).placed();
+    if (placed.isEmpty()) {
+      return;
+    }
+    var port = placed.get().port();
+    var row = network.get(LogicalSwitchPort.class, uuid).orElseThrow();
+    for (var waiting : PortClaims.of(row, network).waiting(port.requested())) {
+      var claim = waiting.as(PortBinding.class);
+      var chassis = UUID.fromString(claim.getChassis());
+      if (placed.get().others().stream()
+          .noneMatch(at -> at.chassis().equals(chassis) && at.ofport() == claim.getOfport())) {
+        for (var frames : ofVm(row)) {
+          out.flow(
+              new Layer.Host(chassis),
+              Flow.of(
+                  Table.PHYSICAL_IN,
+                  PhysicalInBands.ARRIVALS.top(),
+                  frames.and(Field.IN_PORT, claim.getOfport()),
+                  punt(port, claim.getOfport())));
+        }
+      }
+    }
+  }
+
+  /** The frames that show a port's VM. An idle veth also sends some, from its own MAC address. */
+  private static List<Match> ofVm(LogicalSwitchPort row) {
+    var known =
+        PortAddresses.known(row).map(one -> Match.of(Field.ETH_SRC, one.mac())).distinct().toList();
+    return known.isEmpty() || row.getAddressesList().contains("unknown")
+        ? List.of(Match.ALL)
+        : known;
+  }
+
   private static void report(Port port, Emission.Sink out) {
     for (var protocol : port.requested().announcements()) {
       if (!ANNOUNCEMENTS.containsKey(protocol)) {
@@ -108,7 +153,9 @@ public final class Migrations implements Feature {
     var row = network.get(LogicalSwitchPort.class, port.uuid()).orElseThrow();
     var addresses = PortAddresses.known(row).toList();
     var reported = new LinkedHashSet<Match>();
-    if (protocols.isEmpty()) {
+    if (port.requested().chassis().isEmpty()) {
+      reported.addAll(ofVm(row));
+    } else if (protocols.isEmpty()) {
       addresses.forEach(
           known ->
               ALL.forEach(
@@ -123,7 +170,7 @@ public final class Migrations implements Feature {
     var layer = new Layer.Host(at.chassis());
     var lookUp = other.binding().waiting() ? at.lookUp() : List.<Action>of();
     for (var frames : reported) {
-      if (frames.overlaps(ARP)) {
+      if (isArp(frames)) {
         // Flows cannot compare two fields, so only the controller recognises all gratuitous ARP.
         out.flow(layer, entering(other, PhysicalInBands.ARRIVALS, frames, lookUp, network));
       }
@@ -131,9 +178,10 @@ public final class Migrations implements Feature {
     var gratuitous =
         addresses.stream()
             .flatMap(Migrations::gratuitous)
-            .filter(frames -> reported.stream().anyMatch(frames::overlaps));
+            .filter(
+                frames -> reported.stream().filter(Migrations::isArp).anyMatch(frames::overlaps));
     var learn = List.of(at.learn());
-    Stream.concat(reported.stream().filter(frames -> !frames.overlaps(ARP)), gratuitous)
+    Stream.concat(reported.stream().filter(frames -> !isArp(frames)), gratuitous)
         .distinct()
         .map(frames -> entering(other, PhysicalInBands.ARRIVALS.top(), frames, learn, network))
         .forEach(flow -> out.flow(layer, flow));
@@ -158,6 +206,10 @@ public final class Migrations implements Feature {
         .then(Ports.entrance(other.port(), network));
   }
 
+  private static boolean isArp(Match frames) {
+    return frames.get(Field.ETH_TYPE).isPresent() && frames.overlaps(ARP);
+  }
+
   private static Stream<Match> gratuitous(PortAddresses.Known known) {
     return known.ips().stream()
         .filter(Address::isIpv4)
@@ -173,7 +225,11 @@ public final class Migrations implements Feature {
   }
 
   private static Action punt(Placed other) {
-    var limit = Meter.ARRIVALS.limit(Meter.share(other.port().datapath(), other.port().key()));
-    return new Action.Punt(Punt.ARRIVED, limit, other.binding().ofport());
+    return punt(other.port(), other.binding().ofport());
+  }
+
+  private static Action punt(Port port, int ofport) {
+    var limit = Meter.ARRIVALS.limit(Meter.share(port.datapath(), port.key()));
+    return new Action.Punt(Punt.ARRIVED, limit, ofport);
   }
 }

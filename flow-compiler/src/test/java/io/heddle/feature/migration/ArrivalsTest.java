@@ -110,6 +110,18 @@ class ArrivalsTest implements TestScene.Witness {
   }
 
   @Test
+  void withoutRequestedChassisAnyFrameOfTheVmMovesThePortForGood() {
+    scene.perform("set PortBinding interface=next silent=true");
+    scene.perform("set LogicalSwitchPort vm options.requested-chassis=");
+    scene.perform("send next eth 0a:77 > broadcast arp request who-has 10.0.0.9 tell 10.0.0.1");
+    staysAt("vm");
+    scene.perform("send next eth 0a:0a > broadcast arp request who-has 10.0.0.9 tell 10.0.0.1");
+    time.becomes("next", this::holder);
+    announces("vm");
+    staysAt("next");
+  }
+
+  @Test
   void aFailedCommitIsRepeated() {
     announces("next");
     store.available(false);

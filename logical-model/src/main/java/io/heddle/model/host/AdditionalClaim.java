@@ -6,10 +6,12 @@ import io.heddle.model.schema.RowSource;
 import io.heddle.v1.PortBinding;
 import java.util.HashSet;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * An interface of a port with several requested chassis, on another one than the chassis of its
- * {@link PortClaims#holder}. It sends and receives the port's frames as well (ovn-nb(5)).
+ * {@link PortClaims#holder}. It sends and receives the port's frames as well (ovn-nb(5)). Without
+ * requested chassis, it is an interface that is {@link PortClaims#waiting}.
  *
  * @param waiting whether no row shows yet that its VM has announced itself there, as
  *     options:activation-strategy demands. Its host blocks it until the announcement
@@ -27,11 +29,17 @@ public record AdditionalClaim(PortBinding claim, boolean waiting, boolean barred
         carrier.equals(port)
             ? requested
             : PortClaims.requestedFor(carrier, rows).orElse(Requested.ANYWHERE);
-    if (vm.chassis().size() < 2) {
+    if (vm.chassis().size() == 1
+        || rows.index(PortBinding.class, "logical_port", carrier).size() < 2) {
       return List.of();
     }
     var chassis = new HashSet<String>();
-    return PortClaims.of(carrier, carrier, vm, rows).accepted().stream()
+    var claims = PortClaims.of(carrier, carrier, vm, rows);
+    var served =
+        vm.chassis().isEmpty()
+            ? Stream.concat(claims.holder().stream(), claims.waiting(vm).stream())
+            : claims.accepted().stream();
+    return served
         .filter(claim -> claim.as(PortBinding.class).getOfport() != 0)
         .filter(claim -> chassis.add(claim.as(PortBinding.class).getChassis()))
         .skip(1)
@@ -45,9 +53,10 @@ public record AdditionalClaim(PortBinding claim, boolean waiting, boolean barred
   }
 
   private static boolean isActive(Row claim, Requested vm, RowSource rows) {
-    return vm.announcements().isEmpty()
-        || claim.as(PortBinding.class).getArrival() != 0
-        || PortClaims.isOf(vm.chassis().get(0), claim, rows);
+    return !vm.chassis().isEmpty()
+        && (vm.announcements().isEmpty()
+            || claim.as(PortBinding.class).getArrival() != 0
+            || PortClaims.isOf(vm.chassis().get(0), claim, rows));
   }
 
   private static boolean allows(Requested requested, Row claim, RowSource rows) {

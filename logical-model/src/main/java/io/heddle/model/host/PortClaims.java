@@ -26,7 +26,8 @@ import java.util.stream.Stream;
  *
  * @param accepted valid claims, of which the first is in effect (see also {@link AdditionalClaim});
  *     sorted by the chassis' position in the option, then the newest first. After the VM has
- *     announced a move, its last place is the first
+ *     announced a move, its last place is the first. Without the option, those that are {@link
+ *     #waiting} come last, the oldest first
  * @param refused claims by chassis that are not listed or with another version, the newest first
  */
 public record PortClaims(List<Row> accepted, List<Row> refused) {
@@ -63,6 +64,9 @@ public record PortClaims(List<Row> accepted, List<Row> refused) {
   private static final Comparator<Row> NEWEST_FIRST =
       Comparator.comparingLong(Row::created).reversed().thenComparing(Row::uuid);
 
+  private static final Comparator<Row> SILENT_LAST =
+      Comparator.comparing(PortClaims::isSilent)
+          .thenComparingLong(claim -> isSilent(claim) ? claim.created() : 0);
   private static final Comparator<Row> LAST_ARRIVAL_FIRST =
       Comparator.comparingLong((Row claim) -> arrival(claim)).reversed();
 
@@ -90,6 +94,20 @@ public record PortClaims(List<Row> accepted, List<Row> refused) {
     return text.isEmpty()
         ? List.of()
         : Stream.of(text.split(",")).map(String::strip).filter(word -> !word.isEmpty()).toList();
+  }
+
+  private static boolean isSilent(Row claim) {
+    return claim.as(PortBinding.class).getSilent();
+  }
+
+  /**
+   * Returns the claims that get the port as soon as its VM sends from their interfaces. Only a port
+   * without requested chassis has any.
+   */
+  public List<Row> waiting(Requested requested) {
+    return requested.chassis().isEmpty()
+        ? accepted.stream().skip(1).filter(PortClaims::isSilent).toList()
+        : List.of();
   }
 
   private static long arrival(Row claim) {
@@ -153,6 +171,9 @@ public record PortClaims(List<Row> accepted, List<Row> refused) {
       return NONE;
     }
     claims.sort(NEWEST_FIRST);
+    if (requested.chassis().isEmpty()) {
+      claims.sort(SILENT_LAST);
+    }
     var placed =
         requested.chassis().isEmpty()
             ? new PortClaims(claims, List.of())

@@ -3,6 +3,7 @@ package io.heddle.ovsdb.host;
 import io.heddle.model.host.Moves;
 import io.heddle.model.host.PortClaims;
 import io.heddle.model.net.PortAddresses;
+import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Snapshot;
@@ -147,8 +148,20 @@ final class Bindings {
     claim
         .map(row -> observed(row, PortBinding.getDefaultInstance()))
         .map(observed -> withMove(observed, Optional.empty(), snapshot))
+        .map(observed -> observed.toBuilder().setSilent(hasRival(observed, snapshot)).build())
         .ifPresent(observed -> operations.add(Edit.put(observed)));
     return operations;
+  }
+
+  /** Whether another interface claims the port of a new binding, and so may have its VM. */
+  private boolean hasRival(PortBinding binding, Snapshot snapshot) {
+    return FormatVersion.of(snapshot) >= FormatVersion.VERSION
+        && snapshot
+            .values(PortBinding.class, "logical_port", binding.getLogicalPort())
+            .anyMatch(
+                other ->
+                    !other.getChassis().equals(binding.getChassis())
+                        || claims.contains(other.getInterface()));
   }
 
   private PortBinding withMove(PortBinding binding, Optional<Row> stored, Snapshot snapshot) {
@@ -168,6 +181,7 @@ final class Bindings {
         .setSeenMac(known.getSeenMac())
         .setArrival(known.getArrival())
         .setMoved(known.getMoved())
+        .setSilent(known.getSilent())
         .setCtZone(known.getCtZone())
         .build();
   }

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * Informs the programs that attach VMs and containers, through the {@code external_ids} of the
@@ -79,8 +80,11 @@ final class WorkingPorts {
         snapshot.streamRows(LogicalSwitchPort.class, "name", one.logicalPort()).toList()) {
       var port = row.as(LogicalSwitchPort.class);
       if (port.getUp() && !ProviderPort.is(port)) {
-        var holder = PortClaims.of(port, snapshot).holder();
-        return PortClaims.locations(port, snapshot).stream()
+        var claims = PortClaims.of(port, snapshot);
+        var holder = claims.holder();
+        var waiting =
+            port.getType().isEmpty() ? claims.waiting(PortClaims.requested(port)) : List.<Row>of();
+        return Stream.concat(PortClaims.locations(port, snapshot).stream(), waiting.stream())
             .filter(
                 claim ->
                     !holder.equals(Optional.of(claim))

@@ -1,9 +1,11 @@
 package io.heddle.ovsdb.host;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.model.host.Moves;
+import io.heddle.model.host.PortClaims;
 import io.heddle.model.store.Edit;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.LogicalSwitch;
@@ -42,6 +44,32 @@ class MovesTest {
     unbindAtHv2();
     followed.clock.addAndGet(Moves.GAP.toNanos());
     assertTrue(plugged("vm"));
+  }
+
+  @Test
+  void aSecondInterfaceGetsThePortWhenTheFirstIsGone() {
+    plugged("vm");
+    assertEquals("vm", holder("vm"));
+    unbindAtHv2();
+    assertEquals("tap", holder("vm"));
+  }
+
+  @Test
+  void aSecondInterfaceOnTheSameHostWaitsToo() {
+    followed.commit(Edit.put(port("other").build()));
+    plugged("other");
+    followed.plug(followed.integration, "second", 8, Map.of("iface-id", "other"));
+    followed.settle();
+    assertEquals("tap", holder("other"));
+  }
+
+  private String holder(String name) {
+    var port = followed.snapshot().byName(LogicalSwitchPort.class, name).orElseThrow();
+    return PortClaims.of(port, followed.snapshot())
+        .holder()
+        .orElseThrow()
+        .as(PortBinding.class)
+        .getInterface();
   }
 
   @Test
