@@ -2,6 +2,7 @@ package io.heddle.ovsdb.host;
 
 import io.heddle.model.gateway.GatewayLink;
 import io.heddle.model.host.Mtu;
+import io.heddle.model.host.RemoteChassis;
 import io.heddle.model.net.TunnelType;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
@@ -62,7 +63,15 @@ public record Observation(
     if (row.isEmpty()) {
       return new Observation(
           List.of(absent(name)),
-          List.of(Edit.put(observed(request, datapathId).setName(name).build())),
+          List.of(
+              Edit.put(
+                  observed(request, datapathId)
+                      .setName(name)
+                      .setHostname(
+                          namesake(request.hostname(), snapshot).isEmpty()
+                              ? request.hostname()
+                              : "")
+                      .build())),
           List.of());
     }
     var comparison = new Comparison(row.get(), snapshot);
@@ -81,6 +90,19 @@ public record Observation(
 
   public static Optional<Row> chassis(Snapshot snapshot, String name) {
     return snapshot.rowByName(Chassis.class, name);
+  }
+
+  /**
+   * The chassis that has a hostname. Ports are pinned by hostname, so no second host may take it.
+   * Other zones have their own names.
+   */
+  private static Optional<Chassis> namesake(String hostname, Snapshot snapshot) {
+    return hostname.isEmpty()
+        ? Optional.empty()
+        : snapshot
+            .values(Chassis.class, "hostname", hostname)
+            .filter(other -> !RemoteChassis.is(other))
+            .findFirst();
   }
 
   /** Prevents overwriting a chassis that another client creates at the same time. */
@@ -113,9 +135,20 @@ public record Observation(
       var stored = chassis.as(Chassis.class);
       // Without the key, ovn-controller has asked the host for its name.
       boolean ofOvn = observed.getHostname().isEmpty() && KeptRows.exist(chassis, snapshot);
+      var namesake =
+          observed.getHostname().equals(stored.getHostname())
+              ? Optional.<Chassis>empty()
+              : namesake(observed.getHostname(), snapshot);
+      namesake.ifPresent(
+          other ->
+              faults.add(
+                  "its hostname %s is ignored, because chassis %s has it; correct external_ids:hostname, or remove that chassis if its host is gone"
+                      .formatted(
+                          HostText.quote(other.getHostname()), HostText.quote(other.getName()))));
       var next =
           stored.toBuilder()
-              .setHostname(ofOvn ? stored.getHostname() : observed.getHostname())
+              .setHostname(
+                  ofOvn || namesake.isPresent() ? stored.getHostname() : observed.getHostname())
               .setDatapathId(datapathKnown ? observed.getDatapathId() : stored.getDatapathId())
               .build();
       if (!next.equals(stored)) {

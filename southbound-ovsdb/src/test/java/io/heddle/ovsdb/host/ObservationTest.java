@@ -191,6 +191,22 @@ class ObservationTest {
   }
 
   @Test
+  void aHostnameStaysWithItsFirstChassis() {
+    var followed = new FollowedHost();
+    followed.commit(Edit.put(Chassis.newBuilder().setName("hv2").setHostname("compute").build()));
+    followed.host.externalId("hostname", "compute");
+    followed.settle();
+    assertEquals("", followed.chassis().as(Chassis.class).getHostname());
+    var faults =
+        followed.comparison.observe("hv1", followed.receive(), followed.snapshot()).faults();
+    assertTrue(faults.toString().contains("is ignored, because chassis"), faults::toString);
+
+    followed.commit(Edit.delete(Chassis.class, "hv2"));
+    followed.settle();
+    assertEquals("compute", followed.chassis().as(Chassis.class).getHostname());
+  }
+
+  @Test
   void doesNotOverwriteAChassisCreatedMeanwhile() {
     var stale = Observation.of("hv1", host.request(), host.state(), network.snapshot());
     network.chassis("hv1", "192.0.2.1");
