@@ -158,6 +158,7 @@ public final class Network {
     var there = hosts.get(other);
     return here != null
         && there != null
+        && here.end().reaches(there.end())
         && (there.end().hub()
             || layers(chassis).contains(new Layer.Peer(there.asPeer(), here.end().tunnels())));
   }

@@ -12,6 +12,7 @@ import io.heddle.framework.topology.Topology.AbilitiesOf;
 import io.heddle.framework.topology.Topology.ChassisName;
 import io.heddle.framework.topology.Underlay;
 import io.heddle.framework.topology.Underlay.Encapsulations;
+import io.heddle.model.host.TransportZones;
 import io.heddle.model.net.DatapathCapability;
 import io.heddle.model.problem.Impact;
 import io.heddle.model.problem.Problem;
@@ -58,6 +59,7 @@ record Placement(UUID chassis) implements Query<Placement.Layers> {
     layers.add(new Layer.Host(chassis));
     var end = network.ask(new TunnelPeers.EndOf(chassis));
     layers.addAll(end.tunnels());
+    layers.add(new Layer.Ends(end.tunnels()));
     layers.addAll(
         TunnelPeers.addressed(network.related(Presence.VTEPS, chassis), chassis, network));
     var abilities = network.ask(new AbilitiesOf(chassis));
@@ -97,6 +99,7 @@ record Placement(UUID chassis) implements Query<Placement.Layers> {
       return combinations.stream()
           .filter(others -> Collections.disjoint(own, others))
           .flatMap(others -> network.related(Underlay.CHASSIS_WITH, others).stream())
+          .filter(other -> TransportZones.connect(chassis, other, network))
           .map(other -> unreachable(network, other))
           .toList();
     }

@@ -16,6 +16,7 @@ import io.heddle.model.analysis.Reachability.StepKind;
 import io.heddle.model.gateway.PhysicalNetworks;
 import io.heddle.model.host.Encryption;
 import io.heddle.model.host.ProviderPort;
+import io.heddle.model.host.TransportZones;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.Encap;
@@ -182,6 +183,11 @@ final class Loss {
     if (obstacle.isPresent() && Encryption.isRequired(snapshot)) {
       return "%s sends nothing to other hosts, because NB_Global.ipsec forbids clear text and %s"
           .formatted(drop.host().name(), obstacle.get().reason());
+    }
+    var zones = TransportZones.of(drop.host().chassis(), snapshot);
+    if (to.isPresent() && !zones.reach(TransportZones.of(to.get()))) {
+      return "%s has no tunnel to %s, because they have no transport zone in common"
+          .formatted(drop.host().name(), to.get().getName());
     }
     return to.isEmpty()
         ? plainly(drop, registers)

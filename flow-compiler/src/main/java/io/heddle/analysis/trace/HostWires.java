@@ -6,6 +6,7 @@ import io.heddle.analysis.trace.TracedNetwork.Wire;
 import io.heddle.model.bgp.EvpnHost;
 import io.heddle.model.gateway.GatewayLink;
 import io.heddle.model.host.RemoteChassis;
+import io.heddle.model.host.TransportZones;
 import io.heddle.model.host.TunnelPlan;
 import io.heddle.model.host.WatchedHosts;
 import io.heddle.model.net.Address;
@@ -102,6 +103,7 @@ final class HostWires {
     return !other.equals(host)
         && types(host).contains(type)
         && types(other).contains(type)
+        && TransportZones.connect(host, other, snapshot)
         && plan.separate(host, other) != TunnelPlan.Separate.REPLACED;
   }
 

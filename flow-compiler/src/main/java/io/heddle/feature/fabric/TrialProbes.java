@@ -5,6 +5,7 @@ import io.heddle.framework.punt.TunnelTrials;
 import io.heddle.framework.punt.TunnelTrials.Trial;
 import io.heddle.model.cluster.Ownership;
 import io.heddle.model.host.RemoteChassis;
+import io.heddle.model.host.TransportZones;
 import io.heddle.model.host.TunnelPlan;
 import io.heddle.model.net.TunnelProtocol;
 import io.heddle.model.net.TunnelUse;
@@ -149,6 +150,7 @@ final class TrialProbes {
     }
     return chassis.keySet().stream()
         .filter(to -> chassis.containsKey(from) && !to.equals(from))
+        .filter(to -> TransportZones.connect(from, to, snapshot))
         .filter(concerned)
         .map(to -> chassis.get(to).getChassisKey())
         .collect(Collectors.toSet());
@@ -169,7 +171,12 @@ final class TrialProbes {
   }
 
   private boolean isAlone(UUID host) {
-    return chassis.keySet().stream().allMatch(c -> c.equals(host) || protocols(c).isEmpty());
+    return chassis.keySet().stream()
+        .allMatch(
+            c ->
+                c.equals(host)
+                    || protocols(c).isEmpty()
+                    || !TransportZones.connect(host, c, snapshot));
   }
 
   private void probe(Trial trial, TrialRounds rounds, long now) {

@@ -20,6 +20,7 @@ import io.heddle.framework.topology.Topology.ChassisKey;
 import io.heddle.framework.topology.Underlay;
 import io.heddle.framework.topology.Underlay.Encapsulations;
 import io.heddle.framework.topology.UserspaceDatapath;
+import io.heddle.model.host.TransportZones;
 import io.heddle.runtime.Threshold;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.SharedTunnel;
@@ -32,8 +33,8 @@ import java.util.UUID;
 
 /**
  * The chassis for whose tunnels a chassis has flows. Two chassis are peers if they share a domain,
- * or if one of them is a hub. Packets from other chassis are dropped like those from unknown
- * addresses.
+ * or if one of them is a hub, and their {@link TransportZones} allow it. Packets from other chassis
+ * are dropped like those from unknown addresses.
  *
  * <p>The chassis of large domains count as one peer, because their pairs would be too many.
  */
@@ -61,7 +62,21 @@ public final class TunnelPeers {
    *
    * @param tunnels its layers of tunnels
    */
-  public record End(UUID chassis, boolean hub, Set<Layer> tunnels) {}
+  public record End(UUID chassis, boolean hub, Set<Layer> tunnels) {
+    /** Whether the transport zones allow tunnels between both. */
+    public boolean reaches(End other) {
+      return zones(tunnels).reach(zones(other.tunnels));
+    }
+  }
+
+  private static TransportZones zones(Set<Layer> tunnels) {
+    for (var layer : tunnels) {
+      if (layer instanceof Layer.InZones in) {
+        return in.zones();
+      }
+    }
+    return TransportZones.NONE;
+  }
 
   public record EndOf(UUID chassis) implements Query<End> {
     @Override
@@ -88,6 +103,10 @@ public final class TunnelPeers {
           .forEach(type -> tunnels.add(new Layer.Tunnels(type)));
       network.ask(new Underlay.WaysTo(chassis)).forEach(way -> tunnels.add(way.layer()));
       tunnels.addAll(addressed(tunnels, chassis, network));
+      var zones = TransportZones.of(chassis, network);
+      if (!zones.equals(TransportZones.NONE)) {
+        tunnels.add(new Layer.InZones(zones));
+      }
       return ImmutableSet.copyOf(tunnels);
     }
   }
@@ -113,6 +132,10 @@ public final class TunnelPeers {
 
   private static final Relation<Domain.Once, Set<Layer>> KINDS =
       new Relation<>("KINDS_OF_ENDS", ENDS, (End end) -> List.of(new Pair<>(ALL, end.tunnels)));
+
+  private static final Relation<Domain.Once, TransportZones> ZONES =
+      new Relation<>(
+          "ZONES_OF_ENDS", ENDS, (End end) -> List.of(new Pair<>(ALL, zones(end.tunnels))));
 
   private static final Relation<Domain.Once, End> HUB_ENDS =
       new Relation<>(
@@ -181,6 +204,7 @@ public final class TunnelPeers {
           HUBS,
           KEYS,
           KINDS,
+          ZONES,
           HUB_ENDS,
           OTHER_ENDS,
           DOMAINS,
@@ -195,13 +219,15 @@ public final class TunnelPeers {
    * Emits a flow of the tunnel to a chassis, for those of its peers that have a layer of tunnels.
    */
   public static void emit(UUID to, Layer tunnels, Flow flow, Reads network, Emission.Sink out) {
-    if (network.ask(new EndOf(to)).hub) {
+    var end = network.ask(new EndOf(to));
+    var zones = zones(end.tunnels);
+    if (end.hub && network.related(ZONES, ALL).stream().allMatch(zones::reach)) {
       out.flow(tunnels, flow);
       return;
     }
     for (var kind : network.related(KINDS, ALL)) {
-      if (kind.contains(tunnels)) {
-        out.flow(new Layer.Peer(asPeer(to, network), kind), flow);
+      if (kind.contains(tunnels) && zones.reach(zones(kind))) {
+        out.flow(end.hub ? new Layer.Ends(kind) : new Layer.Peer(asPeer(to, network), kind), flow);
       }
     }
   }

@@ -1,6 +1,7 @@
 package io.heddle.framework.plan;
 
 import io.heddle.framework.flow.Family;
+import io.heddle.model.host.TransportZones;
 import io.heddle.model.host.TunnelPorts;
 import io.heddle.model.net.DatapathCapability;
 import io.heddle.model.net.TunnelProtocol;
@@ -101,6 +102,12 @@ public sealed interface Layer {
    * @param tunnels the layers of tunnels that the chassis with these flows have
    */
   record Peer(Optional<UUID> chassis, Set<Layer> tunnels) implements Layer {}
+
+  /** One of the layers of tunnels of a chassis in transport zones. It has no flows. */
+  record InZones(TransportZones zones) implements Layer {}
+
+  /** Flows of the tunnels to hubs, for the chassis that have exactly these layers of tunnels. */
+  record Ends(Set<Layer> tunnels) implements Layer {}
 
   /**
    * Flows for the chassis that can measure packets and have tunnels with this MTU.

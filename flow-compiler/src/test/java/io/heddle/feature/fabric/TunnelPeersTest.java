@@ -114,6 +114,36 @@ class TunnelPeersTest {
     assertFalse(probe(4, 5) || probe(5, 6));
   }
 
+  /** ovn-controller(8): a tunnel needs a common zone, or no zone at both ends. */
+  @ParameterizedTest
+  @EnumSource(TunnelPorts.class)
+  void tunnelsStayWithinTransportZones(TunnelPorts ports) {
+    var zones = List.of("east", "west", "", "east", "west", "east,west", "");
+    if (ports == TunnelPorts.PER_HOST) {
+      IntStream.rangeClosed(1, zones.size()).forEach(h -> perHost.add("h" + h));
+    }
+    start(zones.size());
+    for (int h = 1; h <= hosts; h++) {
+      scene.perform("port p" + h + " on s at h" + h + " addresses 0a:0" + h);
+      scene.perform("set Chassis h" + h + " other_config.ovn-transport-zones=" + zones.get(h - 1));
+    }
+    var tunnels = Set.of(14, 16, 25, 26, 37, 46, 56);
+    for (int from = 1; from <= hosts; from++) {
+      for (int to = from + 1; to <= hosts; to++) {
+        boolean expected = tunnels.contains(10 * from + to);
+        assertEquals(expected, probe(from, to), from + " to " + to);
+        assertEquals(
+            expected,
+            scene
+                .perform("send p" + to + " eth 0a:0" + to + " > 0a:0" + from)
+                .get(0)
+                .startsWith("h"));
+      }
+    }
+    assertEquals(List.of(), scene.perform("problems"));
+    assertEquals(Network.of(Features.ALL, scene.snapshot()).hashes(), scene.network().hashes());
+  }
+
   @Test
   void theHostsOfALargeNetworkShareOneLayer() {
     start(TunnelPeers.SMALL_DOMAIN + 6);

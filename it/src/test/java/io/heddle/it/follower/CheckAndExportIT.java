@@ -50,7 +50,7 @@ class CheckAndExportIT extends FollowerTestBase {
         nb lsp-add sw0 vt -- lsp-set-type vt vtep -- set NB_Global . ipsec=true
         nb lr-add edge -- set Logical_Router edge options:dynamic-routing=true
         nb ls-add fabric -- set Logical_Switch fabric other_config:dynamic-routing-vni=100
-        sb chassis-add hv3 vxlan 192.0.2.3 -- set Chassis hv2 transport_zones=a
+        sb chassis-add hv3 vxlan 192.0.2.3
         """);
     var before = ovn.rows(ovn.northbound());
     var live = check(1, "unix:" + ovn.file("none") + "," + ovn.northbound(), ovn.southbound());
@@ -68,7 +68,6 @@ class CheckAndExportIT extends FollowerTestBase {
         "LogicalSwitchPort vt",
         "VTEP",
         "degraded:",
-        "Chassis hv2: ovn-transport-zones",
         "LogicalSwitch sw0",
         "interconn-typo",
         "notice:",

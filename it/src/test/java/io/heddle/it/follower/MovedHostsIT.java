@@ -106,7 +106,22 @@ class MovedHostsIT extends FollowerTestBase {
     ovn.run("sb set Chassis hv2 transport_zones=east -- chassis-del hv1");
     assertBound("vm1", "hv1");
     assertEquals("\"true\"", ovn.run("sb get Chassis hv1 other_config:ct-no-masked-label"));
-    assertEquals("[east]", ovn.run("sb get Chassis hv1 transport_zones"));
+    becomes(
+        "east",
+        () ->
+            heddle
+                .row(Chassis.class, "name", "hv2")
+                .orElseThrow()
+                .as(Chassis.class)
+                .getOtherConfigOrDefault("ovn-transport-zones", ""));
+    var moved = heddle.row(Chassis.class, "name", "hv1").orElseThrow();
+    heddle.observe(
+        Edit.put(
+            moved.uuid(),
+            moved.as(Chassis.class).toBuilder()
+                .putOtherConfig("ovn-transport-zones", "west,east")
+                .build()));
+    becomes("[east, west]", () -> ovn.run("sb get Chassis hv1 transport_zones"));
     assertEquals("hv1", ovn.run("sb --bare --columns=chassis_name find Encap ip=192.0.2.1"));
 
     heddle.observe(Edit.put(ChassisPrivate.newBuilder().setChassis("hv1").setNbCfg(77).build()));

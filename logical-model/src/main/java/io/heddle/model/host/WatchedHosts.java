@@ -13,9 +13,10 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * The hosts that a host watches. All watch the gateways, which may have to replace each other. So
- * that a gateway can tell whether it or the others are cut off, it also watches one host that is
- * none, the witness, and the other gateways over their physical network.
+ * The hosts that a host watches in its {@link TransportZones}. All watch the gateways, which may
+ * have to replace each other. So that a gateway can tell whether it or the others are cut off, it
+ * also watches one host that is none, the witness, and the other gateways over their physical
+ * network.
  *
  * @param byTunnel chassis rows
  * @param overLinks chassis rows
@@ -31,12 +32,17 @@ public record WatchedHosts(List<Row> byTunnel, List<Row> overLinks) {
 
   /** What the host of a chassis watches. */
   public static WatchedHosts of(Row chassis, Snapshot snapshot) {
-    var gateways = snapshot.derived(GATEWAYS);
+    var zones = zones(chassis);
+    var gateways =
+        snapshot.derived(GATEWAYS).stream().filter(row -> zones.reach(zones(row))).toList();
     if (gateways.isEmpty() || !gateways.contains(chassis)) {
       return gateways.isEmpty() ? NONE : new WatchedHosts(gateways, List.of());
     }
     var byTunnel = new ArrayList<>(gateways);
-    witnesses(snapshot).min(Comparator.comparingInt(WatchedHosts::key)).ifPresent(byTunnel::add);
+    witnesses(snapshot)
+        .filter(row -> zones.reach(zones(row)))
+        .min(Comparator.comparingInt(WatchedHosts::key))
+        .ifPresent(byTunnel::add);
     var others =
         gateways.stream()
             .filter(row -> !row.equals(chassis) && key(row) <= WatchPort.MOST_OVER_LINK)
@@ -54,7 +60,8 @@ public record WatchedHosts(List<Row> byTunnel, List<Row> overLinks) {
   /** Whether any host watches the chassis, or will when there are gateways. */
   public static boolean includes(Row chassis, Snapshot snapshot) {
     return isGateway(chassis.name(), snapshot)
-        || witnesses(snapshot).noneMatch(other -> key(other) < key(chassis));
+        || witnesses(snapshot)
+            .noneMatch(other -> key(other) < key(chassis) && zones(other).equals(zones(chassis)));
   }
 
   /** The gateways, ordered by key. */
@@ -88,6 +95,10 @@ public record WatchedHosts(List<Row> byTunnel, List<Row> overLinks) {
     return snapshot.rows(Chassis.class).values().stream()
         .filter(row -> key(row) <= WatchPort.MOST && !RemoteChassis.is(row))
         .filter(row -> !isGateway(row.name(), snapshot));
+  }
+
+  private static TransportZones zones(Row row) {
+    return TransportZones.of(row.as(Chassis.class));
   }
 
   private static int key(Row row) {

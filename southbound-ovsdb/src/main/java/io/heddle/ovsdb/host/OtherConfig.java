@@ -5,6 +5,7 @@ import io.heddle.model.gateway.AnnouncementPeriod;
 import io.heddle.model.host.Encryption;
 import io.heddle.model.host.HostSoftware;
 import io.heddle.model.host.RemoteChassis;
+import io.heddle.model.host.TransportZones;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Change;
@@ -29,11 +30,10 @@ record OtherConfig(Map<String, String> entries, List<String> faults) {
           "ovn-bridge-mappings",
           "ovn-chassis-mac-mappings",
           "ovn-cms-options",
+          TransportZones.KEY,
           EvpnHost.LOCAL_IP,
           EvpnHost.UDP_PORTS,
           AnnouncementPeriod.KEY);
-
-  private static final String TRANSPORT_ZONES = "ovn-transport-zones";
 
   static OtherConfig of(JoinRequest request, HostState host) {
     var told = new TreeMap<String, String>();
@@ -69,11 +69,6 @@ record OtherConfig(Map<String, String> entries, List<String> faults) {
     }
     told.keySet().removeAll(faults.keySet());
     faults.replaceAll((key, why) -> why + "; correct it");
-    if (!ids.getOrDefault(TRANSPORT_ZONES, "").isBlank()) {
-      faults.put(
-          TRANSPORT_ZONES,
-          "has no effect, so its VMs also reach hosts of other zones; separate them by switches or ACLs, and remove the key");
-    }
     return new OtherConfig(
         told,
         faults.entrySet().stream().map(f -> "its " + f.getKey() + " " + f.getValue()).toList());
@@ -117,6 +112,7 @@ record OtherConfig(Map<String, String> entries, List<String> faults) {
             .clearDatapathId()
             .clearSourceAddress()
             .build();
-    return List.of(rest, RemoteChassis.is(row), RemoteChassis.speaksOvn(row));
+    return List.of(
+        rest, RemoteChassis.is(row), RemoteChassis.speaksOvn(row), TransportZones.of(row));
   }
 }

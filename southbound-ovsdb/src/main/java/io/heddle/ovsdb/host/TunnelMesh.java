@@ -1,6 +1,7 @@
 package io.heddle.ovsdb.host;
 
 import io.heddle.model.host.RemoteChassis;
+import io.heddle.model.host.TransportZones;
 import io.heddle.model.host.TunnelPlan;
 import io.heddle.model.host.TunnelPlan.Separate;
 import io.heddle.model.migration.Migrations;
@@ -128,6 +129,7 @@ final class TunnelMesh {
       var remote = UUID.fromString(encap.getChassis());
       if (!own.containsKey(encap.getType())
           || remote.equals(chassis.uuid())
+          || !TransportZones.connect(chassis.uuid(), remote, snapshot)
           || !RemoteChassis.allows(encap, snapshot)) {
         continue;
       }

@@ -97,11 +97,10 @@ class DatapathCapabilitiesTest {
 
   @Test
   void settingsWithoutAnEffectAreProblems() {
-    for (var key : List.of("heddle-check-pkt-len", "ovn-transport-zones")) {
-      set(key, "east");
-      var faults = Observation.of("hv1", host.request(), host.state(), network.snapshot()).faults();
-      assertTrue(faults.toString().contains(key), faults::toString);
-    }
+    var key = "heddle-check-pkt-len";
+    set(key, "east");
+    var faults = Observation.of("hv1", host.request(), host.state(), network.snapshot()).faults();
+    assertTrue(faults.toString().contains(key), faults::toString);
   }
 
   private void set(String key, String value) {

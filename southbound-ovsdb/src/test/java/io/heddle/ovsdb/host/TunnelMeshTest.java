@@ -3,6 +3,7 @@ package io.heddle.ovsdb.host;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.heddle.model.host.WatchedHosts;
 import io.heddle.model.net.TunnelPort;
 import io.heddle.model.net.TunnelType;
 import io.heddle.model.schema.Row;
@@ -49,6 +50,22 @@ class TunnelMeshTest {
     var geneve = tunnel("ovn-hv2-0");
     assertEquals(options("192.0.2.1", "192.0.2.2"), geneve.options());
     assertEquals(Map.of("ovn-chassis-id", "hv2@192.0.2.2", "heddle", "tunnel"), port("ovn-hv2-0"));
+  }
+
+  @Test
+  void aChassisInAnotherTransportZoneHasNoTunnelAndIsNotWatched() {
+    var other = network.chassis("hv2", "192.0.2.2", "geneve");
+    network.observe(
+        Edit.put(HaChassisGroup.newBuilder().setName("gateways").build()),
+        Edit.put(HaChassis.newBuilder().addGroups("gateways").setChassisName("hv2").build()));
+    for (int expected : List.of(1, 0, 1)) {
+      var zones =
+          Chassis.newBuilder().putOtherConfig("ovn-transport-zones", expected == 0 ? "west" : "");
+      network.observe(Edit.update(other.uuid(), zones.build(), "other_config"));
+      assertEquals(expected, converge().tunnels());
+      assertEquals(
+          expected, WatchedHosts.of(network.row("hv1"), network.snapshot()).byTunnel().size());
+    }
   }
 
   /** The settings are those of bfd_run in OVN's controller/bfd.c. */

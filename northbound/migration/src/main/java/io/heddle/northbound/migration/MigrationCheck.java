@@ -77,13 +77,6 @@ public final class MigrationCheck {
   private void hosts() {
     for (var chassis : network.chassis()) {
       var name = chassis.text("name");
-      if (!chassis.get("transport_zones").isEmpty()) {
-        findings.add(
-            Impact.DEGRADED,
-            "Chassis",
-            name,
-            "ovn-transport-zones has no effect: Heddle's hosts get tunnels to all others");
-      }
       if (network.geneve(chassis).size() > 1) {
         findings.add(
             Impact.DEGRADED, "Chassis", name, "Heddle uses only one of its tunnel addresses");

@@ -1,6 +1,8 @@
 package io.heddle.northbound.migration.follower;
 
+import io.heddle.model.host.TransportZones;
 import io.heddle.model.net.AddressText;
+import io.heddle.model.relation.Atom;
 import io.heddle.model.relation.Datum;
 import io.heddle.model.schema.Row;
 import io.heddle.northbound.ovsdb.client.DatabaseRow;
@@ -75,22 +77,17 @@ final class OwnHosts extends WholeStep {
               "options", Values.pairs(Map.of("csum", encap.getOptionsOrDefault("csum", "true"))));
       values.put("encaps", Values.row(round.insert(OvnNetwork.ENCAP, endpoint)));
     }
-    if (registered.isEmpty()) {
-      values.put("transport_zones", transportZones());
-    }
+    values.put("transport_zones", transportZones(own));
     registered.ifPresent(row -> round.update(row, values));
     return registered
         .map(DatabaseRow::uuid)
         .orElseGet(() -> round.insert(OvnNetwork.CHASSIS, values));
   }
 
-  /** Returns all zones, because OVN's hosts have tunnels only to chassis in one of their own. */
-  private Datum transportZones() {
+  private static Datum transportZones(Chassis own) {
     Datum zones = Datum.Atoms.EMPTY;
-    for (var chassis : network.chassis()) {
-      for (var zone : chassis.get("transport_zones").keys()) {
-        zones = zones.with(zone);
-      }
+    for (var zone : TransportZones.of(own).names()) {
+      zones = zones.with(Atom.of(zone));
     }
     return zones;
   }

@@ -1,6 +1,7 @@
 package io.heddle.northbound.migration.follower;
 
 import io.heddle.model.host.RemoteChassis;
+import io.heddle.model.host.TransportZones;
 import io.heddle.model.migration.HostController;
 import io.heddle.model.migration.Migrations;
 import io.heddle.model.net.AddressText;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
 
 /** Lists all hosts in the migration, and makes those that OVN serves remote chassis of Heddle. */
@@ -83,6 +85,8 @@ final class RemoteHosts extends WholeStep {
     var held = copy.map(row -> row.as(Chassis.class)).orElse(Chassis.getDefaultInstance());
     var settings = new TreeMap<>(original.map("other_config"));
     settings.keySet().retainAll(HOST_SETTINGS);
+    settings.put(
+        TransportZones.KEY, String.join(",", new TreeSet<>(original.texts("transport_zones"))));
     settings.values().removeIf(String::isEmpty);
     var wanted =
         held.toBuilder()
