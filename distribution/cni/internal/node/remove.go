@@ -82,6 +82,7 @@ func withoutOwnSettings(present map[string]string) map[string]string {
 		cmsOptionsKey: withElement(withElement(withElement(present[cmsOptionsKey], cmsOption, ""), missesOption, ""), keyOption, ""),
 		mappingsKey:   withElement(present[mappingsKey], mappingPrefix, ""),
 	}
+	wanted["heddle-store"] = "" // The controller's mark would make another cluster wait for an administrator.
 	for record, value := range present {
 		if key := strings.TrimPrefix(record, ownPrefix); key != record {
 			wanted[record] = ""

@@ -9,6 +9,8 @@ import com.google.common.io.RecursiveDeleteOption;
 import io.heddle.it.lab.Host;
 import io.heddle.it.lab.Lab;
 import io.heddle.it.lab.Vm;
+import io.heddle.model.store.Edit;
+import io.heddle.v1.Chassis;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -156,14 +158,14 @@ class RestartIT {
 
     controller.kill();
     MoreFiles.deleteRecursively(data, RecursiveDeleteOption.ALLOW_INSECURE);
-    serves(controller, northbound, hosts);
+    takesOver(controller, northbound, hosts, vm1);
     vm1.awaitReaches(TwoHostsIT.ip(2), PATIENCE);
 
     try (var elsewhere = ControllerProcess.in(Files.createDirectory(folder.resolve("elsewhere")));
         var northboundElsewhere = new Northbound(elsewhere.ports().grpc())) {
       var manager = "tcp:" + lab.controllerAddress() + ":" + elsewhere.ports().ovsdb();
       hosts.forEach(host -> host.vsctl("set-manager", manager));
-      serves(elsewhere, northboundElsewhere, hosts);
+      takesOver(elsewhere, northboundElsewhere, hosts, vm1);
       vm1.awaitReaches(TwoHostsIT.ip(2), PATIENCE);
       hosts.forEach(
           host -> assertEquals(1, host.vsctl("get-controller", "br-int").lines().count()));
@@ -173,6 +175,30 @@ class RestartIT {
   private static void serves(
       ControllerProcess controller, Northbound northbound, List<Host> hosts) {
     controller.start();
+    programs(northbound, hosts);
+  }
+
+  /** An empty store leaves the flows alone until the hosts are admitted. */
+  private static void takesOver(
+      ControllerProcess controller, Northbound northbound, List<Host> hosts, Vm vm1) {
+    controller.start();
+    Northbound.await(
+        "the waiting hosts",
+        PATIENCE,
+        () ->
+            northbound.problems().stream()
+                    .filter(problem -> problem.toString().contains("from another store"))
+                    .count()
+                == hosts.size());
+    var ping = vm1.pingAnswered(TwoHostsIT.ip(2), 5, Duration.ofMillis(200));
+    assertTrue(ping.lossless(), ping::output);
+    for (var host : hosts) {
+      northbound.commit(Edit.put(Chassis.newBuilder().setName(host.name()).build()));
+    }
+    programs(northbound, hosts);
+  }
+
+  private static void programs(Northbound northbound, List<Host> hosts) {
     awaitConnected(northbound, hosts.size());
     northbound.commit(TwoHostsIT.network(2));
     northbound.awaitUp("p1", "p2");

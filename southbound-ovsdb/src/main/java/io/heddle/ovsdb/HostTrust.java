@@ -16,6 +16,7 @@ import io.heddle.ovsdb.host.StoreMark;
 import io.heddle.ovsdb.wire.OvsdbConnection;
 import io.heddle.v1.AdmittedSubnet;
 import io.heddle.v1.Chassis;
+import io.heddle.v1.Encap;
 import io.heddle.v1.LogicalSwitchPort;
 import java.util.List;
 import java.util.Optional;
@@ -27,7 +28,7 @@ import java.util.Set;
  */
 final class HostTrust {
   private static final Set<Class<?>> KINDS =
-      Set.of(Chassis.class, AdmittedSubnet.class, LogicalSwitchPort.class);
+      Set.of(Chassis.class, Encap.class, AdmittedSubnet.class, LogicalSwitchPort.class);
 
   private final SessionContext context;
   private final Address peer;

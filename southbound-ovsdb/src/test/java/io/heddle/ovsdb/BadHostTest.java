@@ -302,7 +302,12 @@ class BadHostTest {
                 && control.hasProblem("hv1", "two connections claim"));
     assertEquals("", twin.vsctl("list-br").strip());
     hv1Works();
-    twin.vsctl("set", "Open_vSwitch", ".", "external_ids:system-id=hv2");
+    twin.vsctl(
+        "set",
+        "Open_vSwitch",
+        ".",
+        "external_ids:system-id=hv2",
+        "external_ids:hostname=hv2.example");
     becomes(List.of("geneve 192.0.2.9 {csum=true}"), () -> control.encaps("hv2"));
     eventually("all is well", () -> control.problems.list().isEmpty());
   }

@@ -246,9 +246,9 @@ class HostJoinTest {
         "it has capabilities",
         () -> control.chassis("hv1").orElseThrow().getDatapathCapabilitiesCount() > 0);
     stays(
-        "the bridge, its controller, its datapath and the limit of VLAN tags",
+        "the bridge, its controller, its datapath, the limit of VLAN tags and the store's ID",
         Duration.ofSeconds(2),
-        () -> changes() == 4);
+        () -> changes() == 5);
     assertTrue(
         control.store.snapshot().revision() <= 5,
         "format, chassis, encaps, datapath id, capabilities");

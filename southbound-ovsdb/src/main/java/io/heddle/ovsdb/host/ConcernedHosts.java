@@ -22,6 +22,7 @@ import io.heddle.model.schema.SwitchPorts;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.Chassis;
+import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Controller;
 import io.heddle.v1.Encap;
 import io.heddle.v1.GatewayChassis;
@@ -56,7 +57,7 @@ import java.util.stream.Stream;
 public record ConcernedHosts(Map<UUID, Outdated> parts, boolean all) {
   /** Kinds of row that the configuration of every host depends on. */
   private static final Set<Class<?>> OF_ALL =
-      Set.of(Encap.class, SharedTunnel.class, Controller.class);
+      Set.of(ClusterVersion.class, Encap.class, SharedTunnel.class, Controller.class);
 
   /** Kinds of row that the infrastructure of their chassis depends on. */
   private static final Set<Class<?>> OF_ONE =

@@ -3,7 +3,9 @@ package io.heddle.ovsdb.host;
 import io.heddle.model.gateway.GatewayLink;
 import io.heddle.model.host.Mtu;
 import io.heddle.model.host.RemoteChassis;
+import io.heddle.model.host.TransportZones;
 import io.heddle.model.net.TunnelType;
+import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Edit;
@@ -172,6 +174,10 @@ public record Observation(
     void otherConfig(OtherConfig observed, List<GatewayLink> links) {
       faults.addAll(observed.faults());
       var entries = new TreeMap<>(observed.entries());
+      if (FormatVersion.of(snapshot) < FormatVersion.VERSION) {
+        // Members of the last release delete the key, so hosts of one zone would seem apart.
+        entries.remove(TransportZones.KEY);
+      }
       links.forEach(link -> entries.put(link.name(), link.text()));
       if (!chassis.as(Chassis.class).getOtherConfigMap().equals(entries)) {
         var next = Chassis.newBuilder().putAllOtherConfig(entries).build();
