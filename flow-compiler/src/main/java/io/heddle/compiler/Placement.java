@@ -12,7 +12,6 @@ import io.heddle.framework.topology.Topology.AbilitiesOf;
 import io.heddle.framework.topology.Topology.ChassisName;
 import io.heddle.framework.topology.Underlay;
 import io.heddle.framework.topology.Underlay.Encapsulations;
-import io.heddle.model.host.TransportZones;
 import io.heddle.model.net.DatapathCapability;
 import io.heddle.model.problem.Impact;
 import io.heddle.model.problem.Problem;
@@ -99,7 +98,11 @@ record Placement(UUID chassis) implements Query<Placement.Layers> {
       return combinations.stream()
           .filter(others -> Collections.disjoint(own, others))
           .flatMap(others -> network.related(Underlay.CHASSIS_WITH, others).stream())
-          .filter(other -> TransportZones.connect(chassis, other, network))
+          .filter(
+              other ->
+                  network
+                      .ask(new TunnelPeers.ZonesOf(chassis))
+                      .reach(network.ask(new TunnelPeers.ZonesOf(other))))
           .map(other -> unreachable(network, other))
           .toList();
     }

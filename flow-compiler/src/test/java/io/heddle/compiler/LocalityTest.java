@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.heddle.engine.Query;
 import io.heddle.feature.gateway.Gateways.Drained;
 import io.heddle.feature.gateway.LocalRouting.MacsOf;
+import io.heddle.framework.pipeline.TunnelPeers;
 import io.heddle.framework.plan.Layer;
 import io.heddle.framework.topology.Remotes.SpeaksOvn;
 import io.heddle.framework.topology.Topology.AbilitiesOf;
@@ -322,6 +323,7 @@ class LocalityTest {
             new AbilitiesOf(chassis),
             new MacsOf(chassis),
             new Drained(chassis),
+            new TunnelPeers.ZonesOf(chassis),
             new SpeaksOvn(chassis)),
         Set.copyOf(ran),
         "what reads the row and nothing else");

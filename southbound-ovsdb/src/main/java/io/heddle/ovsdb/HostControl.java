@@ -13,7 +13,6 @@ import io.heddle.ovsdb.host.Managers;
 import io.heddle.ovsdb.host.MemberTargets;
 import io.heddle.ovsdb.host.Observation;
 import io.heddle.ovsdb.host.SampleExport;
-import io.heddle.ovsdb.host.StoreMark;
 import io.heddle.ovsdb.wire.OvsdbConnection;
 import java.time.Duration;
 import java.util.ArrayList;

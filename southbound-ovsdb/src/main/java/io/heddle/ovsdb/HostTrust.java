@@ -1,18 +1,16 @@
 package io.heddle.ovsdb;
 
 import io.heddle.model.host.Admission;
-import io.heddle.model.host.WaitingHost;
 import io.heddle.model.net.Address;
 import io.heddle.model.problem.Impact;
 import io.heddle.model.problem.Problem;
+import io.heddle.model.problem.WaitingHost;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
-import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Edit;
 import io.heddle.ovsdb.host.HostRows.OpenVSwitch;
 import io.heddle.ovsdb.host.Observation;
-import io.heddle.ovsdb.host.StoreMark;
 import io.heddle.ovsdb.wire.OvsdbConnection;
 import io.heddle.v1.AdmittedSubnet;
 import io.heddle.v1.Chassis;
@@ -27,7 +25,8 @@ import java.util.Set;
  * operator. A waiting machine gets no row, no edit and no flow. Runs on the host's executor.
  */
 final class HostTrust {
-  private static final Set<Class<?>> KINDS =
+  /** The kinds of row that can end the wait of a host. */
+  static final Set<Class<?>> KINDS =
       Set.of(Chassis.class, Encap.class, AdmittedSubnet.class, LogicalSwitchPort.class);
 
   private final SessionContext context;
@@ -43,11 +42,6 @@ final class HostTrust {
     this.context = context;
     this.peer = Address.ip(connection.peer().getAddress().getAddress());
     this.proven = dialled || connection.authenticated().isPresent();
-  }
-
-  /** Whether the change can end the wait of a host. */
-  static boolean dependsOn(Change change) {
-    return KINDS.contains(change.kind().type());
   }
 
   /** Returns the problem of a host that must wait. */

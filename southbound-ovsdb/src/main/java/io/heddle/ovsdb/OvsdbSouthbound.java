@@ -194,7 +194,8 @@ public final class OvsdbSouthbound implements OvsdbHosts, AutoCloseable {
     var before = newest;
     newest = after;
     context.changes().committed(after.revision(), concerned.parts());
-    if (!context.waiting().isEmpty() && changes.stream().anyMatch(HostTrust::dependsOn)) {
+    if (!context.waiting().isEmpty()
+        && changes.stream().anyMatch(change -> HostTrust.KINDS.contains(change.kind().type()))) {
       context.later(Duration.ZERO, () -> context.waiting().forEach(HostSession::check));
     }
     boolean divided = changes.stream().anyMatch(change -> Ownership.dependsOn(change.kind()));

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.model.host.Admission;
-import io.heddle.model.host.WaitingHost;
+import io.heddle.model.problem.WaitingHost;
 import io.heddle.model.store.Edit;
 import io.heddle.v1.AdmittedSubnet;
 import io.heddle.v1.Chassis;

@@ -70,8 +70,12 @@ public final class Migrations implements Feature {
   @Override
   public List<Rule<?>> rules() {
     return List.of(
-        Rule.forEach(BoundPorts.CONTESTED_PORTS, Migrations::emit),
-        Rule.forEach(BoundPorts.CONTESTED_PORTS, Migrations::emitUnserved));
+        Rule.forEach(
+            BoundPorts.CONTESTED_PORTS,
+            (port, network, out) -> {
+              emit(port, network, out);
+              emitUnserved(port, network, out);
+            }));
   }
 
   @Override

@@ -78,6 +78,14 @@ public final class TunnelPeers {
     return TransportZones.NONE;
   }
 
+  /** Other settings of a chassis change more often, and concern no tunnel. */
+  public record ZonesOf(UUID chassis) implements Query<TransportZones> {
+    @Override
+    public TransportZones answer(Reads network) {
+      return TransportZones.of(chassis, network);
+    }
+  }
+
   public record EndOf(UUID chassis) implements Query<End> {
     @Override
     public End answer(Reads network) {
@@ -103,7 +111,7 @@ public final class TunnelPeers {
           .forEach(type -> tunnels.add(new Layer.Tunnels(type)));
       network.ask(new Underlay.WaysTo(chassis)).forEach(way -> tunnels.add(way.layer()));
       tunnels.addAll(addressed(tunnels, chassis, network));
-      var zones = TransportZones.of(chassis, network);
+      var zones = network.ask(new ZonesOf(chassis));
       if (!zones.equals(TransportZones.NONE)) {
         tunnels.add(new Layer.InZones(zones));
       }

@@ -94,7 +94,8 @@ public final class BoundPorts {
       if (holder.isEmpty() && !claims.contested()) {
         return Whereabouts.NOWHERE;
       }
-      var placed = holder.flatMap(claim -> placed(row, claim.as(PortBinding.class), network));
+      var placed =
+          holder.flatMap(claim -> placed(row, claim.as(PortBinding.class), claims, network));
       boolean contested =
           claims.contested() || placed.filter(at -> !at.others().isEmpty()).isPresent();
       return new Whereabouts(placed, contested ? Optional.of(port) : Optional.empty());
@@ -108,12 +109,16 @@ public final class BoundPorts {
       };
     }
 
-    private static Optional<Placed> placed(Port port, PortBinding claim, Reads network) {
+    private static Optional<Placed> placed(
+        Port port, PortBinding claim, PortClaims all, Reads network) {
       boolean untagged = !port.carrier().equals(port.name()) && port.tag() == 0;
       if (!port.enabled() || port.behind() != Behind.VM || untagged) {
         return Optional.empty();
       }
-      var claims = AdditionalClaim.of(port.name(), port.carrier(), port.requested(), network);
+      var claims =
+          all.accepted().size() < 2 && port.carrier().equals(port.name())
+              ? List.<AdditionalClaim>of()
+              : AdditionalClaim.of(port.name(), port.carrier(), port.requested(), network);
       var others =
           claims.isEmpty()
               ? List.<Binding>of()

@@ -29,8 +29,7 @@ public record AdditionalClaim(PortBinding claim, boolean waiting, boolean barred
         carrier.equals(port)
             ? requested
             : PortClaims.requestedFor(carrier, rows).orElse(Requested.ANYWHERE);
-    if (vm.chassis().size() == 1
-        || rows.index(PortBinding.class, "logical_port", carrier).size() < 2) {
+    if (vm.chassis().size() == 1) {
       return List.of();
     }
     var chassis = new HashSet<String>();

@@ -20,6 +20,9 @@ import java.util.stream.Stream;
 public record Admission(List<Prefix> subnets) {
   public static final String SETTING = "hosts.admitted";
 
+  /** The key in a host's external_ids with the ID of the cluster that has admitted it. */
+  public static final String STORE = "heddle-store";
+
   /** Admits only by rows. */
   public static final Admission DEFAULT = new Admission(List.of());
 

@@ -1,6 +1,7 @@
 package io.heddle.ovsdb.host;
 
 import com.google.common.collect.Sets;
+import io.heddle.model.host.Admission;
 import io.heddle.model.host.ProviderPort;
 import io.heddle.model.migration.Migrations;
 import io.heddle.model.schema.Row;
@@ -204,7 +205,7 @@ public record OvnHost(HostState host, OpenVSwitch root, Bridge bridge) {
     for (var one : host.bridges().values()) {
       host.infrastructureOf(one).forEach(port -> cleanUp(one, port, edits));
     }
-    var keys = new HashSet<>(Set.of(SAVED_REMOTE, ADDED, StoreMark.KEY));
+    var keys = new HashSet<>(Set.of(SAVED_REMOTE, ADDED, Admission.STORE));
     if (WAIT.equals(root.externalIds().get(ADDED))) {
       keys.add(WAIT);
     }

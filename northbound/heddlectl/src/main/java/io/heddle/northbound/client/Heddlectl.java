@@ -10,6 +10,7 @@ import io.heddle.northbound.client.connection.HeddleClient;
 import io.heddle.northbound.client.connection.PageRelay;
 import io.heddle.northbound.client.doctor.DoctorCommand;
 import io.heddle.northbound.client.doctor.ReportCommand;
+import io.heddle.northbound.client.enrolment.AdmitCommand;
 import io.heddle.northbound.client.enrolment.AuthorityCommand;
 import io.heddle.northbound.client.enrolment.InviteCommand;
 import io.heddle.northbound.client.enrolment.RevokeCommand;

@@ -1,7 +1,5 @@
-package io.heddle.model.host;
+package io.heddle.model.problem;
 
-import io.heddle.model.problem.Impact;
-import io.heddle.model.problem.Problem;
 import java.util.Optional;
 import java.util.regex.Pattern;
 

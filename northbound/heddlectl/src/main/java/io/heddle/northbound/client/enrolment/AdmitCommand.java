@@ -1,4 +1,4 @@
-package io.heddle.northbound.client;
+package io.heddle.northbound.client.enrolment;
 
 import io.heddle.model.host.Admission;
 import io.heddle.model.net.Prefix;
@@ -9,7 +9,6 @@ import io.heddle.northbound.client.connection.HeddleClient;
 import io.heddle.northbound.client.text.ListedRows;
 import io.heddle.northbound.client.text.RowText;
 import io.heddle.northbound.command.CommandFailure;
-import io.heddle.northbound.rowfile.RowFile;
 import io.heddle.v1.AdmittedSubnet;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.Operation;
@@ -33,7 +32,7 @@ import picocli.CommandLine.Spec;
       "Lets machines join as hosts, now or when they connect. Hosts with a certificate need no admission.",
       "A name is bound to the address that it first connects from. A host of another store loses its flows."
     })
-final class AdmitCommand extends Subcommand {
+public final class AdmitCommand extends Subcommand {
   @Parameters(
       paramLabel = "HOST|SUBNET",
       arity = "1..*",
@@ -68,8 +67,7 @@ final class AdmitCommand extends Subcommand {
         out().println("no changes");
         return 0;
       }
-      var rows = new RowFile(labels, Edit.transaction(operations));
-      long revision = new ApiController(connector(), client).commit(rows).getRevision();
+      long revision = client.commit(Edit.transaction(operations)).getRevision();
       out()
           .println(
               RowText.safe(
