@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.heddle.v1.NbGlobal;
+import io.heddle.v1.Nat;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
@@ -33,7 +33,7 @@ class SimulationIT {
     }
   }
 
-  /** The option strict_filters can move a floating IP. */
+  /** A row of Nat can add or move a floating IP. */
   @Test
   void aPartThatMissesAKindOfRowIsFound() {
     var failure =
@@ -54,8 +54,7 @@ class SimulationIT {
                     .forEach(
                         setup ->
                             Simulation.run(
-                                setup,
-                                cluster -> cluster.log().hide(NbGlobal.class, "Announcer"))));
+                                setup, cluster -> cluster.log().hide(Nat.class, "Announcer"))));
     var first = failure.getMessage().lines().findFirst().orElseThrow();
     assertTrue(first.matches(".*only old members have \\[hv. sends .*"), first);
   }
