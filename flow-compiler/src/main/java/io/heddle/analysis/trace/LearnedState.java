@@ -1,5 +1,6 @@
 package io.heddle.analysis.trace;
 
+import io.heddle.framework.pipeline.NatRules;
 import io.heddle.framework.flow.Action;
 import io.heddle.framework.flow.Bits;
 import io.heddle.framework.flow.ConnectionState;
@@ -189,8 +190,9 @@ public final class LearnedState {
     var rules = rulesByZone(uses);
     for (var former : rulesByZone(before).entrySet()) {
       var present = rules.getOrDefault(former.getKey(), Set.of());
-      for (var outdated : NatChanges.outdated(former.getValue(), present)) {
-        kept = kept.without(outdated, NatChanges.released(outdated, present).isPresent());
+      var after = NatRules.of(present);
+      for (var outdated : NatChanges.outdated(former.getValue(), present, after)) {
+        kept = kept.without(outdated, NatChanges.released(outdated, after).isPresent());
       }
     }
     return kept;

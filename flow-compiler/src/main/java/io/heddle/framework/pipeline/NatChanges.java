@@ -1,11 +1,10 @@
 package io.heddle.framework.pipeline;
 
-import com.google.common.collect.Sets;
+import com.google.common.collect.ImmutableSet;
 import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.StatefulActions.NatRule;
 import io.heddle.model.net.Address;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -32,11 +31,19 @@ public final class NatChanges {
 
   private NatChanges() {}
 
-  /** Returns the connections that would get another result if they began now. */
-  public static List<NatRule> outdated(Set<NatRule> before, Set<NatRule> after) {
+  /**
+   * Returns the connections that would get another result if they began now.
+   *
+   * @param lost rules that the zone had before, including all that it lacks now
+   * @param gained rules that were added, including all that the zone lacked before
+   */
+  public static List<NatRule> outdated(Set<NatRule> lost, Set<NatRule> gained, NatRules after) {
     var outdated = new ArrayList<NatRule>();
-    for (var removed : Sets.difference(before, after)) {
-      if (!alwaysGetTheirResult(removed, deciders(removed, removed.rank(), after))) {
+    var gone = lost.stream().filter(rule -> !after.contains(rule)).toList();
+    var fresh = gained.stream().filter(rule -> after.contains(rule) && !lost.contains(rule)).collect(ImmutableSet.toImmutableSet());
+    var ofGone = NatRules.of(gone);
+    for (var removed : gone) {
+      if (!alwaysGetTheirResult(removed, deciders(removed, removed.rank(), after.overlapping(removed)))) {
         outdated.add(removed);
         if (removed.leaving() && removed.result().isEmpty()) {
           // A distributed router stores an exempted connection only by its first reply.
@@ -44,7 +51,9 @@ public final class NatChanges {
         }
       }
     }
-    for (var added : Sets.difference(after, before)) {
+    for (var added : fresh) {
+      var before = ofGone.overlapping(added);
+      after.overlapping(added).stream().filter(rule -> !fresh.contains(rule)).forEach(before::add);
       for (var former : deciders(added, added.rank(), before)) {
         if (!agree(former, added)) {
           var narrow = added.length() > former.length() ? added : former;
@@ -74,12 +83,12 @@ public final class NatChanges {
   }
 
   /** Whether the {@link #filter} also finds connections that the present rules begin. */
-  public static boolean hitsValid(NatRule connections, Collection<NatRule> rules) {
+  public static boolean hitsValid(NatRule connections, NatRules rules) {
     var result = connections.result();
     if (!isSingle(connections)) {
-      return result.isEmpty() || rules.stream().anyMatch(rule -> rule.result().equals(result));
+      return result.isEmpty() || rules.hasResult(result.get());
     }
-    var deciders = deciders(connections, Integer.MAX_VALUE, rules);
+    var deciders = deciders(connections, Integer.MAX_VALUE, rules.overlapping(connections));
     return deciders.stream().anyMatch(rule -> rule.result().equals(result))
         || (result.isEmpty() && deciders.stream().noneMatch(rule -> covers(rule, connections)));
   }
@@ -87,7 +96,7 @@ public final class NatChanges {
   /** Splits connections by their sources if one {@link #filter} would also find valid ones. */
   public static List<NatRule> narrowed(
       NatRule connections,
-      Collection<NatRule> rules,
+      NatRules rules,
       Function<NatRule, Optional<List<Address>>> sources) {
     if (isSingle(connections) || !hitsValid(connections, rules)) {
       return List.of(connections);
@@ -102,19 +111,13 @@ public final class NatChanges {
    * The external address of some connections if no rule has it any more. Another router may get it,
    * so the connections of all protocols end.
    */
-  public static Optional<Address> released(NatRule connections, Collection<NatRule> rules) {
-    var address = external(connections);
-    return address.filter(
-        any -> rules.stream().map(NatChanges::external).noneMatch(address::equals));
+  public static Optional<Address> released(NatRule connections, NatRules rules) {
+    return NatRules.external(connections).filter(ip -> !rules.hasExternal(ip));
   }
 
   public static boolean contains(NatRule rule, Address ip) {
     return Family.of(ip) == Family.of(rule.network())
         && ip.network(rule.length()).equals(rule.network().network(rule.length()));
-  }
-
-  private static Optional<Address> external(NatRule rule) {
-    return rule.result().map(result -> rule.leaving() ? result : rule.network());
   }
 
   private static NatRule at(Address ip, NatRule of) {
@@ -137,10 +140,9 @@ public final class NatChanges {
             || deciders.stream().anyMatch(rule -> covers(rule, connections)));
   }
 
-  /** The rules up to a rank that may apply to some of the connections. */
-  private static List<NatRule> deciders(NatRule connections, int rank, Collection<NatRule> rules) {
-    var rivals =
-        rules.stream().filter(rule -> rule.rank() <= rank && overlap(rule, connections)).toList();
+  /** Of the rules that overlap the connections, those up to a rank that may apply to some. */
+  private static List<NatRule> deciders(NatRule connections, int rank, List<NatRule> overlapping) {
+    var rivals = overlapping.stream().filter(rule -> rule.rank() <= rank).toList();
     int lowest =
         rivals.stream()
             .filter(rule -> covers(rule, connections))
@@ -148,16 +150,6 @@ public final class NatChanges {
             .max(Comparator.naturalOrder())
             .orElse(Integer.MIN_VALUE);
     return rivals.stream().filter(rule -> rule.rank() >= lowest).toList();
-  }
-
-  private static boolean overlap(NatRule one, NatRule other) {
-    int length = Math.min(one.length(), other.length());
-    return one.leaving() == other.leaving()
-        && Family.of(one.network()) == Family.of(other.network())
-        && (one.remote().isEmpty()
-            || other.remote().isEmpty()
-            || one.remote().equals(other.remote()))
-        && one.network().network(length).equals(other.network().network(length));
   }
 
   /** Whether a rule that overlaps the connections selects all of them. */

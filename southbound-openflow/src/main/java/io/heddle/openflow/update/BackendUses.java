@@ -1,5 +1,7 @@
 package io.heddle.openflow.update;
 
+import java.util.Objects;
+import io.heddle.framework.pipeline.NatRules;
 import com.google.common.collect.HashMultimap;
 import com.google.common.collect.SetMultimap;
 import io.heddle.framework.flow.Bits;
@@ -19,21 +21,29 @@ public final class BackendUses {
   /** Number of flows per back end. */
   private final Map<BackendUse, Integer> flows = new HashMap<>();
 
-  private final SetMultimap<Integer, NatRule> rules = HashMultimap.create();
+  private final Map<Integer, NatRules> rules = new HashMap<>();
 
   /** Changes the number of flows with a use; returns whether they are its first. */
   boolean add(BackendUse use, int more) {
     int now = ZoneUses.count(flows, use, more);
     if (now == 0) {
-      use.rule().ifPresent(rule -> rules.remove(rule.zone(), rule));
+      use.rule().ifPresent(this::remove);
     } else {
-      use.rule().ifPresent(rule -> rules.put(rule.zone(), rule));
+      use.rule().ifPresent(rule -> rules.computeIfAbsent(rule.zone(), _ -> new NatRules()).add(rule));
     }
     return now == more;
   }
 
-  Set<NatRule> rulesIn(int zone) {
-    return rules.get(zone);
+  private void remove(NatRule rule) {
+    var inZone = rulesIn(rule.zone());
+    inZone.remove(rule);
+    if (inZone.isEmpty()) {
+      rules.remove(rule.zone());
+    }
+  }
+
+  NatRules rulesIn(int zone) {
+    return Objects.requireNonNullElseGet(rules.get(zone), NatRules::new);
   }
 
   boolean contains(BackendUse use) {

@@ -7,7 +7,6 @@ import com.google.common.collect.Sets;
 import io.heddle.framework.flow.StatefulActions.BackendUse;
 import io.heddle.framework.flow.StatefulActions.NatRule;
 import io.heddle.framework.pipeline.NatChanges;
-import java.util.HashSet;
 
 /** The NAT rules that one bundle adds and removes, by their zones. */
 final class ChangedRules {
@@ -32,9 +31,7 @@ final class ChangedRules {
     // A zone loses all connections when it gets an owner, now or later.
     for (int zone : Sets.difference(Sets.union(added.keySet(), removed.keySet()), bundle.zones())) {
       var now = after.backends().rulesIn(zone);
-      var before = new HashSet<>(Sets.difference(now, added.get(zone)));
-      before.addAll(removed.get(zone));
-      NatChanges.outdated(before, now).stream()
+      NatChanges.outdated(removed.get(zone), added.get(zone), now).stream()
           .filter(old -> !now.isEmpty() || !old.owned() || owned.get().contains(zone))
           .map(BackendUse::ofRule)
           .forEach(bundle::end);

@@ -1,5 +1,6 @@
 package io.heddle.openflow.update;
 
+import io.heddle.framework.pipeline.NatRules;
 import com.google.common.collect.Sets;
 import io.heddle.framework.flow.Bits;
 import io.heddle.framework.flow.Flow;
@@ -129,7 +130,7 @@ public final class EndedConnections {
    * So that request comes last.
    */
   private static void end(
-      NatRule connections, Set<NatRule> rules, NatAddresses addresses, List<Ended> all) {
+      NatRule connections, NatRules rules, NatAddresses addresses, List<Ended> all) {
     var use = BackendUse.ofRule(connections);
     var zone = OptionalInt.of(connections.zone());
     MovingConnections.PROTOCOLS.forEach(protocol -> all.add(new Ended(use, zone, protocol)));
