@@ -32,15 +32,20 @@ record Placement(UUID chassis) implements Query<Placement.Layers> {
       List.of(
           new Roots<>(Domain.rows(Chassis.class), Placement::new),
           new Roots<>(Domain.keys(Presence.CHASSIS), OfLayer::new),
+          new Roots<>(Domain.keys(Presence.WITH_SETS), OfLayer::new),
           new Roots<>(Domain.keys(TunnelPeers.CHASSIS), OfLayer::new));
 
   record Holders(Set<UUID> chassis) {}
 
-  /** The chassis that need a layer of a network or of a peer. */
+  /** The chassis that need a layer of a network, of address sets or of a peer. */
   record OfLayer(Layer layer) implements Query<Holders> {
     @Override
     public Holders answer(Reads network) {
-      var all = layer instanceof Layer.Peer ? TunnelPeers.CHASSIS : Presence.CHASSIS;
+      var all = switch (layer) {
+        case Layer.Peer _ -> TunnelPeers.CHASSIS;
+        case Layer.Sets _ -> Presence.WITH_SETS;
+        default -> Presence.CHASSIS;
+      };
       return new Holders(ImmutableSet.copyOf(network.related(all, layer)));
     }
   }

@@ -1,5 +1,6 @@
 package io.heddle.compiler;
 
+import io.heddle.runtime.Threshold;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -75,6 +76,17 @@ class IncrementalTest {
       }
       snapshot = applied.snapshot();
       before = after;
+    }
+  }
+
+  @ParameterizedTest
+  @Seeds(1)
+  void soItDoesIfAllRulesShareTheirSets(long seed) {
+    Threshold.lower(Set.of(Threshold.SMALL_ADDRESS_SET, Threshold.SCOPES_OF_SET));
+    try {
+      incrementalEqualsFromScratch(seed);
+    } finally {
+      Threshold.lower(Set.of());
     }
   }
 

@@ -34,6 +34,18 @@ class FirewallTest {
     }
   }
 
+  /** All rules with an address set then share its conjunction. */
+  @ParameterizedTest
+  @Seeds(4)
+  void soDoTheyIfManyGroupsNameLargeSets(long seed) {
+    Threshold.lower(Set.of(Threshold.SMALL_ADDRESS_SET, Threshold.SCOPES_OF_SET));
+    try {
+      packetsPassAsInTheModel(seed);
+    } finally {
+      Threshold.lower(Set.of());
+    }
+  }
+
   /** Shares vary between networks, so this test has fixed seeds. */
   @Test
   @Thorough

@@ -19,7 +19,8 @@ class WideRulesTest {
   /** The last of them makes the rule wide. */
   private static final int PORTS = 65;
 
-  private static final int ADDRESSES = 40;
+  /** Of each IP version. Scopes share a larger set even if they are few. */
+  private static final int ADDRESSES = 15;
 
   private final TestScene scene = new TestScene(new MemoryStore(), Witness.NOBODY);
 
@@ -96,7 +97,7 @@ class WideRulesTest {
     dropsOnlyWhatItNames();
     scene.perform("set AddressSet nodes " + addresses(ADDRESSES + 1));
     assertTrue(flows() - wide <= 2 * 3, "on two hosts: " + (flows() - wide));
-    assertEquals(false, passes(PORTS, "ip 10.0.0.9 > 10.7.120.2 udp 1 > 6640"));
+    assertEquals(false, passes(PORTS, "ip 10.0.0.9 > 10.7.45.2 udp 1 > 6640"));
 
     scene.perform("set AddressSet nodes " + addresses(ADDRESSES));
     scene.perform("set LogicalSwitchPort p%d port_groups=g%d".formatted(PORTS, PORTS));

@@ -1,5 +1,8 @@
 package io.heddle.feature.acl;
 
+import io.heddle.framework.plan.Conjunctions;
+import java.util.Optional;
+import java.util.ArrayList;
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
@@ -48,6 +51,7 @@ public final class AccessRules implements Feature {
             Cases.CASES,
             Acls.STORED,
             Functions.GROUPS),
+        SharedSets.RELATIONS,
         RuleClauses.CLAUSES.relations(),
         List.of(Acls.FAULTS, Rivals.BEFORE));
   }
@@ -135,8 +139,7 @@ public final class AccessRules implements Feature {
     var meaning = packets.meaning();
     var layer = Acls.layer(applied, network);
     for (var table : meaning.tables()) {
-      for (var match : packets.matches()) {
-        if (Cases.decides(packets, table, match, network)) {
+      for (var match : decided(packets, table, network)) {
           var flow = flow(packets, table, match, network);
           if (table == Tables.stateless(meaning.leaving())) {
             out.flow(layer, flow);
@@ -145,9 +148,30 @@ public final class AccessRules implements Feature {
             observed(flow, applied, meaning, network)
                 .forEach(some -> out.flow(layer, some, decision));
           }
-        }
       }
     }
+  }
+
+  /** The matches of the flows by which a rule decides in one of its tables. */
+  private static List<Match> decided(Acls.Packets packets, Table table, Reads network) {
+    var matches = new ArrayList<Match>(packets.matches().size());
+    var place =
+        packets.products().isEmpty()
+            ? Optional.<Conjunctions.Place>empty()
+            : RuleClauses.places(packets.applied(), network).stream()
+                .filter(one -> one.table() == table)
+                .findFirst();
+    for (int i = 0; i < packets.matches().size(); i++) {
+      int index = i;
+      var share =
+          place.flatMap(in -> SharedSets.of(packets, packets.products().get(index), in, network));
+      if (share.isPresent()) {
+        matches.addAll(share.get().results(packets.applied().acl(), network));
+      } else if (Cases.decides(packets, table, packets.matches().get(i), network)) {
+        matches.add(packets.matches().get(i));
+      }
+    }
+    return matches;
   }
 
   /** Returns the flows that decide as this one does, and log and sample packets for the rule. */

@@ -45,7 +45,7 @@ public final class Acls {
   static final int LEAST = StatelessBands.RULES.value();
 
   /** Bits of a conjunction's number for the products of a rule; the rest is for its key. */
-  private static final int PRODUCT_BITS = 12;
+  static final int PRODUCT_BITS = 12;
 
   /** The highest bit of the numbers that follow from a row alone. */
   private static final long PERSISTENT = 0x8000_0000L;

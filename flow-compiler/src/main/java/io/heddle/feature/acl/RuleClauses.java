@@ -62,7 +62,8 @@ final class RuleClauses {
   /** Clauses of rules that match several addresses and ports at once. */
   static final Conjunctions CLAUSES = new Conjunctions("ACL", RULES, RuleClauses::clauses);
 
-  private static List<Conjunctions.Place> places(Applied applied, Reads network) {
+  /** The places of a rule, one for each of its tables. */
+  static List<Conjunctions.Place> places(Applied applied, Reads network) {
     var meaning = network.ask(new MeaningOf(applied.acl()));
     var layer = Acls.layer(applied, network);
     var here = ofClauses(applied, network);
@@ -99,6 +100,14 @@ final class RuleClauses {
         && !network.related(SAME, new Same(everywhere, product)).isEmpty();
   }
 
+  /** Whether this rule has the clauses of a product, which several rules may have in common. */
+  static boolean decides(
+      Applied applied, Conjunctions.Place place, Product product, Reads network) {
+    return !isDecidedEverywhere(applied, place, product, network)
+        && Acls.decider(network.related(SAME, new Same(place, product)), network)
+            .equals(applied.acl());
+  }
+
   private static List<Pair<Clause, Action.Conjunction>> clauses(Applied applied, Reads network) {
     var numbers = Acls.numbers(network.ask(new MeaningOf(applied.acl())));
     var packets = network.ask(new PacketsOf(applied));
@@ -108,14 +117,16 @@ final class RuleClauses {
     for (var place : places(applied, network)) {
       for (int i = 0; i < products.size(); i++) {
         var product = products.get(i);
-        if (!product.clauses().isEmpty()
-            && !isDecidedEverywhere(applied, place, product, network)
-            && Acls.decider(network.related(SAME, new Same(place, product)), network)
-                .equals(applied.acl())) {
-          pairs.addAll(
-              packets.wide()
-                  ? Conjunctions.sharedClauses(product, numbers, i, place, sets)
-                  : Conjunctions.clauses(product, numbers, i, place, sets));
+        if (product.clauses().isEmpty() || !decides(applied, place, product, network)) {
+          continue;
+        }
+        var share = SharedSets.of(packets, product, place, network);
+        if (share.isPresent()) {
+          pairs.addAll(share.get().clauses(sets));
+        } else if (packets.wide()) {
+          pairs.addAll(Conjunctions.sharedClauses(product, numbers, i, place, sets));
+        } else {
+          pairs.addAll(Conjunctions.clauses(product, numbers, i, place, sets));
         }
       }
     }

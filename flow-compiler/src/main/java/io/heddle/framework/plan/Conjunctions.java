@@ -182,7 +182,7 @@ public final class Conjunctions {
       int number,
       Place place,
       Function<String, AddressSource> sets) {
-    return numbered(placed(product, place, sets), numbers.of(product, number));
+    return numbered(placed(product.clauses(), place, sets), numbers.of(product, number));
   }
 
   /**
@@ -196,15 +196,16 @@ public final class Conjunctions {
       Place place,
       Function<String, AddressSource> sets) {
     var everywhere = new Place(new Layer.Pipeline(), place.table(), place.priority(), Match.ALL);
-    var all = placed(product, everywhere, sets);
+    var all = new ArrayList<>(placed(product.clauses(), everywhere, sets));
     all.add(new Clause(place, ALL_PACKETS, Optional.empty()));
     return numbered(all, numbers.of(product, number));
   }
 
-  private static List<Clause> placed(
-      Product product, Place place, Function<String, AddressSource> sets) {
+  /** Returns the clauses in a place, for a caller that numbers its conjunctions itself. */
+  public static List<Clause> placed(
+      List<Product.Clause> clauses, Place place, Function<String, AddressSource> sets) {
     var all = new ArrayList<Clause>();
-    for (var clause : product.clauses()) {
+    for (var clause : clauses) {
       var source =
           clause instanceof Product.Members members
               ? Optional.of(sets.apply(members.set()))

@@ -57,6 +57,13 @@ public sealed interface Layer {
   record Groups(long set) implements Layer {}
 
   /**
+   * Flows of large address sets that many rules share, for the chassis with one of these rules.
+   *
+   * @param conjunction the ID that the flows are clauses of
+   */
+  record Sets(int conjunction) implements Layer {}
+
+  /**
    * Flows of a load balancer group. Every chassis has them that has a switch or router with this
    * group.
    */

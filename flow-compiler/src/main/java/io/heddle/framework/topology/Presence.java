@@ -52,6 +52,9 @@ public final class Presence {
   public static final Relation<UUID, UUID> KNOWING_ROUTERS =
       Relation.union("SWITCHES_KNOWING_ROUTERS");
 
+  /** The chassis that need each {@link Layer.Sets}. No relation can read this union. */
+  public static final Relation<Layer, UUID> WITH_SETS = Relation.union("CHASSIS_WITH_SETS");
+
   /**
    * The routers of a provider network up to which all its hosts know their addresses. That saves an
    * ARP request for each router, and costs about 16 flows.
