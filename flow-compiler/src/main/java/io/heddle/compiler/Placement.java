@@ -41,11 +41,12 @@ record Placement(UUID chassis) implements Query<Placement.Layers> {
   record OfLayer(Layer layer) implements Query<Holders> {
     @Override
     public Holders answer(Reads network) {
-      var all = switch (layer) {
-        case Layer.Peer _ -> TunnelPeers.CHASSIS;
-        case Layer.Sets _ -> Presence.WITH_SETS;
-        default -> Presence.CHASSIS;
-      };
+      var all =
+          switch (layer) {
+            case Layer.Peer _ -> TunnelPeers.CHASSIS;
+            case Layer.Sets _ -> Presence.WITH_SETS;
+            default -> Presence.CHASSIS;
+          };
       return new Holders(ImmutableSet.copyOf(network.related(all, layer)));
     }
   }

@@ -1,6 +1,5 @@
 package io.heddle.compiler;
 
-import io.heddle.runtime.Threshold;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -20,6 +19,7 @@ import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Edit;
 import io.heddle.packets.Liveness;
+import io.heddle.runtime.Threshold;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

@@ -95,7 +95,9 @@ class SetLocalityTest {
     var large = ruled(shape, LARGE, 6);
     int before = flows(large.network());
     Work.assertLocal(
-        "one more rule", number -> work(small, shape, number), number -> work(large, shape, number));
+        "one more rule",
+        number -> work(small, shape, number),
+        number -> work(large, shape, number));
     int added = flows(large.network()) - before;
     assertTrue(added < LARGE / 4, "five rules added " + added + " flows");
     assertEquals(Network.of(Features.ALL, large.snapshot()).hashes(), large.network().hashes());

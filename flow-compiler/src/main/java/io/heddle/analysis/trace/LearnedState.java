@@ -1,6 +1,5 @@
 package io.heddle.analysis.trace;
 
-import io.heddle.framework.pipeline.NatRules;
 import io.heddle.framework.flow.Action;
 import io.heddle.framework.flow.Bits;
 import io.heddle.framework.flow.ConnectionState;
@@ -12,6 +11,7 @@ import io.heddle.framework.flow.StatefulActions.NatRule;
 import io.heddle.framework.flow.Table;
 import io.heddle.framework.pipeline.BackendZones;
 import io.heddle.framework.pipeline.NatChanges;
+import io.heddle.framework.pipeline.NatRules;
 import io.heddle.framework.plan.UnitKey;
 import io.vavr.collection.HashMap;
 import io.vavr.collection.LinkedHashMap;

@@ -1,8 +1,5 @@
 package io.heddle.feature.acl;
 
-import io.heddle.framework.plan.Conjunctions;
-import java.util.Optional;
-import java.util.ArrayList;
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
@@ -17,6 +14,7 @@ import io.heddle.framework.flow.Flow;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.Punt;
 import io.heddle.framework.flow.Table;
+import io.heddle.framework.plan.Conjunctions;
 import io.heddle.framework.plan.Coverage;
 import io.heddle.framework.plan.Decision;
 import io.heddle.framework.plan.Emission;
@@ -25,8 +23,10 @@ import io.heddle.framework.punt.PacketIns;
 import io.heddle.framework.rule.RulePlaces;
 import io.heddle.model.problem.Impact;
 import io.heddle.v1.Acl;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
@@ -140,14 +140,14 @@ public final class AccessRules implements Feature {
     var layer = Acls.layer(applied, network);
     for (var table : meaning.tables()) {
       for (var match : decided(packets, table, network)) {
-          var flow = flow(packets, table, match, network);
-          if (table == Tables.stateless(meaning.leaving())) {
-            out.flow(layer, flow);
-          } else {
-            var decision = Decision.of(applied.acl());
-            observed(flow, applied, meaning, network)
-                .forEach(some -> out.flow(layer, some, decision));
-          }
+        var flow = flow(packets, table, match, network);
+        if (table == Tables.stateless(meaning.leaving())) {
+          out.flow(layer, flow);
+        } else {
+          var decision = Decision.of(applied.acl());
+          observed(flow, applied, meaning, network)
+              .forEach(some -> out.flow(layer, some, decision));
+        }
       }
     }
   }

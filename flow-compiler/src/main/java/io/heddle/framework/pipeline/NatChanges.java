@@ -40,10 +40,14 @@ public final class NatChanges {
   public static List<NatRule> outdated(Set<NatRule> lost, Set<NatRule> gained, NatRules after) {
     var outdated = new ArrayList<NatRule>();
     var gone = lost.stream().filter(rule -> !after.contains(rule)).toList();
-    var fresh = gained.stream().filter(rule -> after.contains(rule) && !lost.contains(rule)).collect(ImmutableSet.toImmutableSet());
+    var fresh =
+        gained.stream()
+            .filter(rule -> after.contains(rule) && !lost.contains(rule))
+            .collect(ImmutableSet.toImmutableSet());
     var ofGone = NatRules.of(gone);
     for (var removed : gone) {
-      if (!alwaysGetTheirResult(removed, deciders(removed, removed.rank(), after.overlapping(removed)))) {
+      if (!alwaysGetTheirResult(
+          removed, deciders(removed, removed.rank(), after.overlapping(removed)))) {
         outdated.add(removed);
         if (removed.leaving() && removed.result().isEmpty()) {
           // A distributed router stores an exempted connection only by its first reply.
@@ -95,9 +99,7 @@ public final class NatChanges {
 
   /** Splits connections by their sources if one {@link #filter} would also find valid ones. */
   public static List<NatRule> narrowed(
-      NatRule connections,
-      NatRules rules,
-      Function<NatRule, Optional<List<Address>>> sources) {
+      NatRule connections, NatRules rules, Function<NatRule, Optional<List<Address>>> sources) {
     if (isSingle(connections) || !hitsValid(connections, rules)) {
       return List.of(connections);
     }

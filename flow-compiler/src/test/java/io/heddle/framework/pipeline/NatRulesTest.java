@@ -19,7 +19,9 @@ class NatRulesTest {
   private Address address(boolean ipv4) {
     long top = random.nextInt(4);
     long bottom = random.nextInt(4);
-    return ipv4 ? Address.ipv4(top << 30 | bottom) : new Address(128, top << 62, top << 63 | bottom);
+    return ipv4
+        ? Address.ipv4(top << 30 | bottom)
+        : new Address(128, top << 62, top << 63 | bottom);
   }
 
   private Optional<Address> maybe(boolean ipv4) {
@@ -62,8 +64,10 @@ class NatRulesTest {
           HashMultiset.create(all.stream().filter(rule -> overlap(rule, asked)).toList()),
           HashMultiset.create(index.overlapping(asked)));
       var ip = Optional.of(asked.network());
-      assertEquals(all.stream().map(NatRule::result).anyMatch(ip::equals), index.hasResult(ip.get()));
-      assertEquals(all.stream().map(NatRules::external).anyMatch(ip::equals), index.hasExternal(ip.get()));
+      assertEquals(
+          all.stream().map(NatRule::result).anyMatch(ip::equals), index.hasResult(ip.get()));
+      assertEquals(
+          all.stream().map(NatRules::external).anyMatch(ip::equals), index.hasExternal(ip.get()));
       assertEquals(all.isEmpty(), index.isEmpty());
     }
   }

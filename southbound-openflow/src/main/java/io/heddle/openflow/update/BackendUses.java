@@ -1,19 +1,17 @@
 package io.heddle.openflow.update;
 
-import java.util.Objects;
-import io.heddle.framework.pipeline.NatRules;
-import com.google.common.collect.HashMultimap;
-import com.google.common.collect.SetMultimap;
 import io.heddle.framework.flow.Bits;
 import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.StatefulActions.BackendUse;
 import io.heddle.framework.flow.StatefulActions.NatRule;
+import io.heddle.framework.pipeline.NatRules;
 import io.heddle.model.net.Address;
 import io.heddle.openflow.message.NatNotes;
 import io.heddle.openflow.message.Notes;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 
 /** The back ends whose connections end when the last flow of a switch that declares them goes. */
@@ -29,7 +27,8 @@ public final class BackendUses {
     if (now == 0) {
       use.rule().ifPresent(this::remove);
     } else {
-      use.rule().ifPresent(rule -> rules.computeIfAbsent(rule.zone(), _ -> new NatRules()).add(rule));
+      use.rule()
+          .ifPresent(rule -> rules.computeIfAbsent(rule.zone(), _ -> new NatRules()).add(rule));
     }
     return now == more;
   }

@@ -1,6 +1,5 @@
 package io.heddle.openflow.update;
 
-import io.heddle.framework.pipeline.NatRules;
 import com.google.common.collect.Sets;
 import io.heddle.framework.flow.Bits;
 import io.heddle.framework.flow.Flow;
@@ -10,6 +9,7 @@ import io.heddle.framework.pipeline.BackendZones;
 import io.heddle.framework.pipeline.MovingConnections;
 import io.heddle.framework.pipeline.NatAddresses;
 import io.heddle.framework.pipeline.NatChanges;
+import io.heddle.framework.pipeline.NatRules;
 import io.heddle.model.net.Address;
 import io.heddle.openflow.message.MessageBuffer;
 import io.heddle.openflow.message.Protocol;
