@@ -78,14 +78,16 @@ class HostJoinAndLeaveTest extends EnrolmentFixture {
   }
 
   @Test
-  void theSecretCanStayOffAllCommandLines() throws Exception {
+  void theSecretStaysOffAllCommandLines() throws Exception {
     Needs.programs("strace");
-    var start = rack.getCommand().substring(0, rack.getCommand().indexOf(" 'rack/"));
-    Files.writeString(top.resolve("token"), rack.getToken() + "\r\n");
-    var traced = start.replace("sh -c", "strace -f -s 99999 -e execve -o /run/calls sh -c");
-    host.prints(traced + " --token-file - --name h1 <" + top.resolve("token"), "h1 has joined");
+    var printed = Files.writeString(top.resolve("printed"), joining("h1") + "\n");
+    host.prints("strace -f -s 99999 -e execve -o /run/calls sh " + printed, "h1 has joined");
     host.succeeds("grep -q 'execve.*curl' /run/calls");
     host.succeeds("! grep -q " + JoinToken.parse(rack.getToken()).secret() + " /run/calls");
+    var start = rack.getCommand().replaceFirst("echo '[^']*' \\| (.*) --token-file -.*", "$1");
+    var file = Files.writeString(top.resolve("token"), rack.getToken() + "\r\n");
+    host.prints(
+        "heddle-join leave && " + start + " --name h3 --token-file " + file, "h3 has joined");
     host.succeeds("heddle-join leave && echo " + quoted(rack.getCommand()) + " >/run/token");
     host.prints(start + " --token-file /run/token --name h2", "h2 has joined");
     host.fails(start + " --token-file /dev/null", "the token is incomplete");

@@ -80,7 +80,10 @@ final class HostMachine implements AutoCloseable {
 
   /** Leaves the machine as that release's join has left it. */
   void joinAsOf(String release, String command) throws IOException {
-    var arguments = command.substring(command.indexOf(" && "));
+    var arguments =
+        command
+            .substring(command.indexOf(" && "))
+            .replaceFirst("echo ('[^']*') \\| (.*) --token-file -", "$2 $1");
     succeeds(
         "s=$(released %1$s)%2$s && released %1$s >$folder/heddle-join"
             .formatted(release, arguments));

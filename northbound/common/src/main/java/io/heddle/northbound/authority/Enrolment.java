@@ -157,11 +157,12 @@ public final class Enrolment {
   /**
    * curl checks a pinned key also with -k. In a pipe, the shell would hide that curl has failed.
    */
+  /** The shell itself runs echo, so no process has the token of a host or client as an argument. */
   private String command(Enrolled.Type type, JoinToken token) {
     return type == Enrolled.Type.MEMBER
         ? "heddle join '" + token.text() + "'"
-        : "s=$(curl -fsSgk --noproxy '*' --pinnedpubkey sha256//%s 'https://%s/join') && sh -c \"$s\" heddle-join %s '%s'"
-            .formatted(pin, server, type, token.text());
+        : "s=$(curl -fsSgk --noproxy '*' --pinnedpubkey sha256//%s 'https://%s/join') && echo '%s' | sh -c \"$s\" heddle-join %s --token-file -"
+            .formatted(pin, server, token.text(), type);
   }
 
   /** Revokes in the name of this member. */

@@ -5,7 +5,7 @@ read_token() {
   if [ -n "$token_file" ]; then
     [ -z "$token" ] || fail "give either a token or --token-file"
     # The file may have the whole printed command.
-    token=$(sed -n "s|.*heddle-join [a-z]* '||; s|'.*||; s|[[:space:]]||g; /@/p" "$token_file") || fail "cannot read $token_file"
+    token=$(sed -n "s|.* echo '||; s|.*heddle-join [a-z]* '||; s|'.*||; s|[[:space:]]||g; /@/p" "$token_file") || fail "cannot read $token_file"
   fi
   case $token in */*/*@*:*) ;; *) fail "the token is incomplete; copy the whole line that \"heddlectl invite\" prints" ;; esac
   name=${chosen_name:-${token%%/*}} server=${token##*@} rest=${token#*/}
