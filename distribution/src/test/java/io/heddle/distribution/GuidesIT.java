@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -117,6 +118,18 @@ class GuidesIT {
   @Tag("long")
   void ovnKubernetes() throws Exception {
     addControllerAndHost();
-    site.follow("ovn-kubernetes.md");
+    for (var step : Guide.steps("ovn-kubernetes.md", "1. Open the databases to the nodes")) {
+      site.on(step.machine()).succeed("cd /tmp\n" + step.commands());
+    }
+    site.on("hv1")
+        .succeed(
+            invitation("controller", "client ovnkube-hv1 --role write")
+                + " --folder /etc/ovn/heddle");
+    site.follow("ovn-kubernetes.md", "printf ");
+    site.awaitOutput(
+        new Guide.Step(
+            "hv1",
+            "ovs-vsctl --columns=is_connected list Controller",
+            Optional.of("is_connected : true")));
   }
 }
