@@ -676,6 +676,10 @@ spec:
           args: [/opt/heddle/bin/heddle, run]
           env:
             - {name: HEDDLE_DATA, value: /var/lib/heddle/data}
+            # For heddlectl in this container.
+            - {name: HEDDLE_CA, value: /var/lib/heddle/authority.pem}
+            - {name: HEDDLE_CERTIFICATE, value: /var/lib/heddle/certificate.pem}
+            - {name: HEDDLE_KEY, value: /var/lib/heddle/key.pem}
             - {name: HEDDLE_OPENFLOW_PORT, value: "6653"}
             - {name: HEDDLE_KUBERNETES_ENABLED, value: "true"}
             - {name: HEDDLE_KUBERNETES_SERVICE_NETWORKS, value: ""}

@@ -105,6 +105,12 @@ def system_pod(component, node="n1"):
     return until(f"pod of {component} on {node}", lambda: get(f"{SYSTEM}/pods?{query}")["items"])[0]
 
 
+def own_files(ca, certificate, key):
+    """Options with which root on a controller's node uses the controller's certificate."""
+    folder = "/var/lib/heddle-kubernetes/controller"
+    return f"{ca} {folder}/authority.pem {certificate} {folder}/certificate.pem {key} {folder}/key.pem"
+
+
 def heddlectl(*arguments, node=CONTROL, **options):
     pod = system_pod("controller", node)["metadata"]["name"]
     return kubectl("-n", "heddle-system", "exec", "-i", pod, "--", "/opt/heddle/bin/heddlectl", *arguments, **options)

@@ -7,7 +7,7 @@ import time
 import unittest
 from pathlib import Path
 
-from cluster import CONTROL, HERE, api, create, delete, get, heddlectl, on, run, until
+from cluster import CONTROL, HERE, api, create, delete, get, heddlectl, on, own_files, run, until
 from traffic import KINDS, N1, N2, OUT, Case, expect, faults
 from workloads import pods, service
 
@@ -38,8 +38,9 @@ def await_event(name, text):
 
 def page(pod):
     """The fields that the web page shows for a pod."""
-    url = f"http://127.0.0.1:9654/data/row?kind=LogicalSwitchPort&id={pod}"
-    return {f["name"]: f["texts"] for f in json.loads(on(CONTROL, f"curl -fsS --noproxy '*' '{url}'"))["fields"]}
+    url = f"https://127.0.0.1:9654/data/row?kind=LogicalSwitchPort&id={pod}"
+    answer = on(CONTROL, f"curl -fsS --noproxy '*' {own_files('--cacert', '--cert', '--key')} '{url}'")
+    return {f["name"]: f["texts"] for f in json.loads(answer)["fields"]}
 
 
 def ingress(target):
@@ -87,7 +88,8 @@ def start_bgp(test):
     peer = {"kind": "BgpPeer", "name": "out", "address": OUT.addresses[0], "local_as": 65000}
     heddlectl("apply", "-", stdin=json.dumps([peer]))
     test.addCleanup(heddlectl, "delete", "BgpPeer", "out")
-    router = "ovn-nbctl --db=tcp:127.0.0.1:6641 set Logical_Router k8s.router options:dynamic-routing"
+    nbctl = f"ovn-nbctl --db=ssl:127.0.0.1:6641 {own_files('-C', '-c', '-p')}"
+    router = f"{nbctl} set Logical_Router k8s.router options:dynamic-routing"
     on("n1", f"{router}=true options:dynamic-routing-redistribute=lb")
     test.addCleanup(on, "n1", f"{router}=false")
 

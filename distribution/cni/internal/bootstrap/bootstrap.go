@@ -32,6 +32,7 @@ const (
 	authorityFile   = "authority.pem"
 	keyFile         = "key.pem"
 	certificateFile = "certificate.pem"
+	accessFile      = "roles"    // the controller's access.file
 	serverFile      = "server"   // the API server's URL
 	settingsFile    = "settings" // a line "VARIABLE=VALUE" for each setting; empty if the node has no controller
 )

@@ -227,3 +227,21 @@ func TestSuperviseFollowsTheSettings(t *testing.T) {
 		t.Errorf("the end of the command gives %v", err)
 	}
 }
+
+func TestLocalClientsNeedACertificateAlsoWithoutTLSBetweenNodes(t *testing.T) {
+	c := controllerWithPods(t)
+	c.Lifetime = time.Hour
+	check(t, c.certify(pki.Authority{}))
+	first := read(c.Folder, certificateFile)
+	check(t, pki.Check(first, read(c.Folder, keyFile), read(c.Folder, authorityFile), "controller_n2", time.Now()))
+	check(t, c.certify(pki.Authority{}))
+	if string(first) != string(read(c.Folder, certificateFile)) {
+		t.Error("a valid certificate was replaced")
+	}
+	settings := string(c.settings(members{"n2": c.Address}))
+	for _, line := range []string{"GRPC_TLS=true", "NORTHBOUND_TLS=true", "CLUSTER_INSECURE=true"} {
+		if !strings.Contains(settings, "HEDDLE_"+line) {
+			t.Errorf("%s is missing in %s", line, settings)
+		}
+	}
+}

@@ -61,22 +61,39 @@ func (c *Controller) reconcile(ctx context.Context) (err error) {
 		}
 		return update(c.Folder, settingsFile, nil)
 	}
-	if c.TLS {
-		err := certify(c.Folder, memberName(c.Node), authority.Certificate, time.Now(), func(text []byte) ([]byte, error) {
-			request, err := pki.ParseRequest(text)
-			if err != nil {
-				return nil, err
-			}
-			return authority.Sign(request, pki.Controller, time.Now(), c.Lifetime)
-		})
-		if err != nil {
-			return err
-		}
+	if err := c.certify(authority); err != nil {
+		return err
+	}
+	// Only the metrics have no TLS, so the second line opens nothing else.
+	roles := "admin certificate " + memberName(c.Node) + "\nread loopback\n"
+	if err := update(c.Folder, accessFile, []byte(roles)); err != nil {
+		return err
 	}
 	if err := update(c.Folder, membersFile, []byte(all.String())); err != nil {
 		return err
 	}
 	return update(c.Folder, settingsFile, c.settings(all))
+}
+
+// certify keeps the controller's certificate valid. Without TLS between nodes, only local clients need it, and it gets
+// an authority of its own.
+func (c *Controller) certify(authority pki.Authority) (err error) {
+	name, now := memberName(c.Node), time.Now()
+	if !c.TLS {
+		if pki.Check(read(c.Folder, certificateFile), read(c.Folder, keyFile), read(c.Folder, authorityFile), name, now) == nil {
+			return nil
+		}
+		if authority, err = pki.NewAuthority(now); err != nil {
+			return err
+		}
+	}
+	return certify(c.Folder, name, authority.Certificate, now, func(text []byte) ([]byte, error) {
+		request, err := pki.ParseRequest(text)
+		if err != nil {
+			return nil, err
+		}
+		return authority.Sign(request, pki.Controller, now, c.Lifetime)
+	})
 }
 
 // authority reads the authority from the Secret, or creates it if that is empty. If two controllers create one at the
@@ -182,14 +199,20 @@ func (c *Controller) settings(all members) []byte {
 		"OPENFLOW_ADDRESS": c.Address,
 		"OVSDB_ADDRESS":    c.Address,
 		"OVSDB_PORT":       fmt.Sprint(c.OVSDBPort),
+		"TLS_KEY":          filepath.Join(c.Folder, keyFile),
+		"TLS_CERTIFICATE":  filepath.Join(c.Folder, certificateFile),
+		"TLS_AUTHORITIES":  filepath.Join(c.Folder, authorityFile),
+		"ACCESS_FILE":      filepath.Join(c.Folder, accessFile),
+	}
+	// A pod with hostNetwork shares the loopback, chooses its Unix user, and can capture a token there.
+	for _, endpoint := range []string{"GRPC", "HTTP", "NORTHBOUND", "SOUTHBOUND", "WEB"} {
+		settings[endpoint+"_TLS"] = "true"
 	}
 	if c.TLS {
-		settings["TLS_KEY"] = filepath.Join(c.Folder, keyFile)
-		settings["TLS_CERTIFICATE"] = filepath.Join(c.Folder, certificateFile)
-		settings["TLS_AUTHORITIES"] = filepath.Join(c.Folder, authorityFile)
 		settings["OPENFLOW_TLS"], settings["OVSDB_TLS"], settings["CLUSTER_TLS"] = "true", "true", "true"
 	} else {
-		// The administrator has turned off the only proof that a machine is a node.
+		// The administrator has turned off the only proof that a machine is a node or a member.
+		settings["CLUSTER_INSECURE"] = "true"
 		settings["HOSTS_ADMITTED"] = "0.0.0.0/0,::/0"
 	}
 	var lines []string

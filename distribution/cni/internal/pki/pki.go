@@ -12,12 +12,15 @@ import (
 	"encoding/pem"
 	"errors"
 	"math/big"
+	"net"
+	"slices"
 	"time"
 )
 
 const (
 	authorityLifetime = 20 * 365 * 24 * time.Hour
 	clockSkew         = 5 * time.Minute // certificates are valid this long before they are made
+	loopback          = "127.0.0.1"     // where heddlectl reaches the controller of its pod
 )
 
 // Role determines for which end of a connection a certificate is valid.
@@ -106,6 +109,9 @@ func (a Authority) Sign(request Request, role Role, now time.Time, lifetime time
 	}
 	wanted := template(request.Name, now, lifetime)
 	wanted.KeyUsage, wanted.ExtKeyUsage = x509.KeyUsageDigitalSignature, role
+	if serves(wanted) {
+		wanted.IPAddresses = []net.IP{net.ParseIP(loopback)}
+	}
 	return sign(wanted, issuer, request.key, pair.PrivateKey)
 }
 
@@ -122,6 +128,9 @@ func Check(certificate, key, authority []byte, name string, now time.Time) error
 	if own.Subject.CommonName != name {
 		return errors.New("the certificate has the name " + own.Subject.CommonName)
 	}
+	if serves(own) && own.VerifyHostname(loopback) != nil {
+		return errors.New("the certificate lacks the address " + loopback)
+	}
 	if now.After(own.NotAfter.Add(-(own.NotAfter.Sub(own.NotBefore) - clockSkew) / 3)) {
 		return errors.New("the certificate expires at " + own.NotAfter.Format(time.RFC3339))
 	}
@@ -129,6 +138,10 @@ func Check(certificate, key, authority []byte, name string, now time.Time) error
 	roots.AppendCertsFromPEM(authority)
 	_, err = own.Verify(x509.VerifyOptions{Roots: roots, CurrentTime: now, KeyUsages: Node})
 	return err
+}
+
+func serves(certificate *x509.Certificate) bool {
+	return slices.Contains(certificate.ExtKeyUsage, x509.ExtKeyUsageServerAuth)
 }
 
 func template(name string, now time.Time, lifetime time.Duration) *x509.Certificate {

@@ -54,6 +54,10 @@ spec:
           args: [/opt/heddle/bin/heddle, run]
           env:
             - {name: HEDDLE_DATA, value: /var/lib/heddle/data}
+            # For heddlectl in this container.
+            - {name: HEDDLE_CA, value: /var/lib/heddle/authority.pem}
+            - {name: HEDDLE_CERTIFICATE, value: /var/lib/heddle/certificate.pem}
+            - {name: HEDDLE_KEY, value: /var/lib/heddle/key.pem}
             {{- with .Values.controller.heap }}
             - {name: HEDDLE_HEAP, value: {{ quote . }}}
             {{- end }}
