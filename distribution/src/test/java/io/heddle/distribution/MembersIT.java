@@ -69,6 +69,24 @@ class MembersIT {
     done(running.get("m1").console("heddle:backup", "--stale-ok", backup));
   }
 
+  @Test
+  void aMemberWithoutTlsNeedsAnExplicitSetting() throws Exception {
+    var ports = Ports.free();
+    var settings = new TreeMap<String, String>();
+    try (var free = new ServerSocket(0)) {
+      settings.put("HEDDLE_CLUSTER_MEMBERS", "m1=127.0.0.1:" + free.getLocalPort());
+    }
+    settings.put("HEDDLE_CLUSTER_MEMBER", "m1");
+    try (var member = Instance.launch(folder.resolve("refused"), ports, "127.0.0.1", settings)) {
+      var line = member.awaitLine("Heddle does not start", PATIENCE);
+      assertTrue(line.contains("HEDDLE_CLUSTER_TLS=true"), line);
+    }
+    settings.put("HEDDLE_CLUSTER_INSECURE", "true");
+    try (var member = Instance.launch(folder.resolve("m1"), ports, "127.0.0.1", settings)) {
+      member.awaitLine("Heddle is ready", PATIENCE);
+    }
+  }
+
   /**
    * Members connect to each other, so they trust both authorities, as docs/security.md explains.
    */

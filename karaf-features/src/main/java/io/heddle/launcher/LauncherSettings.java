@@ -72,6 +72,7 @@ final class LauncherSettings {
           Map.entry("web.port", "" + WebServer.DEFAULT_PORT),
           Map.entry("web.tls", "false"),
           Map.entry("web.names", ""),
+          Map.entry("cluster.insecure", "false"),
           Map.entry(Admission.SETTING, ""),
           Map.entry("ipfix.port", "" + OvsdbSettings.IPFIX_PORT),
           Map.entry("backup.interval", ""),
@@ -261,7 +262,7 @@ final class LauncherSettings {
    */
   void checkTls() throws StartFailure {
     for (var key : new TreeSet<>(properties.stringPropertyNames())) {
-      if (key.endsWith(".tls")) {
+      if (key.endsWith(".tls") || key.equals("cluster.insecure")) {
         isTrue(key);
       } else {
         text(key);

@@ -21,7 +21,7 @@ final class UnknownSettings {
           southbound.address southbound.port southbound.tls
           metrics.address metrics.port metrics.tls
           web.address web.port web.tls web.names ipfix.port
-          cluster.member cluster.members cluster.address cluster.port cluster.tls
+          cluster.member cluster.members cluster.address cluster.port cluster.tls cluster.insecure
           ssh.address ssh.port
           backup.interval backup.folder backup.keep
           kubernetes.enabled kubernetes.server kubernetes.config kubernetes.service.networks

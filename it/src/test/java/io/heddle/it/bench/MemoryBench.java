@@ -139,7 +139,13 @@ class MemoryBench {
         members.add(
             new Controller(
                 folder.resolve(name),
-                Map.of("HEDDLE_CLUSTER_MEMBERS", list, "HEDDLE_CLUSTER_MEMBER", name)));
+                Map.of(
+                    "HEDDLE_CLUSTER_MEMBERS",
+                    list,
+                    "HEDDLE_CLUSTER_MEMBER",
+                    name,
+                    "HEDDLE_CLUSTER_INSECURE",
+                    "true")));
       }
       members.forEach(Controller::awaitReady);
       members.forEach(Controller::awaitCompiled);

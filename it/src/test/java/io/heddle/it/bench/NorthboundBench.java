@@ -134,8 +134,12 @@ class NorthboundBench {
             new Distribution(
                 Files.createDirectory(folder.resolve(member)),
                 Map.of(
-                    "HEDDLE_CLUSTER_MEMBERS", list,
-                    "HEDDLE_CLUSTER_MEMBER", member)));
+                    "HEDDLE_CLUSTER_MEMBERS",
+                    list,
+                    "HEDDLE_CLUSTER_INSECURE",
+                    "true",
+                    "HEDDLE_CLUSTER_MEMBER",
+                    member)));
       }
       references = ReferenceDatabase.cluster(folder, 3);
       compare(controllers, Map.of(SYNCING, references));

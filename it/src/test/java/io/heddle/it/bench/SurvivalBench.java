@@ -84,6 +84,7 @@ class SurvivalBench {
         if (MEMBERS > 1) {
           settings.put("HEDDLE_CLUSTER_MEMBER", name);
           settings.put("HEDDLE_CLUSTER_MEMBERS", String.join(",", all));
+          settings.put("HEDDLE_CLUSTER_INSECURE", "true");
         }
         members.add(new Distribution(Files.createDirectory(folder.resolve(name)), settings));
       }

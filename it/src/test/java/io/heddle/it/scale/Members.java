@@ -79,6 +79,7 @@ final class Members implements ControlPlane {
         var all = new HashMap<>(settings);
         if (count > 1) {
           all.putAll(Map.of("HEDDLE_CLUSTER_MEMBER", name, "HEDDLE_CLUSTER_MEMBERS", list));
+          all.put("HEDDLE_CLUSTER_INSECURE", "true");
         }
         if (!secured.isEmpty()) {
           all.putAll(tlsSettings(certificates.controller(name), access));

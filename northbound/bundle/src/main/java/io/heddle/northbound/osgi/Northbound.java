@@ -102,6 +102,8 @@ public final class Northbound {
 
     boolean cluster_tls() default false;
 
+    boolean cluster_insecure() default false;
+
     int start_timeout() default 120;
 
     String backup_interval() default "";
@@ -297,11 +299,19 @@ public final class Northbound {
 
   private static Optional<MemberList> members(Config config) {
     try {
-      return MemberList.parse(
-          config.cluster_member(),
-          config.cluster_members(),
-          config.cluster_address(),
-          config.cluster_port());
+      var members =
+          MemberList.parse(
+              config.cluster_member(),
+              config.cluster_members(),
+              config.cluster_address(),
+              config.cluster_port());
+      if (members.isPresent() && !config.cluster_tls() && !config.cluster_insecure()) {
+        throw new IllegalArgumentException(
+            "cluster.members needs cluster.tls (HEDDLE_CLUSTER_TLS=true), because without TLS each"
+                + " machine or local user that reaches a member can change all networks. If only"
+                + " the members can reach these ports, set HEDDLE_CLUSTER_INSECURE=true instead");
+      }
+      return members;
     } catch (IllegalArgumentException e) {
       throw new StoreOpenException(Reason.CONFIGURATION, e.getMessage(), e);
     }
