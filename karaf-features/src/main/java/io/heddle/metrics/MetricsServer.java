@@ -3,6 +3,7 @@ package io.heddle.metrics;
 import com.google.protobuf.ByteString;
 import io.heddle.northbound.access.Endpoint;
 import io.heddle.northbound.access.Role;
+import io.heddle.northbound.http.HostNames;
 import io.heddle.northbound.http.HttpCall;
 import io.heddle.northbound.http.HttpListener;
 import io.heddle.northbound.http.HttpReply;
@@ -13,7 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** Serves the metrics at {@value #PATH} to clients with the role "read". */
+/** Serves the metrics at {@value #PATH} to local users, and to clients with the role "read". */
 public final class MetricsServer implements AutoCloseable {
   static final String PATH = "/metrics";
 
@@ -22,18 +23,25 @@ public final class MetricsServer implements AutoCloseable {
   private static final String TYPE = "text/plain; version=0.0.4; charset=utf-8";
 
   private final Supplier<String> metrics;
+  private final HostNames names;
   private final Endpoint endpoint;
   private final HttpListener server;
 
   /**
+   * @param names the DNS names by which local clients may reach it, separated by commas
    * @param metrics returns the text
    * @param tls empty for plain HTTP
    * @throws IOException if the address is not available
    */
   public MetricsServer(
-      InetSocketAddress listen, Supplier<String> metrics, Endpoint endpoint, Optional<Tls> tls)
+      InetSocketAddress listen,
+      String names,
+      Supplier<String> metrics,
+      Endpoint endpoint,
+      Optional<Tls> tls)
       throws IOException {
     this.metrics = metrics;
+    this.names = HostNames.of(names);
     this.endpoint = endpoint;
     this.server =
         new HttpListener("heddle-metrics", listen, tls, MetricsLimits.REQUESTS, this::answer);
@@ -45,11 +53,13 @@ public final class MetricsServer implements AutoCloseable {
 
   private HttpReply answer(HttpCall call) {
     var client = endpoint.client(call.credentials());
-    if (!call.uri().getPath().equals(PATH)) {
+    if (call.credentials().onlyLocal() && names.own(call).isEmpty()) {
+      return HttpReply.text(403, HostNames.UNKNOWN + "\n");
+    } else if (!call.uri().getPath().equals(PATH)) {
       return HttpReply.text(404, "The metrics are at " + PATH + ".\n");
     } else if (!call.method().equals("GET")) {
       return HttpReply.text(405, "Only GET is supported.\n");
-    } else if (!client.hasRole(Role.READ)) {
+    } else if (!client.mayReadMetrics()) {
       var why = client.refuse("reading metrics", Role.READ) + "\n";
       return HttpReply.text(client.isAnonymous() ? 401 : 403, why)
           .with(Map.of("WWW-Authenticate", "Bearer"));

@@ -4,6 +4,7 @@ import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import io.heddle.northbound.access.Endpoint;
 import io.heddle.northbound.access.Role;
+import io.heddle.northbound.http.HostNames;
 import io.heddle.northbound.http.HttpCall;
 import io.heddle.northbound.http.HttpListener;
 import io.heddle.northbound.http.HttpReply;
@@ -75,7 +76,7 @@ public final class WebServer implements AutoCloseable {
       throws IOException {
     this.data = new WebData(sources);
     this.endpoint = endpoint;
-    this.origins = Origins.of(names);
+    this.origins = new Origins(HostNames.of(names));
     this.server =
         new HttpListener(
             "heddle-web", listen, tls, WebLimits.REQUESTS, call -> protect(answer(call)));

@@ -13,12 +13,15 @@ import io.heddle.tls.Tls;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.Test;
@@ -31,7 +34,8 @@ class MetricsServerTest {
   @TempDir private Path folder;
 
   private static MetricsServer serve(AccessControl access, Optional<Tls> tls) throws IOException {
-    return new MetricsServer(ANY, () -> "heddle 1\n", new Endpoint("metrics", "m1", access), tls);
+    return new MetricsServer(
+        ANY, "proxy.example", () -> "heddle 1\n", new Endpoint("metrics", "m1", access), tls);
   }
 
   private AccessControl roles(String lines) throws Exception {
@@ -59,6 +63,26 @@ class MetricsServerTest {
       var answer = get(server, "/metrics");
       assertEquals("200 heddle 1\n", answer.statusCode() + " " + answer.body());
       assertEquals(404, get(server, "/").statusCode());
+    }
+  }
+
+  @Test
+  void aSiteCannotReadThemUnderItsOwnName() throws Exception {
+    try (var server = serve(AccessControl.withoutFile(), Optional.empty())) {
+      for (var own : List.of("localhost:9653", "[::1]:9653", "Proxy.example")) {
+        assertTrue(answer(server, own).startsWith("HTTP/1.1 200"), own);
+      }
+      var refused = answer(server, "www.example.org:9653");
+      assertTrue(refused.startsWith("HTTP/1.1 403") && refused.contains("web.names"), refused);
+    }
+  }
+
+  /** Java's HTTP client does not let its caller choose the header Host. */
+  private static String answer(MetricsServer server, String host) throws IOException {
+    try (var socket = new Socket(server.address().getAddress(), server.address().getPort())) {
+      var request = "GET /metrics HTTP/1.1\r\nConnection: close\r\nHost: " + host + "\r\n\r\n";
+      socket.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
+      return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     }
   }
 

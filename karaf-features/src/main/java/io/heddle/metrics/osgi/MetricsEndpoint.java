@@ -51,6 +51,8 @@ public final class MetricsEndpoint implements OwnActivity {
     int metrics_port() default MetricsServer.DEFAULT_PORT;
 
     boolean metrics_tls() default false;
+
+    String web_names() default "";
   }
 
   private static final Logger LOG = LoggerFactory.getLogger(MetricsEndpoint.class);
@@ -85,7 +87,8 @@ public final class MetricsEndpoint implements OwnActivity {
     this.report = new MemberReport(sources);
     var listen = new InetSocketAddress(config.metrics_address(), config.metrics_port());
     var endpoint = new Endpoint("metrics", cluster.self(), access);
-    this.server = listen.getPort() == 0 ? Optional.empty() : serve(listen, endpoint, tls);
+    this.server =
+        listen.getPort() == 0 ? Optional.empty() : serve(listen, config.web_names(), endpoint, tls);
   }
 
   @Override
@@ -94,9 +97,9 @@ public final class MetricsEndpoint implements OwnActivity {
   }
 
   private Optional<MetricsServer> serve(
-      InetSocketAddress listen, Endpoint endpoint, Optional<Tls> tls) {
+      InetSocketAddress listen, String names, Endpoint endpoint, Optional<Tls> tls) {
     try {
-      return Optional.of(new MetricsServer(listen, metrics::text, endpoint, tls));
+      return Optional.of(new MetricsServer(listen, names, metrics::text, endpoint, tls));
     } catch (IOException e) {
       var why =
           "no metrics: cannot listen on %s port %d (metrics.port, HEDDLE_METRICS_PORT): %s; choose a free port"

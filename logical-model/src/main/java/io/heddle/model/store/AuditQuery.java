@@ -105,6 +105,7 @@ public record AuditQuery(
       case CERTIFICATE -> "certificate " + origin.getWho();
       case TOKEN -> "token " + origin.getWho();
       case CONSOLE -> "console " + origin.getWho();
+      case USER -> "user " + origin.getWho();
       default -> "";
     };
   }

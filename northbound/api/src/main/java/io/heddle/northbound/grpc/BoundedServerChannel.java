@@ -1,7 +1,7 @@
 package io.heddle.northbound.grpc;
 
+import io.heddle.northbound.unix.UserServerChannel;
 import io.netty.channel.Channel;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
  * A listening socket that closes accepted connections beyond a limit. gRPC itself only has limits
  * within a connection.
  */
-final class BoundedServerChannel extends NioServerSocketChannel {
+final class BoundedServerChannel extends UserServerChannel {
   private static final Logger LOG = LoggerFactory.getLogger(BoundedServerChannel.class);
 
   private final int limit;

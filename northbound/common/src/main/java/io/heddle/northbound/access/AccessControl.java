@@ -43,8 +43,8 @@ public final class AccessControl implements AutoCloseable {
   }
 
   /**
-   * The roles without a file: clients that connect over plain TCP from this machine may do
-   * everything, all others nothing.
+   * The roles without a file: root, the controller's own user and the group "heddle" may do
+   * everything over plain TCP from this machine. Other clients have no role.
    */
   public static AccessControl withoutFile() {
     return new AccessControl(Optional.empty(), Grants.DEFAULT);
@@ -74,6 +74,10 @@ public final class AccessControl implements AutoCloseable {
         Origin.Proof.CERTIFICATE,
         peer.names().stream().findFirst().orElse(""),
         enrolled.apply(peer));
+  }
+
+  Optional<Path> file() {
+    return file;
   }
 
   Grants grants() {

@@ -1,5 +1,6 @@
 package io.heddle.northbound.access;
 
+import io.heddle.northbound.unix.LocalClient;
 import io.heddle.tls.TlsPeer;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -19,6 +20,16 @@ public record Credentials(
     return from.filter(
             a -> a instanceof InetSocketAddress ip && ip.getAddress().isLoopbackAddress())
         .isPresent();
+  }
+
+  /** The client as a user of this machine; empty if Linux has not reported one. */
+  Optional<LocalClient> user() {
+    return from.filter(LocalClient.class::isInstance).map(LocalClient.class::cast);
+  }
+
+  /** Whether the client connects over plain TCP from this machine, and sends no token. */
+  public boolean onlyLocal() {
+    return local() && peer.isEmpty() && token.isEmpty();
   }
 
   /** As in "192.0.2.1:4711"; empty without a connection. */

@@ -1,5 +1,6 @@
 package io.heddle.northbound.access;
 
+import io.heddle.northbound.unix.LocalClient;
 import io.heddle.tls.TlsPeer;
 import io.heddle.v1.Origin.Proof;
 import java.util.Comparator;
@@ -11,13 +12,13 @@ import java.util.stream.Stream;
 
 /**
  * The roles of clients. Immutable. Each line of the file grants a role: its name, then {@code
- * certificate NAME}, {@code token NAME HASH}, {@code loopback} (clients over plain TCP from this
- * machine) or {@code anybody} (clients over plain TCP from anywhere). Comments begin with "#".
+ * certificate NAME}, {@code token NAME HASH}, a line of {@link LocalGrants}, or {@code anybody}
+ * (clients over plain TCP from anywhere). Comments begin with "#".
  */
 final class Grants {
-  /** Used without a file: clients over plain TCP from this machine are administrators. */
+  /** Used without a file: only the local administrators have a role. */
   static final Grants DEFAULT =
-      new Grants(Map.of(), Map.of(), Optional.of(Role.ADMIN), Optional.empty());
+      new Grants(Map.of(), Map.of(), Optional.of(LocalGrants.DEFAULT), Optional.empty());
 
   /** A comment at the end of a line. Names of certificates may contain "#" within a word. */
   private static final Pattern COMMENT = Pattern.compile("(?:^|\\s+)#(?:\\s.*)?$");
@@ -29,17 +30,20 @@ final class Grants {
 
   private final Map<String, Role> certificates;
   private final Map<String, Granted> tokens;
-  private final Optional<Role> loopback;
+
+  /** Empty if the file has no line for clients on this machine. */
+  private final Optional<LocalGrants> local;
+
   private final Optional<Role> anybody;
 
   private Grants(
       Map<String, Role> certificates,
       Map<String, Granted> tokens,
-      Optional<Role> loopback,
+      Optional<LocalGrants> local,
       Optional<Role> anybody) {
     this.certificates = Map.copyOf(certificates);
     this.tokens = Map.copyOf(tokens);
-    this.loopback = loopback;
+    this.local = local;
     this.anybody = anybody;
   }
 
@@ -53,8 +57,12 @@ final class Grants {
           .filter(token -> credentials.peer().isPresent() || credentials.local())
           .flatMap(this::of);
     }
-    return Optional.of(
-        credentials.peer().map(this::of).orElseGet(() -> anonymous(credentials.local())));
+    return Optional.of(credentials.peer().map(this::of).orElseGet(() -> plain(credentials.user())));
+  }
+
+  /** Whether each user of this machine may read the metrics. */
+  boolean admitsLocalClients() {
+    return local.isPresent();
   }
 
   private Optional<ClientIdentity> of(BearerToken token) {
@@ -78,12 +86,17 @@ final class Grants {
     return found;
   }
 
-  private ClientIdentity anonymous(boolean local) {
+  private ClientIdentity plain(Optional<LocalClient> user) {
+    if (user.isEmpty()) {
+      return new ClientIdentity(Proof.NONE, "", anybody);
+    }
+    var account = user.get().account();
     var role =
-        Stream.of(anybody, local ? loopback : Optional.<Role>empty())
-            .flatMap(Optional::stream)
+        Stream.concat(
+                anybody.stream(),
+                local.stream().flatMap(lines -> lines.roles(account, user.get().isPrivileged())))
             .max(Comparator.naturalOrder());
-    return new ClientIdentity(Proof.NONE, "", role);
+    return new ClientIdentity(Proof.USER, account.name(), role);
   }
 
   /**
@@ -109,6 +122,8 @@ final class Grants {
   private static final class Reading {
     private final Map<String, Role> certificates = new HashMap<>();
     private final Map<String, Granted> tokens = new HashMap<>();
+    private final Map<String, Role> users = new HashMap<>();
+    private final Map<String, Role> groups = new HashMap<>();
     private Optional<Role> loopback = Optional.empty();
     private Optional<Role> anybody = Optional.empty();
 
@@ -121,7 +136,9 @@ final class Grants {
       }
       var rest = words.length == 3 ? withoutComment(words[2]) : "";
       switch (words[1]) {
-        case "certificate" -> certificate(role.get(), rest);
+        case "certificate" -> named(certificates, words[1], rest, role.get());
+        case "user" -> named(users, words[1], rest, role.get());
+        case "group" -> named(groups, words[1], rest, role.get());
         case "token" -> token(role.get(), rest);
         case "loopback" -> {
           requireEnd(rest);
@@ -135,7 +152,7 @@ final class Grants {
         }
         default ->
             throw new AccessException(
-                "expected certificate, token, loopback or anybody, not " + words[1]);
+                "expected certificate, token, user, group, loopback or anybody, not " + words[1]);
       }
     }
 
@@ -145,11 +162,12 @@ final class Grants {
       return quoted.matches() ? quoted.group("text") : COMMENT.matcher(text).replaceFirst("");
     }
 
-    private void certificate(Role role, String name) throws AccessException {
+    private static void named(Map<String, Role> roles, String kind, String name, Role role)
+        throws AccessException {
       if (name.isEmpty()) {
-        throw new AccessException("the name of the certificate is missing");
+        throw new AccessException("the name of the " + kind + " is missing");
       }
-      requireFirst(certificates.put(name, role) == null, "certificate " + name);
+      requireFirst(roles.put(name, role) == null, kind + " " + name);
     }
 
     private void token(Role role, String rest) throws AccessException {
@@ -177,7 +195,10 @@ final class Grants {
     }
 
     Grants grants() {
-      return new Grants(certificates, tokens, loopback, anybody);
+      var local =
+          Optional.of(new LocalGrants(loopback.orElse(Role.ADMIN), users, groups))
+              .filter(_ -> loopback.isPresent() || !users.isEmpty() || !groups.isEmpty());
+      return new Grants(certificates, tokens, local, anybody);
     }
   }
 }

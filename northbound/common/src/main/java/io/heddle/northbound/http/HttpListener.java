@@ -1,5 +1,6 @@
 package io.heddle.northbound.http;
 
+import io.heddle.northbound.unix.UserServerChannel;
 import io.heddle.runtime.BackgroundTasks;
 import io.heddle.tls.Tls;
 import io.netty.bootstrap.ServerBootstrap;
@@ -53,13 +54,22 @@ public final class HttpListener implements AutoCloseable {
       int requests,
       Function<HttpCall, HttpReply> handler)
       throws IOException {
+    this(name, listen, tls, false, requests, replying(handler));
+  }
+
+  /** A listener for plain HTTP that does not look up the Unix users of its clients. */
+  public HttpListener(
+      String name, InetSocketAddress listen, int requests, Function<HttpCall, HttpReply> handler)
+      throws IOException {
     this(
         name,
         listen,
-        tls,
+        Optional.empty(),
         false,
         requests,
-        (call, body, exchange) -> exchange.reply(handler.apply(call)));
+        HttpLimits.REQUEST_TIME,
+        replying(handler),
+        NioServerSocketChannel.class);
   }
 
   /**
@@ -85,6 +95,19 @@ public final class HttpListener implements AutoCloseable {
       Duration requestTime,
       HttpService handler)
       throws IOException {
+    this(name, listen, tls, anonymous, requests, requestTime, handler, UserServerChannel.class);
+  }
+
+  private HttpListener(
+      String name,
+      InetSocketAddress listen,
+      Optional<Tls> tls,
+      boolean anonymous,
+      int requests,
+      Duration requestTime,
+      HttpService handler,
+      Class<? extends NioServerSocketChannel> channelType)
+      throws IOException {
     if (listen.isUnresolved()) {
       throw new IOException("the address is unknown");
     }
@@ -107,7 +130,7 @@ public final class HttpListener implements AutoCloseable {
     var bound =
         new ServerBootstrap()
             .group(io)
-            .channel(NioServerSocketChannel.class)
+            .channel(channelType)
             .option(ChannelOption.SO_REUSEADDR, true)
             .childOption(ChannelOption.TCP_NODELAY, true)
             .childOption(ChannelOption.SO_KEEPALIVE, true)
@@ -126,6 +149,10 @@ public final class HttpListener implements AutoCloseable {
       close();
       throw new IOException(bound.cause().getMessage(), bound.cause());
     }
+  }
+
+  private static HttpService replying(Function<HttpCall, HttpReply> handler) {
+    return (call, body, exchange) -> exchange.reply(handler.apply(call));
   }
 
   private void accept(SocketChannel channel) {

@@ -5,6 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.heddle.model.store.AuditQuery;
+import io.heddle.northbound.unix.Account;
+import io.heddle.northbound.unix.LocalClient;
 import io.heddle.tls.TlsPeer;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -16,6 +19,7 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -48,10 +52,60 @@ class AccessTest {
   }
 
   private static Credentials shown(TlsPeer peer, String token, String from) {
+    var address = new InetSocketAddress(from, 4711);
     return new Credentials(
         Optional.ofNullable(peer),
         Optional.ofNullable(token),
-        Optional.of(new InetSocketAddress(from, 4711)));
+        Optional.of(from.equals(THERE) ? address : new LocalClient(address, 0, false)));
+  }
+
+  private static Credentials user(int uid, boolean own) {
+    var client = new LocalClient(new InetSocketAddress(HERE, 4711), uid, own);
+    return new Credentials(Optional.empty(), Optional.empty(), Optional.of(client));
+  }
+
+  @Test
+  void aLocalClientHasTheRoleOfItsUser() throws Exception {
+    var nobody = user(65534, false);
+    var defaults = AccessControl.withoutFile();
+    assertEquals(Optional.empty(), role(defaults, nobody));
+    assertEquals(Optional.of(Role.ADMIN), role(defaults, user(65534, true)));
+    assertEquals(Optional.empty(), role(access("admin loopback"), nobody));
+    assertEquals(Optional.empty(), role(access("admin certificate nobody"), nobody));
+    var named = access("write user nobody", "read user 65534", "agent user 4000000000");
+    assertEquals(Optional.of(Role.WRITE), role(named, nobody));
+    assertEquals(Optional.of(Role.AGENT), role(named, user((int) 4_000_000_000L, false)));
+    assertEquals(Optional.of(Role.ADMIN), role(named, plain(HERE)));
+    assertEquals(
+        Optional.of(Role.WRITE), role(access("read loopback", "write group root"), plain(HERE)));
+    var unknown =
+        new Credentials(
+            Optional.empty(), Optional.empty(), Optional.of(new InetSocketAddress(HERE, 4711)));
+    assertEquals(Optional.empty(), role(defaults, unknown));
+  }
+
+  @Test
+  void theGroupHeddleHasTheRoleOfLoopback() {
+    var alice = new Account(1000, "alice", Set.of("users", "heddle"));
+    assertEquals(List.of(Role.ADMIN), LocalGrants.DEFAULT.roles(alice, false).toList());
+    var bob = new Account(1001, "heddle", Set.of("users"));
+    assertEquals(List.of(), LocalGrants.DEFAULT.roles(bob, false).toList());
+  }
+
+  @Test
+  void aRefusalNamesTheUserAndTheRemedy() throws Exception {
+    var client = new Endpoint("grpc", "m1", AccessControl.withoutFile()).client(user(65534, false));
+    var start = "Commit needs the role write, but the user \"nobody\" has no role; ";
+    assertEquals(
+        start + "use sudo, or add the user to the group heddle: usermod -aG heddle nobody",
+        client.refuse("Commit", Role.WRITE));
+    assertTrue(client.mayReadMetrics());
+    client = new Endpoint("grpc", "m1", access("")).client(user(65534, false));
+    assertEquals(
+        start + "it needs the line \"write user nobody\" in " + folder.resolve("access"),
+        client.refuse("Commit", Role.WRITE));
+    assertFalse(client.mayReadMetrics());
+    assertEquals("user nobody", AuditQuery.who(client.origin()));
   }
 
   @Test
@@ -151,7 +205,8 @@ class AccessTest {
     var line = BearerToken.generate("ci").line(Role.READ);
     assertRefused("line 2: a line begins with read, agent, write or admin", "# x", "root loopback");
     assertRefused("line 1: a line begins with", "admin");
-    assertRefused("line 1: expected certificate, token", "admin user joe");
+    assertRefused("line 1: expected certificate, token", "admin person joe");
+    assertRefused("line 1: the name of the group is missing", "admin group");
     assertRefused("line 1: the name of the certificate is missing", "admin certificate");
     assertRefused("line 1: copy the line of a token from heddle:token", "read token ci secret");
     assertRefused("line 1: copy the line", line.replace("ci", "c.i"));

@@ -13,6 +13,7 @@ import io.heddle.northbound.ovsdb.monitor.SharedContents;
 import io.heddle.northbound.ovsdb.monitor.SharedUpdates;
 import io.heddle.northbound.ovsdb.settings.OvsdbLimits;
 import io.heddle.northbound.ovsdb.settings.OvsdbServerSettings;
+import io.heddle.northbound.unix.UserServerChannel;
 import io.heddle.runtime.BackgroundTasks;
 import io.heddle.tls.Tls;
 import io.netty.bootstrap.ServerBootstrap;
@@ -24,7 +25,6 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.channel.nio.NioIoHandler;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.flush.FlushConsolidationHandler;
 import io.netty.handler.timeout.IdleStateHandler;
 import java.net.InetAddress;
@@ -157,7 +157,7 @@ public final class OvsdbServer implements AutoCloseable {
   private ChannelFuture bind(InetSocketAddress address) {
     return new ServerBootstrap()
         .group(threads)
-        .channel(NioServerSocketChannel.class)
+        .channel(UserServerChannel.class)
         .option(ChannelOption.SO_REUSEADDR, true)
         .childOption(ChannelOption.TCP_NODELAY, true)
         .childOption(ChannelOption.SO_KEEPALIVE, true)

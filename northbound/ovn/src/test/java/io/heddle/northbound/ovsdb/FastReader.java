@@ -9,6 +9,7 @@ import io.heddle.northbound.ovsdb.database.Databases;
 import io.heddle.northbound.ovsdb.monitor.SharedContents;
 import io.heddle.northbound.ovsdb.monitor.SharedUpdates;
 import io.heddle.northbound.ovsdb.settings.OvsdbLimits;
+import io.heddle.northbound.unix.LocalClient;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -29,7 +30,9 @@ final class FastReader implements OvsdbClient {
               new Credentials(
                   Optional.empty(),
                   Optional.empty(),
-                  Optional.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), 1))));
+                  Optional.of(
+                      new LocalClient(
+                          new InetSocketAddress(InetAddress.getLoopbackAddress(), 1), 0, true))));
   private final Queue<Runnable> tasks = new ArrayDeque<>();
   private final StringBuilder taken = new StringBuilder();
   private final List<Future<?>> timers = new ArrayList<>();

@@ -78,7 +78,6 @@ public final class PageRelay implements AutoCloseable {
         new HttpListener(
             "heddle-page",
             new InetSocketAddress(InetAddress.getLoopbackAddress(), port),
-            Optional.empty(),
             REQUESTS,
             this::answer);
   }
