@@ -78,8 +78,8 @@ class MembersIT {
     }
     settings.put("HEDDLE_CLUSTER_MEMBER", "m1");
     try (var member = Instance.launch(folder.resolve("refused"), ports, "127.0.0.1", settings)) {
-      var line = member.awaitLine("Heddle does not start", PATIENCE);
-      assertTrue(line.contains("HEDDLE_CLUSTER_TLS=true"), line);
+      assertNotEquals(0, member.awaitEnd(PATIENCE));
+      assertTrue(member.output().contains("HEDDLE_CLUSTER_TLS=true"), member.output());
     }
     settings.put("HEDDLE_CLUSTER_INSECURE", "true");
     try (var member = Instance.launch(folder.resolve("m1"), ports, "127.0.0.1", settings)) {
