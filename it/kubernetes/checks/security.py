@@ -1,9 +1,12 @@
 """Pods cannot reach Heddle, and a node gets no certificate but its own."""
 
 import base64
+import json
+import socket
+import ssl
 import unittest
 
-from cluster import SYSTEM, api, create, get, on, run, system_pod, until
+from cluster import PATIENCE, SYSTEM, Failed, api, create, get, heddlectl, kubectl, on, run, system_pod, until
 from traffic import DROPPED, FAMILIES, N1, OUT, REFUSED, Case, expect
 from workloads import pods, service
 
@@ -28,6 +31,39 @@ class Security(unittest.TestCase):
             cases.append(Case(pod, "tcp", harmless.addresses[0], 80, {"n1"}))
             cases += [Case(pod, "tcp", *target, {DROPPED, REFUSED}, any_of=True, more=CONNECT) for target in targets]
         expect(cases)
+
+    def test_root_with_the_network_of_the_node_gets_only_the_metrics(self):
+        pods("a1")
+        image = system_pod("controller")["spec"]["containers"][0]["image"]
+        container = {"name": "stranger", "image": image, "command": ["sleep", "600"]}
+        container["securityContext"] = {"runAsUser": 0}
+        spec = {"nodeName": "n1", "hostNetwork": True, "terminationGracePeriodSeconds": 1, "containers": [container]}
+        create(self, "/api/v1/namespaces/red/pods", {"metadata": {"name": "stranger"}, "spec": spec})
+        inside = ("-n", "red", "exec", "-i", "stranger", "--")
+
+        def answer(port, request):
+            script = f"exec 3<>/dev/tcp/127.0.0.1/{port}; cat >&3; read -rt 10 -N 200 <&3; printf %q $REPLY"
+            return kubectl(*inside, "bash", "-c", script, stdin=request)
+
+        get_request = "GET {} HTTP/1.0\r\nHost: localhost\r\n\r\n".format
+        self.assertIn("HTTP/1.1200", until("metrics", lambda: answer(9653, get_request("/metrics"))))
+        self.assertNotIn("HTTP", answer(9654, get_request("/data/topology")))
+        for port in (6641, 6642):
+            self.assertNotIn("id", answer(port, json.dumps({"id": 1, "method": "list_dbs", "params": []})))
+        with self.assertRaisesRegex(Failed, "if it expects TLS"):
+            kubectl(*inside, "/opt/heddle/bin/heddlectl", "list", "Chassis")
+        self.assertIn("n1", heddlectl("list", "Chassis"))
+
+    def test_a_machine_without_a_certificate_gets_nothing(self):
+        context = ssl.create_default_context()
+        context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
+        for port in (6640, 6653, 6646):
+            with socket.create_connection((N1.addresses[0], port), PATIENCE) as connection:
+                try:
+                    received = context.wrap_socket(connection).recv(1)
+                except (ssl.SSLError, ConnectionError):
+                    received = b""
+                self.assertEqual(b"", received, port)
 
     def test_nodes_connect_with_tls(self):
         for node in ("n1", "n2"):
