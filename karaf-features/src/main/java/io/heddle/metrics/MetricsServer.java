@@ -53,7 +53,10 @@ public final class MetricsServer implements AutoCloseable {
 
   private HttpReply answer(HttpCall call) {
     var client = endpoint.client(call.credentials());
-    if (call.credentials().onlyLocal() && names.own(call).isEmpty()) {
+    // Browsers always send the header.
+    if (call.credentials().onlyLocal()
+        && !call.header("Host").isEmpty()
+        && names.own(call).isEmpty()) {
       return HttpReply.text(403, HostNames.UNKNOWN + "\n");
     } else if (!call.uri().getPath().equals(PATH)) {
       return HttpReply.text(404, "The metrics are at " + PATH + ".\n");

@@ -70,17 +70,18 @@ class MetricsServerTest {
   void aSiteCannotReadThemUnderItsOwnName() throws Exception {
     try (var server = serve(AccessControl.withoutFile(), Optional.empty())) {
       for (var own : List.of("localhost:9653", "[::1]:9653", "Proxy.example")) {
-        assertTrue(answer(server, own).startsWith("HTTP/1.1 200"), own);
+        assertTrue(answer(server, "Host: " + own).startsWith("HTTP/1.1 200"), own);
       }
-      var refused = answer(server, "www.example.org:9653");
+      assertTrue(answer(server, "Accept: */*").startsWith("HTTP/1.1 200"));
+      var refused = answer(server, "Host: www.example.org:9653");
       assertTrue(refused.startsWith("HTTP/1.1 403") && refused.contains("web.names"), refused);
     }
   }
 
   /** Java's HTTP client does not let its caller choose the header Host. */
-  private static String answer(MetricsServer server, String host) throws IOException {
+  private static String answer(MetricsServer server, String header) throws IOException {
     try (var socket = new Socket(server.address().getAddress(), server.address().getPort())) {
-      var request = "GET /metrics HTTP/1.1\r\nConnection: close\r\nHost: " + host + "\r\n\r\n";
+      var request = "GET /metrics HTTP/1.1\r\nConnection: close\r\n" + header + "\r\n\r\n";
       socket.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
       return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     }
