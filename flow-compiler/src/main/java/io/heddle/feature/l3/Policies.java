@@ -254,12 +254,13 @@ public final class Policies {
                           IntStream.range(0, policy.products().size()).mapToObj(policy::decided)));
 
   /**
-   * The policy that decides a case: the oldest, first of those for all chassis. A policy whose next
-   * hops have the other IP version than the packets comes last.
+   * The policy that decides a case: the oldest that drops, or else the oldest; first of those for
+   * all chassis. A policy whose next hops have the other IP version than the packets comes last.
    */
   public static UUID decider(Case decided, Reads network) {
     var everywhere = network.related(CASES, decided.everywhere());
     var policies = everywhere.isEmpty() ? network.related(CASES, decided) : everywhere;
+    var chassis = everywhere.isEmpty() ? decided.chassis() : Optional.<UUID>empty();
     return policies.size() == 1
         ? policies.iterator().next()
         : policies.stream()
@@ -268,9 +269,18 @@ public final class Policies {
                 Comparator.comparing(
                         (Row row) ->
                             Reroutes.mixes(row.as(LogicalRouterPolicy.class), decided.packets()))
+                    .thenComparing(row -> !drops(row.uuid(), chassis, network))
                     .thenComparing(Routing.FIRST))
             .map(Row::uuid)
             .orElseThrow();
+  }
+
+  private static boolean drops(UUID policy, Optional<UUID> chassis, Reads network) {
+    return network
+        .ask(new PolicyOf(policy, chassis))
+        .policy()
+        .filter(found -> found.verdict() instanceof Verdict.Drop)
+        .isPresent();
   }
 
   /** The keys of the policies' next hops, by IPv6 address. */

@@ -128,7 +128,7 @@ public final class RouterPolicies implements Feature {
     }
   }
 
-  /** The matches that no older policy decides; reports the older policies. */
+  /** The matches that no other policy decides; reports the other policies. */
   private static List<Match> decided(UUID uuid, Policy policy, Reads network, Emission.Sink out) {
     var row = network.get(LogicalRouterPolicy.class, uuid).orElseThrow();
     var overriding = new LinkedHashSet<UUID>();
