@@ -25,6 +25,9 @@ argument_specs:
             description: The owner of that directory.
             type: str
             default: root
+      heddle_readmit:
+        description: Revoked names that may join again, separated by commas.
+        type: str
       heddle_member:
         description: The member that invites and commits. By default, the first one that is ready.
         type: str

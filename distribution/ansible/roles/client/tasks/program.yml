@@ -18,6 +18,13 @@
       ansible.builtin.include_role:
         name: heddle.cluster.ready_member
 
+    - name: Keep a revoked program out
+      ansible.builtin.include_role:
+        name: heddle.cluster.ready_member
+        tasks_from: not_revoked.yml
+      vars:
+        heddle_invitee: "{{ heddle_program.name }}.{{ inventory_hostname }}"
+
     - name: Invite the program
       ansible.builtin.command:
         argv: [heddlectl, invite, client, "{{ heddle_program.name }}.{{ inventory_hostname }}", --role, "{{ heddle_program.role }}"]

@@ -12,6 +12,9 @@ argument_specs:
         description: Settings in the external_ids of Open vSwitch.
         type: dict
         default: {}
+      heddle_readmit:
+        description: Revoked names that may join again, separated by commas.
+        type: str
       heddle_member:
         description: The member that invites and commits. By default, the first one that is ready.
         type: str

@@ -2,6 +2,13 @@
   ansible.builtin.import_role:
     name: heddle.cluster.ready_member
 
+- name: Keep a revoked host out
+  ansible.builtin.import_role:
+    name: heddle.cluster.ready_member
+    tasks_from: not_revoked.yml
+  vars:
+    heddle_invitee: "{{ heddle_host_name }}"
+
 - name: Invite the host
   ansible.builtin.command:
     argv: [heddlectl, invite, host, "{{ heddle_host_name }}"]
