@@ -179,6 +179,8 @@ class KernelEncryptionIT {
   private void withoutIpsec() {
     global("ipsec=false");
     onEach(host -> host.onDisk("nft delete table inet ipsec_only"));
+    // These hosts have no systemd.
+    onEach(host -> host.onDisk("/etc/openvswitch/heddle/heddle-join guard-tunnels --once"));
     assertOnly("udp port 6081", 1442);
   }
 

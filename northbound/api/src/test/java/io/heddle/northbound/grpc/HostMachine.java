@@ -29,7 +29,7 @@ final class HostMachine implements AutoCloseable {
   HostMachine(Map<String, String> environment) throws IOException {
     Needs.namespaces();
     Needs.openVswitch();
-    Needs.programs("curl", "openssl", "systemctl", "setpriv");
+    Needs.programs("curl", "openssl", "systemctl", "setpriv", "nft");
     var builder =
         new ProcessBuilder("unshare", "--mount", "--pid", "--kill-child", "--mount-proc", "sh");
     builder.environment().putAll(environment);

@@ -137,6 +137,37 @@ class HostUpdateTest extends EnrolmentFixture {
     host.succeeds("cmp /etc/ipsec.d/certs/heddle.pem $folder/certificate.pem");
   }
 
+  @Test
+  void theGuardFollowsTheTunnelsAndOutlastsTheFirewall() throws Exception {
+    host.succeeds(joining() + " && with_strongswan && heddle-join ipsec");
+    host.prints("cat $state/running/heddle-ipsec.service", "guard-tunnels");
+    host.succeeds("guards '4789, 6081'");
+    host.succeeds("heddle-join guard-tunnels >/dev/null 2>&1 & true");
+    host.succeeds("with_tunnel heddle=shared-tunnel && soon is_unguarded");
+    host.succeeds("require_ipsec && soon guards '4789, 6081, 8472'");
+    host.succeeds("nft flush ruleset && soon guards '4789, 6081, 8472'");
+    host.succeeds("ovs-vsctl remove Port to-hv2 external_ids heddle-ipsec");
+    host.succeeds("ovs-vsctl remove Interface to-hv2 options remote_name && soon is_unguarded");
+  }
+
+  @Test
+  void theGuardComesWithAnUpdateAndAtABootAndGoesWithTheHost() throws Exception {
+    host.succeeds(joining() + " && heddle-join update && is_unguarded");
+    // What "heddle-join ipsec" of the last release has left.
+    host.succeeds("with_strongswan && cp $folder/certificate.pem /etc/ipsec.d/certs/heddle.pem");
+    host.succeeds("with_tunnel ovn-chassis-id=hv2 && heddle-join update && is_unguarded");
+    host.succeeds("require_ipsec && heddle-join update && guards '4789, 6081, 8472'");
+    host.succeeds("systemd-analyze verify --recursive-errors=no heddle-ipsec.service");
+    host.succeeds("test -L /etc/systemd/system/multi-user.target.wants/heddle-ipsec.service");
+
+    host.succeeds("nft flush ruleset && OVS_RUNDIR=/none heddle-join guard-tunnels --once");
+    host.succeeds("guards '4789, 6081, 8472'");
+
+    host.succeeds("nft add table inet ipsec_only && heddle-join leave --force");
+    assertEquals("table inet ipsec_only", host.succeeds("nft list tables").strip());
+    assertEquals("", host.succeeds("find /etc/systemd/system $state/running -name 'heddle*'"));
+  }
+
   /** The folder's owner chooses the server and its CA, and so the reply. */
   @Test
   void aReplyMakesRootSendNoFile() throws Exception {

@@ -35,10 +35,14 @@ use_for_ipsec() {
   read_identity
   is_host_folder || fail "only the certificate of the host in $host_folder serves IPsec"
   [ -d "$ipsec_files/cacerts" ] || fail "strongSwan is missing; install openvswitch-ipsec"
+  command -v nft >/dev/null || fail "nft is missing; install nftables"
   [ "$(stat -c %u .)" = 0 ] || fail "strongSwan runs as root and would trust the files of $folder, so root must own it"
   openssl x509 -noout -subject -nameopt RFC2253 -in certificate.pem | grep -q 'CN=.*,' ||
     fail "ovs-monitor-ipsec cannot read the name in this certificate; run \"$0 renew\""
+  choose_program
   touch "$ipsec_files/certs/heddle.pem"
+  # Heddle uses the tunnels as soon as Open vSwitch has a certificate.
+  install_guard
   update_ipsec
   # ovs-monitor-ipsec rewrites ipsec.secrets, and declares each key there as RSA.
   put "$etc/ipsec.heddle.secrets" "$(printf ': ECDSA %s\ninclude %s' "$ipsec_files/private/heddle.pem" "$etc/ipsec.secrets")"
@@ -56,6 +60,7 @@ use_for_ipsec() {
 remove_ipsec() {
   uses_ipsec || return 0
   vsctl remove Open_vSwitch . other_config certificate private_key ca_cert
+  remove_guard
   rm -f "$ipsec_files"/private/heddle.pem "$ipsec_files"/private/.heddle.pem.new "$ipsec_files"/cacerts/heddle-*.pem
   rm "$ipsec_files/certs/heddle.pem"
 }

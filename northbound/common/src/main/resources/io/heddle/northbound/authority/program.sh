@@ -66,6 +66,7 @@ set_up() {
   fi
   ! wants_units || install_units
   [ "$type" != host ] || report_version
+  ! uses_ipsec || install_guard
 }
 
 # Root installs only what a CA of its own has authenticated.

@@ -29,7 +29,9 @@ yield_to_package() {
     is_masked heddle-renew.timer || rm -f $systemd_folder/heddle-renew.timer
     rm $systemd_folder/heddle-renew.service
   fi
-  ! grep -qs "$written" $systemd_folder/heddle-flows.service || rm $systemd_folder/heddle-flows.service
+  for service in heddle-flows.service "$guard_unit"; do
+    ! grep -qs "$written" "$systemd_folder/$service" || rm "$systemd_folder/$service"
+  done
 }
 
 # The checksum of the program for which a host's units were last started. It is written last.
@@ -66,7 +68,7 @@ remove_units() {
   has_systemd || return 0
   set -- "$(renewing_unit).timer" "$(renewing_unit).service"
   if [ "$type" = host ]; then
-    set -- "$@" heddle-flows.service
+    set -- "$@" heddle-flows.service "$guard_unit"
     rm -f "$started"
   fi
   for unit; do
