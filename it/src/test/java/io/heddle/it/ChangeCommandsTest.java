@@ -2,6 +2,7 @@ package io.heddle.it;
 
 import static io.heddle.model.Eventually.eventually;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.gson.JsonParser;
@@ -13,6 +14,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -200,6 +202,30 @@ class ChangeCommandsTest {
     apply(exported.toString());
     run(0, "export", "--rows", exported.toString());
     assertEquals(text, Files.readString(exported));
+  }
+
+  @Test
+  void anExportForOvnLosesNoProtectionByMistake() throws IOException {
+    var database = folder.resolve("ovn.db");
+    var names = "- {kind: DomainSet, name: far, domains: [example.org], servers: [192.0.2.53]}\n";
+    var acl = SSH.replace("tcp.dst == 22", "ip4.dst == $far");
+    apply(file("net.yaml", BLUE + names + acl));
+    assertContains("degraded:", run(0, "export", "" + database));
+    Files.delete(database);
+
+    for (var protection :
+        List.of(
+            acl.replace("allow", "drop").replace("1000", "1001"),
+            "- {kind: Guard, name: few, rule: deletes-at-most, limit: 9}")) {
+      apply(file("more.yaml", protection));
+      var refusal = run(1, "export", "" + database);
+      assertContains("security:", refusal);
+      assertContains("add --force", refusal);
+      assertFalse(Files.exists(database));
+      run(0, "export", "--force", "" + database);
+      Files.delete(database);
+      run(0, "rollback", "latest");
+    }
   }
 
   @Test

@@ -115,10 +115,30 @@ class PasswordsTest {
           right.lines().skip(1).toList(),
           run(7, "plan", peer(guess), reader).lines().skip(1).toList());
     }
-    assertTrue(run(1, "plan", peer("(hidden)"), reader).contains("placeholder"));
+    run(0, "plan", peer("(hidden)"), reader);
     var saved = folder.resolve("guess.json");
     run(7, "plan", peer("mellon"), reader, "--out", saved.toString());
     assertTrue(Files.readString(saved).contains("mellon"), "the saved plan has the file's value");
+  }
+
+  @Test
+  void anExportLacksThemAndApplyKeepsThem() throws IOException {
+    var file = folder.resolve("rows.json");
+    run(0, "export", "--rows", "" + file);
+    var exported = Files.readString(file);
+    assertHides(exported, "(hidden)");
+    run(0, "plan", "" + file);
+
+    Files.writeString(file, exported.replace("65000", "65001"));
+    run(0, "apply", "" + file);
+    var stored = run(0, "get", "BgpPeer", "leaf");
+    assertTrue(stored.contains("65001") && stored.contains("sesame-2"), stored);
+    run(0, "apply", peer("sesame-2"));
+
+    Files.writeString(
+        file,
+        "[{\"kind\": \"BgpPeer\", \"name\": \"new\", \"address\": \"127.0.0.2\", \"local_as\": 1, \"password\": \"(hidden)\"}]");
+    assertHides(run(1, "apply", "" + file), "but there is none; write the real value");
   }
 
   @Test

@@ -201,8 +201,10 @@ class CheckAndExportIT extends FollowerTestBase {
     begin(Version.INSTALLED);
     ovn.run("nb lsp-add sw0 access -- lsp-set-options access vlan_tag=7");
     heddle.start(ovn);
+    heddle.assertRefuses("add --force", "export", ovn.file("own.db"), "--schema", ovn.northbound());
+    assertFalse(Files.exists(Path.of(ovn.file("own.db"))));
     assertInOrder(
-        heddle.succeed("export", ovn.file("own.db"), "--schema", ovn.northbound()),
+        heddle.succeed("export", ovn.file("own.db"), "--schema", ovn.northbound(), "--force"),
         "security:",
         "access: options:vlan_tag has no effect in OVN");
   }
@@ -225,7 +227,11 @@ class CheckAndExportIT extends FollowerTestBase {
 
     assertInOrder(
         heddle.succeed(
-            "export", ovn.file("old.db"), "--schema", Version.INSTALLED.schema("ovn-nb")),
+            "export",
+            ovn.file("old.db"),
+            "--schema",
+            Version.INSTALLED.schema("ovn-nb"),
+            "--force"),
         "security:",
         "Acl",
         "failure:",

@@ -9,11 +9,13 @@ import io.heddle.model.ovn.northbound.OvnSchema;
 import io.heddle.model.replay.OldRefusals;
 import io.heddle.model.replay.OldRule;
 import io.heddle.model.replay.ReplayRules;
+import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Kind;
 import io.heddle.model.schema.ModelLimits;
 import io.heddle.model.schema.NewerParts;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.Schema;
+import io.heddle.model.schema.Secrets;
 import io.heddle.model.schema.SharedTexts;
 import io.heddle.model.schema.Uuids;
 import io.heddle.model.schema.Violation;
@@ -261,6 +263,18 @@ public final class StateMachine {
         return violation(index, describe(ref), "update_mask", unknown.get());
       }
       value = merge(kind, current.get().value(), value, put.getUpdateMask());
+    }
+    for (var secret : kind.secrets()) {
+      if (secret.value(value).equals(Secrets.HIDDEN)
+          && FormatVersion.of(before) >= FormatVersion.VERSION) {
+        var stored = current.map(Row::value).filter(row -> !secret.isDefault(row));
+        if (stored.isEmpty()) {
+          return violation(index, describe(ref), secret.name(), Secrets.NONE_STORED);
+        }
+        var kept = kind.edit(value);
+        secret.write(kept, secret.value(stored.get()));
+        value = kept.build();
+      }
     }
     var uuid = current.map(Row::uuid).or(() -> Optional.empty()).orElse(given.orElse(null));
     if (uuid == null) {

@@ -34,6 +34,7 @@ public final class Kind {
   private final List<Column> unwritten;
   private final List<Column> startingFalse;
   private final List<Column> exclusive;
+  private final List<Column> secrets;
   private final Map<String, Index> indexes = new LinkedHashMap<>();
   private final List<Index> everyIndex;
   private final List<List<Column>> unique;
@@ -59,6 +60,7 @@ public final class Kind {
     this.unwritten = columns.stream().filter(c -> c.observed() || c.allotted()).toList();
     this.startingFalse = columns.stream().filter(Column::startsFalse).toList();
     this.exclusive = columns.stream().filter(c -> c.exclusiveTo().isPresent()).toList();
+    this.secrets = columns.stream().filter(Secrets::isSecret).toList();
     this.options = descriptor.getOptions().getExtension(SchemaProto.kind);
     this.owners = columns.stream().filter(Column::isOwner).toList();
     this.nameColumn = columns.stream().filter(Column::isName).findFirst();
@@ -141,6 +143,11 @@ public final class Kind {
   /** Returns the columns that refer to other rows. */
   public List<Column> references() {
     return references;
+  }
+
+  /** Returns the columns that {@link Secrets} hides. */
+  public List<Column> secrets() {
+    return secrets;
   }
 
   /** Returns the columns that hold allocated numbers. */

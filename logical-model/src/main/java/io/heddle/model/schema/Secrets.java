@@ -10,8 +10,12 @@ import java.util.regex.Pattern;
 
 /** Hides the fields that have the option {@code secret}. */
 public final class Secrets {
-  /** Replaces a secret that is set. It is no valid value, so a copied row cannot overwrite one. */
+  /** Replaces a secret that is set. It is never stored, so a copied row cannot overwrite one. */
   public static final String HIDDEN = "(hidden)";
+
+  /** The refusal of a placeholder that stands for nothing. */
+  public static final String NONE_STORED =
+      HIDDEN + " is a placeholder for the stored value, but there is none; write the real value";
 
   private static final Pattern NAMES =
       Pattern.compile("(?i)passw|passphrase|secret|psk|token|(private|api|access)[-_]?key");
@@ -28,7 +32,7 @@ public final class Secrets {
   }
 
   public static boolean anyIn(Kind kind) {
-    return kind.columns().stream().anyMatch(Secrets::isSecret);
+    return !kind.secrets().isEmpty();
   }
 
   /** Returns the row with {@link #HIDDEN} in place of its secrets. */

@@ -140,7 +140,8 @@ class SecretsTest {
 
   @Test
   void refusalsQuoteNoPassword() {
-    assertTrue(refusal(peer(HIDDEN)).contains("placeholder"));
+    var unknown = peer(HIDDEN).toBuilder().setName("new").setAddress("192.0.2.253").build();
+    assertTrue(refusal(unknown).contains("placeholder"));
     for (var invalid :
         List.of(
             peer("sesame".repeat(14)),

@@ -16,6 +16,7 @@ import io.heddle.northbound.rowfile.UnusableFile;
 import io.heddle.northbound.view.ReceiptView;
 import io.heddle.northbound.view.RowJson;
 import io.heddle.text.UnicodeText;
+import io.heddle.v1.api.ProblemMessage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -31,6 +32,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Writes the rows to a file that OVN accepts as its northbound database.",
       "Rows keep their UUIDs. The command names what that version of OVN has no place for.",
+      "It writes nothing if that would lose a protection.",
       "With --rows, writes a file for apply instead."
     })
 final class ExportCommand extends Subcommand {
@@ -47,8 +49,13 @@ final class ExportCommand extends Subcommand {
               + " its northbound database (default: ${DEFAULT-VALUE})")
   private String schema;
 
-  @Option(names = "--rows", description = "write the configuration as a JSON file for apply")
+  @Option(
+      names = "--rows",
+      description = "write the configuration as a JSON file for apply, without passwords")
   private boolean rows;
+
+  @Option(names = "--force", description = "write the database even if it loses a protection")
+  private boolean force;
 
   @Mixin private OvnOptions ovn = new OvnOptions();
 
@@ -67,11 +74,22 @@ final class ExportCommand extends Subcommand {
     var text = schema();
     try (var client = connect()) {
       var exported = client.migration().export(text);
-      CommandFiles.write(file, exported.getData()::writeTo);
+      var leftOut = exported.getLeftOutList();
       if (json) {
-        exported.getLeftOutList().forEach(problem -> out().println(RowText.json(problem)));
+        leftOut.forEach(problem -> out().println(RowText.json(problem)));
       } else {
-        out().print(MigrationText.byImpact(exported.getLeftOutList()));
+        out().print(MigrationText.byImpact(leftOut));
+      }
+      out().flush();
+      if (!force
+          && leftOut.stream()
+              .anyMatch(problem -> problem.getImpact() == ProblemMessage.Impact.SECURITY)) {
+        throw CommandFailure.refused(
+            "nothing was written, because this OVN would lack a protection; change the rows that"
+                + " are listed under security, use a newer OVN, or add --force");
+      }
+      CommandFiles.write(file, exported.getData()::writeTo);
+      if (!json) {
         var loss =
             exported.getLeftOutCount() == 0
                 ? "Nothing is left out."
@@ -90,13 +108,20 @@ final class ExportCommand extends Subcommand {
             kind ->
                 ListedRows.list(client, kind.type()).stream()
                     .sorted(Comparator.comparing(Row::name).thenComparing(Row::uuid)))
-        .forEach(row -> all.add(RowJson.configuration(row)));
+        .forEach(row -> all.add(RowJson.configuration(withoutSecrets(row))));
     var text = all.isEmpty() ? "{\"operations\": []}" : RowJson.pretty(all);
     CommandFiles.write(file, text + "\n");
     out().printf("Wrote %s to %s.%n", ReceiptView.rows(all.size()), file);
     if (text.contains(Secrets.HIDDEN)) {
-      out().printf("Replace each %s by its password before you apply the file.%n", Secrets.HIDDEN);
+      out()
+          .printf(
+              "Each %s keeps the stored password. For another cluster, write the password in its place.%n",
+              Secrets.HIDDEN);
     }
+  }
+
+  private static Row withoutSecrets(Row row) {
+    return new Row(row.uuid(), Secrets.hiddenIn(row.value()), row.created(), row.version());
   }
 
   private String schema() {

@@ -18,6 +18,7 @@ import io.heddle.model.relation.OvsdbRow;
 import io.heddle.model.relation.Tables;
 import io.heddle.model.relation.UuidSets;
 import io.heddle.model.schema.Column;
+import io.heddle.model.schema.Row;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
@@ -27,7 +28,10 @@ import io.heddle.northbound.ovsdb.client.DatabaseFile;
 import io.heddle.northbound.ovsdb.json.Json;
 import io.heddle.northbound.ovsdb.json.SchemaReader;
 import io.heddle.northbound.ovsdb.settings.OvsdbLimits;
+import io.heddle.v1.Acl;
+import io.heddle.v1.DomainSet;
 import io.heddle.v1.Format;
+import io.heddle.v1.Guard;
 import java.io.IOException;
 import java.io.StringReader;
 import java.util.HashMap;
@@ -39,6 +43,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.regex.Pattern;
 
 /**
  * Converts Heddle's rows to a database with the schema of any version of OVN. It leaves out what
@@ -108,7 +113,7 @@ public final class DatabaseExport {
       if (!kind.observed() && !kind.options().getSouthbound() && OvnSchema.of(kind).isEmpty()) {
         for (var row : snapshot.rows(kind.type()).values()) {
           leftOut.add(
-              Impact.DEGRADED,
+              protects(row) ? Impact.SECURITY : Impact.DEGRADED,
               kind.name(),
               row.name(),
               "the row is left out: only Heddle has such rows");
@@ -130,6 +135,18 @@ public final class DatabaseExport {
     execution.changes().forEach(change -> orphans.remove(new Place(change.table(), change.uuid())));
     orphans.forEach(place -> drop(place, "it belongs to a row that is left out"));
     return inserts();
+  }
+
+  /** OVN ignores an ACL that names a missing set, which opens what that ACL denies. */
+  private boolean protects(Row own) {
+    if (!(own.value() instanceof DomainSet)) {
+      return own.value() instanceof Guard;
+    }
+    var use = Pattern.compile("\\$" + Pattern.quote(own.name()) + "(?![\\w.])");
+    return snapshot
+        .values(Acl.class)
+        .anyMatch(
+            acl -> !acl.getAction().startsWith("allow") && use.matcher(acl.getMatch()).find());
   }
 
   private List<Operation.Insert> inserts() {
