@@ -22,8 +22,14 @@ public final class BackupOptions {
   @Option(
       names = "--with-keys",
       description =
-          "on a member: add the cluster's CA, which \"heddle recover\" needs on a new machine")
+          "on a member: add the cluster's CA, which \"heddle recover\" needs on a new machine;"
+              + " needs --passphrase-file or --unencrypted")
   private boolean withKeys;
+
+  @Option(
+      names = "--unencrypted",
+      description = "write the CA without a passphrase; any reader can then control the cluster")
+  private boolean unencrypted;
 
   @Mixin private PassphraseOption passphrase = new PassphraseOption();
 
@@ -44,6 +50,13 @@ public final class BackupOptions {
           "--with-keys works only as root on a member that \"heddle create\" or \"heddle join\" has set up, and for its own cluster");
     }
     var secret = passphrase.read();
+    if (secret.isPresent() && unencrypted) {
+      throw CommandFailure.invalid("give either --passphrase-file or --unencrypted");
+    }
+    if (withKeys && secret.isEmpty() && !unencrypted) {
+      throw CommandFailure.invalid(
+          "any reader of the CA can control the cluster; add --passphrase-file FILE, or --unencrypted");
+    }
     try {
       var backup =
           new BackupFile(rows.fetch(), withKeys ? folder.orElseThrow().backUp() : Map.of());

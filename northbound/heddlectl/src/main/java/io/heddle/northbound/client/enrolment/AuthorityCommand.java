@@ -49,7 +49,7 @@ public final class AuthorityCommand extends Subcommand {
     if (status.getStep() > 1) {
       out()
           .println(
-              "Older backups of the keys become useless. Run \"heddlectl backup --with-keys\" now.");
+              "Older backups of the keys become useless. Run \"heddlectl backup --with-keys --passphrase-file FILE\" now.");
     }
     if (status.getMissingCount() > 0) {
       out().println("Still missing: " + String.join(", ", status.getMissingList()));

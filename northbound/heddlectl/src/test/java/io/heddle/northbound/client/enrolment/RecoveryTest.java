@@ -59,7 +59,13 @@ class RecoveryTest {
         identity("m1", "member", "first"),
         identity("m2", "member", "second"),
         identity("hv1", "host", "third"));
-    heddle(0, "old", "backup @keys --with-keys", "has revision 3");
+    heddle(0, "old", "backup @keys --with-keys --unencrypted", "has revision 3");
+  }
+
+  @Test
+  void theCaIsNotWrittenInClearTextByMistake() throws Exception {
+    heddle(1, "old", "backup @plain --with-keys", "add --passphrase-file FILE, or --unencrypted");
+    assertFalse(Files.exists(top.resolve("plain")));
   }
 
   @Test
@@ -185,7 +191,7 @@ class RecoveryTest {
     heddle(0, "old", "backup @newer", "Wrote");
     heddle(0, "old", "recover --from @keys --discard-data", "only member");
     commit("old");
-    heddle(0, "old", "backup @recovered --with-keys", "Wrote");
+    heddle(0, "old", "backup @recovered --with-keys --unencrypted", "Wrote");
     heddle(0, "new", "recover --from @newer --keys @recovered", "disagree about hv1");
     assertTrue(known(commit("new"), "hv1").getRevoked());
     heddle(0, "old", "backup @rows", "Wrote");
