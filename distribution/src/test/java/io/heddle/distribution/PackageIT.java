@@ -130,7 +130,12 @@ class PackageIT {
     assertEquals(changed, Files.readString(settings));
     assertTrue(Files.exists(store));
 
+    var moved = Files.createDirectories(root.resolve("var/backups/heddle"));
+    var backup = Files.createFile(moved.resolve("heddle-20260101T020000Z-r7.backup"));
+    Files.createSymbolicLink(root.resolve("var/lib/heddle/backups"), moved);
+    Files.createFile(root.resolve("var/lib/heddle/by-hand.backup"));
     install(root, "--purge");
+    assertTrue(Files.exists(backup) && Files.exists(moved.resolve("by-hand.backup")));
     assertFalse(Files.exists(root.resolve("var/lib/heddle")));
     assertFalse(Files.exists(root.resolve("etc/heddle")));
   }

@@ -2,6 +2,7 @@ package io.heddle.launcher;
 
 import io.heddle.northbound.authority.ClusterFolder;
 import io.heddle.northbound.recovery.StoreSeed;
+import io.heddle.northbound.upkeep.BackupSchedule;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -41,8 +42,11 @@ final class DataFolder implements AutoCloseable {
    */
   private static final List<String> CONTAINER_FILES = List.of(BUNDLES, "config.properties");
 
-  /** Entries that an empty folder may contain. The root of a file system has them. */
-  private static final Set<String> IGNORED = Set.of("lost+found");
+  /**
+   * Entries that an empty folder may contain. The root of a file system has the first, and the
+   * packages make the second before a start.
+   */
+  private static final Set<String> IGNORED = Set.of("lost+found", BackupSchedule.DEFAULT_FOLDER);
 
   private final Path path;
 
