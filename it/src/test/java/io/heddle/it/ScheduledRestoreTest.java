@@ -55,7 +55,7 @@ class ScheduledRestoreTest {
   @Test
   void theFirstBackupRestoresADeletedSwitch() throws Exception {
     var folder = data.resolve("backups").toFile();
-    try (var member = start("")) {
+    try (var member = start("off")) {
       member
           .store()
           .commit(Edit.transaction(Edit.put(LogicalSwitch.newBuilder().setName("blue").build())))
@@ -63,7 +63,7 @@ class ScheduledRestoreTest {
       heddlectl.prints(8, "doctor", "FAIL  backups", "without TLS to ovsdb");
       assertFalse(folder.exists());
     }
-    try (var member = start("24h")) {
+    try (var member = start("")) {
       Northbound.await(
           "a backup",
           Duration.ofSeconds(60),

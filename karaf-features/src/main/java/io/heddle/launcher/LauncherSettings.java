@@ -75,7 +75,7 @@ final class LauncherSettings {
           Map.entry("cluster.insecure", "false"),
           Map.entry(Admission.SETTING, ""),
           Map.entry("ipfix.port", "" + OvsdbSettings.IPFIX_PORT),
-          Map.entry("backup.interval", ""),
+          Map.entry("backup.interval", BackupSchedule.DEFAULT_INTERVAL),
           Map.entry("backup.folder", BackupSchedule.DEFAULT_FOLDER),
           Map.entry("backup.keep", BackupSchedule.DEFAULT_KEEP),
           Map.entry("kubernetes.enabled", "false"),

@@ -1,6 +1,7 @@
 package io.heddle.it.ovn;
 
 import io.heddle.it.JavaProcess;
+import io.heddle.model.store.RestorePoints;
 import io.heddle.northbound.ovsdb.OvsdbServer;
 import io.heddle.northbound.ovsdb.settings.OvsdbServerSettings;
 import io.heddle.northbound.raft.RaftStore;
@@ -83,7 +84,8 @@ final class OvsdbMember implements AutoCloseable {
     var own = addresses.remove(name);
     var alone = StoreSettings.alone(Path.of(args[0]));
     var store = RaftStore.open(addresses.isEmpty() ? alone : alone.clustered(name, own, addresses));
-    new RollingUpgrade(store, store.membership(), store.cluster(), Scheduler.system());
+    new RollingUpgrade(
+        store, store.membership(), store.cluster(), RestorePoints.NONE, Scheduler.system());
     OvsdbServer.of(store, store.membership(), new OvsdbServerSettings("127.0.0.1", northbound));
     System.out.println("ready");
     Thread.currentThread().join();

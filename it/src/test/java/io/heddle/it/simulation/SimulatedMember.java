@@ -8,6 +8,7 @@ import io.heddle.kubernetes.Watcher;
 import io.heddle.model.cluster.Generation;
 import io.heddle.model.host.Admission;
 import io.heddle.model.schema.FormatVersion;
+import io.heddle.model.store.RestorePoints;
 import io.heddle.model.store.Store;
 import io.heddle.model.wiring.Boards;
 import io.heddle.northbound.division.ChassisDivider;
@@ -188,6 +189,7 @@ final class SimulatedMember {
           new MemberParts(
               boards,
               replica.replication(),
+              RestorePoints.NONE,
               ChassisDivider.Pace.DEFAULT,
               boards.activity()::read,
               () -> new SimulatedPeerSockets(address, cluster, scheduler),

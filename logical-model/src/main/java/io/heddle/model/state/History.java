@@ -49,6 +49,11 @@ public final class History {
     return new History(revision, revision, 0, TreeMap.empty(), List.of());
   }
 
+  /** Returns whether a commit with these changes is small enough to be kept. */
+  public static boolean canHold(List<Change> changes) {
+    return PastCommit.size(Configuration.changes(changes)) <= BYTES;
+  }
+
   /** Returns the revision after which no commit is missing. */
   public long completeAfter() {
     return completeAfter;

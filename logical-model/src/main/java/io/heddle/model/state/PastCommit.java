@@ -55,13 +55,10 @@ public final class PastCommit {
    * @param changes the commit's changes of the {@link Configuration}
    */
   public static PastCommit of(long revision, Transaction transaction, List<Change> changes) {
-    long size = COMMIT_BYTES;
-    for (var change : changes) {
-      size += CHANGE_BYTES + change.bytes();
-    }
     var origin =
         transaction.hasOrigin() ? Optional.of(transaction.getOrigin()) : Optional.<Origin>empty();
-    return new PastCommit(revision, origin, transaction.getRollback(), size, new Parsed(changes));
+    return new PastCommit(
+        revision, origin, transaction.getRollback(), size(changes), new Parsed(changes));
   }
 
   static PastCommit of(HistoryRecord record) {
@@ -89,6 +86,14 @@ public final class PastCommit {
 
   /** Returns its share of {@link History#BYTES}, which is the same on all members. */
   long size() {
+    return size;
+  }
+
+  static long size(List<Change> changes) {
+    long size = COMMIT_BYTES;
+    for (var change : changes) {
+      size += CHANGE_BYTES + change.bytes();
+    }
     return size;
   }
 

@@ -106,7 +106,7 @@ public final class Northbound {
 
     int start_timeout() default 120;
 
-    String backup_interval() default "";
+    String backup_interval() default BackupSchedule.DEFAULT_INTERVAL;
 
     String backup_folder() default BackupSchedule.DEFAULT_FOLDER;
 
@@ -232,13 +232,11 @@ public final class Northbound {
 
   private static Optional<BackupSchedule> backups(Config config) {
     try {
-      boolean single = config.cluster_members() == null || config.cluster_members().isBlank();
-      var interval =
-          Optional.ofNullable(config.backup_interval())
-              .filter(given -> !given.isEmpty())
-              .orElse(BackupSchedule.defaultInterval(single));
       return BackupSchedule.parse(
-          interval, config.backup_folder(), config.backup_keep(), Path.of(config.data()));
+          config.backup_interval(),
+          config.backup_folder(),
+          config.backup_keep(),
+          Path.of(config.data()));
     } catch (IllegalArgumentException e) {
       throw new StoreOpenException(Reason.CONFIGURATION, e.getMessage(), e);
     }

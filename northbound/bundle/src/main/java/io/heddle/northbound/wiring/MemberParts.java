@@ -3,6 +3,7 @@ package io.heddle.northbound.wiring;
 import io.heddle.model.activity.ActivityReader;
 import io.heddle.model.counter.CounterReader;
 import io.heddle.model.observation.ConnectionReader;
+import io.heddle.model.store.RestorePoints;
 import io.heddle.model.store.Store;
 import io.heddle.model.wiring.Boards;
 import io.heddle.model.wiring.Replication;
@@ -52,6 +53,7 @@ public final class MemberParts implements AutoCloseable {
   public MemberParts(
       Boards boards,
       Replication log,
+      RestorePoints restorePoints,
       ChassisDivider.Pace pace,
       Supplier<MemberActivity> own,
       Supplier<PeerSockets> peers,
@@ -63,7 +65,7 @@ public final class MemberParts implements AutoCloseable {
     var progress = boards.progress();
     try {
       var guarded = parts.add(new GuardedStore(store, boards.analysis(), messenger, scheduler));
-      parts.add(new RollingUpgrade(store, membership, log.cluster(), scheduler));
+      parts.add(new RollingUpgrade(store, membership, log.cluster(), restorePoints, scheduler));
       parts.add(new ConfigurationNumbers(store, membership, progress, problems, scheduler));
       parts.add(new ChassisNumbers(store, progress, scheduler));
       parts.add(new HostingChassis(store, membership, problems, scheduler));

@@ -4,6 +4,7 @@ import io.heddle.model.ovn.OvnDatabase;
 import io.heddle.model.problem.Impact;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
+import io.heddle.model.store.RestorePoints;
 import io.heddle.model.wiring.Boards;
 import io.heddle.model.wiring.Replication;
 import io.heddle.northbound.access.AccessControl;
@@ -24,6 +25,7 @@ import io.heddle.northbound.raft.RaftStore;
 import io.heddle.northbound.raft.settings.StoreOpenException;
 import io.heddle.northbound.raft.settings.StoreSettings;
 import io.heddle.northbound.recovery.StoreSeed;
+import io.heddle.northbound.upkeep.SafetyBackups;
 import io.heddle.northbound.upkeep.Upkeep;
 import io.heddle.runtime.Assembly;
 import io.heddle.runtime.Scheduler;
@@ -102,7 +104,8 @@ public final class NorthboundParts implements AutoCloseable {
       throws CannotListenException {
     try {
       var access = parts.add(settings.grpc().access());
-      store = open(settings.store(), scheduler);
+      var restorePoints = restorePoints(settings, boards.problems(), scheduler);
+      store = open(settings.store().withRestorePoints(restorePoints), scheduler);
       var log =
           new Replication(
               store, store.membership(), store.messenger(), store.cluster(), store::fault);
@@ -123,6 +126,7 @@ public final class NorthboundParts implements AutoCloseable {
               new MemberParts(
                   boards,
                   log,
+                  restorePoints,
                   settings.pace(),
                   () -> withCertificate(own.get(), settings.certificate()),
                   PeerSockets::tcp,
@@ -157,6 +161,16 @@ public final class NorthboundParts implements AutoCloseable {
   public void close() {
     stopServing();
     parts.close();
+  }
+
+  private RestorePoints restorePoints(Settings settings, Problems problems, Scheduler scheduler) {
+    var name = settings.store().member();
+    return settings
+        .upkeep()
+        .backups()
+        .<RestorePoints>map(
+            schedule -> parts.add(new SafetyBackups(schedule, name, problems, scheduler)))
+        .orElse(RestorePoints.NONE);
   }
 
   private RaftStore open(StoreSettings settings, Scheduler scheduler) {

@@ -117,7 +117,6 @@ public record ClusterFolder(Path path) {
     settings.setProperty("HEDDLE_TLS_CERTIFICATE", tls().certificate().file().toString());
     settings.setProperty("HEDDLE_TLS_KEY", tls().key().file().toString());
     settings.setProperty("HEDDLE_TLS_AUTHORITIES", tls().authorities().file().toString());
-    settings.setProperty("HEDDLE_BACKUP_INTERVAL", "24h");
     for (var endpoint :
         List.of(
             "OPENFLOW", "OVSDB", "GRPC", "HTTP", "NORTHBOUND", "SOUTHBOUND", "METRICS", "WEB")) {

@@ -4,8 +4,10 @@ import io.heddle.model.state.RevisionJump;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.state.SnapshotFile;
 import io.heddle.northbound.rowfile.PrivateFile;
+import io.heddle.northbound.rowfile.UnusableFile;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -21,8 +23,11 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
-/** The scheduled backups of one member. Other members may use the same folder. */
+/** One series of backups of one member. Other series and members may use the same folder. */
 final class BackupFolder {
+  /** The time between attempts after a failure. */
+  static final Duration RETRY = Duration.ofSeconds(15);
+
   /** Limit: the space that a backup must leave free, because the log may be on the same disk. */
   private static final long RESERVE_BYTES = 256L << 20;
 
@@ -34,12 +39,19 @@ final class BackupFolder {
 
   private final Path folder;
   private final String member;
+  private final String label;
   private final Pattern names;
 
-  BackupFolder(Path folder, String member) {
+  /**
+   * @param label follows the revision in the names of this series; empty for scheduled backups
+   */
+  BackupFolder(Path folder, String member, String label) {
     this.folder = folder;
     this.member = member;
-    this.names = Pattern.compile(Pattern.quote(member) + "-(\\d{8}T\\d{6}Z)-r\\d{1,18}\\.backup");
+    this.label = label;
+    this.names =
+        Pattern.compile(
+            Pattern.quote(member) + "-(\\d{8}T\\d{6}Z)-r\\d{1,18}" + label + "\\.backup");
   }
 
   /** Returns the backups by the times in their names, which copying does not change. */
@@ -68,7 +80,8 @@ final class BackupFolder {
       throw new IOException("less than " + (needed >> 20) + " MiB are free");
     }
     var file =
-        folder.resolve(member + "-" + TIME.format(now) + "-r" + snapshot.revision() + ".backup");
+        folder.resolve(
+            member + "-" + TIME.format(now) + "-r" + snapshot.revision() + label + ".backup");
     PrivateFile.write(file, out -> SnapshotFile.write(snapshot, out));
     try (var entries = FileChannel.open(folder)) {
       entries.force(true);
@@ -96,7 +109,16 @@ final class BackupFolder {
 
   /** Returns the revision in the name of one of the {@link #backups}. */
   static long revision(Path file) {
-    return Long.parseLong(file.getFileName().toString().replaceFirst(".*-r(\\d+)\\.backup", "$1"));
+    return Long.parseLong(file.getFileName().toString().replaceFirst(".*Z-r(\\d+).*", "$1"));
+  }
+
+  /** Returns the cause of a failure, and the remedy. */
+  String explain(IOException failure) {
+    var cause =
+        failure instanceof FileAlreadyExistsException
+            ? failure.getMessage() + " is no folder"
+            : UnusableFile.unwritable(folder, failure);
+    return cause + "; free space, let Heddle write there, or change backup.folder";
   }
 
   private void deleteAbandoned(Instant now) throws IOException {

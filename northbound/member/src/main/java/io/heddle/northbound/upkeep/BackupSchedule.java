@@ -13,6 +13,7 @@ import java.util.regex.Pattern;
  * @param keep the number of files that stay
  */
 public record BackupSchedule(Duration interval, Path folder, int keep) {
+  public static final String DEFAULT_INTERVAL = "24h";
   public static final String DEFAULT_FOLDER = "backups";
   public static final String DEFAULT_KEEP = "7";
 
@@ -22,23 +23,18 @@ public record BackupSchedule(Duration interval, Path folder, int keep) {
   private static final Map<String, ChronoUnit> UNITS =
       Map.of("m", ChronoUnit.MINUTES, "h", ChronoUnit.HOURS, "d", ChronoUnit.DAYS);
 
-  /** The interval of an empty setting. A single controller has no other copy of its rows. */
-  public static String defaultInterval(boolean single) {
-    return single ? "24h" : OFF;
-  }
-
   /**
-   * Reads the settings. There is no schedule if the interval is empty or "off".
+   * Reads the settings. There is no schedule if the interval is "off".
    *
    * @param data the base of a relative folder
    * @throws IllegalArgumentException if a setting is invalid; the message names it
    */
   public static Optional<BackupSchedule> parse(
       String interval, String folder, String keep, Path data) {
-    if (interval.isEmpty() || interval.equals(OFF)) {
+    if (interval.equals(OFF)) {
       return Optional.empty();
     }
-    var time = TIME.matcher(interval);
+    var time = TIME.matcher(interval.isEmpty() ? DEFAULT_INTERVAL : interval);
     if (!time.matches()) {
       throw new IllegalArgumentException(
           "backup.interval is not a time such as 30m, 24h or 7d, or off: \"" + interval + "\"");

@@ -7,14 +7,12 @@ import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Configuration;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Store;
-import io.heddle.northbound.rowfile.UnusableFile;
 import io.heddle.runtime.BackgroundTasks;
 import io.heddle.runtime.Loop;
 import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Installation;
 import io.heddle.v1.NbGlobal;
 import java.io.IOException;
-import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -37,9 +35,6 @@ final class ScheduledBackups implements AutoCloseable {
   private static final String SOURCE = "backups";
 
   private static final Duration TICK = Duration.ofSeconds(1);
-
-  /** The time between attempts after a failure. */
-  private static final Duration RETRY = Duration.ofSeconds(15);
 
   /**
    * @param rows the size of its configuration
@@ -67,7 +62,7 @@ final class ScheduledBackups implements AutoCloseable {
   ScheduledBackups(
       BackupSchedule schedule, String member, Store store, Problems problems, Scheduler scheduler) {
     this.schedule = schedule;
-    this.folder = new BackupFolder(schedule.folder(), member);
+    this.folder = new BackupFolder(schedule.folder(), member, "");
     this.store = store;
     this.problems = problems;
     this.scheduler = scheduler;
@@ -89,7 +84,9 @@ final class ScheduledBackups implements AutoCloseable {
         .setIntervalSeconds(schedule.interval().toSeconds())
         .setFolder(schedule.folder().toString())
         .setLacksMost(
-            isOutgrown() && (!fault.isEmpty() || scheduler.nanos() - sufficedAt > RETRY.toNanos()))
+            isOutgrown()
+                && (!fault.isEmpty()
+                    || scheduler.nanos() - sufficedAt > BackupFolder.RETRY.toNanos()))
         .setFailing(!fault.isEmpty())
         .build();
   }
@@ -113,7 +110,7 @@ final class ScheduledBackups implements AutoCloseable {
       return;
     }
     if (isDue() || isOutgrown()) {
-      nextAttempt = scheduler.nanos() + RETRY.toNanos();
+      nextAttempt = scheduler.nanos() + BackupFolder.RETRY.toNanos();
       BackgroundTasks.whenComplete(
           store.fresh(),
           (snapshot, failure) ->
@@ -183,13 +180,7 @@ final class ScheduledBackups implements AutoCloseable {
   }
 
   private String unusable(IOException failure) {
-    var cause =
-        failure instanceof FileAlreadyExistsException
-            ? failure.getMessage() + " is no folder"
-            : UnusableFile.unwritable(schedule.folder(), failure);
-    return "the scheduled backup fails: "
-        + cause
-        + "; free space, let Heddle write there, or change backup.folder";
+    return "the scheduled backup fails: " + folder.explain(failure);
   }
 
   private synchronized void report(String found) {

@@ -4,7 +4,10 @@ import io.heddle.model.cluster.Cluster;
 import io.heddle.model.cluster.FormatRaise;
 import io.heddle.model.cluster.Membership;
 import io.heddle.model.schema.FormatVersion;
+import io.heddle.model.state.Outcome;
+import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Chore;
+import io.heddle.model.store.RestorePoints;
 import io.heddle.model.store.Store;
 import io.heddle.runtime.Loop;
 import io.heddle.runtime.Scheduler;
@@ -17,7 +20,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Completes a rolling upgrade. On the leader, it raises the {@link ClusterVersion} when all members
  * of the cluster are live and support a higher version. A member that is down prevents that,
- * because it may return with its old version; remove a member that is gone for good.
+ * because it may return with its old version; remove a member that is gone for good. So does a
+ * backup that cannot be written.
  */
 public final class RollingUpgrade implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RollingUpgrade.class);
@@ -26,6 +30,7 @@ public final class RollingUpgrade implements AutoCloseable {
   private final Store store;
   private final Membership membership;
   private final Cluster cluster;
+  private final RestorePoints restorePoints;
   private final Loop loop;
   private final Chore writer;
 
@@ -33,10 +38,16 @@ public final class RollingUpgrade implements AutoCloseable {
   private volatile int own;
 
   /** Checks at once, because the last member may have started after the store of this one. */
-  public RollingUpgrade(Store store, Membership membership, Cluster cluster, Scheduler scheduler) {
+  public RollingUpgrade(
+      Store store,
+      Membership membership,
+      Cluster cluster,
+      RestorePoints restorePoints,
+      Scheduler scheduler) {
     this.store = store;
     this.membership = membership;
     this.cluster = cluster;
+    this.restorePoints = restorePoints;
     scheduler.await(check(), TICK);
     this.loop = scheduler.loop("heddle-upgrade");
     this.writer =
@@ -71,9 +82,12 @@ public final class RollingUpgrade implements AutoCloseable {
     if (due.isEmpty()) {
       return CompletableFuture.completedFuture(null);
     }
-    LOG.info(
-        "All members support format version {}, so the cluster uses it from now on", due.get());
-    return store.commit(FormatRaise.to(due.get(), snapshot));
+    return restorePoints.beforeUpgrade(snapshot).thenCompose(saved -> raise(due.get(), snapshot));
+  }
+
+  private CompletableFuture<Outcome> raise(int version, Snapshot snapshot) {
+    LOG.info("All members support format version {}, so the cluster uses it from now on", version);
+    return store.commit(FormatRaise.to(version, snapshot));
   }
 
   @Override

@@ -150,7 +150,7 @@ class ScheduledBackupsTest {
 
   @Test
   void manyCommitsAreNoRecovery() throws IOException {
-    var folder = new BackupFolder(data.resolve("backups"), "m1");
+    var folder = new BackupFolder(data.resolve("backups"), "m1", "");
     var now = VirtualScheduler.START;
     for (long first : List.of(1L, RevisionJump.from(1, now.plus(Duration.ofHours(3))))) {
       for (int i = 0; i < 3; i++) {
@@ -192,7 +192,9 @@ class ScheduledBackupsTest {
 
   @Test
   void settings() {
-    assertEquals(Optional.empty(), BackupSchedule.parse("", "backups", "7", data));
+    assertEquals(
+        Duration.ofHours(24),
+        BackupSchedule.parse("", "backups", "7", data).orElseThrow().interval());
     assertEquals(Optional.empty(), BackupSchedule.parse("off", "backups", "7", data));
     assertEquals(
         Optional.of(new BackupSchedule(Duration.ofHours(48), Path.of("/srv/b"), 3)),

@@ -40,6 +40,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
@@ -100,6 +101,10 @@ public final class RaftStore implements Store {
         new LinearizableReads(
             node::newest, this::snapshot, settings.commitTimeout(), answering, scheduler);
     follow(start.snapshot());
+    var previous = new AtomicReference<>(start.snapshot());
+    listen(
+        (after, changes) ->
+            settings.restorePoints().applied(previous.getAndSet(after), after, changes));
     listen((after, changes) -> follow(after));
     listen((after, changes) -> linearizableReads.completeReached());
     peers.failureDetector().setReport(this::report);

@@ -16,6 +16,7 @@ import io.heddle.northbound.raft.settings.StoreSettings;
 import io.heddle.v1.Transaction;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -76,8 +77,26 @@ record StoreUpgrade(
     }
     return FormatRaise.due(rows, cluster.get())
         .filter(version -> leads)
-        .map(version -> raise(version, rows))
+        .map(version -> backUpAndRaise(version, rows))
         .orElseGet(() -> CompletableFuture.completedFuture(isReadable()));
+  }
+
+  /** Without the backup, readable rows stay as they are, and older ones do not open. */
+  private CompletableFuture<Boolean> backUpAndRaise(int version, Snapshot rows) {
+    return settings
+        .restorePoints()
+        .beforeUpgrade(rows)
+        .handle((saved, failure) -> failure == null ? raise(version, rows) : unsaved(failure))
+        .thenCompose(Function.identity());
+  }
+
+  private CompletableFuture<Boolean> unsaved(Throwable failure) {
+    var cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    return isReadable()
+        ? CompletableFuture.completedFuture(true)
+        : CompletableFuture.failedFuture(
+            new StoreOpenException(
+                Reason.INACCESSIBLE, "The store cannot be upgraded: " + cause.getMessage() + "."));
   }
 
   /** After a failure, the start repeats this step unless the rows are readable. */

@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.heddle.model.SourceTree;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.store.Edit;
+import io.heddle.model.store.RestorePoints;
 import io.heddle.northbound.raft.cluster.MemberLinks;
 import io.heddle.northbound.raft.settings.StoreOpenException;
 import io.heddle.northbound.raft.settings.StoreOpenException.Reason;
@@ -48,7 +49,9 @@ class UpgradeIT {
     for (var name : names) {
       var store = members.store(name);
       upgrades.put(
-          name, new RollingUpgrade(store, store.membership(), store.cluster(), Scheduler.system()));
+          name,
+          new RollingUpgrade(
+              store, store.membership(), store.cluster(), RestorePoints.NONE, Scheduler.system()));
     }
   }
 

@@ -1,6 +1,7 @@
 package io.heddle.northbound.raft.settings;
 
 import io.heddle.model.schema.FormatVersion;
+import io.heddle.model.store.RestorePoints;
 import io.heddle.tls.Tls;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.net.InetSocketAddress;
@@ -33,6 +34,7 @@ import java.util.TreeSet;
  * @param segmentBytes size of one file of the log, which shrinks by whole files
  * @param staleAfter how long a member with data waits for a majority before it opens with the rows
  *     that it has; empty if it opens only with a majority
+ * @param restorePoints saves the rows before steps that no rollback undoes, from the start on
  */
 @RecordBuilder
 public record StoreSettings(
@@ -50,7 +52,8 @@ public record StoreSettings(
     FormatVersion formatVersion,
     int segmentBytes,
     LogSizes sizes,
-    Optional<Duration> staleAfter)
+    Optional<Duration> staleAfter,
+    RestorePoints restorePoints)
     implements StoreSettingsBuilder.With {
   /** Name of the Raft group, and prefix of its file names. */
   public static final String GROUP = "heddle";
@@ -103,7 +106,8 @@ public record StoreSettings(
         FormatVersion.OWN,
         32 << 20,
         LogSizes.USUAL,
-        Optional.empty());
+        Optional.empty(),
+        RestorePoints.NONE);
   }
 
   /** These settings for one of several members. */

@@ -1,6 +1,7 @@
 package io.heddle.northbound.raft.simulation;
 
 import io.heddle.model.schema.FormatVersion;
+import io.heddle.model.store.RestorePoints;
 import io.heddle.northbound.writer.RollingUpgrade;
 import java.nio.file.Path;
 import java.util.HashSet;
@@ -88,7 +89,11 @@ final class Releases {
             .thenRunAsync(
                 () ->
                     new RollingUpgrade(
-                        store, store.membership(), store.cluster(), member.scheduler),
+                        store,
+                        store.membership(),
+                        store.cluster(),
+                        RestorePoints.NONE,
+                        member.scheduler),
                 member.scheduler.loop("main"));
   }
 
