@@ -147,18 +147,6 @@ final class PendingRow implements OvsdbRow {
 
   private Optional<ColumnChange> change(String column, Datum now) {
     var old = before.orElseThrow().get(column);
-    var added = new TreeSet<Atom>();
-    var removed = new TreeSet<Atom>();
-    for (var key : touched.get(column)) {
-      if (now.containsKey(key) && !now.agrees(old, key)) {
-        added.add(key);
-      }
-      if (old.containsKey(key) && !old.agrees(now, key)) {
-        removed.add(key);
-      }
-    }
-    return added.isEmpty() && removed.isEmpty()
-        ? Optional.empty()
-        : Optional.of(new ColumnChange(column, old, now, added, removed));
+    return ColumnChange.among(touched.get(column), column, old, now);
   }
 }

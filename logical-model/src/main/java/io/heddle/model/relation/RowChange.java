@@ -1,5 +1,6 @@
 package io.heddle.model.relation;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -29,10 +30,25 @@ public record RowChange(
       String column, Datum before, Datum after, Set<Atom> added, Set<Atom> removed) {
     /** Returns the change; empty if both are equal. */
     public static Optional<ColumnChange> of(String column, Datum before, Datum after) {
-      var added = new TreeSet<>(after.keys());
-      added.removeIf(key -> before.containsKey(key) && before.value(key).equals(after.value(key)));
-      var removed = new TreeSet<>(before.keys());
-      removed.removeIf(key -> after.containsKey(key) && before.value(key).equals(after.value(key)));
+      var keys = new ArrayList<>(after.keys());
+      keys.removeIf(key -> after.agrees(before, key));
+      before.keys().stream().filter(key -> !after.containsKey(key)).forEach(keys::add);
+      return among(keys, column, before, after);
+    }
+
+    /** The same if both agree in all other keys. */
+    public static Optional<ColumnChange> among(
+        Iterable<Atom> keys, String column, Datum before, Datum after) {
+      var added = new TreeSet<Atom>();
+      var removed = new TreeSet<Atom>();
+      for (var key : keys) {
+        if (after.containsKey(key) && !after.agrees(before, key)) {
+          added.add(key);
+        }
+        if (before.containsKey(key) && !before.agrees(after, key)) {
+          removed.add(key);
+        }
+      }
       return added.isEmpty() && removed.isEmpty()
           ? Optional.empty()
           : Optional.of(new ColumnChange(column, before, after, added, removed));

@@ -329,6 +329,11 @@ public final class Column {
     return reader.elements(row);
   }
 
+  /** Returns the number of elements of a repeated field. */
+  public int size(MessageOrBuilder row) {
+    return reader.size(row);
+  }
+
   /** Returns the value of a singular field as text. */
   public String text(MessageOrBuilder row) {
     return String.valueOf(reader.value(row));

@@ -19,6 +19,7 @@ final class FieldReader {
   private final Class<? extends Message> type;
   private Function<MessageOrBuilder, Object> value;
   private Function<MessageOrBuilder, Object> presence;
+  private Function<MessageOrBuilder, Object> count;
 
   private FieldReader(FieldDescriptor field, Class<? extends Message> type) {
     this.field = field;
@@ -59,10 +60,19 @@ final class FieldReader {
     return linked;
   }
 
+  private Function<MessageOrBuilder, Object> linkedCount() {
+    var linked = count;
+    if (linked == null) {
+      linked = method(type, "get" + GeneratedMethods.name(field) + "count");
+      count = linked;
+    }
+    return linked;
+  }
+
   private Function<MessageOrBuilder, Object> presence() {
     if (field.isRepeated()) {
-      var count = method(type, "get" + GeneratedMethods.name(field) + "count");
-      return row -> !count.apply(row).equals(0);
+      var size = linkedCount();
+      return row -> !size.apply(row).equals(0);
     }
     if (field.hasPresence()) {
       return method(type, "has" + GeneratedMethods.name(field));
@@ -84,6 +94,11 @@ final class FieldReader {
   /** Returns the value like {@link MessageOrBuilder#getField}. */
   Object value(MessageOrBuilder row) {
     return linkedValue().apply(row);
+  }
+
+  /** Returns the number of elements of a repeated field. */
+  int size(MessageOrBuilder row) {
+    return (Integer) linkedCount().apply(row);
   }
 
   /** Returns the elements of a repeated field. */

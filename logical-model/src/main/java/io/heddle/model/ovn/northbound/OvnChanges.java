@@ -150,7 +150,13 @@ public final class OvnChanges {
     for (var column : table.columns().entrySet()) {
       var name = column.getKey();
       if (column.getValue() instanceof OvnColumn.Own own) {
-        if (!own.same(old.value(), now.value())) {
+        if (own.same(old.value(), now.value())) {
+          continue;
+        }
+        if (LargeColumns.include(own, old) && LargeColumns.include(own, now)) {
+          var keys = LargeColumns.differing(own.column(), old, now);
+          ColumnChange.among(keys, name, was.get(name), is.get(name)).ifPresent(changes::add);
+        } else {
           ColumnChange.of(name, was.get(name), is.get(name)).ifPresent(changes::add);
         }
       } else if (children.containsKey(name)) {

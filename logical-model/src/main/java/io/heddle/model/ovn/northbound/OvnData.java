@@ -6,6 +6,7 @@ import com.google.protobuf.Message;
 import io.heddle.model.relation.Atom;
 import io.heddle.model.relation.Datum;
 import io.heddle.model.relation.UuidSets;
+import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
 import io.vavr.collection.TreeMap;
 import io.vavr.collection.TreeSet;
@@ -20,7 +21,13 @@ final class OvnData {
 
   private OvnData() {}
 
-  static Datum datum(OvnColumn.Own own, Message row, Snapshot snapshot) {
+  static Datum datum(OvnColumn.Own own, Row row, Snapshot snapshot) {
+    return LargeColumns.include(own, row)
+        ? LargeColumns.datum(own.column(), row, () -> converted(own, row.value(), snapshot))
+        : converted(own, row.value(), snapshot);
+  }
+
+  private static Datum converted(OvnColumn.Own own, Message row, Snapshot snapshot) {
     var column = own.column();
     if (column.isMap()) {
       TreeMap<Atom, Atom> pairs = TreeMap.empty();
@@ -53,7 +60,7 @@ final class OvnData {
     return Datum.of(refers ? Atom.of(UUID.fromString((String) value)) : atom(value));
   }
 
-  private static Atom atom(Object value) {
+  static Atom atom(Object value) {
     if (value instanceof String text) {
       return Atom.of(text);
     } else if (value instanceof Boolean truth) {
@@ -99,7 +106,7 @@ final class OvnData {
     } else if (datum.equals(NO_TEXT) && own.everNeeded()) {
       return;
     } else if (column.isRepeated()) {
-      datum.keys().forEach(key -> row.addRepeatedField(field, value(field, key)));
+      column.write(row, datum.keys().stream().map(key -> value(field, key)).toList());
     } else {
       datum
           .only()
@@ -112,7 +119,7 @@ final class OvnData {
     row.setField(field, value(field, atom));
   }
 
-  private static Object value(FieldDescriptor field, Atom atom) {
+  static Object value(FieldDescriptor field, Atom atom) {
     if (atom instanceof Atom.Text text) {
       return text.value();
     } else if (atom instanceof Atom.Truth truth) {

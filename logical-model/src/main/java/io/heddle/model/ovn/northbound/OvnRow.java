@@ -52,7 +52,7 @@ record OvnRow(OvnTable table, Row row, Snapshot snapshot) implements OvsdbRow {
       default -> {
         var column = table.column(name);
         yield column instanceof OvnColumn.Own own
-            ? OvnData.datum(own, row.value(), snapshot)
+            ? OvnData.datum(own, row, snapshot)
             : new Datum.Ids(children((OvnColumn.Children) column));
       }
     };

@@ -79,7 +79,11 @@ public final class OvnWrites {
           moves(entered, children, id, column.added());
         } else {
           var own = (OvnColumn.Own) table.column(column.column());
-          OvnData.set(row(id).orElseThrow(), own, column.after());
+          var row = row(id).orElseThrow();
+          LargeColumns.sorted(own.column(), id.uuid(), column)
+              .ifPresentOrElse(
+                  elements -> own.column().write(row, elements),
+                  () -> OvnData.set(row, own, column.after()));
         }
       }
     }

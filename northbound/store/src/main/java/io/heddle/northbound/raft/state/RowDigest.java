@@ -1,9 +1,11 @@
 package io.heddle.northbound.raft.state;
 
+import com.google.common.collect.MapMaker;
 import com.google.common.hash.HashFunction;
 import com.google.common.hash.Hashing;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.Message;
 import com.google.protobuf.WireFormat;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.Schema;
@@ -13,6 +15,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 
 /**
  * A hash of all rows with their values. It is a sum over the rows, so a commit costs only what it
@@ -22,6 +25,12 @@ import java.util.List;
  */
 final class RowDigest {
   private static final HashFunction FUNCTION = Hashing.farmHashFingerprint64();
+
+  /** Bytes from which the hash of a row's fields is kept. */
+  private static final int LARGE_ROW = 16 * 1024;
+
+  /** By the identity of a row's value. A commit needs that of each version several times. */
+  private static final Map<Message, Long> KEPT = new MapMaker().weakKeys().makeMap();
 
   private RowDigest() {}
 
@@ -55,6 +64,12 @@ final class RowDigest {
   }
 
   private static long fields(Row row) {
+    return row.value().getSerializedSize() < LARGE_ROW
+        ? encodedFields(row)
+        : KEPT.computeIfAbsent(row.value(), _ -> encodedFields(row));
+  }
+
+  private static long encodedFields(Row row) {
     try {
       var bytes = new byte[row.value().getSerializedSize()];
       var out = CodedOutputStream.newInstance(bytes);
@@ -68,7 +83,7 @@ final class RowDigest {
         int from = in.getTotalBytesRead();
         int tag = in.readTag();
         in.skipField(tag);
-        place = tag == last && !isMap(row, tag) ? place + 1 : 0;
+        place = tag == last && (place > 0 || !isMap(row, tag)) ? place + 1 : 0;
         last = tag;
         long hash = FUNCTION.hashBytes(bytes, from, in.getTotalBytesRead() - from).asLong();
         sum += hash * (2 * place + 1);
