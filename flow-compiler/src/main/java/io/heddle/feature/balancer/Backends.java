@@ -4,8 +4,6 @@ import static io.heddle.framework.flow.Action.load;
 
 import io.heddle.engine.Reads;
 import io.heddle.feature.balancer.Services.Offer;
-import io.heddle.feature.balancer.Services.Offers;
-import io.heddle.feature.balancer.Services.OffersOf;
 import io.heddle.feature.balancer.Services.Scope;
 import io.heddle.feature.balancer.Services.Source;
 import io.heddle.framework.flow.Action;
@@ -33,18 +31,18 @@ final class Backends {
 
   /** Emits the look-up of a service, and its back ends in switches. */
   static void emit(Offer offer, Reads network, Emission.Sink out) {
-    var offers = offers(offer, network);
+    var offering = offering(offer, network);
     var frontend = offer.frontend();
-    var backends = offers.services().get(frontend);
+    var backends = offering.working();
     boolean ofRouter = offer.source() instanceof Source.OfRouter;
     var service = Service.of(offer, ofRouter ? Balancing.ROUTER : Balancing.SWITCH, network);
 
     var found = new ArrayList<Action>(service.declarations());
-    var options = offers.options(frontend);
+    var options = offering.options();
     boolean moves = options.moves() && MovingConnections.PROTOCOLS.contains(frontend.protocol());
     if (options.flushes() && !moves) {
       // Other connections with back ends that do not work end only when these are removed.
-      offers.backends().get(frontend).stream()
+      offering.backends().stream()
           .filter(backend -> !backends.contains(backend))
           .forEach(backend -> found.add(service.use(backend)));
     }
@@ -63,9 +61,9 @@ final class Backends {
   /** Emits how new connections to a service get one of its back ends. */
   static void emit(Service service, Offer offer, Reads network, Emission.Sink out) {
     var loadBalancer = decider(offer, network);
-    var offers = offers(offer, network);
-    var backends = offers.services().get(offer.frontend());
-    var options = offers.options(offer.frontend());
+    var offering = offering(offer, network);
+    var backends = offering.working();
+    var options = offering.options();
     if (backends.isEmpty() && options.reports()) {
       var limit = EmptyServices.limit(service.balancing(), offer.source(), network);
       Choice.emitReport(service, EmptyServices.report(loadBalancer, limit), loadBalancer, out);
@@ -103,9 +101,10 @@ final class Backends {
         : Translation.destination(backend.ip(), backend.port());
   }
 
-  /** The services of the load balancer that has this one. */
-  static Offers offers(Offer offer, Reads network) {
-    return network.ask(new OffersOf(new Scope(decider(offer, network), offer.chassis())));
+  /** The service as the load balancer that decides about it has it. */
+  static Offering offering(Offer offer, Reads network) {
+    var scope = new Scope(decider(offer, network), offer.chassis());
+    return Offering.of(new Offering.Key(scope, offer.frontend()), network);
   }
 
   static UUID decider(Offer offer, Reads network) {

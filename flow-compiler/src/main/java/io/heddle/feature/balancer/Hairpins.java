@@ -62,8 +62,8 @@ final class Hairpins {
     var frontend = offer.frontend();
     return offer.source() instanceof Source.OfRouter
         ? List.of()
-        : Backends.offers(offer, network)
-            .hairpin(frontend)
+        : Backends.offering(offer, network)
+            .hairpin()
             .map(ip -> Action.loadWide(Field.HAIRPIN_ADDRESS, Bits.of(ip)))
             .orElse(List.of(keep(Family.of(frontend.endpoint().ip()))));
   }

@@ -47,10 +47,8 @@ final class LaterFragments {
     int number = Choice.NONE;
     var found = new ArrayList<Action>();
     if (only(address, network).isPresent()) {
-      var offers = Backends.offers(offer, network);
-      number =
-          Choice.number(
-              offers.services().get(offer.frontend()).size(), offers.options(offer.frontend()));
+      var offering = Backends.offering(offer, network);
+      number = Choice.number(offering.working().size(), offering.options());
       found.addAll(Hairpins.source(offer, network));
     } else if (!ofRouter) {
       found.add(Hairpins.keep(Family.of(address.ip())));
@@ -73,8 +71,8 @@ final class LaterFragments {
   private static void emit(
       DatagramAddress address, Offer offer, Balancing balancing, Reads network, Emission.Sink out) {
     var service = Service.of(offer, balancing, network);
-    var offers = Backends.offers(offer, network);
-    var backends = offers.services().get(offer.frontend());
+    var offering = Backends.offering(offer, network);
+    var backends = offering.working();
     for (int i = 0; i < backends.size(); i++) {
       out.flow(
           service.layer(),
@@ -82,7 +80,7 @@ final class LaterFragments {
               balancing.backend(),
               FIRST + service.priority(),
               match(address, network).and(Field.SERVICE, service.number(i)),
-              Backends.connect(service, backends.get(i), offers.options(offer.frontend()))),
+              Backends.connect(service, backends.get(i), offering.options())),
           Decision.of(Backends.decider(offer, network), "back end " + backends.get(i)));
     }
   }

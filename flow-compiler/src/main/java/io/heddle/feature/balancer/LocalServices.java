@@ -61,7 +61,7 @@ final class LocalServices {
 
   private static Stream<Reply> replies(At at, Offer offer, Reads network) {
     var service = offer.frontend();
-    return Backends.offers(offer, network).services().get(service).stream()
+    return Backends.offering(offer, network).working().stream()
         .map(backend -> backend.of(service.endpoint()))
         .map(from -> new Reply(at, from, service.protocol()));
   }

@@ -64,7 +64,7 @@ final class LongRequests {
         .filter(chassis -> UserspaceDatapath.isUsedBy(chassis, network))
         .flatMap(
             chassis ->
-                Backends.offers(offer, network).services().get(service).stream()
+                Backends.offering(offer, network).working().stream()
                     .map(end -> new Frontend(end.of(service.endpoint()), service.protocol()))
                     .map(backend -> new Receiver(router, chassis, backend)));
   }

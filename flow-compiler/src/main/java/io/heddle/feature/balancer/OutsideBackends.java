@@ -111,7 +111,7 @@ final class OutsideBackends {
 
   /** Includes failed back ends, so that health checks do not change the way of connections. */
   private static List<Address> addresses(Offer offer, Reads network) {
-    return Backends.offers(offer, network).backends().get(offer.frontend()).stream()
+    return Backends.offering(offer, network).backends().stream()
         .map(Endpoint::ip)
         .distinct()
         .toList();
@@ -120,7 +120,7 @@ final class OutsideBackends {
   private static boolean isOutside(Offer offer, RouterPort port, Reads network) {
     var backends = addresses(offer, network);
     return offer.chassis().isEmpty()
-        && !Backends.offers(offer, network).options().stateless()
+        && !Backends.offering(offer, network).options().stateless()
         && !backends.isEmpty()
         && backends.stream().allMatch(ip -> network.ask(new LiesBeyond(port, ip)));
   }

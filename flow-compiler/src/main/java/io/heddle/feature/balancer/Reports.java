@@ -75,9 +75,10 @@ final class Reports {
   /** What a load balancer does with the connections to a service. */
   private static List<Object> service(UUID uuid, Offer offer, Reads network) {
     var row = network.get(LoadBalancer.class, uuid).orElseThrow();
-    var backends = network.ask(new OffersOf(new Scope(uuid, offer.chassis()))).backends();
+    var services = network.ask(new OffersOf(new Scope(uuid, offer.chassis()))).services();
+    var backends = Optional.ofNullable(services.get(offer.frontend())).map(Offering::backends);
     return List.of(
-        Set.copyOf(backends.getOrDefault(offer.frontend(), List.of())),
+        Set.copyOf(backends.orElse(List.of())),
         row.getOptionsMap(),
         Set.copyOf(row.getSelectionFieldsList()));
   }

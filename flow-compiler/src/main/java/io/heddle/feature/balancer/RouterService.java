@@ -20,11 +20,11 @@ import java.util.UUID;
 /** A TCP service of routers, for topics that give connections a back end by themselves. */
 public final class RouterService {
   private final Service service;
-  private final Services.Offers offers;
+  private final Offering offering;
 
-  private RouterService(Service service, Services.Offers offers) {
+  private RouterService(Service service, Offering offering) {
     this.service = service;
-    this.offers = offers;
+    this.offering = offering;
   }
 
   /**
@@ -36,10 +36,10 @@ public final class RouterService {
     if (!network.related(ServiceScopes.SCOPES, scope).contains(source)) {
       return List.of();
     }
-    var offers = network.ask(new Services.OffersOf(scope));
-    return offers.services().keySet().stream()
+    var services = network.ask(new Services.OffersOf(scope)).services();
+    return services.keySet().stream()
         .filter(frontend -> frontend.protocol() == Services.TCP || frontend.protocol() == 0)
-        .filter(frontend -> !offers.options().stateless())
+        .filter(frontend -> !services.get(frontend).options().stateless())
         .map(frontend -> new Offer(source, frontend, Optional.empty()))
         .filter(offer -> Backends.decider(offer, network).equals(loadBalancer))
         .toList();
@@ -47,7 +47,7 @@ public final class RouterService {
 
   public static RouterService of(Offer offer, Reads network) {
     return new RouterService(
-        Service.of(offer, Balancing.ROUTER, network), Backends.offers(offer, network));
+        Service.of(offer, Balancing.ROUTER, network), Backends.offering(offer, network));
   }
 
   public Endpoint address() {
@@ -66,7 +66,7 @@ public final class RouterService {
 
   /** Includes those that do not work, because they may still have connections. */
   public List<Endpoint> backends() {
-    return offers.backends().get(service.frontend()).stream()
+    return offering.backends().stream()
         .map(backend -> backend.of(address()))
         .filter(backend -> !backend.equals(address()))
         .distinct()
@@ -77,7 +77,7 @@ public final class RouterService {
   public List<Action> connect(Endpoint backend, Gate gate) {
     var actions = new ArrayList<Action>(gate.zone().owner().stream().toList());
     actions.add(load(Field.ROUTER_ZONE, gate.zone().destinations()));
-    var options = offers.options(service.frontend());
+    var options = offering.options();
     actions.add(Balancing.ROUTER.connect(Optional.of(Backends.to(backend)), options));
     return actions;
   }

@@ -1,5 +1,6 @@
 package io.heddle.feature.balancer;
 
+import com.google.common.collect.Ordering;
 import io.heddle.feature.balancer.Services.Frontend;
 import io.heddle.framework.flow.Family;
 import io.heddle.framework.rule.Templates;
@@ -11,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Reads the texts in the row of a load balancer. */
 public final class ServiceRow {
@@ -31,30 +33,89 @@ public final class ServiceRow {
    */
   public static Map<Frontend, List<Endpoint>> services(
       LoadBalancer row, Map<String, String> vips, List<String> faults) {
-    var services = new LinkedHashMap<Frontend, List<Endpoint>>();
-    vips.entrySet().stream()
-        .sorted(Map.Entry.comparingByKey())
-        .forEach(
-            vip -> {
-              var parsed = Endpoint.parse(vip.getKey());
-              if (parsed.isEmpty()) {
-                faults.add(
-                    "vips: \""
-                        + vip.getKey()
-                        + "\" is not IP or IP:PORT; write it in one of these forms");
-                return;
-              }
-              if (Templates.is(row) && !Templates.allows(row, parsed.get(), faults)) {
-                return;
-              }
-              int protocol = parsed.get().port() == 0 ? 0 : protocol(row.getProtocol());
-              var frontend = new Frontend(parsed.get(), protocol);
-              var backends = backends(frontend, vip.getValue(), faults);
-              if (services.putIfAbsent(frontend, backends) != null) {
-                faults.add("vips contain " + frontend.endpoint() + " twice; remove one");
-              }
-            });
-    return services;
+    return Vips.NONE.with(row, vips).services(faults);
+  }
+
+  /**
+   * One entry of {@code vips}.
+   *
+   * @param frontend empty if the entry is ignored
+   */
+  private record Vip(
+      String text, Optional<Frontend> frontend, List<Endpoint> backends, List<String> faults) {
+    static Vip parse(LoadBalancer row, String key, String text) {
+      var faults = new ArrayList<String>();
+      var parsed = Endpoint.parse(key);
+      if (parsed.isEmpty()) {
+        faults.add("vips: \"" + key + "\" is not IP or IP:PORT; write it in one of these forms");
+      }
+      var frontend =
+          parsed
+              .filter(at -> !Templates.is(row) || Templates.allows(row, at, faults))
+              .map(at -> new Frontend(at, at.port() == 0 ? 0 : protocol(row.getProtocol())));
+      var backends = frontend.map(one -> ServiceRow.backends(one, text, faults)).orElse(List.of());
+      return new Vip(text, frontend, backends, List.copyOf(faults));
+    }
+  }
+
+  /** The parsed entries of one version of a row. */
+  public static final class Vips {
+    static final Vips NONE = new Vips(List.of(), Map.of());
+
+    /** Up to so many entries are parsed again, because keeping them takes memory. */
+    private static final int FEW = 16;
+
+    /** The other columns that the meaning of an entry depends on. */
+    private final List<Object> context;
+
+    /** In the order of their keys. */
+    private final Map<String, Vip> entries;
+
+    private Vips(List<Object> context, Map<String, Vip> entries) {
+      this.context = context;
+      this.entries = entries;
+    }
+
+    /** Parses another version, as far as it differs. */
+    Vips with(LoadBalancer row, Map<String, String> vips) {
+      var now = List.<Object>of(row.getProtocol(), row.getOptionsMap());
+      var known = now.equals(context) ? entries : Map.<String, Vip>of();
+      var next = LinkedHashMap.<String, Vip>newLinkedHashMap(vips.size());
+      for (var key : Ordering.natural().sortedCopy(vips.keySet())) {
+        var text = vips.get(key);
+        var same = known.get(key);
+        next.put(key, same != null && same.text().equals(text) ? same : Vip.parse(row, key, text));
+      }
+      return new Vips(now, next);
+    }
+
+    @Override
+    public boolean equals(Object other) {
+      return other instanceof Vips vips
+          && context.equals(vips.context)
+          && entries.equals(vips.entries);
+    }
+
+    @Override
+    public int hashCode() {
+      return entries.hashCode();
+    }
+
+    Vips ifMany() {
+      return entries.size() > FEW ? this : NONE;
+    }
+
+    Map<Frontend, List<Endpoint>> services(List<String> faults) {
+      var services = LinkedHashMap.<Frontend, List<Endpoint>>newLinkedHashMap(entries.size());
+      for (var vip : entries.values()) {
+        faults.addAll(vip.faults());
+        vip.frontend()
+            .filter(frontend -> services.putIfAbsent(frontend, vip.backends()) != null)
+            .ifPresent(
+                twice -> faults.add("vips contain " + twice.endpoint() + " twice; remove one"));
+      }
+      return services;
+    }
   }
 
   /** Reads the source addresses of connections from a back end to itself. */

@@ -19,13 +19,11 @@ import io.heddle.v1.LoadBalancerGroup;
 import io.heddle.v1.LogicalSwitch;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
@@ -110,69 +108,56 @@ public final class Services {
   /**
    * What the row of a load balancer says.
    *
-   * @param services the back ends of each service that work
-   * @param backends all its back ends
-   * @param elsewhere the services that have back ends that work, but on other chassis only
-   * @param hairpins source addresses of connections from a back end to itself; empty to use the
-   *     service's address
+   * @param vips kept so that the next version of the row is parsed only where it differs
    */
   public record Offers(
-      Map<Frontend, List<Endpoint>> services,
-      Map<Frontend, List<Endpoint>> backends,
-      Set<Frontend> elsewhere,
-      List<Address> hairpins,
-      ServiceOptions options,
-      List<String> faults) {
-    /** The options for a service. Only a service without any back end has an answer. */
-    public ServiceOptions options(Frontend frontend) {
-      return elsewhere.contains(frontend) ? options.silent() : options;
-    }
-
-    /** The source address of these connections, if it is not that of the service. */
-    public Optional<Address> hairpin(Frontend frontend) {
-      var family = Family.of(frontend.endpoint().ip());
-      return hairpins.stream().filter(ip -> Family.of(ip) == family).findFirst();
-    }
-  }
+      Scope scope, Map<Frontend, Offering> services, List<String> faults, ServiceRow.Vips vips) {}
 
   public record OffersOf(Scope scope) implements Query<Offers> {
     @Override
     public Offers answer(Reads network) {
-      var row = network.get(LoadBalancer.class, scope.loadBalancer()).orElseThrow();
-      var faults = new ArrayList<String>();
-      var services = ServiceRow.services(row, vips(row, network, faults), faults);
-      var hairpins = ServiceRow.hairpins(row, faults);
-      var available = new LinkedHashMap<Frontend, List<Endpoint>>();
-      services.forEach(
-          (frontend, all) ->
-              available.put(
-                  frontend,
-                  HealthChecks.available(
-                      scope.loadBalancer(), scope.chassis(), frontend.endpoint(), all, network)));
-      var elsewhere = new HashSet<Frontend>();
-      if (LocalBackends.are(row)) {
-        LocalBackends.check(row, services.values(), faults);
-        scope.chassis().ifPresent(here -> keepLocal(here, available, elsewhere, network));
-      }
-      var options = ServiceOptions.of(row, services.keySet(), network, faults);
-      return new Offers(
-          available, services, Set.copyOf(elsewhere), hairpins, options, List.copyOf(faults));
+      return offers(ServiceRow.Vips.NONE, network);
     }
 
-    /** Removes the back ends that are on other chassis. */
-    private void keepLocal(
-        UUID here,
-        Map<Frontend, List<Endpoint>> available,
-        Set<Frontend> elsewhere,
-        Reads network) {
-      available.replaceAll(
+    @Override
+    public Offers revise(Offers earlier, Reads network) {
+      return offers(earlier.vips(), network);
+    }
+
+    private Offers offers(ServiceRow.Vips earlier, Reads network) {
+      var row = network.get(LoadBalancer.class, scope.loadBalancer()).orElseThrow();
+      var faults = new ArrayList<String>();
+      var vips = earlier.with(row, vips(row, network, faults));
+      var services = vips.services(faults);
+      var hairpins = ServiceRow.hairpins(row, faults);
+      if (LocalBackends.are(row)) {
+        LocalBackends.check(row, services.values(), faults);
+      }
+      var options = ServiceOptions.of(row, services.keySet(), network, faults);
+      var only = scope.chassis().filter(_ -> LocalBackends.are(row));
+      var offerings = LinkedHashMap.<Frontend, Offering>newLinkedHashMap(services.size());
+      services.forEach(
           (frontend, all) -> {
-            var local = LocalBackends.at(scope.loadBalancer(), here, all, network);
-            if (local.isEmpty() && !all.isEmpty()) {
-              elsewhere.add(frontend);
-            }
-            return local;
+            var service = frontend.endpoint();
+            var working =
+                HealthChecks.available(
+                    scope.loadBalancer(), scope.chassis(), service, all, network);
+            var usable =
+                only.isEmpty()
+                    ? working
+                    : LocalBackends.at(scope.loadBalancer(), only.get(), working, network);
+            boolean elsewhere = usable.isEmpty() && !working.isEmpty();
+            offerings.put(
+                frontend,
+                new Offering(usable, all, elsewhere, hairpin(hairpins, service), options));
           });
+      return new Offers(scope, offerings, List.copyOf(faults), vips.ifMany());
+    }
+
+    private static Optional<Address> hairpin(List<Address> hairpins, Endpoint service) {
+      return hairpins.isEmpty()
+          ? Optional.empty()
+          : hairpins.stream().filter(ip -> Family.of(ip) == Family.of(service.ip())).findFirst();
     }
 
     /** The services as text, with the values of variables. */
@@ -185,21 +170,22 @@ public final class Services {
     }
   }
 
-  /** A load balancer, and the places where it offers its services. */
-  private record Offered(Scope scope, List<Source> sources, Offers offers) {}
+  /** A service of a load balancer, and the places where it is offered. */
+  private record Offered(Scope scope, Frontend frontend, List<Source> sources, Offering offering) {}
 
-  private record OfferedBy(Scope scope) implements Query<Offered> {
+  private record OfferedBy(Offering.Key key) implements Query<Offered> {
     @Override
     public Offered answer(Reads network) {
       return new Offered(
-          scope,
-          List.copyOf(network.related(ServiceScopes.SCOPES, scope)),
-          network.ask(new OffersOf(scope)));
+          key.scope(),
+          key.frontend(),
+          List.copyOf(network.related(ServiceScopes.SCOPES, key.scope())),
+          Offering.of(key, network));
     }
   }
 
-  private static final Facts<Scope, Offered> OFFERED =
-      new Facts<>(Domain.keys(ServiceScopes.SCOPES), OfferedBy::new);
+  private static final Facts<Offering.Key, Offered> OFFERED =
+      new Facts<>(Domain.keys(Offering.ALL), OfferedBy::new);
 
   /** The load balancers that have a service, normally one. */
   public static final Relation<Offer, UUID> OFFERS =
@@ -216,7 +202,7 @@ public final class Services {
       ofServices(
           "SIZES",
           (offered, source, frontend) -> {
-            int size = offered.offers().services().get(frontend).size();
+            int size = offered.offering().working().size();
             return Stream.of(new Pair<>(size, size));
           });
 
@@ -226,7 +212,8 @@ public final class Services {
 
   /** Sources with services that answer clients if they have no back end, mapped to themselves. */
   static final Relation<Source, Source> REJECTING =
-      sources("REJECTING_SOURCES", (offered, frontend) -> offered.offers().options().rejects());
+      sources(
+          "REJECTING_SOURCES", (offered, frontend) -> offered.offering().rowOptions().rejects());
 
   /** Sources with services for all packets to an address, mapped to themselves. */
   public static final Relation<Source, Source> WITHOUT_PORT =
@@ -289,9 +276,9 @@ public final class Services {
           "BACKENDS",
           (offered, source, frontend) -> {
             var service = frontend.endpoint();
-            var client = offered.offers().hairpin(frontend).orElse(service.ip());
+            var client = offered.offering().hairpin().orElse(service.ip());
             // Connections of a back end that no longer works may still exist.
-            return offered.offers().backends().get(frontend).stream()
+            return offered.offering().backends().stream()
                 .map(
                     backend ->
                         new Pair<>(
@@ -307,7 +294,7 @@ public final class Services {
       ofServices(
           "BACKEND_PORTS",
           (offered, source, frontend) ->
-              offered.offers().backends().get(frontend).stream()
+              offered.offering().backends().stream()
                   .filter(any -> !(source instanceof Source.OfRouter))
                   .map(
                       backend ->
@@ -329,10 +316,7 @@ public final class Services {
     Function<Offered, Collection<Pair<K, V>>> all =
         offered ->
             offered.sources().stream()
-                .flatMap(
-                    source ->
-                        offered.offers().services().keySet().stream()
-                            .flatMap(frontend -> pairs.of(offered, source, frontend)))
+                .flatMap(source -> pairs.of(offered, source, offered.frontend()))
                 .distinct()
                 .toList();
     return new Relation<>(name, OFFERED, all);
@@ -366,6 +350,7 @@ public final class Services {
 
   static final List<Relation<?, ?>> RELATIONS =
       List.of(
+          Offering.ALL,
           OFFERS,
           SIZES,
           FILLED,

@@ -72,14 +72,14 @@ final class StatelessServices {
 
   private static Stream<Reply> replies(At at, Offer offer, Reads network) {
     var service = offer.frontend();
-    return Backends.offers(offer, network).services().get(service).stream()
+    return Backends.offering(offer, network).working().stream()
         .map(backend -> new Reply(at, backend.of(service.endpoint()), service.protocol()));
   }
 
   /** The routers that translate packets to a service so. */
   private static Stream<UUID> routers(Offer offer, Reads network) {
     return offer.source() instanceof Source.Own
-            || !Backends.offers(offer, network).options().stateless()
+            || !Backends.offering(offer, network).options().stateless()
         ? Stream.empty()
         : network.related(BalancingRouters.ROUTERS, offer.source()).stream()
             .filter(router -> network.ask(new HasSeveralGateways(router)))
@@ -105,14 +105,14 @@ final class StatelessServices {
   private static void emit(Offer offer, UUID router, Reads network, Emission.Sink out) {
     var service = Service.of(offer, Balancing.ROUTER, network);
     var loadBalancer = Backends.decider(offer, network);
-    var offers = Backends.offers(offer, network);
-    var backends = offers.services().get(offer.frontend());
+    var offering = Backends.offering(offer, network);
+    var backends = offering.working();
     if (backends.isEmpty()) {
       return;
     }
     int datapath = network.ask(new RouterOf(router)).datapath();
     var packets = offer.frontend().in(Match.of(Field.DATAPATH, datapath));
-    var selected = offers.options().selection().hash(offer.frontend());
+    var selected = offering.options().selection().hash(offer.frontend());
     var choice = Choice.choose(selected.orElse(Hash.SYMMETRIC_L3L4_UDP), backends.size());
     out.flow(
         service.layer(),
