@@ -8,6 +8,7 @@ import io.heddle.model.schema.Kind;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.RowIdentity;
 import io.heddle.model.schema.Schema;
+import io.heddle.model.schema.Uuids;
 import io.heddle.v1.Allocation;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -196,11 +197,37 @@ public final class NumberAllocation {
       return;
     }
     if (free.isEmpty()) {
-      draft.violation(row, column.name(), "all numbers of " + name + " are taken");
+      draft.violation(row, column.name(), full(row, allocation, max - min + 1));
       return;
     }
     pool.give(free.getAsInt());
     write(row, column, free.getAsInt());
+  }
+
+  /** Describes a pool that has no number left for a row. */
+  private String full(Row row, Allocation allocation, int size) {
+    var owner = "the network";
+    if (!allocation.getScope().isEmpty()) {
+      var scope = row.kind().column(allocation.getScope());
+      var kind = Schema.rows().kind(scope.references().orElseThrow()).orElseThrow();
+      var uuid = scope.text(row.value());
+      owner =
+          Uuids.parse(uuid)
+              .flatMap(id -> draft.row(kind, id))
+              .map(Row::name)
+              .filter(name -> !name.isEmpty())
+              .map(name -> kind + " " + name)
+              .orElse(kind + " " + uuid);
+    }
+    var things =
+        switch (allocation.getPool()) {
+          case "datapath" -> "switches and routers";
+          case "policy" -> "policies";
+          case "acl" -> "ACLs";
+          case "chassis" -> "chassis";
+          default -> allocation.getPool().replace('_', ' ') + "s";
+        };
+    return owner + " has reached its limit of " + size + " " + things + "; delete some";
   }
 
   /** Deletes the pools within a row together with the row. */
