@@ -2,6 +2,7 @@ package io.heddle.northbound.grpc.json;
 
 import com.google.gson.Strictness;
 import com.google.gson.stream.JsonReader;
+import com.google.gson.stream.MalformedJsonException;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
@@ -11,9 +12,11 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.protobuf.StatusProto;
 import io.heddle.model.schema.Kind;
+import io.heddle.model.schema.ModelLimits;
 import io.heddle.model.schema.Schema;
 import io.heddle.northbound.http.HttpReply;
 import io.heddle.v1.api.NorthboundProto;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.StringReader;
 import java.util.Map;
@@ -27,6 +30,12 @@ final class ApiJson {
 
   /** Of a stream: one message on each line. */
   static final String LINES = "application/x-ndjson";
+
+  /** No field of a request accepts more elements. */
+  private static final int LONGEST_LIST = ModelLimits.PRECONDITIONS_PER_LARGE_TRANSACTION;
+
+  /** A text or message in a list has at least its tag and its length. */
+  private static final int BYTES_OF_ELEMENT = 2;
 
   private static final JsonFormat.TypeRegistry TYPES =
       JsonFormat.TypeRegistry.newBuilder()
@@ -43,32 +52,80 @@ final class ApiJson {
 
   private ApiJson() {}
 
+  /** A text whose message would have more bytes than it may. */
+  static final class TooLarge extends IOException {
+    private static final long serialVersionUID = 1;
+  }
+
   /**
    * Reads one message; a blank text is the empty one.
    *
+   * @param bytes the limit for the message in its binary form
    * @throws IOException if the text is anything else
    */
-  static Message parse(String text, Message prototype) throws IOException {
+  static Message parse(String text, Message prototype, int bytes) throws IOException {
     var message = prototype.newBuilderForType();
     if (!text.isBlank()) {
-      requireOneValue(text);
+      scan(text, bytes);
       PARSER.merge(text, message);
     }
-    return message.build();
+    var request = message.build();
+    if (request.getSerializedSize() > bytes) {
+      throw new TooLarge();
+    }
+    return request;
   }
 
-  /** The parser alone would ignore all text after the first value. */
-  private static void requireOneValue(String text) throws IOException {
+  /**
+   * The parser alone would ignore all text after the first value. It would also build a tree of all
+   * values before any limit applies, which takes seconds.
+   */
+  private static void scan(String text, int bytes) throws IOException {
     var reader = new JsonReader(new StringReader(text));
     reader.setStrictness(Strictness.STRICT);
     try {
-      reader.skipValue();
+      skip(reader, bytes / BYTES_OF_ELEMENT);
       var unused = reader.peek();
-    } catch (IOException e) {
+    } catch (MalformedJsonException | EOFException e) {
       throw new IOException(
           "it is not one JSON value," + reader.toString().replaceAll("^JsonReader| path .*", ""),
           e);
     }
+  }
+
+  /**
+   * Skips one value. The reader limits the nesting.
+   *
+   * @param elements how many more elements all lists may have together
+   * @return the same after this value
+   */
+  private static int skip(JsonReader reader, int elements) throws IOException {
+    int left = elements;
+    switch (reader.peek()) {
+      case BEGIN_ARRAY -> {
+        reader.beginArray();
+        for (int count = 1; reader.hasNext(); count++) {
+          if (count > LONGEST_LIST) {
+            throw new IOException(
+                reader.getPath() + " is beyond the limit of " + LONGEST_LIST + " for a list");
+          } else if (left == 0) {
+            throw new TooLarge();
+          }
+          left = skip(reader, left - 1);
+        }
+        reader.endArray();
+      }
+      case BEGIN_OBJECT -> {
+        reader.beginObject();
+        while (reader.hasNext()) {
+          var unused = reader.nextName();
+          left = skip(reader, left);
+        }
+        reader.endObject();
+      }
+      default -> reader.skipValue();
+    }
+    return left;
   }
 
   static String print(Message message) {

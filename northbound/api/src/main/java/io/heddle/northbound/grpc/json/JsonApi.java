@@ -110,16 +110,13 @@ public final class JsonApi implements HttpService {
           descriptor.getType().clientSendsOneMessage()
               ? List.of(text)
               : text.lines().filter(line -> !line.isBlank()).toList()) {
-        var request = ApiJson.parse(json, (Message) marshaller.getMessagePrototype());
-        if (request.getSerializedSize() > messageBytes) {
-          exchange.reply(
-              error(
-                  Status.RESOURCE_EXHAUSTED,
-                  "the limit message_bytes of " + messageBytes + " is reached"));
-          return;
-        }
+        var request = ApiJson.parse(json, (Message) marshaller.getMessagePrototype(), messageBytes);
         requests.add(marshaller.getMessageClass().cast(request));
       }
+    } catch (ApiJson.TooLarge e) {
+      var why = "the limit message_bytes of " + messageBytes + " is reached";
+      exchange.reply(error(Status.RESOURCE_EXHAUSTED, why));
+      return;
     } catch (IOException e) {
       var why = String.valueOf(e.getMessage());
       exchange.reply(
