@@ -26,6 +26,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -36,7 +37,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Follows the store on its own thread: compiles the newest snapshot with the changes of all commits
  * since the last one, and sends the results to the followers. Under load commits are merged ({@link
- * Pace}) instead of queued.
+ * Pace}) instead of queued. While the flows do not fit into the heap, followers get no plans.
  */
 public final class CompileLoop implements Plans, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(CompileLoop.class);
@@ -50,6 +51,7 @@ public final class CompileLoop implements Plans, AutoCloseable {
   private final Problems problems;
   private final Announcements announcements;
   private final Scheduler scheduler;
+  private final HeapGuard heap;
   private final Loop thread;
   private final PlanFollowers followers;
   private final Store.Subscription subscription;
@@ -57,9 +59,10 @@ public final class CompileLoop implements Plans, AutoCloseable {
   private Snapshot newest;
   private List<Change> pending = new ArrayList<>();
   private volatile Network network;
+  private volatile Optional<HeapShortage> shortage = Optional.empty();
 
   /**
-   * The last compiled snapshot. This and the following fields are used only on the compiler's
+   * The snapshot of the last run. This and the following fields are used only on the compiler's
    * thread.
    */
   private Snapshot compiled = Snapshot.empty();
@@ -72,6 +75,10 @@ public final class CompileLoop implements Plans, AutoCloseable {
   /** Whether {@link #announcements} and {@link #problems} have those of {@link #network}. */
   private boolean announced;
 
+  /** Whether {@link #network} has lost its plans, which no follower may get. */
+  private boolean isDiscarded;
+
+  /** For a compiler that belongs to no member. */
   public CompileLoop(
       Store store,
       List<Feature> features,
@@ -79,6 +86,18 @@ public final class CompileLoop implements Plans, AutoCloseable {
       Problems problems,
       Announcements announcements,
       Scheduler scheduler) {
+    this(store, features, progress, problems, announcements, scheduler, new HeapGuard("local"));
+  }
+
+  public CompileLoop(
+      Store store,
+      List<Feature> features,
+      Progress progress,
+      Problems problems,
+      Announcements announcements,
+      Scheduler scheduler,
+      HeapGuard heap) {
+    this.heap = heap;
     this.followers = new PlanFollowers(progress);
     this.scheduler = scheduler;
     this.thread = scheduler.loop("heddle-compiler");
@@ -86,7 +105,7 @@ public final class CompileLoop implements Plans, AutoCloseable {
     this.features = List.copyOf(features);
     this.progress = progress;
     this.problems = problems;
-    this.network = new Network(this.features);
+    this.network = new Network(this.features, heap);
 
     synchronized (arrivals) {
       this.subscription = store.subscribe(this::arrived);
@@ -128,9 +147,9 @@ public final class CompileLoop implements Plans, AutoCloseable {
     }
     var valid = snapshot.valid();
     var validChanges = compiled.validChanges(snapshot, changes);
-    var step = step(valid, validChanges);
     long commits = snapshot.revision() - compiled.revision();
     compiled = snapshot;
+    var step = step(validChanges, begun);
     rowProblems
         .follow(snapshot, changes)
         .ifPresent(now -> problems.replaceCommon(RowProblems.SOURCE, now));
@@ -139,16 +158,20 @@ public final class CompileLoop implements Plans, AutoCloseable {
         .follow(snapshot, changes)
         .ifPresent(now -> problems.replaceCommon("interfaces", now));
     macs.follow(valid, validChanges).ifPresent(now -> problems.replaceCommon("macs", now));
+    step.ifPresent(done -> publish(done, begun));
+    int learned = (int) changes.stream().filter(one -> LEARNED.contains(one.kind().type())).count();
+    pace.ran(begun, scheduler.nanos(), commits, changes.size() - learned, learned);
+  }
+
+  private void publish(Network.Step step, long begun) {
     if (announced) {
       problems.changeCommon("compiler", step.problems().removed(), step.problems().added());
     } else {
       problems.replaceCommon("compiler", network.problems());
     }
     progress.ran(scheduler.nanos() - begun);
-    followers.compiled(network, step, snapshot.revision());
-    announce(step, snapshot.revision());
-    int learned = (int) changes.stream().filter(one -> LEARNED.contains(one.kind().type())).count();
-    pace.ran(begun, scheduler.nanos(), commits, changes.size() - learned, learned);
+    followers.compiled(network, step, compiled.revision());
+    announce(step, compiled.revision());
   }
 
   private void announce(Network.Step step, long revision) {
@@ -169,32 +192,80 @@ public final class CompileLoop implements Plans, AutoCloseable {
     LOG.warn("{} (logged once for all such rows)", line.replaceAll("\\p{Cntrl}", "\uFFFD"));
   }
 
-  /** Compiles the whole network again if the engine fails, which is slow but correct. */
-  private Network.Step step(Snapshot snapshot, List<Change> changes) {
+  /**
+   * Compiles the whole network again if the engine fails, which is slow but correct. Empty while
+   * the flows do not fit into the heap.
+   */
+  private Optional<Network.Step> step(List<Change> changes, long begun) {
+    if (isDiscarded) {
+      boolean waits = shortage.filter(last -> !last.permitsAttempt(compiled, begun)).isPresent();
+      return waits ? Optional.empty() : replaceEngine();
+    }
     try {
-      return network.update(snapshot, changes);
-    } catch (RuntimeException fault) {
-      replaceEngine(snapshot, fault);
-      return new Network.Step(
-          Map.of(), Map.of(), new Network.ProblemChanges(), new Announcements.Changes());
+      return Optional.of(network.update(compiled.valid(), changes));
+    } catch (RuntimeException | HeapGuard.Full fault) {
+      discard(fault);
+      if (fault instanceof HeapGuard.Full && progress.compiled() == 0) {
+        // This was a compilation of the whole network already.
+        stop(begun);
+        return Optional.empty();
+      }
+      return replaceEngine();
     }
   }
 
-  private void replaceEngine(Snapshot snapshot, RuntimeException fault) {
-    LOG.error(
-        "an update failed at revision {}; compiling the whole network again",
-        snapshot.revision(),
-        fault);
-    var replacement = new Network(features);
-    replacement.update(snapshot, Network.all(snapshot));
-    network = replacement;
+  private void discard(Throwable fault) {
+    isDiscarded = true;
+    network.discard();
+    LOG.error("an update failed at revision {}", compiled.revision(), fault);
+  }
+
+  /** Sends the whole plans itself, so the step has no changes. */
+  private Optional<Network.Step> replaceEngine() {
+    long begun = scheduler.nanos();
+    LOG.info("compiling the whole network again at revision {}", compiled.revision());
+    try {
+      network = whole(compiled.valid());
+    } catch (HeapGuard.Full _) {
+      stop(begun);
+      return Optional.empty();
+    }
+    isDiscarded = false;
+    shortage = Optional.empty();
+    problems.replace(HeapShortage.SOURCE, List.of());
     announced = false;
     followers.restart(network);
+    return Optional.of(
+        new Network.Step(
+            Map.of(), Map.of(), new Network.ProblemChanges(), new Announcements.Changes()));
+  }
+
+  private Network whole(Snapshot snapshot) {
+    var replacement = new Network(features, heap);
+    replacement.update(snapshot, Network.all(snapshot));
+    return replacement;
+  }
+
+  /** Reports that the flows do not fit, and arranges for the next attempt. */
+  private void stop(long begun) {
+    var found = HeapShortage.of(compiled, begun, scheduler.nanos());
+    shortage = Optional.of(found);
+    LOG.error("Member {}: {}", heap.member(), found.message());
+    problems.replace(HeapShortage.SOURCE, List.of(found.problem(heap.member())));
+    thread.after(found.pause(), this::compile);
+    thread.after(found.pause().plus(HeapShortage.RETRY), this::compile);
   }
 
   @Override
   public Following follow(UUID chassis, Follower follower) {
-    thread.execute(() -> followers.add(network, chassis, follower));
+    thread.execute(
+        () -> {
+          if (isDiscarded) {
+            followers.addWaiting(chassis, follower);
+          } else {
+            followers.add(network, chassis, follower);
+          }
+        });
     return () -> thread.execute(() -> followers.remove(chassis, follower));
   }
 
@@ -205,18 +276,38 @@ public final class CompileLoop implements Plans, AutoCloseable {
 
   /** The same, once the revision is compiled. */
   <T> CompletableFuture<T> read(long revision, Function<Network, T> reading) {
-    return progress.whenCompiled(revision).thenCompose(done -> read(reading));
+    return shortage.isPresent()
+        ? CompletableFuture.failedFuture(unavailable())
+        : progress.whenCompiled(revision).thenCompose(done -> read(reading));
   }
 
   private <T> T readNow(Function<Network, T> reading) {
+    if (isDiscarded) {
+      throw unavailable();
+    }
     try {
       return reading.apply(network);
     } catch (RuntimeException fault) {
-      if (network.isAstray()) {
-        replaceEngine(network.snapshot(), fault);
-      }
+      recover(fault);
       throw fault;
+    } catch (HeapGuard.Full full) {
+      recover(full);
+      throw Store.UnavailableException.untouched(
+          "the flows after this change do not fit into the heap of member %s; raise HEDDLE_HEAP"
+              .formatted(heap.member()));
     }
+  }
+
+  private void recover(Throwable fault) {
+    if (network.isAstray()) {
+      discard(fault);
+      var unused = replaceEngine();
+    }
+  }
+
+  private RuntimeException unavailable() {
+    var why = shortage.map(HeapShortage::message).orElse("its compiler has failed; see its log");
+    return Store.UnavailableException.untouched("member " + heap.member() + ": " + why);
   }
 
   /** Tells what a transaction would do, once the revision is compiled. Commits wait meanwhile. */

@@ -68,9 +68,10 @@ public final class Network {
     }
   }
 
-  private final Engine engine;
+  private final HeapGuard heap;
+  private Engine engine;
   private final Map<Layer, Units> units = new HashMap<>();
-  private final RepeatedFlows repeated = new RepeatedFlows();
+  private RepeatedFlows repeated = new RepeatedFlows();
   private final Map<UUID, Set<Layer>> placements = new ConcurrentHashMap<>();
   private final Map<UUID, Placement.Layers> hosts = new ConcurrentHashMap<>();
   private final PacketOrigins origins = new PacketOrigins();
@@ -81,7 +82,14 @@ public final class Network {
   private Snapshot snapshot = Snapshot.empty();
 
   public Network(List<Feature> features) {
+    this(features, new HeapGuard("", () -> false));
+  }
+
+  /** After a {@link HeapGuard.Full} from an update or a trial, only {@link #discard} is valid. */
+  Network(List<Feature> features, HeapGuard heap) {
+    this.heap = heap;
     this.engine = NetworkEngine.of(features);
+    engine.observe(_ -> heap.step());
   }
 
   /** Compiles a whole snapshot. */
@@ -115,6 +123,7 @@ public final class Network {
     var routes = new Announcements.Changes();
     var reported = new ProblemChanges();
     for (var changed : answers) {
+      heap.step();
       report(changed.root(), apply(changed, stepUnits), reported);
       announce(changed, routes);
     }
@@ -133,6 +142,18 @@ public final class Network {
     engine.update(snapshot, changes.stream().map(Change::inverse).toList());
     astray = false;
     return new Trial(this, problems, changed);
+  }
+
+  /**
+   * Frees the memory of all flows and queries. Afterwards the network has no valid plans, and
+   * serves only {@link #accepts} and {@link #arePeers}, for the flows that the hosts still have.
+   */
+  void discard() {
+    engine = NetworkEngine.of(List.of());
+    units.clear();
+    repeated = new RepeatedFlows();
+    problems.clear();
+    announcements.clear();
   }
 
   /** Whether the engine has failed in {@link #tryOut}. */
@@ -256,6 +277,7 @@ public final class Network {
   }
 
   private void replace(Layer layer, UnitChanges changes) {
+    heap.check();
     var after = new Units(changes.before(), changes.set(), changes.removed());
     units.compute(layer, (l, before) -> after.isEmpty() ? null : after);
     repeated.replace(layer, changes.before(), after);

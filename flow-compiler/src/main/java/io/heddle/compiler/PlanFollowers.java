@@ -29,10 +29,15 @@ final class PlanFollowers {
   }
 
   void add(Network network, UUID chassis, Follower follower) {
-    followers.computeIfAbsent(chassis, c -> new HashSet<>()).add(follower);
+    addWaiting(chassis, follower);
     if (network.placed(chassis)) {
       begin(network, chassis, follower);
     }
+  }
+
+  /** Adds a follower that gets its first plan at the next {@link #restart}. */
+  void addWaiting(UUID chassis, Follower follower) {
+    followers.computeIfAbsent(chassis, c -> new HashSet<>()).add(follower);
   }
 
   void remove(UUID chassis, Follower follower) {

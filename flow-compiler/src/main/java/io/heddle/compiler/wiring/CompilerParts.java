@@ -5,6 +5,7 @@ import io.heddle.analysis.reach.GuardWatch;
 import io.heddle.compiler.CheckedPacketIns;
 import io.heddle.compiler.CompileLoop;
 import io.heddle.compiler.EncapsulationChange;
+import io.heddle.compiler.HeapGuard;
 import io.heddle.compiler.Network;
 import io.heddle.compiler.PortStatus;
 import io.heddle.compiler.Reach;
@@ -48,7 +49,13 @@ public final class CompilerParts implements CompilerAnswers, AutoCloseable {
       loop =
           parts.add(
               new CompileLoop(
-                  store, Features.ALL, progress, problems, boards.announcements(), scheduler));
+                  store,
+                  Features.ALL,
+                  progress,
+                  problems,
+                  boards.announcements(),
+                  scheduler,
+                  new HeapGuard(membership.view().self())));
       reach = new Reach(loop);
       analyzer = parts.add(new Analyzer(scheduler));
       parts.add(new GuardWatch(store, analyzer, problems));
