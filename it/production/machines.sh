@@ -48,7 +48,7 @@ boot() { # NAME ROLE ADDRESS
   mkdir -p "$work/$1"/{root,changes,overlay} "$group/$1"
   mount -t overlay heddle -o "lowerdir=$run/systems/$2-$release,upperdir=$work/$1/changes,workdir=$work/$1/overlay" "$root"
   echo "$1" >"$root/etc/hostname"
-  echo "127.0.0.1 localhost $1" >"$root/etc/hosts"
+  printf '%s\n' '127.0.0.1 localhost' "127.0.1.1 $1" >"$root/etc/hosts"
   tr -d - </proc/sys/kernel/random/uuid >"$root/etc/machine-id"
   : >"$root/etc/resolv.conf"
   ln -s /dev/null "$root/etc/systemd/system/getty.target"
