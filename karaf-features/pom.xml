@@ -287,7 +287,7 @@
           <instructions>
             <!-- Without the launcher, which runs before the container and has its own jar. The views and their commands are
                  copied from the northbound bundle, because views return objects of the Gson that is embedded here. -->
-            <Private-Package>io.heddle.console.*,io.heddle.metrics.*,io.heddle.web.*,io.heddle.readiness.*,io.heddle.northbound.view,io.heddle.northbound.command,io.heddle.northbound.resource</Private-Package>
+            <Private-Package>io.heddle.console.*,io.heddle.metrics.*,io.heddle.web.*,io.heddle.readiness.*,io.heddle.northbound.view,io.heddle.northbound.command,io.heddle.northbound.resource.*</Private-Package>
             <Export-Package/>
             <_noimportjava>true</_noimportjava>
             <!-- Embedded, because its bundle requires javax.annotation, which no bundle provides. -->

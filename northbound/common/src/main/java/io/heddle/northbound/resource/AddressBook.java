@@ -1,5 +1,8 @@
 package io.heddle.northbound.resource;
 
+import io.heddle.northbound.resource.value.Addresses;
+import io.heddle.northbound.resource.value.Range;
+import io.heddle.northbound.resource.value.Gateway;
 import com.google.common.collect.Iterators;
 import io.heddle.model.net.Address;
 import io.heddle.northbound.command.CommandFailure;

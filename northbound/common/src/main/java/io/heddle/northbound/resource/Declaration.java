@@ -1,5 +1,6 @@
 package io.heddle.northbound.resource;
 
+import io.heddle.northbound.resource.value.Claims;
 import com.google.protobuf.Message;
 import io.heddle.model.apply.StateMachine;
 import io.heddle.model.schema.Column;

@@ -1,5 +1,6 @@
 package io.heddle.northbound.resource;
 
+import io.heddle.northbound.resource.value.Fields;
 import io.heddle.northbound.command.CommandFailure;
 import io.heddle.v1.Acl;
 import io.heddle.v1.GroupResource;

@@ -1,5 +1,7 @@
 package io.heddle.northbound.resource;
 
+import io.heddle.northbound.resource.value.Addresses;
+import io.heddle.northbound.resource.value.Gateway;
 import io.heddle.model.host.Mtu;
 import io.heddle.model.net.Address;
 import io.heddle.northbound.command.CommandFailure;

@@ -1,5 +1,7 @@
 package io.heddle.northbound.resource;
 
+import io.heddle.northbound.resource.value.Range;
+import io.heddle.northbound.resource.value.Gateway;
 import io.heddle.v1.LoadBalancer;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitch;

@@ -1,5 +1,10 @@
 package io.heddle.northbound.resource;
 
+import io.heddle.northbound.resource.value.Addresses;
+import io.heddle.northbound.resource.value.Gateway;
+import io.heddle.northbound.resource.value.IpVersion;
+import io.heddle.northbound.resource.value.Fields;
+import io.heddle.northbound.resource.value.Claims;
 import com.google.common.base.Splitter;
 import com.google.common.collect.Sets;
 import com.google.common.primitives.Ints;

@@ -1,5 +1,6 @@
 package io.heddle.northbound.resource;
 
+import io.heddle.northbound.resource.value.Addresses;
 import io.heddle.model.net.Address;
 import io.heddle.model.schema.SelectedRows;
 import io.heddle.northbound.command.CommandFailure;

@@ -1,5 +1,6 @@
 package io.heddle.northbound.resource;
 
+import io.heddle.northbound.resource.value.Fields;
 import com.google.protobuf.Message;
 import io.heddle.model.schema.ModelLimits;
 import io.heddle.northbound.command.CommandFailure;

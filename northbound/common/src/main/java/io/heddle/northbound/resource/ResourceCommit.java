@@ -1,5 +1,6 @@
 package io.heddle.northbound.resource;
 
+import io.heddle.northbound.resource.value.Fields;
 import io.heddle.model.schema.ModelLimits;
 import io.heddle.model.schema.SelectedRows;
 import io.heddle.model.state.Outcome;

@@ -1,5 +1,6 @@
 package io.heddle.northbound.resource;
 
+import io.heddle.northbound.resource.value.Claims;
 import com.google.protobuf.Message;
 import io.heddle.northbound.command.CommandFailure;
 import java.util.List;

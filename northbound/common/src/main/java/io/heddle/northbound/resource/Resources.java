@@ -1,5 +1,6 @@
 package io.heddle.northbound.resource;
 
+import io.heddle.northbound.resource.value.Fields;
 import com.google.protobuf.Message;
 import io.heddle.model.state.Snapshot;
 import io.heddle.northbound.command.CommandFailure;

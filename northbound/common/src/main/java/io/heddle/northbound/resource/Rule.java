@@ -1,5 +1,7 @@
 package io.heddle.northbound.resource;
 
+import io.heddle.northbound.resource.value.Addresses;
+import io.heddle.northbound.resource.value.Gateway;
 import com.google.common.base.Splitter;
 import io.heddle.model.net.Prefix;
 import io.heddle.northbound.command.CommandFailure;

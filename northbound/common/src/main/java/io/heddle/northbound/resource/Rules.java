@@ -1,5 +1,7 @@
 package io.heddle.northbound.resource;
 
+import io.heddle.northbound.resource.value.Addresses;
+import io.heddle.northbound.resource.value.Fields;
 import com.google.common.base.Splitter;
 import io.heddle.model.net.Prefix;
 import io.heddle.model.schema.ExternalIds;

@@ -1,5 +1,8 @@
 package io.heddle.northbound.resource;
 
+import io.heddle.northbound.resource.value.Addresses;
+import io.heddle.northbound.resource.value.Fields;
+import io.heddle.northbound.resource.value.Claims;
 import com.google.common.base.Splitter;
 import com.google.common.collect.HashMultimap;
 import com.google.common.collect.SetMultimap;

@@ -1,5 +1,7 @@
 package io.heddle.northbound.resource;
 
+import io.heddle.northbound.resource.value.Range;
+import io.heddle.northbound.resource.value.Gateway;
 import io.heddle.model.net.Address;
 import io.heddle.northbound.command.CommandFailure;
 import io.heddle.v1.LoadBalancer;

@@ -1,5 +1,9 @@
 package io.heddle.northbound.resource;
 
+import io.heddle.northbound.resource.value.Addresses;
+import io.heddle.northbound.resource.value.Range;
+import io.heddle.northbound.resource.value.Gateway;
+import io.heddle.northbound.resource.value.Fields;
 import com.google.common.base.Splitter;
 import io.heddle.model.net.BridgeMappings;
 import io.heddle.model.net.SimilarNames;

@@ -1,7 +1,7 @@
 package io.heddle.northbound.client.everyday;
 
 import io.heddle.northbound.client.connection.ResourceClient;
-import io.heddle.northbound.resource.IpVersion;
+import io.heddle.northbound.resource.value.IpVersion;
 import io.heddle.v1.ResourceChange;
 import java.util.ArrayList;
 import java.util.HashSet;

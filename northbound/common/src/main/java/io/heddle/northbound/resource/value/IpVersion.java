@@ -1,4 +1,4 @@
-package io.heddle.northbound.resource;
+package io.heddle.northbound.resource.value;
 
 /** An IP version that leaves without NAT. */
 public enum IpVersion {

@@ -1,4 +1,4 @@
-package io.heddle.northbound.resource;
+package io.heddle.northbound.resource.value;
 
 import com.google.common.collect.HashMultimap;
 import com.google.common.collect.SetMultimap;
@@ -7,18 +7,18 @@ import io.heddle.model.net.AddressText;
 import java.util.List;
 
 /** The addresses that a change asks for. Heddle chooses none of them for another resource. */
-final class Claims {
+public final class Claims {
   /** The place of addresses whose network or uplink is not known yet. */
-  static final String ANYWHERE = "";
+  public static final String ANYWHERE = "";
 
   private final SetMultimap<Address, String> places = HashMultimap.create();
 
   /** Skips invalid texts, which are refused later. */
-  void add(String network, List<String> texts) {
+  public void add(String network, List<String> texts) {
     texts.forEach(text -> AddressText.address(text).ifPresent(one -> places.put(one, network)));
   }
 
-  boolean contains(String network, Address address) {
+  public boolean contains(String network, Address address) {
     return places.containsEntry(address, network) || places.containsEntry(address, ANYWHERE);
   }
 }

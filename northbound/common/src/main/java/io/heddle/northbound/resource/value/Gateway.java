@@ -1,4 +1,4 @@
-package io.heddle.northbound.resource;
+package io.heddle.northbound.resource.value;
 
 import io.heddle.model.net.Address;
 import io.heddle.model.net.Prefix;
@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** A router's address in a subnet, such as 10.0.1.1/24. */
-record Gateway(Address address, Prefix subnet) {
+public record Gateway(Address address, Prefix subnet) {
   private static final List<Prefix> RESERVED =
       Stream.of(
               "0.0.0.0/8",
@@ -23,7 +23,7 @@ record Gateway(Address address, Prefix subnet) {
           .toList();
 
   /** Parses at most one subnet of each IP version, and returns IPv4 first. */
-  static List<Gateway> parse(List<String> texts) {
+  public static List<Gateway> parse(List<String> texts) {
     if (texts.isEmpty()) {
       throw CommandFailure.invalid("give a subnet such as 10.0.1.0/24 or fd00:1::/64");
     }
@@ -66,7 +66,7 @@ record Gateway(Address address, Prefix subnet) {
   }
 
   /** Returns the valid ones among a row's values. */
-  static List<Gateway> in(List<String> texts) {
+  public static List<Gateway> in(List<String> texts) {
     return texts.stream()
         .flatMap(
             text ->
@@ -83,7 +83,7 @@ record Gateway(Address address, Prefix subnet) {
    * Like {@link #parse(List)}, for a change. A subnet without host bits leaves the router where its
    * clients know it.
    */
-  static List<Gateway> parse(List<String> texts, List<Gateway> present) {
+  public static List<Gateway> parse(List<String> texts, List<Gateway> present) {
     var given = Addresses.in(texts);
     return parse(texts).stream()
         .map(
@@ -97,7 +97,7 @@ record Gateway(Address address, Prefix subnet) {
   }
 
   /** Whether each present gateway stays, in the same subnet or a larger one. */
-  static boolean extend(List<Gateway> wanted, List<Gateway> present) {
+  public static boolean extend(List<Gateway> wanted, List<Gateway> present) {
     return present.stream()
         .allMatch(
             old ->
@@ -106,15 +106,15 @@ record Gateway(Address address, Prefix subnet) {
                         own -> own.address.equals(old.address) && own.subnet.contains(old.subnet)));
   }
 
-  static Optional<Gateway> ofVersion(List<Gateway> gateways, boolean ipv6) {
+  public static Optional<Gateway> ofVersion(List<Gateway> gateways, boolean ipv6) {
     return gateways.stream().filter(gateway -> gateway.isIpv6() == ipv6).findFirst();
   }
 
-  boolean isIpv6() {
+  public boolean isIpv6() {
     return address.isIpv6();
   }
 
-  boolean overlaps(Prefix other) {
+  public boolean overlaps(Prefix other) {
     return subnet.contains(other) || other.contains(subnet);
   }
 

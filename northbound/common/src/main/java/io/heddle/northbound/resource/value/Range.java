@@ -1,4 +1,4 @@
-package io.heddle.northbound.resource;
+package io.heddle.northbound.resource.value;
 
 import io.heddle.model.net.Address;
 import io.heddle.model.net.Prefix;
@@ -6,9 +6,9 @@ import io.heddle.northbound.command.CommandFailure;
 import java.util.stream.Stream;
 
 /** Consecutive IP addresses, including both ends. */
-record Range(Address first, Address last) {
+public record Range(Address first, Address last) {
   /** Parses "FIRST-LAST" or one address. */
-  static Range parse(String text) {
+  public static Range parse(String text) {
     var ends = text.split("-", 2);
     var range = new Range(Addresses.parse(ends[0]), Addresses.parse(ends[ends.length - 1]));
     if (range.first.bits() != range.last.bits() || !range.contains(range.first)) {
@@ -19,17 +19,17 @@ record Range(Address first, Address last) {
   }
 
   /** Returns the addresses of a subnet without its first and its last one. */
-  static Range hosts(Prefix subnet) {
+  public static Range hosts(Prefix subnet) {
     var last = subnet.last();
     return new Range(subnet.at(1), new Address(last.bits(), last.high(), last.low() - 1));
   }
 
-  boolean contains(Address address) {
+  public boolean contains(Address address) {
     var own = Prefix.host(address);
     return Prefix.host(first).compareTo(own) <= 0 && own.compareTo(Prefix.host(last)) <= 0;
   }
 
-  Stream<Address> addresses() {
+  public Stream<Address> addresses() {
     return Stream.iterate(first, this::contains, Range::next);
   }
 

@@ -1,4 +1,4 @@
-package io.heddle.northbound.resource;
+package io.heddle.northbound.resource.value;
 
 import com.google.common.base.Splitter;
 import io.heddle.northbound.command.CommandFailure;
@@ -7,18 +7,18 @@ import java.util.Locale;
 import java.util.Optional;
 
 /** Reads the fields of requests. */
-final class Fields {
+public final class Fields {
   private Fields() {}
 
-  static Optional<String> given(String text) {
+  public static Optional<String> given(String text) {
     return Optional.of(text).filter(own -> !own.isEmpty());
   }
 
-  static <T> Optional<T> given(boolean present, T value) {
+  public static <T> Optional<T> given(boolean present, T value) {
     return present ? Optional.of(value) : Optional.empty();
   }
 
-  static <E extends Enum<E>> E choice(Class<E> type, String field, String text) {
+  public static <E extends Enum<E>> E choice(Class<E> type, String field, String text) {
     var all = List.of(type.getEnumConstants());
     return all.stream()
         .filter(one -> one.name().equalsIgnoreCase(text.strip()))
@@ -31,7 +31,7 @@ final class Fields {
   }
 
   /** Returns the values of a list, in which one empty text stands for none. */
-  static List<String> nonEmpty(String field, List<String> list) {
+  public static List<String> nonEmpty(String field, List<String> list) {
     if (list.size() > 1 && list.contains("")) {
       throw CommandFailure.invalid(field + ": the list has an empty value");
     }
@@ -39,7 +39,7 @@ final class Fields {
   }
 
   /** Returns the values that commas separate. */
-  static List<String> split(String field, String text) {
+  public static List<String> split(String field, String text) {
     var values = Splitter.on(',').trimResults().splitToList(text);
     if (values.contains("")) {
       throw CommandFailure.invalid(field + ": a value is empty");
@@ -48,7 +48,7 @@ final class Fields {
   }
 
   /** Refuses a deletion that gives a field, but not with the resource's value. */
-  static void checkPlace(String subject, String field, String wanted, String present) {
+  public static void checkPlace(String subject, String field, String wanted, String present) {
     if (!wanted.isEmpty() && !wanted.equals(present)) {
       throw CommandFailure.refused(
           "%s has the %s %s, not %s; leave the field out to remove it anyway"

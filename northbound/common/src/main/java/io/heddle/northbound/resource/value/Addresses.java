@@ -1,4 +1,4 @@
-package io.heddle.northbound.resource;
+package io.heddle.northbound.resource.value;
 
 import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
@@ -18,7 +18,7 @@ public final class Addresses {
 
   private Addresses() {}
 
-  static Address parse(String text) {
+  public static Address parse(String text) {
     return AddressText.address(text)
         .orElseThrow(() -> CommandFailure.invalid("\"" + text + "\" is not an IP address"));
   }
@@ -31,7 +31,7 @@ public final class Addresses {
   }
 
   /** Returns the IP addresses among the words of a row's values, which may be invalid. */
-  static List<Address> in(Collection<String> values) {
+  public static List<Address> in(Collection<String> values) {
     return values.stream()
         .flatMap(value -> Stream.of(value.split("[\\s,]+")))
         .flatMap(
@@ -41,30 +41,30 @@ public final class Addresses {
   }
 
   /** Returns the subnets among a row's values, which may be invalid. */
-  static Stream<Prefix> subnets(Collection<String> values) {
+  public static Stream<Prefix> subnets(Collection<String> values) {
     return values.stream().flatMap(value -> Prefix.parseNetwork(value).stream());
   }
 
-  static Optional<Address> ofVersion(Collection<Address> addresses, boolean ipv6) {
+  public static Optional<Address> ofVersion(Collection<Address> addresses, boolean ipv6) {
     return addresses.stream().filter(address -> address.isIpv6() == ipv6).findFirst();
   }
 
-  static String version(boolean ipv6) {
+  public static String version(boolean ipv6) {
     return ipv6 ? "IPv6" : "IPv4";
   }
 
   /** Derives a MAC address, so that a plan shows the one that the commit writes. */
-  static String mac(String seed) {
+  public static String mac(String seed) {
     long hash =
         UUID.nameUUIDFromBytes(seed.getBytes(StandardCharsets.UTF_8)).getLeastSignificantBits();
     return Address.mac(LOCAL_MAC | (hash & 0xff_ffff_ffffL)).toString();
   }
 
-  static String text(Collection<?> values) {
+  public static String text(Collection<?> values) {
     return values.stream().map(Object::toString).collect(Collectors.joining(" "));
   }
 
-  static List<String> texts(Collection<?> values) {
+  public static List<String> texts(Collection<?> values) {
     return values.stream().map(Object::toString).toList();
   }
 }
