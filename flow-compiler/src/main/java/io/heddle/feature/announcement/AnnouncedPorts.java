@@ -1,5 +1,6 @@
 package io.heddle.feature.announcement;
 
+import io.heddle.model.allocation.AddressClaims;
 import com.google.common.collect.LinkedHashMultimap;
 import com.google.common.collect.SetMultimap;
 import com.google.common.collect.Sets;
@@ -156,7 +157,7 @@ final class AnnouncedPorts {
     var pairs = new HashSet<Pair<Record, Claim>>();
     if ((!port.hasEnabled() || port.getEnabled()) && AnnouncedAddresses.end(port).isEmpty()) {
       var in = UUID.fromString(port.getLogicalSwitch());
-      var claim = new Claim(row.created(), uuid);
+      var claim = new Claim(AddressClaims.since(row), uuid);
       for (var known : PortAddresses.known(port).toList()) {
         pairs.add(new Pair<>(new Mac(in, known.mac()), claim));
         known.ips().forEach(ip -> pairs.add(new Pair<>(new SwitchAddress(in, ip), claim)));

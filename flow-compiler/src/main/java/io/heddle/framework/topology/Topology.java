@@ -1,5 +1,6 @@
 package io.heddle.framework.topology;
 
+import io.heddle.model.allocation.AddressClaims;
 import com.google.common.collect.Sets;
 import io.heddle.engine.Domain;
 import io.heddle.engine.Facts;
@@ -158,7 +159,7 @@ public final class Topology {
                     owner,
                     datapath,
                     row.getTunnelKey(),
-                    found.created(),
+                    AddressClaims.since(found),
                     !row.hasEnabled() || row.getEnabled(),
                     unknown,
                     behind == Behind.VM

@@ -1,5 +1,6 @@
 package io.heddle.model.gateway;
 
+import io.heddle.model.allocation.AddressClaims;
 import com.google.protobuf.Message;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
@@ -178,10 +179,10 @@ public final class RouterClaims {
                     : isAt(end, external.orElseThrow(), rows))
         .forEach(
             end -> {
-              all.add(end.since(row.created(), end.mac(), false));
+              all.add(end.since(AddressClaims.since(row), end.mac(), false));
               if (nat.getType().equals("dnat_and_snat") && !nat.getExternalMac().isEmpty()) {
                 long mac = PortAddresses.macBits(nat.getExternalMac());
-                all.add(end.since(row.created(), mac, false));
+                all.add(end.since(AddressClaims.since(row), mac, false));
               }
             });
   }
@@ -218,7 +219,7 @@ public final class RouterClaims {
     }
     return ends(vip.logicalSwitch(), routersOf(vip.balancer(), rows), rows)
         .filter(end -> responder.equals("all") || end.isNear(vip.ip()))
-        .map(end -> end.since(row.get().created(), end.mac(), true))
+        .map(end -> end.since(AddressClaims.since(row.get()), end.mac(), true))
         .sorted(OLDEST_FIRST)
         .toList();
   }
@@ -283,7 +284,7 @@ public final class RouterClaims {
                     routerPort,
                     rows.get(LogicalRouterPort.class, routerPort).orElseThrow(),
                     link.uuid(),
-                    link.created()));
+                    AddressClaims.since(link)));
   }
 
   /** The switch's port that leads to a router's port, if both and the router are enabled. */
