@@ -1,5 +1,6 @@
 package io.heddle.kubernetes.store;
 
+import io.heddle.model.analysis.KubernetesMarks;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.MapEntry;
@@ -33,7 +34,7 @@ import java.util.stream.Stream;
 /** Distinguishes the watcher's rows from those of other clients. */
 public final class OwnedRows {
   /** The key in {@code external_ids} that names the owner of a row. */
-  public static final String OWNER = "k8s.heddle.io/owner";
+  public static final String OWNER = KubernetesMarks.OWNER;
 
   /** Load balancer groups have no {@code external_ids}, so their names begin with this. */
   public static final String GROUP_PREFIX = "k8s.heddle.io/";
