@@ -7,7 +7,7 @@
   check_mode: false
   register: heddle_plan
   changed_when: heddle_plan.rc == 7
-  failed_when: heddle_plan.rc not in [0, 7]
+  failed_when: heddle_plan.rc not in [0, 7, 8]
 
 - name: Show the plan
   ansible.builtin.debug:

@@ -396,8 +396,8 @@ class ConsoleIT {
         Files.writeString(folder.resolve("red.yaml"), "{kind: LogicalSwitch, name: red}")
             .toString();
     var saved = folder.resolve("red.plan").toString();
-    var plan = done("heddle:plan", file, "--prune", "--out", saved);
-    assertTrue(plan.contains("+ LogicalSwitch red") && plan.contains("owner red.yaml"), plan);
+    var plan = done("heddle:plan", file, "--prune", "--owner", "red", "--out", saved);
+    assertTrue(plan.contains("+ LogicalSwitch red") && plan.contains("owner red"), plan);
     assertTrue(done("heddle:apply", saved, "--confirm-within", "10m").contains("heddle:confirm"));
     var revision =
         text(json("heddle:history").getAsJsonArray().get(0).getAsJsonObject(), "revision");

@@ -113,7 +113,7 @@ class ChangeCommandsTest {
     var saved = folder.resolve("plan.json").toString();
     var route =
         "- {kind: LogicalRouter, name: r}\n- {kind: StaticRoute, logical_router: r, ip_prefix: 10.9.0.0/16, nexthop: discard}\n";
-    var plan = run(7, "plan", "--prune", file("net.yaml", BLUE + VM1 + route), "--out", saved);
+    var plan = run(7, "plan", "--prune", "--owner", "net", file("net.yaml", BLUE + VM1 + route), "--out", saved);
     controller
         .store()
         .commit(Edit.observation(Edit.put(Chassis.newBuilder().setName("hv1").build())))
@@ -124,20 +124,18 @@ class ChangeCommandsTest {
   }
 
   @Test
-  void filesOfOneRepositoryKeepTheirOwnRows() throws IOException {
-    Files.createDirectory(folder.resolve(".git"));
-    apply("--prune", file("a/net.yaml", BLUE + VM1));
-    apply("--prune", file("b/net.yaml", "{kind: LogicalSwitch, name: green}"));
-    var shorter = file("a/net.yaml", BLUE);
-    assertContains("for owner a/net.yaml", run(7, "plan", "--prune", shorter));
-    assertContains(": 1 row, 1 pruned\n", run(0, "apply", "--prune", shorter));
+void filesKeepTheirOwnRows() throws IOException {
+assertContains("--prune needs --owner NAME", run(2, "apply", "--prune", file("a/net.yaml", BLUE + VM1)));
+apply("--prune", "--owner", "a", file("a/net.yaml", BLUE + VM1));
+apply("--prune", "--owner", "b", file("b/net.yaml", "{kind: LogicalSwitch, name: green}"));
+var shorter = file("a/net.yaml", BLUE);
+assertContains("for owner a", run(7, "plan", "--prune", "--owner", "a", shorter));
+assertContains(": 1 row, 1 pruned\n- LogicalSwitchPort vm1\n", run(0, "apply", "--prune", "--owner", "a", shorter));
+assertContains("green", run(0, "list", "LogicalSwitch", "--where", "external_ids:heddle-owner=b"));
     assertContains(
-        "green",
-        run(0, "list", "LogicalSwitch", "--where", "external_ids:heddle-owner=b/net.yaml"));
-    assertContains(
-        "belongs to the owner \"a/net.yaml\"", run(1, "apply", "--prune", "--owner", "c", shorter));
+        "belongs to the owner \"a\"", run(1, "apply", "--prune", "--owner", "c", shorter));
     assertContains("--owner needs --prune", run(2, "apply", "--owner", "c", shorter));
-    apply("--prune", file("a/net.yaml", "{\"operations\": []}"));
+    apply("--prune", "--owner", "a", file("a/net.yaml", "{\"operations\": []}"));
     run(4, "get", "LogicalSwitch", "blue");
   }
 
@@ -183,10 +181,10 @@ class ChangeCommandsTest {
   @Test
   void planNamesRowsThatOthersHaveAddedToAFile() throws IOException {
     var net = file("net.yaml", BLUE + VM1);
-    apply("--prune", net);
-    assertContains(": no changes.", run(0, "plan", "--prune", net));
+    apply("--prune", "--owner", "net", net);
+    assertContains(": no changes.", run(0, "plan", "--prune", "--owner", "net", net));
     apply(file("acl.yaml", SSH));
-    var plan = run(0, "plan", "--prune", net);
+    var plan = run(0, "plan", "--prune", "--owner", "net", net);
     assertContains("tcp.dst == 22 allow\n", plan);
     assertContains("other clients have added to them.", plan);
   }
@@ -263,7 +261,7 @@ class ChangeCommandsTest {
     assertTrue(run(1, "plan", "--keep-observed", blue).contains("--keep-observed refuses it"));
     assertTrue(run(1, "apply", "--keep-observed", blue).contains("nothing is observed"));
     run(7, "plan", blue);
-    apply("--prune", blue);
-    run(0, "apply", "--keep-observed", "--prune", blue);
+    apply("--prune", "--owner", "blue", blue);
+    run(0, "apply", "--keep-observed", "--prune", "--owner", "blue", blue);
   }
 }

@@ -1,5 +1,8 @@
 package io.heddle.it;
 
+import io.heddle.v1.StaticRoute;
+import io.heddle.model.net.Address;
+import io.heddle.model.net.AddressText;
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -128,7 +131,8 @@ class EverydayCommandsTest {
 
   @Test
   void theMoreSpecificRuleWins() {
-    heddlectl.prints(0, "rule add my-db allow tcp 5432,8000-8099", "other connections pass too");
+    heddlectl.prints(0, "rule add my-db allow tcp 5432,8000-8099", "my-db accepts only the connections that rules allow");
+stops("vm1 db1 tcp 22", "my-db-default-deny");
     run(
         "rule add my-db deny",
         "rule add my-db reject --from vm2",
@@ -148,7 +152,49 @@ class EverydayCommandsTest {
   }
 
   @Test
-  void rulesFollowThePortsOfAGroup() {
+void aNameIncludesItsFloatingIpsAndLinkLocalAddresses() {
+  run("port add web vm2 --mac 52:54:00:00:00:02 --update", "group add front vm1", "group add back vm2");
+  var local = "fe80::5054:ff:fe00:2";
+  for (var rule : List.of("vm2 deny --from vm1", "back deny --from front", "web deny --from web", "vm1 deny --to vm2", "front deny --to back", "front deny --to web")) {
+    // The floating IP comes after the rule, which has to follow.
+    run("rule add --name apart " + rule, "floating add vm2 198.51.100.12");
+    stops("vm1 198.51.100.12 tcp 22", "apart");
+    var packet = "eth %s > 52:54:00:00:00:02 ip6 %s > %s udp 1 > 53";
+    var mac = controller.store().snapshot().byName(LogicalSwitchPort.class, "vm1").orElseThrow().getAddresses(0).substring(0, 17);
+    var own = Address.eui64(0xfe80L << 48, AddressText.mac(mac).orElseThrow());
+// Commands splits its line at spaces only.
+var sent = "vm1 --packet " + packet.formatted(mac, own, local).replace(' ', '\t');
+    stops(sent, "apart");
+    passes("db1 198.51.100.12 tcp 22");
+    run("rule remove apart");
+    passes("vm1 198.51.100.12 tcp 22");
+    passes(sent);
+    run("floating remove vm2");
+  }
+}
+
+@Test
+void theUplinkReachesOnlyRoutedOrReachableSubnets() {
+  run("network add other 10.0.3.0/24 fd00:3::/64 --uplink public --routed ipv4,ipv6");
+  plug("other", "vm3");
+  for (var route : List.of("other 10.0.0.0/22 198.51.100.10", "other fd00::/16 2001:db8::10", "web 10.0.3.0/24 198.51.100.11", "web fd00:3::/64 2001:db8::11")) {
+    var words = route.split(" ", -1);
+    var row = StaticRoute.newBuilder().setLogicalRouter(words[0]).setIpPrefix(words[1]).setNexthop(words[2]);
+    controller.store().commit(Edit.transaction(Edit.put(row.build()))).join();
+  }
+  run("floating add vm1 198.51.100.12");
+  stops("vm3 10.0.1.2 tcp 22", "web-is-private");
+  stops("vm3 fd00:1::2 tcp 22", "web-is-private");
+  stops("vm3 10.0.2.1 tcp 22", "my-db-is-private");
+  passes("vm3 fd00:2::2 tcp 22");
+  passes("vm3 198.51.100.12 tcp 22");
+  run("network add web 10.0.1.0/24 fd00:1::/64 --update --reachable");
+  passes("vm3 10.0.1.2 tcp 22");
+  run("network add web 10.0.1.0/24 fd00:1::/64 --update --no-reachable");
+  stops("vm3 10.0.1.2 tcp 22", "web-is-private");
+}
+
+@Test void rulesFollowThePortsOfAGroup() {
     run("group add front vm1", "rule add db1 deny", "rule add db1 allow tcp 5432 --from front");
     passes("vm1 db1 tcp 5432");
     stops("vm2 db1 tcp 5432", "db1-deny-all");
@@ -256,7 +302,7 @@ class EverydayCommandsTest {
             "uplink add second 203.0.113.1/24 --pool 203.0.113.8-203.0.113.9 --physical public --vlan 7 | uplink remove second",
             "network add x 10.0.5.0/24 fd00:5::/64 --uplink public --dns 192.0.2.53 --mtu 1400 | network remove x",
             "port add web x --libvirt | port remove x",
-            "rule add web allow tcp 80 --from my-db | rule remove web-allow-tcp-80-from-my-db",
+            "rule add web allow tcp 80 --from my-db | rule remove web-allow-tcp-80-from-my-db --force",
             "floating add vm1 | floating remove vm1",
             "service add x 80 vm1 vm2:8080 | service remove x");
     for (var step : steps) {
@@ -311,8 +357,8 @@ class EverydayCommandsTest {
     - port: {name: a, network: front}
     - port: {name: b, network: back, libvirt: true}
     - port: {name: c, network: back}
-    - rule: {target: back, verdict: allow, protocol: tcp, ports: 80, from: front}
-    - rule: {target: back, verdict: deny}
+    - rule: {name: http, target: back, verdict: allow, protocol: tcp, ports: 80, from: front}
+    - rule: {name: rest, target: back, verdict: deny}
     - floating: {port: a}
     - service: {name: shop, port: 80, backends: [b, "c:8080"]}
     - service: {name: inner, port: 80, backends: [c], address: 10.0.5.80}
@@ -352,6 +398,9 @@ class EverydayCommandsTest {
     stops("w1 sql1 tcp 5432", "rest");
     passes("w2 sql1 tcp 5432");
     assertFalse(heddlectl.run(0, "rule list").contains("closed"));
+heddlectl.run(0, "declare --plan " + file);
+run("rule add sql1 allow --name hotfix");
+heddlectl.prints(8, "declare --plan " + file, "  rule hotfix");
   }
 
   @Test

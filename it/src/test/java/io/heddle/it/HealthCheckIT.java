@@ -62,9 +62,9 @@ class HealthCheckIT extends LabTest {
       - port: {name: p1, network: web, mac: "02:00:00:00:00:01", addresses: [10.0.0.11, "fd00::11"]}
       - port: {name: p2, network: web, mac: "02:00:00:00:00:02", addresses: [10.0.0.12, "fd00::12"]}
       - port: {name: p3, network: web, mac: "02:00:00:00:00:03", addresses: [10.0.0.13, "fd00::13"]}
-      - rule: {target: [p2, p3], verdict: deny}
-      - rule: {target: [p2, p3], verdict: deny, to: any}
-      - rule: {target: [p2, p3], verdict: allow, from: p1}
+      - rule: {name: in, target: [p2, p3], verdict: deny}
+      - rule: {name: out, target: [p2, p3], verdict: deny, to: any}
+      - rule: {name: client, target: [p2, p3], verdict: allow, from: p1}
       - service: {name: four, port: 80, address: 10.0.0.80, backends: ["p2:8080", "p3:8080"], health_check: true}
       - service: {name: six, port: 80, address: "fd00::80", backends: ["p2:8080", "p3:8080"], health_check: true}
       """;

@@ -1,5 +1,6 @@
 package io.heddle.console;
 
+import io.heddle.v1.Difference;
 import com.google.protobuf.Timestamp;
 import io.heddle.model.apply.Restoration;
 import io.heddle.model.change.PastChanges;
@@ -68,7 +69,12 @@ record LocalController(HeddleCommand command, Session session) implements Contro
   }
 
   @Override
-  public Stream<Row> unconfirmed() {
+public Optional<Difference> difference(long revision) {
+  var past = ConsoleChanges.past(command);
+  return past.snapshot().history.commit(revision).map(known -> past.of(revision));
+}
+
+@Override public Stream<Row> unconfirmed() {
     return ConsoleChanges.past(command).snapshot().rows(UnconfirmedCommit.class).values().stream();
   }
 

@@ -37,7 +37,7 @@ public final class PlanCommand extends HeddleCommand {
 
   @Option(
       name = "--owner",
-      description = "Prune the rows of this owner instead of those of the file's path")
+      description = "Needed for --prune: the name that marks the file's rows")
   private String owner = "";
 
   @Option(

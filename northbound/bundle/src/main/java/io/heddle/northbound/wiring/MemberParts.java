@@ -1,5 +1,6 @@
 package io.heddle.northbound.wiring;
 
+import io.heddle.northbound.writer.OutdatedResources;
 import io.heddle.model.activity.ActivityReader;
 import io.heddle.model.counter.CounterReader;
 import io.heddle.model.observation.ConnectionReader;
@@ -70,7 +71,8 @@ public final class MemberParts implements AutoCloseable {
       parts.add(new ChassisNumbers(store, progress, scheduler));
       parts.add(new HostingChassis(store, membership, problems, scheduler));
       parts.add(new ChassisSwitches(guarded, membership, problems, scheduler));
-      parts.add(new ChassisDivider(store, membership, progress, messenger, pace, scheduler));
+      parts.add(new OutdatedResources(guarded, membership, problems, scheduler));
+parts.add(new ChassisDivider(store, membership, progress, messenger, pace, scheduler));
       var silent = parts.add(new SilentMembers(log.cluster(), problems, scheduler));
       parts.add(membership.subscribe(view -> silent.viewChanged()));
       parts.add(new OverdueCommits(store, membership, problems, scheduler));

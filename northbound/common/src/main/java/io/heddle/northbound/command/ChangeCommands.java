@@ -63,7 +63,7 @@ public record ChangeCommands(
    * @param within seconds after which the commit is rolled back unless it is confirmed
    */
   public Receipt apply(RowFile rows, Optional<Integer> within) throws Exception {
-    return commit(rows, within, view -> view.applied(rows.transaction()));
+    return commit(rows, within, view -> view.applied(rows.transaction(), controller::difference));
   }
 
   /**

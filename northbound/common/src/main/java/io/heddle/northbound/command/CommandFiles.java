@@ -28,7 +28,7 @@ public final class CommandFiles {
     try {
       var rows =
           file.isEmpty() ? RowFile.read("standard input", System.in) : RowFile.read(file.get());
-      return prune ? rows.pruning(owner, file) : rows;
+      return prune ? rows.pruning(owner) : rows;
     } catch (RowFile.MalformedException e) {
       throw CommandFailure.invalid(e.faults());
     }

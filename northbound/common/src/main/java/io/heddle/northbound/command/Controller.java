@@ -1,5 +1,6 @@
 package io.heddle.northbound.command;
 
+import io.heddle.v1.Difference;
 import io.heddle.model.schema.Row;
 import io.heddle.northbound.rowfile.RowFile;
 import io.heddle.v1.ChangePlan;
@@ -35,7 +36,10 @@ public interface Controller {
   /** Returns the newest commit of the history, if it has one. */
   Optional<HistoryEntry> newest();
 
-  /** Returns the rows of kind UnconfirmedCommit. */
+  /** Returns the changes of a commit, if the history has it. */
+Optional<Difference> difference(long revision);
+
+/** Returns the rows of kind UnconfirmedCommit. */
   Stream<Row> unconfirmed();
 
   /** Replaces the configuration, and returns the new revision. */

@@ -1,5 +1,9 @@
 package io.heddle.northbound.resource;
 
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.function.ToLongBiFunction;
 import io.heddle.northbound.resource.value.Addresses;
 import io.heddle.northbound.resource.value.Range;
 import io.heddle.northbound.resource.value.Gateway;
@@ -25,12 +29,16 @@ final class AddressBook {
   private final List<Gateway> gateways;
   private final Function<Address, Stream<User>> users;
   private final Consumer<Address> taken;
+private final ToLongBiFunction<Address, Draft> released;
 
   /** The addresses that no choice has passed yet, by whether they are IPv6. */
   private final Map<Boolean, Iterator<Address>> candidates = new HashMap<>();
 
-  /**
-   * A row with an address.
+  /** The released addresses that choices have passed, by their IP version. */
+private final Map<Boolean, List<Address>> passed = new HashMap<>();
+
+/**
+ * A row with an address.
    *
    * @param holder equal for rows that may share the address
    * @param text its name in messages
@@ -52,6 +60,7 @@ final class AddressBook {
 
   /**
    * @param taken gets each address that is given out
+ * @param released is higher for a later release of an address, and 0 if it can be reused at once
    */
   AddressBook(
       Mark sort,
@@ -59,7 +68,7 @@ final class AddressBook {
       List<Range> ranges,
       List<Gateway> gateways,
       Function<Address, Stream<User>> users,
-      Consumer<Address> taken) {
+      Consumer<Address> taken, ToLongBiFunction<Address, Draft> released) { this.released = released;
     this.place = sort + " " + name;
     this.name = name;
     this.ranges = ranges;
@@ -68,7 +77,8 @@ final class AddressBook {
     this.taken = taken;
   }
 
-  /** Gives out the lowest address that is free, and that the change does not ask for. */
+  /** Gives out the address that has been free longest, and that the change does not ask for. Of equal
+ * ones, it takes the lowest. */
   Address free(boolean ipv6, Draft draft) {
     var rest =
         candidates.computeIfAbsent(
@@ -79,13 +89,24 @@ final class AddressBook {
                         .filter(range -> range.first().isIpv6() == ipv6)
                         .map(range -> range.addresses().iterator())
                         .iterator()));
-    while (rest.hasNext()) {
-      var address = rest.next();
-      if (!draft.whole().claims().contains(name, address) && rival(address, "").isEmpty()) {
-        taken.accept(address);
-        return address;
-      }
+var waiting = passed.computeIfAbsent(ipv6, any -> new ArrayList<>());
+while (rest.hasNext()) {
+  var address = rest.next();
+  if (!draft.whole().claims().contains(name, address) && rival(address, "").isEmpty()) {
+    if (released.applyAsLong(address, draft) == 0) {
+      taken.accept(address);
+      return address;
     }
+    waiting.add(address);
+  }
+}
+waiting.removeIf(address -> rival(address, "").isPresent());
+if (!waiting.isEmpty()) {
+  var oldest = Collections.min(waiting, Comparator.comparingLong(address -> released.applyAsLong(address, draft)));
+  waiting.remove(oldest);
+  taken.accept(oldest);
+  return oldest;
+}
     throw CommandFailure.refused(
         "%s has no free %s address in %s"
             .formatted(place, Addresses.version(ipv6), Addresses.text(ranges)));

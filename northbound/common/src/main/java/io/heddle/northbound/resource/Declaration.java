@@ -1,5 +1,7 @@
 package io.heddle.northbound.resource;
 
+import io.heddle.model.change.ForeignRows;
+import java.util.stream.Stream;
 import io.heddle.northbound.resource.value.Claims;
 import com.google.protobuf.Message;
 import io.heddle.model.apply.StateMachine;
@@ -51,21 +53,34 @@ final class Declaration {
 
   private final Set<String> created = new HashSet<>();
 
-  /** Of stored rows, with the store's cascades. */
+  /** With the store's cascades. */
   private final List<Change> changes = new ArrayList<>();
 
-  private record Step(Draft draft, Runnable work) {}
+  /** For the rows and checks that belong to no single resource. */
+private final Draft shared;
+
+private final ImpliedRows implied;
+
+private record Step(Draft draft, Runnable work) {}
 
   Declaration(Request request, Rows base, Supplier<UUID> uuids) {
     this.request = request;
     this.base = base;
     this.rows = base.copy();
     this.uuids = uuids;
-    request.removed().forEach(entry -> remove(entry, entry.resource()));
+    this.shared = new Draft(this, "", new Draft.Rights("", "", false, false, true, Optional.empty()));
+this.implied = new ImpliedRows(shared);
+request.removed().forEach(entry -> remove(entry, entry.resource()));
     request.written().forEach(entry -> write(entry, entry.resource()));
-    run();
-    notes.addAll(OtherClients.notes(changes, base.unrecorded(), rows.snapshot()));
-  }
+    }
+
+void implyRule(String name) {
+  implied.addRule(name);
+}
+
+void implyBarrier(String network) {
+  shared.later(Phase.IMPLIED, () -> UplinkBarrier.write(network, shared));
+}
 
   private <R extends Message> void remove(Request.Entry entry, Resources.Typed<R> resource) {
     var former = resource.owner(base);
@@ -152,8 +167,19 @@ final class Declaration {
     steps.computeIfAbsent(phase, any -> new ArrayDeque<>()).add(new Step(draft, work));
   }
 
-  private void run() {
-    var previous = Phase.REMOVAL;
+  /** Carries out the change. */
+void run() {
+  shared.later(Phase.IMPLIED, () -> implied.write(List.copyOf(changes)));
+  runSteps();
+  rows.forget();
+  boolean force = request.change().getForce();
+  if (!force) {
+    Openings.check(changes, shared);
+  }
+  notes.addAll(OtherClients.check(changes, base.unrecorded(), rows.snapshot(), force));
+}
+
+private void runSteps() { var previous = Phase.REMOVAL;
     while (!steps.isEmpty()) {
       var first = steps.firstEntry();
       var step = first.getValue().remove();
@@ -180,7 +206,7 @@ final class Declaration {
         throw CommandFailure.refused(refused.violations().get(0).toString());
       }
       pending.clear();
-      result.changes().stream().filter(one -> one.before().isPresent()).forEach(changes::add);
+      changes.addAll(result.changes());
       rows.advance(result.snapshot(), result.changes());
     }
   }
@@ -274,7 +300,21 @@ final class Declaration {
     notes.add(line);
   }
 
-  List<String> notes() {
-    return List.copyOf(notes);
-  }
+  /** Begins with the removals, but leaves out the one that a single command names. */
+List<String> notes() {
+  var named =
+      request.removed().stream()
+          .filter(any -> request.change().getAction() == Action.DECLARE)
+          .<Resources.Typed<?>>map(Request.Entry::resource);
+  var dependents =
+      ForeignRows.changedBy(changes, base.snapshot())
+          .flatMap(row -> Resources.dependent(row.value()).stream())
+          .filter(resource -> !request.names(resource.subject()));
+  var removals =
+      Stream.concat(named, dependents)
+          .filter(resource -> !resource.exists(rows.unrecorded()))
+          .map(resource -> "removes " + resource.subject())
+          .distinct();
+  return Stream.concat(removals, notes.stream()).toList();
+}
 }

@@ -195,7 +195,8 @@ final class FloatingIps implements ResourceKind<FloatingResource> {
         rule(old, router.uuid(), "dnat_and_snat", outside, inside, draft)
             .putExternalIds(Mark.PORT.key(), name)
             .putExternalIds(Mark.NETWORK.key(), port.network()));
-    if (!present.equals(Optional.of(outside))) {
+    Consent.checkPorts(List.of(name), draft);
+if (!present.equals(Optional.of(outside))) {
       draft.note("port " + name + " has the floating IP " + outside);
     }
   }

@@ -1,5 +1,6 @@
 package io.heddle.northbound.resource;
 
+import java.util.UUID;
 import io.heddle.northbound.resource.value.Fields;
 import io.heddle.northbound.command.CommandFailure;
 import io.heddle.v1.Acl;
@@ -40,11 +41,18 @@ final class Groups implements ResourceKind<GroupResource> {
   private static GroupResource describe(Stored<PortGroup> group, Rows rows) {
     return GroupResource.newBuilder()
         .setName(group.id(Mark.GROUP))
-        .addAllPorts(members(group, rows).map(Port::name).sorted().toList())
+        .addAllSharedWith(Consent.sharedWith(group.row())).addAllPorts(members(group, rows).map(Port::name).sorted().toList())
         .build();
   }
 
-  /** Leaves out the ports of other clients. */
+  /** The names of a port's groups. */
+static Stream<String> of(LogicalSwitchPort port, Rows rows) {
+  return port.getPortGroupsList().stream()
+      .flatMap(uuid -> rows.snapshot().get(PortGroup.class, UUID.fromString(uuid)).stream())
+      .flatMap(group -> Fields.given(Mark.GROUP.in(group)).stream());
+}
+
+/** Leaves out the ports of other clients. */
   static Stream<Port> members(Stored<PortGroup> group, Rows rows) {
     return rows.where(LogicalSwitchPort.class, "port_groups", group.uuid()).stream()
         .filter(port -> !port.id(Mark.PORT).isEmpty())
@@ -110,7 +118,9 @@ final class Groups implements ResourceKind<GroupResource> {
       rows.checkUnused(LogicalSwitch.class, name);
       Ports.checkUnused(rows, name);
     }
-    var uuid = draft.save(old, rowFor(old, Mark.GROUP, name, rows));
+    var row = rowFor(old, Mark.GROUP, name, rows);
+Consent.write(wanted.getSharedWithList(), row::putExternalIds, row::removeExternalIds, draft);
+var uuid = draft.save(old, row);
     var present = members(old, rows).toList();
     var ports =
         wanted.getPortsCount() == 0 && !draft.rights().exact()
@@ -135,12 +145,13 @@ final class Groups implements ResourceKind<GroupResource> {
             port.stored().row().toBuilder().clearPortGroups().addAllPortGroups(others.toList()));
       }
     }
-    for (var port : ports) {
-      if (!port.stored().row().getPortGroupsList().contains(uuid)) {
+    var joining = new ArrayList<String>();
+for (var port : ports) { if (!port.stored().row().getPortGroupsList().contains(uuid)) { joining.add(port.name());
         draft.saveShared(port.stored(), port.stored().row().toBuilder().addPortGroups(uuid));
       }
     }
-    if (draft.changed() || draft.rights().follows()) {
+    Consent.checkMembers(name, joining, draft);
+if (draft.changed() || draft.rights().follows()) {
       Rules.follow(draft, name, rows.where(Acl.class, "port_groups", uuid));
     }
   }

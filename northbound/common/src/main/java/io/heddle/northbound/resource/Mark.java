@@ -1,5 +1,7 @@
 package io.heddle.northbound.resource;
 
+import io.heddle.model.schema.ExternalIds;
+import com.google.protobuf.Message;
 import io.heddle.model.net.AddressText;
 import io.heddle.northbound.command.CommandFailure;
 import java.util.List;
@@ -30,8 +32,11 @@ public enum Mark {
     return key;
   }
 
-  /**
-   * Returns the usual name of a thing's port group, and the one for collisions. Matches allow no
+  /** The name that a row has under this key, or an empty text. */
+String in(Message row) { return ExternalIds.of(row).getOrDefault(key, ""); }
+
+/**
+ * Returns the usual name of a thing's port group, and the one for collisions. Matches allow no
    * hyphen there, so "a-b" and "a_b" have the same usual name.
    */
   List<String> groupNames(String name) {

@@ -56,7 +56,6 @@ record Network(String name, String uuid, String router, List<Gateway> gateways) 
                             .map(AddressBook.User::ofService)),
                 address -> {
                   rows.reserve(uuid, address);
-                  rows.having(LoadBalancer.class, address);
-                }));
+                  rows.having(LoadBalancer.class, address); }, (address, draft) -> 0));
   }
 }

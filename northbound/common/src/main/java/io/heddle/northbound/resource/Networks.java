@@ -100,7 +100,9 @@ final class Networks implements ResourceKind<NetworkResource> {
         .setUplink(out.getExternalIdsOrDefault(Mark.UPLINK.key(), ""))
         .addAllOutside(Addresses.texts(Addresses.in(out.getNetworksList())));
     var own = rows.first(LogicalSwitch.getDefaultInstance(), Mark.NETWORK, name);
-    if (own.row().containsExternalIds(ROUTED) && !network.getUplink().isEmpty()) {
+    network.addAllSharedWith(Consent.sharedWith(own.row()));
+if (Boolean.parseBoolean(own.id(UplinkBarrier.REACHABLE))) { network.setReachable(true); }
+if (own.row().containsExternalIds(ROUTED) && !network.getUplink().isEmpty()) {
       return network
           .addAllRouted(Splitter.on(' ').omitEmptyStrings().split(own.id(ROUTED)))
           .build();
@@ -203,7 +205,11 @@ final class Networks implements ResourceKind<NetworkResource> {
     if (draft.records(old, SUBNETS)) {
       row.putExternalIds(SUBNETS, Addresses.text(gateways));
     }
-    var network = new Network(name, draft.save(old, row), router.name(), gateways);
+    if (wanted.getReachable() || ((wanted.hasReachable() || draft.rights().exact() || !old.exists()) && ImpliedRows.areWritten(rows))) {
+  row.putExternalIds(UplinkBarrier.REACHABLE, "" + wanted.getReachable());
+}
+Consent.write(wanted.getSharedWithList(), row::putExternalIds, row::removeExternalIds, draft);
+var network = new Network(name, draft.save(old, row), router.name(), gateways);
     writeGateway(wanted, network, oldPort, router, draft);
     var oldGroup = rows.first(PortGroup.getDefaultInstance(), Mark.NETWORK, name);
     var groupRow = Groups.rowFor(oldGroup, Mark.NETWORK, name, rows);
@@ -211,7 +217,7 @@ final class Networks implements ResourceKind<NetworkResource> {
     var acls = rows.marked(Acl.class, Mark.NETWORK, name);
     var dhcp =
         Stored.first(
-            acls.stream().filter(acl -> acl.id(Mark.RULE).isEmpty()).toList(),
+            acls.stream().filter(acl -> acl.id(Mark.RULE).isEmpty() && !ImpliedRows.has(acl.row())).toList(),
             Acl.getDefaultInstance());
     draft.save(
         dhcp, Rule.onto(dhcp.row(), Rule.forDhcp(name, gateways).addSwitches(network.uuid())));
@@ -240,6 +246,7 @@ final class Networks implements ResourceKind<NetworkResource> {
       }
     }
     draft.later(Phase.SNAT, () -> leadOut(wanted, network, router, draft));
+draft.whole().implyBarrier(name);
     draft.later(
         Phase.CHECKS,
         () -> {
@@ -394,7 +401,10 @@ final class Networks implements ResourceKind<NetworkResource> {
           own.row().toBuilder()
               .putExternalIds(ROUTED, Addresses.text(routed).toLowerCase(Locale.ROOT)));
     }
-    var rules = translations(name, rows);
+    if (draft.rights().follows() && router.connector().filter(NetworkResource::getReachable).isPresent()) {
+  draft.later(Phase.SNAT, () -> UplinkBarrier.open(name, draft));
+}
+var rules = translations(name, rows);
     for (var version : IpVersion.values()) {
       boolean ipv6 = version == IpVersion.IPV6;
       var old = new ArrayList<>(rules);

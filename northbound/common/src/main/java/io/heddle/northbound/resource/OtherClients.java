@@ -40,16 +40,21 @@ final class OtherClients {
   }
 
   /**
-   * Warns of the rows that belong to no resource, and that a change deletes or edits.
+   * Refuses to delete rows that belong to no resource, and returns notes about those that a change
+ * deletes or edits.
    *
    * @param changes may have a row several times
    */
-  static List<String> notes(Collection<Change> changes, Rows before, Snapshot after) {
+  static List<String> check(Collection<Change> changes, Rows before, Snapshot after, boolean force) {
     var affected =
         ForeignRows.changedBy(changes, before.snapshot())
             .filter(row -> !isMarked(row) && !isShared(row, before))
             .collect(Collectors.partitioningBy(row -> after.row(row.kind(), row.uuid()).isEmpty()));
-    return Stream.concat(note("deletes", affected.get(true)), note("edits", affected.get(false)))
+    Dependents.refuse(
+    "the change would delete rows of other clients",
+    affected.get(true).stream().filter(any -> !force).map(ForeignRows::called),
+    "delete them first, or give --force");
+return Stream.concat(note("deletes", affected.get(true)), note("edits", affected.get(false)))
         .toList();
   }
 
@@ -61,7 +66,7 @@ final class OtherClients {
         .filter(any -> !names.isEmpty());
   }
 
-  /** Whether it is a part of a router or uplink, which has no owner. */
+  /** Whether it is a part of a router or uplink, or an implied row. These have no owner. */
   private static boolean isShared(Row row, Rows rows) {
     var snapshot = rows.snapshot();
     if (row.value() instanceof HaChassis host) {
@@ -74,9 +79,7 @@ final class OtherClients {
           && RouterPlan.ledThrough(route, Router.outside(ports).id(Mark.UPLINK), rows);
     }
     var ids = ids(row);
-    return ids.containsKey(Mark.ROUTER.key())
-        && !ids.containsKey(Mark.SERVICE.key())
-        && !ids.containsKey(Mark.NETWORK.key());
+    return ids.containsKey(ImpliedRows.KEY) || (ids.containsKey(Mark.ROUTER.key()) && !ids.containsKey(Mark.SERVICE.key()) && !ids.containsKey(Mark.NETWORK.key()));
   }
 
   private static boolean isMarked(Row row) {

@@ -16,6 +16,8 @@ enum Phase {
   RULES,
   /** Deletes switches and routers, once all that stays has moved away from them. */
   LEFTOVERS,
-  /** Judges the result, so that two resources can swap addresses. */
+  /** The {@link ImpliedRows}. */
+IMPLIED,
+/** Judges the result, so that two resources can swap addresses. */
   CHECKS
 }

@@ -1,5 +1,6 @@
 package io.heddle.northbound.resource;
 
+import com.google.common.base.Splitter;
 import io.heddle.northbound.resource.value.Addresses;
 import io.heddle.northbound.resource.value.Gateway;
 import io.heddle.northbound.resource.value.Fields;
@@ -152,7 +153,25 @@ record PortAddressing(String name, Port present, Network network, String recorde
     return List.copyOf(entries);
   }
 
-  private boolean replacesAddress(List<Address> ips) {
+  /** The entries of port_security for the addresses of virtual ports that this one is a parent of. */
+Stream<String> forVirtualIps() {
+  return present.stored().row().getPortSecurityList().stream()
+      .filter(entry -> draft.rights().exact())
+      .filter(entry -> {
+        var ips = Addresses.in(List.of(entry));
+        return !ips.isEmpty() && ips.stream().allMatch(this::isVirtualIp);
+      });
+}
+
+private boolean isVirtualIp(Address address) {
+  return draft.rows().ports(network.uuid(), address)
+      .map(port -> port.stored().row())
+      .filter(port -> port.getType().equals("virtual"))
+      .flatMap(port -> Splitter.on(',').trimResults().splitToStream(port.getOptionsOrDefault("virtual-parents", "")))
+      .anyMatch(present.ifaceId()::equals);
+}
+
+private boolean replacesAddress(List<Address> ips) {
     var held = present.addresses();
     return Stream.of(false, true)
         .flatMap(ipv6 -> Addresses.ofVersion(held, ipv6).stream())

@@ -78,7 +78,7 @@ final class Ports implements ResourceKind<PortResource> {
         .setMac(port.mac().map(Address::toString).orElse(""))
         .setLibvirt(!port.ifaceId().equals(port.name()))
         .setPortSecurity(stored.row().getPortSecurityCount() > 0)
-        .setIfaceId(port.ifaceId())
+        .setIfaceId(port.ifaceId()).addAllSharedWith(Consent.sharedWith(stored.row()))
         .setUp(stored.row().getUp())
         .build();
   }
@@ -160,6 +160,7 @@ final class Ports implements ResourceKind<PortResource> {
           old.row().getPortSecurityCount() == 0
               ? port.getAddressesList()
               : leased.entries(old.row().getPortSecurityList(), lease));
+leased.forVirtualIps().filter(entry -> !port.getPortSecurityList().contains(entry)).forEach(port::addPortSecurity);
     }
     if (draft.records(old, ADDRESSES)) {
       port.putExternalIds(ADDRESSES, Addresses.text(lease)).putExternalIds(SECURITY, "" + secure);
@@ -172,8 +173,8 @@ final class Ports implements ResourceKind<PortResource> {
     } else if (port.hasEnabled() && !port.getEnabled()) {
       draft.note("port " + name + " stays disabled");
     }
-    setIfaceId(wanted, present, network, port, draft);
-    join(network, present, port, draft);
+    Consent.write(wanted.getSharedWithList(), port::putExternalIds, port::removeExternalIds, draft);
+setIfaceId(wanted, present, network, port, draft); join(network, present, port, draft);
     draft.save(old, port);
     boolean readdressed = !port.getAddressesList().equals(old.row().getAddressesList());
     if (readdressed) {
@@ -268,13 +269,8 @@ final class Ports implements ResourceKind<PortResource> {
     rows.marked(Nat.class, Mark.PORT, name).forEach(nat -> draft.follow(FloatingIps.key(nat)));
     Services.using(present, draft.base())
         .forEach(service -> draft.follow(ServiceResource.newBuilder().setName(service).build()));
-    for (var uuid : present.stored().row().getPortGroupsList()) {
-      rows.snapshot()
-          .get(PortGroup.class, UUID.fromString(uuid))
-          .flatMap(group -> Fields.given(group.getExternalIdsOrDefault(Mark.GROUP.key(), "")))
-          .ifPresent(group -> draft.follow(GroupResource.newBuilder().setName(group).build()));
-    }
-  }
+Groups.of(present.stored().row(), rows).forEach(group -> draft.follow(GroupResource.newBuilder().setName(group).build()));
+}
 
   @Override
   public void checkPlace(PortResource wanted, PortResource present, Rows rows) {

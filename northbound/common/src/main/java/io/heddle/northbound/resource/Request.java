@@ -1,5 +1,7 @@
 package io.heddle.northbound.resource;
 
+import java.util.ArrayList;
+import io.heddle.v1.PortResource;
 import io.heddle.northbound.resource.value.Fields;
 import com.google.protobuf.Message;
 import io.heddle.model.schema.ModelLimits;
@@ -23,8 +25,11 @@ final class Request {
   private final Map<String, Entry> written = new LinkedHashMap<>();
   private final Map<String, Entry> removed = new LinkedHashMap<>();
 
-  /**
-   * @param label begins error messages, unless it is empty
+  /** The names of the pruned ports that are up. */
+private final List<String> pruned = new ArrayList<>();
+
+/**
+ * @param label begins error messages, unless it is empty
    * @param replaces whether the resource is among the absent ones too
    */
   record Entry(Resources.Typed<?> resource, String label, String owner, boolean replaces) {}
@@ -41,8 +46,11 @@ final class Request {
     }
     read("absent", change.getAbsentList(), one -> remove(one, false));
     if (change.getPrune()) {
-      Resources.kinds().flatMap(kind -> kind.remains(base)).forEach(this::prune);
-    }
+      Resources.kinds().flatMap(kind -> kind.remains(base)).forEach(this::prune); }
+Dependents.refuse(
+    "pruning would remove ports that are up",
+    pruned.stream().filter(any -> !change.getForce()),
+    "check the file's owner, and list them in absent or give --force");
   }
 
   static boolean deletes(ResourceChange change) {
@@ -95,6 +103,11 @@ final class Request {
   }
 
   private void write(Entry entry) {
+if (change.getAction() == Action.DECLARE && !change.getPrune() && entry.resource.wanted() instanceof RuleResource rule && rule.getName().isEmpty()) {
+  throw CommandFailure.invalid(
+      "without pruning, a rule needs a name, so that an edit replaces it; add \"name: %s\""
+          .formatted(new Rules().name(rule)));
+}
     written.merge(entry.resource.subject(), entry, this::combine);
   }
 
@@ -143,8 +156,10 @@ final class Request {
   private void prune(Resources.Typed<?> present) {
     var subject = present.subject();
     if (!writes(subject) && present.owner(base.unrecorded()).equals(change.getOwner())) {
-      removed.putIfAbsent(
-          subject, new Entry(present, "pruning " + subject, change.getOwner(), false));
+      var entry = new Entry(present, "pruning " + subject, change.getOwner(), false);
+if (removed.putIfAbsent(subject, entry) == null && present.wanted() instanceof PortResource port && port.getUp()) {
+  pruned.add(port.getName());
+}
     }
   }
 
@@ -159,7 +174,12 @@ final class Request {
     return written.containsKey(subject);
   }
 
-  /** The requested fields of a resource, if the change writes it. */
+  /** Whether the change writes or removes a resource by its own wish. */
+boolean names(String subject) {
+  return writes(subject) || removed.containsKey(subject);
+}
+
+/** The requested fields of a resource, if the change writes it. */
   Optional<Message> wanted(String subject) {
     return Optional.ofNullable(written.get(subject)).map(entry -> entry.resource.wanted());
   }

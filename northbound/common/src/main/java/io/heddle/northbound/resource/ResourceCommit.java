@@ -70,8 +70,16 @@ public record ResourceCommit(Transaction transaction, ResourceResult result, Sna
   public static ResourceCommit of(ResourceChange change, Snapshot base, Supplier<UUID> uuids) {
     var rows = new Rows(base);
     var declaration = new Declaration(new Request(change, rows), rows, uuids);
-    var transaction =
-        Transaction.newBuilder()
+declaration.run();
+return new ResourceCommit(
+    transaction(declaration),
+    result(change, declaration.rows().snapshot()).addAllNotes(declaration.notes()).build(),
+    declaration.rows().snapshot());
+}
+
+static Transaction transaction(Declaration declaration) {
+var change = declaration.request().change();
+var transaction = Transaction.newBuilder()
             .setRequestId(change.getRequestId())
             .setConfirmWithinSeconds(change.getConfirmWithinSeconds())
             .setKeepObserved(change.getKeepObserved())
@@ -89,10 +97,7 @@ public record ResourceCommit(Transaction transaction, ResourceResult result, Sna
     transaction.setLarge(
         operations > ModelLimits.OPERATIONS_PER_TRANSACTION
             || transaction.getPreconditionsCount() > ModelLimits.PRECONDITIONS_PER_TRANSACTION);
-    return new ResourceCommit(
-        transaction.build(),
-        result(change, declaration.rows().snapshot()).addAllNotes(declaration.notes()).build(),
-        declaration.rows().snapshot());
+    return transaction.build();
   }
 
   /** The transaction for a plan, which other commits must not make fail. */
@@ -112,6 +117,7 @@ public record ResourceCommit(Transaction transaction, ResourceResult result, Sna
         .map(own -> OtherClients.staying(new Rows(after).unrecorded(), own))
         .filter(foreign -> foreign.getAdded() > 0)
         .ifPresent(explained::setForeignRows);
+Fields.given(owner).map(own -> AddedAccess.of(new Rows(after).unrecorded(), own)).ifPresent(explained::addAllAddedAccess);
     return explained.build();
   }
 

@@ -216,7 +216,7 @@ final class RouterPlan {
     }
     writeRoutes(uplink, draft);
     var saved = new Stored<>(draft.saveShared(old, port), port.build());
-    var linkName = uplink.name() + "-" + name;
+    var linkName = linkName(uplink.name(), name);
     var link =
         Stored.first(
             rows.marked(LogicalSwitchPort.class, Mark.ROUTER, name).stream()
@@ -231,7 +231,10 @@ final class RouterPlan {
     return saved;
   }
 
-  /** Default routes of other clients stay, beside the one through the uplink or instead of it. */
+  /** The name of the uplink's port that leads to a router. */
+static String linkName(String uplink, String router) { return uplink + "-" + router; }
+
+/** Default routes of other clients stay, beside the one through the uplink or instead of it. */
   private void writeRoutes(Uplink uplink, Draft draft) {
     var routes = defaultRoutes(draft.rows(), uuid);
     var port = Router.outside(draft.base().where(LogicalRouterPort.class, "logical_router", uuid));

@@ -1,5 +1,6 @@
 package io.heddle.northbound.resource;
 
+import java.util.regex.Pattern;
 import io.heddle.northbound.resource.value.Addresses;
 import io.heddle.northbound.resource.value.Gateway;
 import com.google.common.base.Splitter;
@@ -25,6 +26,7 @@ public record Rule(Verdict verdict, Protocol protocol, Optional<String> ports, b
 
   private static final int LOWEST_PRIORITY = 1000;
   private static final int DHCP_PRIORITY = 4000;
+private static final Pattern ALL = Pattern.compile("\\w+port == \\S+ && ip");
 
   /** Of otherwise equal rules, the one with the highest rank wins. */
   public enum Verdict {
@@ -98,14 +100,27 @@ public record Rule(Verdict verdict, Protocol protocol, Optional<String> ports, b
     }
   }
 
-  /** Returns a stored ACL with the decisive fields of a computed one. Its logging stays. */
+  static boolean isOutgoing(Acl acl) {
+  return acl.getDirection().equals("from-lport");
+}
+
+static boolean restricts(Acl acl) {
+  return acl.getAction().equals(Verdict.DENY.action) || acl.getAction().equals(Verdict.REJECT.action);
+}
+
+/** Whether an ACL is about all connections of its target. */
+static boolean matchesAll(Acl acl) {
+  return ALL.matcher(acl.getMatch()).matches();
+}
+
+/** Returns a stored ACL with the decisive fields of a computed one. Its logging stays. */
   static Acl.Builder onto(Acl stored, Acl.Builder wanted) {
     return stored.toBuilder()
         .clearSwitches()
         .clearPortGroups()
         .clearPriority()
         .clearTier()
-        .removeOptions("apply-after-lb")
+        .removeOptions("apply-after-lb").removeExternalIds(DefaultDeny.LEFT_OPEN)
         .removeExternalIds(Mark.NETWORK.key())
         .removeExternalIds(Mark.PORT.key())
         .removeExternalIds(Mark.GROUP.key())
@@ -141,7 +156,8 @@ public record Rule(Verdict verdict, Protocol protocol, Optional<String> ports, b
 
   /** The inverse of {@link #acl}. Empty if another client has changed the ACL beyond that. */
   static Optional<Rule> of(Acl acl) {
-    var last = acl.getMatch().replaceFirst(".* && ", "");
+    var action = ResourceUpgrade.leavesOpen(acl) ? Verdict.ALLOW.action : acl.getAction();
+var last = acl.getMatch().replaceFirst(".* && ", "");
     var numbers =
         last.replaceAll(" <= \\w+.dst <= ", "-")
             .replaceAll("\\w+.dst == |[()]", "")
@@ -152,12 +168,12 @@ public record Rule(Verdict verdict, Protocol protocol, Optional<String> ports, b
             .filter(one -> one == Protocol.ALL ? last.equals("ip") : last.contains(one.toString()))
             .findFirst();
     return Stream.of(Verdict.values())
-        .filter(one -> one.action.equals(acl.getAction()))
+        .filter(one -> one.action.equals(action))
         .findFirst()
         .flatMap(
             verdict ->
                 protocol.map(
-                    own -> new Rule(verdict, own, ports, acl.getDirection().equals("from-lport"))));
+                    own -> new Rule(verdict, own, ports, isOutgoing(acl))));
   }
 
   /** Outgoing rules see the back end, so that a service's address does not bypass them. */

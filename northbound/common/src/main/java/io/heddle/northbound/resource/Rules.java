@@ -1,5 +1,6 @@
 package io.heddle.northbound.resource;
 
+import io.heddle.v1.ResourceChange.Action;
 import io.heddle.northbound.resource.value.Addresses;
 import io.heddle.northbound.resource.value.Fields;
 import com.google.common.base.Splitter;
@@ -33,31 +34,47 @@ final class Rules implements ResourceKind<RuleResource> {
     return Phase.RULES;
   }
 
-  @Override
-  public Stream<RuleResource> all(RuleResource selection, Rows rows) {
-    return rows.all(Acl.class).stream()
-        .flatMap(
-            acl -> Fields.given(acl.row().getExternalIdsOrDefault(Mark.RULE.key(), "")).stream())
-        .distinct()
-        .sorted()
-        .flatMap(name -> find(RuleResource.newBuilder().setName(name).build(), rows).stream());
-  }
+@Override
+public Stream<RuleResource> remains(RuleResource selection, Rows rows) {
+  return names(rows.all(Acl.class)).sorted().map(name -> RuleResource.newBuilder().setName(name).build());
+}
 
-  @Override
-  public Optional<RuleResource> find(RuleResource wanted, Rows rows) {
-    var name = name(wanted);
-    var acls =
-        rows.marked(Acl.class, Mark.RULE, name).stream()
-            .map(Stored::row)
-            .sorted(Comparator.comparing(Acl::getMatch))
-            .toList();
-    if (acls.isEmpty()) {
-      return Optional.empty();
-    }
+@Override
+public Stream<RuleResource> all(RuleResource selection, Rows rows) {
+  return remains(selection, rows).flatMap(rule -> find(rule, rows).stream());
+}
+
+private static Stream<String> names(List<Stored<Acl>> acls) {
+  return acls.stream().flatMap(acl -> Fields.given(acl.id(Mark.RULE)).stream()).distinct();
+}
+
+/** Whether an ACL describes a rule. The {@link ImpliedRows} follow from these. */
+static boolean isOwn(Acl acl) {
+  return !Mark.RULE.in(acl).isEmpty() && !ImpliedRows.has(acl);
+}
+
+static List<Stored<Acl>> ownAcls(String rule, Rows rows) {
+  return rows.marked(Acl.class, Mark.RULE, rule).stream().filter(acl -> isOwn(acl.row())).toList();
+}
+
+/** The rules that have a port, group or network at either end. */
+static Stream<String> about(String name, Rows rows) {
+  return Stream.concat(
+      names(naming(rows, name)),
+      Stream.of(Mark.PORT, Mark.GROUP, Mark.NETWORK).flatMap(sort -> names(Party.acls(sort, name, rows))));
+}
+
+@Override
+public Optional<RuleResource> find(RuleResource wanted, Rows rows) {
+  var name = name(wanted);
+  var acls = ownAcls(name, rows).stream().map(Stored::row).sorted(Comparator.comparing(Acl::getMatch)).toList();
+  if (acls.isEmpty()) {
+    return Optional.empty();
+  }
     var found =
         RuleResource.newBuilder()
             .setName(name)
-            .setTarget(joined(acls, Rules::target))
+            .setTarget(joined(acls, Party::target))
             .addAllAcls(acls);
     Rule.of(acls.get(0))
         .ifPresent(
@@ -69,7 +86,7 @@ final class Rules implements ResourceKind<RuleResource> {
                     .setProtocol("" + rule.protocol()));
     var peer = joined(acls, acl -> acl.getExternalIdsOrDefault(Rule.PEER, ANY));
     return Optional.of(
-        (acls.get(0).getDirection().equals("from-lport") ? found.setTo(peer) : found.setFrom(peer))
+        (Rule.isOutgoing(acls.get(0)) ? found.setTo(peer) : found.setFrom(peer))
             .build());
   }
 
@@ -80,13 +97,6 @@ final class Rules implements ResourceKind<RuleResource> {
 
   private static String joined(List<Acl> acls, Function<Acl, String> part) {
     return acls.stream().map(part).distinct().sorted().collect(Collectors.joining(","));
-  }
-
-  private static String target(Acl acl) {
-    return Stream.of(Mark.PORT, Mark.GROUP, Mark.NETWORK)
-        .flatMap(mark -> Fields.given(acl.getExternalIdsOrDefault(mark.key(), "")).stream())
-        .findFirst()
-        .orElse("");
   }
 
   @Override
@@ -113,17 +123,12 @@ final class Rules implements ResourceKind<RuleResource> {
   }
 
   static void follow(Draft draft, List<Stored<Acl>> acls) {
-    acls.stream()
-        .flatMap(acl -> Fields.given(acl.id(Mark.RULE)).stream())
-        .forEach(name -> draft.follow(RuleResource.newBuilder().setName(name).build()));
+    names(acls).forEach(name -> draft.follow(RuleResource.newBuilder().setName(name).build()));
   }
 
   /** Deletes the ACLs of a deleted target. Rules that the change writes get their new one later. */
   static void deleteWithTarget(Draft draft, List<Stored<Acl>> acls) {
-    for (var acl : acls) {
-      var rule = acl.id(Mark.RULE);
-      draft.deleteOther(rule.isEmpty() ? "the ACL " + acl.uuid() : "rule " + rule, acl);
-    }
+    for (var acl : acls) { var rule = acl.id(Mark.RULE); if (ImpliedRows.has(acl.row())) { draft.delete(acl); } else { draft.deleteOther(rule.isEmpty() ? "the ACL " + acl.uuid() : "rule " + rule, acl); } }
   }
 
   @Override
@@ -131,8 +136,7 @@ final class Rules implements ResourceKind<RuleResource> {
     var rows = draft.rows();
     var name = name(request);
     var present = find(request, rows);
-    var wanted = draft.rights().follows() ? present.orElseThrow() : request;
-    if (draft.rights().follows() && !mustFollow(wanted, draft)) {
+    var wanted = draft.rights().follows() ? present.orElse(request) : request; draft.whole().implyRule(name); if (draft.rights().follows() && (present.isEmpty() || !mustFollow(wanted, draft))) {
       return;
     }
     var acls = acls(wanted, rows, draft);
@@ -140,7 +144,7 @@ final class Rules implements ResourceKind<RuleResource> {
     var stored = new LinkedHashMap<String, Stored<Acl>>();
     var spare = new ArrayDeque<Stored<Acl>>();
     var keys = acls.stream().map(Rules::key).collect(Collectors.toSet());
-    for (var acl : mainRows(request, rows)) {
+    for (var acl : ownAcls(name, rows)) {
       if (!keys.contains(key(acl.row())) || stored.putIfAbsent(key(acl.row()), acl) != null) {
         spare.add(acl);
       }
@@ -151,16 +155,15 @@ final class Rules implements ResourceKind<RuleResource> {
       if (old == null) {
         old = new Stored<>("", Acl.getDefaultInstance());
         Fields.given(owner).ifPresent(own -> acl.putExternalIds(ExternalIds.OWNER, own));
+if (ImpliedRows.areWritten(rows)) { acl.putExternalIds(ImpliedRows.COMPLETE, "true"); }
       }
       draft.save(old, Rule.onto(old.row(), acl));
     }
     spare.forEach(draft::delete);
     if (present.isEmpty()) {
       draft.note("the rule is called " + name);
-      if (rule(wanted).verdict() == Rule.Verdict.ALLOW) {
-        draft.later(Phase.CHECKS, () -> noteOpenTargets(wanted, draft));
       }
-    }
+Fields.split("target", wanted.getTarget()).forEach(target -> Consent.checkTarget(target, draft));
   }
 
   /**
@@ -246,64 +249,15 @@ final class Rules implements ResourceKind<RuleResource> {
     }
     var rights = draft.rights();
     var former = String.join(", ", left);
-    if (!rights.rebuilds() && !(rights.owner() + rights.former()).isEmpty()) {
+boolean file = draft.whole().request().change().getAction() == Action.DECLARE;
+if (!rights.rebuilds() && (file || !rights.former().isEmpty())) {
       throw CommandFailure.refused(
           Reason.EXISTS,
-          "the rule %s exists for %s; give this rule another name"
+          "the rule %s exists for %s; give this rule another name, or remove that one first"
               .formatted(present.getName(), former));
     }
-    var connections =
-        (present.getProtocol() + " " + present.getPorts()).strip()
-            + " connections "
-            + (present.hasTo() ? "to " + present.getTo() : "from " + present.getFrom());
-    draft.note(
-        "warning: the rule %s moves from %s to %s, which %s %s for %s, unless another rule decides"
-            .formatted(
-                present.getName(),
-                former,
-                wanted.getTarget(),
-                present.getVerdict().equals("allow") ? "can close" : "opens",
-                former,
-                connections));
-  }
-
-  private static void noteOpenTargets(RuleResource wanted, Draft draft) {
-    var rows = draft.rows().unrecorded();
-    var direction = wanted.hasTo() ? "from-lport" : "to-lport";
-    for (var name : Fields.split("target", wanted.getTarget())) {
-      if (!isRestricted(name, direction, rows)) {
-        draft.note(
-            "other connections pass too, until you run: heddlectl rule add "
-                + name
-                + " deny"
-                + (wanted.hasTo() ? " --to any" : ""));
-      }
-    }
-  }
-
-  /** Whether a rule denies anything for the target, or for the network or a group of its ports. */
-  private static boolean isRestricted(String name, String direction, Rows rows) {
-    return rows.cached(
-        Boolean.class,
-        direction + " " + name,
-        () -> {
-          var target = Party.read(rows, name);
-          return target.acls(rows).anyMatch(acl -> restricts(acl, direction))
-              || target
-                  .ports(rows)
-                  .anyMatch(
-                      port ->
-                          isRestricted(port.network(), direction, rows)
-                              || port.stored().row().getPortGroupsList().stream()
-                                  .flatMap(
-                                      group -> rows.where(Acl.class, "port_groups", group).stream())
-                                  .anyMatch(acl -> restricts(acl, direction)));
-        });
-  }
-
-  private static boolean restricts(Stored<Acl> acl, String direction) {
-    return acl.row().getDirection().equals(direction) && !acl.row().getAction().startsWith("allow");
-  }
+draft.note("the rule %s moves from %s to %s".formatted(present.getName(), former, wanted.getTarget()));
+}
 
   @Override
   public void checkPlace(RuleResource wanted, RuleResource present, Rows rows) {
@@ -359,7 +313,10 @@ final class Rules implements ResourceKind<RuleResource> {
       }
     }
     Mark.RULE.checkName(name);
-    return acls;
+if (rule.verdict() == Rule.Verdict.ALLOW && ownAcls(name, draft.base()).stream().anyMatch(acl -> ResourceUpgrade.leavesOpen(acl.row()))) {
+  acls.stream().filter(acl -> Rule.matchesAll(acl.build())).forEach(DefaultDeny::leavingOpen);
+}
+return acls;
   }
 
   @Override
@@ -373,7 +330,11 @@ final class Rules implements ResourceKind<RuleResource> {
     rule.ports().ifPresent(words::add);
     Fields.given(wanted.getFrom()).ifPresent(peer -> words.add("from-" + peer));
     Fields.given(wanted.getTo()).ifPresent(peer -> words.add("to-" + peer));
-    var name = String.join("-", words).replaceAll("[^\\w.-]", "_");
+    return shortened(String.join("-", words).replaceAll("[^\\w.-]", "_"));
+}
+
+/** Fits a name into an ACL. */
+static String shortened(String name) {
     var hash = "-%08x".formatted(name.hashCode());
     return name.length() <= NAME_LENGTH
         ? name
@@ -404,13 +365,9 @@ final class Rules implements ResourceKind<RuleResource> {
   private static void checkHostBits(String peer, Prefix subnet, Draft draft) {
     if (!Addresses.in(List.of(peer)).equals(List.of(subnet.network()))
         && !draft.rights().follows()) {
-      var fault = peer + " has host bits, and means all of " + subnet;
-      if (!draft.rights().owner().isEmpty()) {
-        throw CommandFailure.invalid(fault + "; write that subnet, or the address alone");
-      }
-      draft.note("warning: " + (draft.label().isEmpty() ? "" : draft.label() + ": ") + fault);
-    }
-  }
+throw CommandFailure.invalid("%s has host bits, and means all of %s; write that subnet, or the address alone".formatted(peer, subnet));
+}
+}
 
   private static List<Rule.Peer> named(Rows rows, Party target, String peer) {
     if (peer.matches(".*[:/].*")) {

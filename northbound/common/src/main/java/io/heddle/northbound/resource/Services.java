@@ -267,8 +267,8 @@ final class Services implements ResourceKind<ServiceResource> {
     }
     own.forEach(draft::delete);
     attach(uuid, present.getRouter(), router.name(), draft);
-    if (!old.row().containsVips(vip)) {
-      draft.note("service " + name + " is at " + vip);
+    Consent.checkPorts(wanted.getBackendsList().stream().map(one -> one.split(":", 2)[0].strip()).toList(), draft);
+if (!old.row().containsVips(vip)) { draft.note("service " + name + " is at " + vip);
     }
     if (backends.isEmpty()) {
       draft.note("warning: service " + name + " has no back ends");

@@ -51,9 +51,18 @@ record Uplink(String name, String uuid, List<Gateway> gateways, List<Range> pool
                 address -> users(rows.unrecorded(), address),
                 address -> {
                   rows.reserve(uuid, address);
-                  rows.reserve(address);
-                }));
-  }
+                  rows.reserve(address); }, this::released)); }
+
+/** An address that this change releases is the last choice. */
+private long released(Address address, Draft draft) {
+  return isUsed(address, draft.base())
+      ? Long.MAX_VALUE
+      : ReleasedAddresses.order(draft.base().first(LogicalSwitch.getDefaultInstance(), Mark.UPLINK, name).row(), address);
+}
+
+boolean isUsed(Address address, Rows rows) {
+  return users(rows.unrecorded(), address).findAny().isPresent();
+}
 
   /** Also counts the rows of other clients. A router's UUID holds its port and its SNAT rules. */
   private Stream<AddressBook.User> users(Rows rows, Address address) {

@@ -30,7 +30,7 @@ public final class ResourceFile {
 
   /** Lists that {@code []} empties. */
   private static final Set<String> EMPTIED =
-      Set.of("network.dns", "network.routed", "group.ports", "service.backends");
+      Set.of("network.dns", "network.routed", "group.ports", "service.backends", "network.sharedwith", "port.sharedwith", "group.sharedwith");
 
   /** Fields that must not be empty, because leaving them out can widen access. */
   private static final Set<String> WIDENING =
@@ -74,7 +74,7 @@ public final class ResourceFile {
     var called = file.map(Path::toString).orElse("standard input");
     try {
       var text = file.isPresent() ? FileText.read(file.get()) : FileText.read(called, System.in);
-      return new ResourceFile(called).entries(text).change(file, options);
+      return new ResourceFile(called).entries(text).change(options);
     } catch (IOException e) {
       throw new RowFile.MalformedException("cannot read " + called + ": " + UnusableFile.why(e));
     }
@@ -85,12 +85,10 @@ public final class ResourceFile {
    */
   public static ResourceChange parse(String called, String text, Options options)
       throws RowFile.MalformedException {
-    return new ResourceFile(called).entries(text).change(Optional.empty(), options);
+    return new ResourceFile(called).entries(text).change(options);
   }
 
-  private ResourceChange change(Optional<Path> file, Options options)
-      throws RowFile.MalformedException {
-    if (options.owner.isPresent()) {
+  private ResourceChange change(Options options) throws RowFile.MalformedException { if (options.owner.isPresent()) {
       var owner = options.owner.get().strip();
       if (owner.isEmpty()) {
         throw new RowFile.MalformedException("--owner is empty");
@@ -106,10 +104,7 @@ public final class ResourceFile {
         .setTakeOver(options.takeOver)
         .setPrune(options.prune || (change.getPrune() && !options.absent));
     if (change.getPrune() && change.getOwner().isEmpty()) {
-      change.setOwner(
-          file.map(RowFile::owner)
-              .filter(name -> !name.isEmpty())
-              .orElseThrow(() -> malformed("pruning needs an owner, in the file or in --owner")));
+throw malformed("pruning needs an owner; add the line \"owner: NAME\", with a name that no other file uses");
     }
     readResources(options.absent);
     if (change.getPrune() && change.getResourcesCount() == 0 && !listsResources) {

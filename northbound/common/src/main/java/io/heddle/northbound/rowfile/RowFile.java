@@ -90,34 +90,17 @@ public record RowFile(List<String> labels, Transaction transaction) {
    * Makes the rows the whole truth for their owner.
    *
    * @param given the owner that the user has named
-   * @param file where the rows are from; empty for standard input
+   
    * @throws MalformedException if there is no owner
    */
-  public RowFile pruning(Optional<String> given, Optional<Path> file) throws MalformedException {
+  public RowFile pruning(Optional<String> given) throws MalformedException {
     var owner =
         given
             .or(() -> Optional.of(transaction.getOwner()).filter(own -> !own.isEmpty()))
-            .or(() -> file.map(RowFile::owner))
+            
             .filter(name -> !name.isEmpty())
-            .orElseThrow(() -> new MalformedException("--prune needs a name in --owner here"));
+            .orElseThrow(() -> new MalformedException("--prune needs --owner NAME, with a name that no other file uses"));
     return new RowFile(labels, transaction.toBuilder().setOwner(owner).build());
-  }
-
-  /**
-   * The file's path in its git repository, or else its name. That is the same in each clone, and
-   * keeps a/network.yaml from deleting the rows of b/network.yaml. Empty for a pipe.
-   */
-  static String owner(Path file) {
-    if (!Files.isRegularFile(file) || file.endsWith("stdin")) {
-      return "";
-    }
-    var whole = file.toAbsolutePath().normalize();
-    for (var folder = whole.getParent(); folder != null; folder = folder.getParent()) {
-      if (Files.exists(folder.resolve(".git"))) {
-        return folder.relativize(whole).toString();
-      }
-    }
-    return whole.getFileName().toString();
   }
 
   private static boolean isTransaction(FileValue value) {

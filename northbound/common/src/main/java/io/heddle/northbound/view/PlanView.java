@@ -16,7 +16,10 @@ public record PlanView(ChangePlan plan) {
     return !new DifferenceView(plan.getDifference()).isEmpty();
   }
 
-  /** Whether a guard or the observed connections would refuse the commit. */
+  /** Whether others have given access to the owner's ports, which the commit would not undo. */
+public boolean hasAddedAccess() { return plan.getAddedAccessCount() > 0; }
+
+/** Whether a guard or the observed connections would refuse the commit. */
   public boolean isRefused() {
     return breaksGuard() || plan.getTraffic().getRefuses();
   }
@@ -39,7 +42,8 @@ public record PlanView(ChangePlan plan) {
       section("Observed connections", traffic(), lines);
     }
     section("Rows of other clients that refer to these rows, and stay", foreign(), lines);
-    section("Notes", plan.getNotesList(), lines);
+    section("Access that others have added without consent, and that stays", plan.getAddedAccessList(), lines);
+section("Notes", plan.getNotesList(), lines);
     lines.add(summary());
     return DifferenceView.join(lines, terminal);
   }
@@ -116,7 +120,7 @@ public record PlanView(ChangePlan plan) {
             + ": ";
     if (!changesRows()) {
       return start
-          + (plan.hasForeignRows()
+          + (plan.hasForeignRows() || hasAddedAccess()
               ? "its own rows stay as they are, but other clients have added to them."
               : "no changes.");
     }

@@ -65,7 +65,7 @@ class DeclareTest {
 
   private List<String> matches(String rule) {
     return cluster.all(Acl.class).stream()
-        .filter(acl -> acl.getName().equals(rule))
+        .filter(acl -> acl.getName().equals(rule) && !ImpliedRows.has(acl))
         .map(Acl::getMatch)
         .sorted()
         .toList();
@@ -103,7 +103,9 @@ class DeclareTest {
         - rule: {name: r, target: db, verdict: deny} ; - rule: {name: r, target: app, verdict: deny} | line 2 (rule r): occurs twice; the first is f.yaml line 1
         - port: {name: x, network: prod} ; - port: {name: x, network: test} | occurs twice
         - port: {name: x, network: prod, addresses: [10.0.1.9]} ; - port: {name: y, network: prod, addresses: [10.0.1.9]} | already belongs to port
-        - owner: o ; - rule: {name: r, target: db, verdict: allow, from: 10.1.0.5/2} | means all of 0.0.0.0/2
+        - rule: {target: db, verdict: deny} | add "name: db-deny-all"
+        - rule: {name: closed, target: test, verdict: deny} | the rule closed exists for prod
+        - rule: {name: r, target: db, verdict: allow, from: 10.1.0.5/2} | means all of 0.0.0.0/2
         - owner: o ; - rule: {name: closed, target: test, verdict: deny} | the rule closed exists for prod
         - owner: o ; - port: {name: db, network: test} | exists with network prod
         - absent: [port: {name: db, network: test}] | has the network prod, not test
@@ -115,20 +117,8 @@ class DeclareTest {
   }
 
   @Test
-  void withoutAnOwnerARuleMovesWithAWarning() {
-    cluster.declare(PROD);
-    var notes = cluster.declare(TEST + "- rule: {name: closed, target: test, verdict: deny}");
-    assertTrue(
-        notes.contains("moves from prod to test, which opens prod for all connections from any"),
-        notes);
-    notes = cluster.declare("- rule: {target: db, verdict: deny, from: 10.1.0.5/2}");
-    assertTrue(notes.contains("means all of 0.0.0.0/2"), notes);
-  }
-
-  @Test
   void otherOwnersAreRefused() {
-    cluster.declare("- owner: a\n" + PROD);
-    cluster.assertUnchanged(PROD);
+    cluster.declare("- owner: a\n" + PROD.replace("libvirt: true", "libvirt: true, shared_with: [b]")); cluster.assertUnchanged(PROD);
     cluster.declare("- owner: b\n- rule: {name: theirs, target: app, verdict: deny}");
     refusesEach(
         """
@@ -319,7 +309,7 @@ class DeclareTest {
     for (var target : List.of("front", "web")) {
       var renamed = file.replace(target, "other");
       var rule = "- rule: {name: admin, target: %s, verdict: deny}";
-      cluster.declare(rule.formatted(target));
+      cluster.byHand(rule.formatted(target));
       var failure = assertThrows(CommandFailure.class, () -> cluster.plan(renamed));
       assertTrue(failure.getMessage().contains("would lose: rule admin"), failure.getMessage());
       cluster.plan(renamed + "- absent: [rule: {name: admin}]");
@@ -355,9 +345,7 @@ class DeclareTest {
     cluster.commit(Edit.transaction(Edit.put(shared.build())));
     cluster.declare(file.replace("front", "back"));
     assertEquals(List.of("tcp"), matches("foreign"));
-    cluster.declare("{owner: a, prune: true, resources: []}");
-    assertEquals(List.of("tcp"), matches("foreign"));
-  }
+    cluster.declare("{owner: a, prune: true, resources: []}"); assertEquals(List.of("tcp"), matches("foreign")); }
 
   @Test
   void anEditedAclIsNotWidenedByFollowing() {
@@ -374,7 +362,7 @@ class DeclareTest {
       cluster.edit(
           Acl.class,
           cluster.rows().rows(Acl.class).values().stream()
-              .filter(row -> row.as(Acl.class).getName().equals("sql"))
+              .filter(row -> row.as(Acl.class).getName().equals("sql")).filter(row -> !ImpliedRows.has(row.value()))
               .findFirst()
               .orElseThrow(),
           acl -> acl.toBuilder().setMatch(narrow).build());

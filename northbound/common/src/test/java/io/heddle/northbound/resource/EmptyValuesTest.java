@@ -31,6 +31,7 @@ class EmptyValuesTest {
         - port: {name: db, network: prod}
         - rule: {name: "", target: db, verdict: deny}
         - floating: {port: db, address: ""}
+        - {owner: a, prune: true}
         """;
     cluster.declare(file);
     cluster.assertUnchanged(file.replace("\"\"", ""));

@@ -1,5 +1,7 @@
 package io.heddle.northbound.resource;
 
+import io.heddle.northbound.command.CommandFailure;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
@@ -51,9 +53,10 @@ class OtherClientsTest {
     cluster.commit(RowFile.parse("rows", FOREIGN).transaction());
     assertEquals(List.of("Acl open", "Acl wide", "StaticRoute"), staying());
     assertEquals(
-        List.of(
-            "warning: the change deletes rows of other clients: Acl open, StaticRoute 10.9.0.0/16",
+"the change would delete rows of other clients: Acl open, StaticRoute 10.9.0.0/16; delete them first, or give --force",
+assertThrows(CommandFailure.class, () -> cluster.plan(NOTHING)).getMessage());
+assertEquals( List.of( "warning: the change deletes rows of other clients: Acl open, StaticRoute 10.9.0.0/16",
             "warning: the change edits rows of other clients: Acl wide"),
-        cluster.plan(NOTHING).result().getNotesList());
+        cluster.forcing().plan(NOTHING).result().getNotesList().stream().filter(note -> !note.startsWith("removes")).toList());
   }
 }

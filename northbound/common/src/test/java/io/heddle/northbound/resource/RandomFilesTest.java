@@ -48,9 +48,7 @@ public class RandomFilesTest {
 
   private static final Pattern SUFFIX = Pattern.compile("(?<=network_a_b)_[0-9a-f]+");
 
-  private final TestCluster cluster = new TestCluster();
-
-  private BiConsumer<RandomFile, List<Transaction>> judge = (file, log) -> {};
+  private final TestCluster cluster = new TestCluster().forcing(); private BiConsumer<RandomFile, List<Transaction>> judge = (file, log) -> {};
 
   /** Plays a seed, and shows all commits up to each file to a further judge. */
   public static void play(long seed, BiConsumer<RandomFile, List<Transaction>> judge) {

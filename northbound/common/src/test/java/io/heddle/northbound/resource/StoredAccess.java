@@ -1,5 +1,6 @@
 package io.heddle.northbound.resource;
 
+import io.heddle.v1.AddressSet;
 import com.google.common.base.Splitter;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.Prefix;
@@ -62,7 +63,8 @@ record StoredAccess(Snapshot rows, Map<String, LogicalSwitchPort> ports) {
                     .splitToStream(acl.getMatch())
                     .allMatch(term -> holds(term, port, probe)))
         .max(Comparator.comparing(Acl::getPriority))
-        .map(acl -> acl.getAction().replace("-related", "").replace("drop", "deny"))
+        .filter(acl -> !acl.getAction().equals("pass"))
+.map(acl -> acl.getAction().replace("-related", "").replace("drop", "deny"))
         .orElse("allow");
   }
 
@@ -92,8 +94,9 @@ record StoredAccess(Snapshot rows, Map<String, LogicalSwitchPort> ports) {
     if (address.isIpv6() != field.startsWith("ip6")) {
       return false;
     }
-    return value.startsWith("$")
-        ? value.endsWith(field.substring(0, 3))
+    var set = rows.byName(AddressSet.class, value.substring(1));
+if (set.isPresent()) { return set.get().getAddressesList().contains(address.toString()); }
+return value.startsWith("$") ? value.endsWith(field.substring(0, 3))
             && members(value.substring(1, value.length() - 4))
                 .flatMap(SelectedRows::addresses)
                 .anyMatch(address::equals)

@@ -1,5 +1,6 @@
 package io.heddle.northbound.resource;
 
+import io.heddle.v1.ResourceChange;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
@@ -33,6 +34,7 @@ import java.util.stream.Collectors;
 final class TestCluster {
   private final List<Transaction> log = new ArrayList<>();
   private Snapshot rows = FirstRows.NEW_STORE;
+private boolean force;
 
   TestCluster() {
     var host =
@@ -57,10 +59,12 @@ final class TestCluster {
     log.add(transaction);
   }
 
-  ResourceCommit plan(String file) {
-    try {
-      var change = ResourceFile.parse("f.yaml", file, ResourceFile.Options.NONE);
-      return ResourceCommit.of(change, rows, UUID::randomUUID);
+  /** Gives all later changes --force. */
+TestCluster forcing() { force = true; return this; }
+
+ResourceCommit plan(String file) { return ResourceCommit.of(change(file), rows, UUID::randomUUID); }
+
+ResourceChange change(String file) { try { return ResourceFile.parse("f.yaml", file, ResourceFile.Options.NONE).toBuilder().setForce(force).build();
     } catch (RowFile.MalformedException e) {
       throw CommandFailure.invalid(e.getMessage());
     }
@@ -74,7 +78,13 @@ final class TestCluster {
     return String.join("\n", commit.result().getNotesList());
   }
 
-  void assertUnchanged(String file) {
+  /** Commits resources as a single command does, whatever their owner. */
+void byHand(String file) {
+  var change = change(file).toBuilder().setTakeOver(true).build();
+  commit(ResourceCommit.of(change, rows, UUID::randomUUID).transaction());
+}
+
+void assertUnchanged(String file) {
     assertEquals(List.of(), plan(file).transaction().getOperationsList(), file);
   }
 
@@ -99,7 +109,7 @@ final class TestCluster {
     commit(Edit.transaction(Edit.put(row.uuid(), change.apply(row.as(type)))));
   }
 
-  /** The rows as texts without UUIDs, keys and the MAC addresses of routers. */
+  /** The rows as texts without UUIDs, keys, released addresses and the MAC addresses of routers. */
   List<String> portable(Predicate<Row> selected) {
     return rows.allRows().values().stream()
         .flatMap(ofKind -> ofKind.values().stream())
@@ -132,7 +142,7 @@ final class TestCluster {
                             ? entry.getKey() + "=" + entry.getValue()
                             : element.toString()));
       }
-      values.removeIf(value -> value.matches("server_(id|mac)=..:.*"));
+      values.removeIf(value -> value.matches("server_(id|mac)=..:.*|heddle-released-.*"));
       fields.put(column.name(), values);
     }
     return row.kind() + " " + fields;

@@ -1,5 +1,7 @@
 package io.heddle.northbound.client;
 
+import io.heddle.v1.api.DiffRequest;
+import io.heddle.v1.Difference;
 import io.grpc.StatusRuntimeException;
 import io.heddle.model.schema.Row;
 import io.heddle.northbound.client.argument.Connector;
@@ -62,7 +64,16 @@ record ApiController(Connector connector, HeddleClient client) implements Contro
   }
 
   @Override
-  public Stream<Row> unconfirmed() {
+public Optional<Difference> difference(long revision) {
+  try {
+    return Optional.of(client.diff(DiffRequest.newBuilder().setRevision(revision).build()));
+  } catch (StatusRuntimeException e) {
+    // The commit has succeeded, so the command must not fail.
+    return Optional.empty();
+  }
+}
+
+@Override public Stream<Row> unconfirmed() {
     return client.list("UnconfirmedCommit", List.of()).stream().map(RowText::row);
   }
 

@@ -22,7 +22,7 @@ final class FileOptions {
       names = "--owner",
       paramLabel = "NAME",
       description =
-          "with --prune: the name that marks the file's rows (default: the file's path in its git repository, or else its name)")
+          "needed for --prune: the name that marks the file's rows; no other file may use it")
   private Optional<String> owner;
 
   RowFile rows() {

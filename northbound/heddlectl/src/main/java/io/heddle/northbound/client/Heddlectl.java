@@ -66,7 +66,7 @@ import picocli.CommandLine.ScopeType;
       "5:the time limit was exceeded",
       "6:the controller is not ready",
       "7:the plan would change rows",
-      "8:doctor has findings"
+      "8:doctor has findings, or a plan without changes has found access that others have added"
     })
 public final class Heddlectl implements Connector {
   private static final Map<String, Class<?>> COMMANDS = new LinkedHashMap<>();

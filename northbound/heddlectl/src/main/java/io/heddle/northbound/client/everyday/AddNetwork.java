@@ -20,7 +20,9 @@ final class AddNetwork extends Change.Adding {
   static final String ROUTED =
       "ipv4, ipv6 or both: leave without NAT, for which the outside needs a route back";
 
-  @Parameters(index = "0", paramLabel = "NAME", description = "the name of the network")
+  static final String REACHABLE = "let machines in the uplink route to its subnets, although these leave with SNAT";
+
+@Parameters(index = "0", paramLabel = "NAME", description = "the name of the network")
   private String name;
 
   @Parameters(
@@ -48,8 +50,10 @@ final class AddNetwork extends Change.Adding {
   @Option(names = "--routed", split = ",", paramLabel = "VERSION", description = ROUTED)
   private Set<IpVersion> routed = new HashSet<>();
 
-  @Option(
-      names = "--dns",
+  @Option(names = "--reachable", negatable = true, description = REACHABLE)
+private Optional<Boolean> reachable;
+
+@Option( names = "--dns",
       split = ",",
       paramLabel = "ADDRESS",
       description = "the name servers of VMs (default: none)")
@@ -73,6 +77,7 @@ final class AddNetwork extends Change.Adding {
             .setRouter(given(shared))
             .addAllDns(dns);
     mtu.ifPresent(network::setMtu);
+reachable.ifPresent(network::setReachable);
     routed.forEach(version -> network.addRouted(version.name()));
   }
 }

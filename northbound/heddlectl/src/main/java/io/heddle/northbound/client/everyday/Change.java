@@ -23,9 +23,10 @@ abstract class Change extends Subcommand {
       description = "show what would change, and change nothing; the exit code is then 7")
   private boolean plan;
 
-  Action action() {
-    return Action.UPDATE;
-  }
+  @Option(names = "--force", description = "also if that opens ports, prunes ports that are up, or deletes rows of other clients")
+private boolean force;
+
+Action action() { return Action.UPDATE; }
 
   /** Adds the resources. */
   abstract void describe(ResourceChange.Builder change, ResourceClient present);
@@ -37,6 +38,7 @@ abstract class Change extends Subcommand {
       // A command names one resource on purpose, whatever its owner. A file decides for itself.
       var change = ResourceChange.newBuilder().setAction(action()).setTakeOver(true);
       describe(change, client.resources());
+change.setForce(force);
       if (plan) {
         return ErrorMessages.exitCode(
             commit.commands(client, commandLine()).planChange(change.build()));

@@ -48,7 +48,10 @@ public final class NetworkCommand {
         description = AddNetwork.ROUTED)
     private Set<IpVersion> routed = new HashSet<>();
 
-    @Option(names = "--may-exist", description = "also succeed if it has this uplink")
+    @Option(names = "--reachable", description = AddNetwork.REACHABLE)
+private boolean reachable;
+
+@Option(names = "--may-exist", description = "also succeed if it has this uplink")
     private boolean mayExist;
 
     @Override
@@ -60,7 +63,8 @@ public final class NetworkCommand {
               .setName(name)
               .setUplink(given(Optional.of(uplink)));
       routed.forEach(version -> network.addRouted(version.name()));
-      var former = present.get(change.getResourcesBuilder(0)).getNetwork().getUplink();
+      if (reachable) { network.setReachable(true); }
+var former = present.get(change.getResourcesBuilder(0)).getNetwork().getUplink();
       if (!mayExist && !former.isEmpty()) {
         throw CommandFailure.refused("network " + name + " has the uplink " + former + " already");
       }

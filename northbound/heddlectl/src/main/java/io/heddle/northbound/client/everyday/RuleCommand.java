@@ -38,7 +38,7 @@ public final class RuleCommand {
       name = "add",
       description = {
         "Adds a rule for incoming connections or, with --to, for outgoing ones.",
-        "The most specific rule decides. Replies, and connections without a rule, pass."
+        "The most specific rule decides, and replies pass. A target with an allow rule denies the rest of that direction."
       })
   static final class Add extends Change.Adding {
 

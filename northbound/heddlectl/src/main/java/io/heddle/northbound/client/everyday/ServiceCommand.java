@@ -48,7 +48,7 @@ public final class ServiceCommand {
         names = "--address",
         paramLabel = "ADDRESS",
         description =
-            "an address in a network of the router, or of the uplink's pool (default: the pool's lowest free one)")
+            "an address in a network of the router, or of the uplink's pool (default: a free one of the pool)")
     private Optional<String> wanted;
 
     @Option(names = "--ipv6", description = "without --address, take an IPv6 address")

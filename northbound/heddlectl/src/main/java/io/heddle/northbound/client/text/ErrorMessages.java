@@ -42,7 +42,7 @@ public final class ErrorMessages {
     if (view.isRefused()) {
       return REFUSED;
     }
-    return view.changesRows() ? CHANGES : 0;
+    return view.changesRows() ? CHANGES : view.hasAddedAccess() ? FINDINGS : 0;
   }
 
   public static int exitCode(StatusRuntimeException failure) {

@@ -1,0 +1,109 @@
+package io.heddle.northbound.resource;
+
+import io.heddle.v1.Acl;
+import io.heddle.model.state.Change;
+import io.heddle.model.schema.ExternalIds;
+import io.heddle.model.schema.FormatVersion;
+import java.util.LinkedHashSet;
+import java.util.List;
+import io.heddle.v1.LogicalSwitchPort;
+import com.google.protobuf.Message;
+import io.heddle.v1.Nat;
+import java.util.Optional;
+import io.heddle.model.schema.Row;
+import java.util.Set;
+import java.util.stream.Stream;
+import java.util.TreeSet;
+
+/**
+ * Keeps the rows up to date that follow from several resources, and that no request names. They are
+ * computed from stored rows at the end of a change, so {@link ResourceUpgrade} gives the resources
+ * of an earlier release the same ones.
+ */
+final class ImpliedRows {
+  /** The key of external_ids that marks such a row. Its value is the row's purpose. */
+  static final String KEY = "heddle-implied";
+
+  /** The key of external_ids on the ACLs of a rule whose implied rows exist. */
+  static final String COMPLETE = "heddle-complete";
+
+  private final Draft draft;
+  private final Rows rows;
+  private final Set<String> rules = new TreeSet<>();
+  private final Set<DefaultDeny> targets = new LinkedHashSet<>();
+
+  /** The ports, groups and networks whose further addresses may have changed. */
+  private final Set<String> names = new TreeSet<>();
+
+  ImpliedRows(Draft draft) {
+    this.draft = draft;
+    this.rows = draft.rows();
+  }
+
+  static boolean has(Message row) {
+    return ExternalIds.of(row).containsKey(KEY);
+  }
+
+  /** Members of the last release would take these rows for those of rules. */
+  static boolean areWritten(Rows rows) {
+    return FormatVersion.of(rows.snapshot()) >= FormatVersion.VERSION;
+  }
+
+  /** Checks the implied rows of a rule, even if the change leaves its own ACLs as they are. */
+  void addRule(String name) {
+    rules.add(name);
+  }
+
+  void write(List<Change> changes) {
+    if (!areWritten(rows)) {
+      return;
+    }
+    changes.forEach(this::add);
+    for (var name : names) {
+      Rules.about(name, rows).forEach(rules::add);
+    }
+    var addresses = new NameAcls(draft);
+    for (var rule : rules) {
+      Rules.ownAcls(rule, rows).forEach(acl -> targets.add(DefaultDeny.of(acl.row())));
+      later(() -> addresses.write(rule));
+    }
+    targets.forEach(target -> later(() -> target.write(draft)));
+    later(addresses::deleteUnusedSets);
+    later(() -> ReleasedAddresses.record(changes, draft));
+  }
+
+  private void later(Runnable step) {
+    draft.later(Phase.IMPLIED, step);
+  }
+
+  private void add(Change change) {
+    var sides =
+        Stream.of(change.before(), change.after()).flatMap(Optional::stream).map(Row::value).toList();
+    for (var row : sides) {
+      switch (row) {
+        case Acl acl when !Mark.RULE.in(acl).isEmpty() -> {
+          rules.add(Mark.RULE.in(acl));
+          if (!has(acl)) {
+            targets.add(DefaultDeny.of(acl));
+          }
+        }
+        case Nat nat when !Mark.PORT.in(nat).isEmpty() -> {
+          names.addAll(List.of(Mark.PORT.in(nat), Mark.NETWORK.in(nat)));
+          rows.marked(LogicalSwitchPort.class, Mark.PORT, Mark.PORT.in(nat))
+              .forEach(port -> addGroups(port.row()));
+        }
+        case LogicalSwitchPort port when !Mark.PORT.in(port).isEmpty() -> {
+          addGroups(port);
+          // A change may add thousands of ports, and only a lost one can have rules already.
+          Rules.about(Mark.PORT.in(port), change.before().isEmpty() ? rows.unrecorded() : rows)
+              .forEach(rules::add);
+        }
+        default -> {}
+      }
+    }
+  }
+
+  private void addGroups(LogicalSwitchPort port) {
+    Groups.of(port, rows).forEach(names::add);
+  }
+}

@@ -1,0 +1,66 @@
+package io.heddle.northbound.resource;
+
+import io.heddle.v1.Acl;
+import java.util.concurrent.atomic.AtomicInteger;
+import io.heddle.model.problem.Impact;
+import java.util.List;
+import io.heddle.v1.LogicalSwitch;
+import java.util.Optional;
+import io.heddle.model.problem.Problem;
+import io.heddle.v1.ResourceChange;
+import io.heddle.model.state.Snapshot;
+import java.nio.charset.StandardCharsets;
+import java.util.function.Supplier;
+import io.heddle.v1.Transaction;
+import java.util.UUID;
+
+/**
+ * Gives the networks and rules of earlier releases their {@link ImpliedRows}. The rows themselves
+ * show what is due, so this also covers a restored backup and a rollback.
+ */
+public final class ResourceUpgrade {
+  private ResourceUpgrade() {}
+
+  public static boolean isDue(Acl acl) {
+    return Rules.isOwn(acl) && !acl.containsExternalIds(ImpliedRows.COMPLETE);
+  }
+
+  public static boolean isDue(LogicalSwitch row) {
+    return !Mark.NETWORK.in(row).isEmpty() && !row.containsExternalIds(UplinkBarrier.REACHABLE);
+  }
+
+  /** The transaction for some rows that are due; empty if it would change nothing. */
+  public static Optional<Transaction> of(
+      List<Acl> acls, List<LogicalSwitch> switches, Snapshot snapshot) {
+    var count = new AtomicInteger();
+    Supplier<UUID> uuids =
+        () ->
+            UUID.nameUUIDFromBytes(
+                ("implied row " + snapshot.revision() + "/" + count.getAndIncrement())
+                    .getBytes(StandardCharsets.UTF_8));
+    var rows = new Rows(snapshot);
+    var declaration =
+        new Declaration(new Request(ResourceChange.getDefaultInstance(), rows), rows, uuids);
+    acls.forEach(acl -> declaration.implyRule(Mark.RULE.in(acl)));
+    switches.forEach(row -> declaration.implyBarrier(Mark.NETWORK.in(row)));
+    declaration.run();
+    return Optional.of(ResourceCommit.transaction(declaration))
+        .filter(transaction -> transaction.getOperationsCount() > 0);
+  }
+
+  /** Whether an upgrade has added this ACL, so that a target with allow rules stays open. */
+  public static boolean leavesOpen(Acl acl) {
+    return acl.containsExternalIds(DefaultDeny.LEFT_OPEN);
+  }
+
+  /** The problem of such an ACL. */
+  public static Problem problem(Acl acl) {
+    var target = Party.target(acl);
+    var rule = Mark.RULE.in(acl);
+    return new Problem(Impact.SECURITY, "Acl",
+        rule,
+        ("leaves %s open for all %s connections, so its allow rules restrict nothing; add the rules"
+                + " that it lacks, and run: heddlectl rule remove %s")
+            .formatted(target, Rule.isOutgoing(acl) ? "outgoing" : "incoming", rule));
+  }
+}
