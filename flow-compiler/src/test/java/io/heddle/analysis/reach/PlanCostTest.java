@@ -4,26 +4,43 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.analysis.reach.network.AccessModel.Purpose;
+import io.heddle.analysis.reach.network.Packets;
 import io.heddle.compiler.Tenants;
 import io.heddle.model.MemoryStore;
+import io.heddle.model.Thorough;
 import io.heddle.model.Work;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.store.Edit;
 import io.heddle.v1.Operation;
 import java.util.List;
+import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
 
 /** A plan follows packets from each tenant, but not through the routers of all the others. */
 class PlanCostTest {
   @Test
   void thePlanOfARuleGrowsWithTheTenantsNotWithTheirSquare() {
-    long few = work(8);
-    long many = work(32);
+    long few = cost(8).bytes();
+    long many = cost(32).bytes();
     assertTrue(many < 5 * few, many + " bytes instead of " + few);
   }
 
+  /** Testing a packet against each router of the provider network allocates almost nothing. */
+  @Test
+  @Thorough
+  void theExampleOfATenantConcernsOnlyTheRouterThatGetsIt() {
+    long few = cost(16).operations() / 16;
+    long many = cost(128).operations() / 128;
+    assertTrue(many <= few, many + " operations for each tenant instead of " + few);
+  }
+
+  /**
+   * @param operations on sets of packets
+   */
+  private record Cost(long bytes, long operations) {}
+
   /** Returns the work of a plan after the first one. */
-  private static long work(int tenants) {
+  private static Cost cost(int tenants) {
     var store = new MemoryStore();
     commit(store, Tenants.cloud(0));
     for (int t = 0; t < tenants; t++) {
@@ -31,7 +48,13 @@ class PlanCostTest {
     }
     var model = UntimedAnalysis.model();
     var work = new Work();
+    LongSupplier operations =
+        () ->
+            model.answer(
+                Purpose.PLAN, now -> now.read(store.snapshot(), Packets::space).operations());
+    long earlier = 0;
     for (int t = 0; t < 2; t++) {
+      earlier = operations.getAsLong();
       var before = store.snapshot();
       var match = "outport == @g" + t + " && tcp.dst == 5432";
       commit(store, List.of(Tenants.rule("g" + t, "to-lport", 1002, match, "allow-related")));
@@ -44,7 +67,7 @@ class PlanCostTest {
                       now -> AccessDifference.between(now, before, store.snapshot())));
       assertTrue(report.getChangesCount() > 0, report::toString);
     }
-    return work.take();
+    return new Cost(work.take(), operations.getAsLong() - earlier);
   }
 
   private static void commit(MemoryStore store, List<Operation> rows) {

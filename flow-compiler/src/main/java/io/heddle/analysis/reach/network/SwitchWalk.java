@@ -303,10 +303,31 @@ public final class SwitchWalk {
     if (!scope.overlaps(held.possible())) {
       return List.of();
     }
+    var hop = via.or(() -> walk.explains ? onlyDestination(scope) : Optional.empty());
+    if (hop.isPresent()) {
+      return network.ask(new LinksWith(logicalSwitch, hop.get()));
+    }
     // Only the second router of a path, so that the query cannot ask itself.
-    return path.routers() == 1 && via.isEmpty() && !walk.explains && walk.mode != Mode.CONVERSATION
+    return path.routers() == 1 && !walk.explains && walk.mode != Mode.CONVERSATION
         ? network.ask(new LinksTowards(logicalSwitch, walk.target, walk.mode))
         : model.links();
+  }
+
+  private Optional<Address> onlyDestination(PacketSet scope) {
+    return Optional.of(scope.first().destination())
+        .filter(ip -> scope.within(walk.space.address(HeaderField.DESTINATION, ip)));
+  }
+
+  /** The links that may get the packets for a next hop. The walks of all senders share them. */
+  private record LinksWith(UUID logicalSwitch, Address hop) implements Query<List<Link>> {
+    @Override
+    public List<Link> answer(Reads network) {
+      var field = HeaderField.DESTINATION;
+      var byLink = network.ask(new Neighbours.Of(logicalSwitch, field)).byLink();
+      return network.ask(new SwitchModel.Of(logicalSwitch)).links().stream()
+          .filter(link -> byLink.get(link.port()).possible().has(field, hop))
+          .toList();
+    }
   }
 
   /**

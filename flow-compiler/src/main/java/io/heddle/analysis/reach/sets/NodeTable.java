@@ -23,6 +23,9 @@ final class NodeTable extends BDD {
   /** Number of operations between two looks at the clock. */
   private static final int PACE = 1 << 10;
 
+  /** The multiplier of Fibonacci hashing. */
+  private static final long SPREAD = 0x9e37_79b9_7f4a_7c15L;
+
   private static final class Handle extends WeakReference<PacketSet> {
     private final int node;
 
@@ -36,7 +39,11 @@ final class NodeTable extends BDD {
   private final int most;
   private Handle[] handles = new Handle[FIRST_NODES];
   private OptionalLong deadline = OptionalLong.empty();
-  private int operations;
+  private long operations;
+  private int visits;
+
+  /** Some pairs of nodes without a common frame. Valid until unused nodes are freed. */
+  private long[] disjoint = new long[FIRST_CACHE_ENTRIES];
 
   NodeTable(int most) {
     super(FIRST_NODES, FIRST_CACHE_ENTRIES);
@@ -64,11 +71,50 @@ final class NodeTable extends BDD {
         ref(node);
       }
     }
+    count();
+    return set;
+  }
+
+  private void count() {
     if (++operations % PACE == 0) {
       release();
       checkTime();
     }
-    return set;
+  }
+
+  long operations() {
+    return operations;
+  }
+
+  /** Whether two sets have a frame in common. */
+  boolean overlap(int one, int other) {
+    count();
+    return meet(one, other);
+  }
+
+  private boolean meet(int one, int other) {
+    if (one == PacketSet.NONE || other == PacketSet.NONE) {
+      return false;
+    } else if (one == PacketSet.ALL || other == PacketSet.ALL || one == other) {
+      return true;
+    }
+    long pair = (long) Math.min(one, other) << Integer.SIZE | Math.max(one, other);
+    int slot = (int) ((pair * SPREAD) >>> Integer.SIZE) & (disjoint.length - 1);
+    if (disjoint[slot] == pair) {
+      return false;
+    }
+    if (++visits % (PACE * PACE) == 0) {
+      checkTime();
+    }
+    int variable = Math.min(getVar(one), getVar(other));
+    boolean first = getVar(one) == variable;
+    boolean second = getVar(other) == variable;
+    if (meet(first ? getLow(one) : one, second ? getLow(other) : other)
+        || meet(first ? getHigh(one) : one, second ? getHigh(other) : other)) {
+      return true;
+    }
+    disjoint[slot] = pair;
+    return false;
   }
 
   private void release() {
@@ -96,6 +142,7 @@ final class NodeTable extends BDD {
     Configuration.nodetableSmallSize = Integer.MAX_VALUE;
     Configuration.nodetableGrowMax = table_size / 2;
     nodesminfree = table_size / 4;
+    disjoint = new long[CACHE_ENTRIES];
     super.grow();
     if (op_cache.getSize() < CACHE_ENTRIES) {
       enlargeCaches();

@@ -50,8 +50,9 @@ public final class PacketSet {
     return space.set(space.nodes.xor(node, other.node));
   }
 
+  /** Creates no nodes, so it is faster than the intersection. */
   public boolean overlaps(PacketSet other) {
-    return !and(other).isEmpty();
+    return space.nodes.overlap(node, other.node);
   }
 
   public boolean within(PacketSet other) {

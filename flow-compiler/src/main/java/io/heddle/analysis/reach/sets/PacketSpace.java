@@ -56,6 +56,11 @@ public final class PacketSpace {
     nodes.endAt(System.nanoTime() + time.toNanos());
   }
 
+  /** The number of operations on sets so far, as a measure of work. */
+  public long operations() {
+    return nodes.operations();
+  }
+
   public PacketSet none() {
     return none;
   }

@@ -32,6 +32,38 @@ class PacketSetTest {
 
   private record Both(PacketSet set, BitSet bits) {}
 
+  /** The table frees and reuses nodes meanwhile, so that no earlier answer may be kept. */
+  @Test
+  void setsOverlapIfTheirIntersectionHasAFrame() {
+    var own = new PacketSpace(1 << 22);
+    var chance = new Random(1);
+    Supplier<PacketSet> some =
+        () ->
+            own.addresses(
+                    HeaderField.SOURCE,
+                    chance
+                        .longs(8, 0, 256)
+                        .mapToObj(n -> Address.ipv4(n * 0x9e37_79b9L & 0xffff_ffffL))
+                        .toList())
+                .and(
+                    own.range(
+                        HeaderField.DESTINATION_PORT,
+                        chance.nextInt(600),
+                        500 + chance.nextInt(600)));
+    int overlapping = 0;
+    for (int i = 1; i <= 3_000; i++) {
+      var one = some.get();
+      var other = some.get();
+      boolean overlaps = one.overlaps(other);
+      assertEquals(!one.and(other).isEmpty(), overlaps);
+      overlapping += overlaps ? 1 : 0;
+      if (i % 1_000 == 0) {
+        System.gc();
+      }
+    }
+    assertTrue(overlapping > 100 && overlapping < 2_900, overlapping + " pairs overlap");
+  }
+
   /** Enough nodes are created for JDD to free unused ones several times. */
   @Test
   void operationsAgreeWithBitSetsWhileNodesAreFreed() {
