@@ -1,5 +1,7 @@
 package io.heddle.it;
 
+import static io.heddle.model.Eventually.eventually;
+import io.heddle.v1.Acl;
 import io.heddle.v1.StaticRoute;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
@@ -192,6 +194,22 @@ void theUplinkReachesOnlyRoutedOrReachableSubnets() {
   passes("vm3 10.0.1.2 tcp 22");
   run("network add web 10.0.1.0/24 fd00:1::/64 --update --no-reachable");
   stops("vm3 10.0.1.2 tcp 22", "web-is-private");
+}
+
+/** Such rows come from an upgrade, or from the backup of an earlier release. */
+@Test
+void theLeaderLeavesTheTargetOfAnEarlierAllowRuleOpen() {
+  var earlier = Acl.newBuilder().setName("ssh").addSwitches("web").setDirection("to-lport").setPriority(1015)
+      .setMatch("outport == \"vm2\" && tcp.dst == 22").setAction("allow-related")
+      .putAllExternalIds(Map.of("heddle-rule", "ssh", "heddle-peer", "any", "heddle-port", "vm2", "heddle-network", "web"));
+  controller.store().commit(Edit.transaction(Edit.put(earlier.build()))).join();
+  eventually("the problem", () -> heddlectl.run(0, "problems").contains("heddlectl rule remove vm2-left-open"));
+  heddlectl.run(0, "wait latest --for compiled");
+  passes("vm1 vm2 tcp 80");
+  run("rule remove vm2-left-open");
+  stops("vm1 vm2 tcp 80", "vm2-default-deny");
+  passes("vm1 vm2 tcp 22");
+  eventually("its end", () -> !heddlectl.run(0, "problems").contains("left-open"));
 }
 
 @Test void rulesFollowThePortsOfAGroup() {

@@ -1,5 +1,7 @@
 package io.heddle.northbound.resource;
 
+import io.heddle.model.schema.ModelLimits;
+import com.google.common.base.CharMatcher;
 import io.heddle.v1.ResourceChange.Action;
 import io.heddle.northbound.resource.value.Addresses;
 import io.heddle.northbound.resource.value.Fields;
@@ -28,6 +30,9 @@ import java.util.stream.Stream;
 final class Rules implements ResourceKind<RuleResource> {
   static final String ANY = "any";
   private static final int NAME_LENGTH = 63;
+
+/** Maximum product of the numbers of a rule's targets, other ends and port ranges. */
+private static final int COMBINATIONS = 1_000_000;
 
   @Override
   public Phase phase() {
@@ -294,8 +299,9 @@ draft.note("the rule %s moves from %s to %s".formatted(present.getName(), former
         wanted.hasTo()
             ? Fields.split("to", wanted.getTo())
             : wanted.hasFrom() ? Fields.split("from", wanted.getFrom()) : List.of(ANY);
-    var acls = new ArrayList<Acl.Builder>();
-    for (var text : Fields.split("target", wanted.getTarget())) {
+    var targets = Fields.split("target", wanted.getTarget());
+checkSize((long) targets.size() * peers.size(), rule);
+var acls = new ArrayList<Acl.Builder>(); for (var text : targets) {
       var target = Party.read(rows, text);
       for (var peer : peers) {
         var ends =
@@ -319,8 +325,17 @@ if (rule.verdict() == Rule.Verdict.ALLOW && ownAcls(name, draft.base()).stream()
 return acls;
   }
 
-  @Override
-  public String name(RuleResource wanted) {
+  /** Each pair of a target and another end has an ACL with all port ranges. */
+private static void checkSize(long pairs, Rule rule) {
+  long ranges = rule.ports().map(text -> CharMatcher.is(',').countIn(text) + 1).orElse(1);
+  if (pairs > ModelLimits.OPERATIONS_PER_TRANSACTION || pairs * ranges > COMBINATIONS) {
+    throw CommandFailure.invalid(
+        ("the rule has %d pairs of a target and another end, and %d port ranges; the limits are %d pairs, and %d for their product with the ranges. Use groups or subnets")
+            .formatted(pairs, ranges, ModelLimits.OPERATIONS_PER_TRANSACTION, COMBINATIONS));
+  }
+}
+
+@Override public String name(RuleResource wanted) {
     if (!wanted.getName().isEmpty()) {
       return wanted.getName();
     }

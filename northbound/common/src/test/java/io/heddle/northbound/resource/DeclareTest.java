@@ -1,5 +1,6 @@
 package io.heddle.northbound.resource;
 
+import java.util.stream.IntStream;
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -117,7 +118,14 @@ class DeclareTest {
   }
 
   @Test
-  void otherOwnersAreRefused() {
+void aHugeRuleIsRefusedBeforeItsAclsAreBuilt() {
+  cluster.declare(PROD);
+  var sources = IntStream.range(0, 2_000).mapToObj(i -> "10.9." + i / 250 + "." + i % 250).collect(Collectors.joining(","));
+  var ports = IntStream.rangeClosed(1, 30_000).mapToObj(Integer::toString).collect(Collectors.joining(","));
+  refuses("- rule: {name: r, target: db, verdict: allow, protocol: tcp, ports: [%s], from: [%s]}".formatted(ports, sources), "has 2000 pairs of a target and another end, and 30000 port ranges");
+}
+
+@Test void otherOwnersAreRefused() {
     cluster.declare("- owner: a\n" + PROD.replace("libvirt: true", "libvirt: true, shared_with: [b]")); cluster.assertUnchanged(PROD);
     cluster.declare("- owner: b\n- rule: {name: theirs, target: app, verdict: deny}");
     refusesEach(
