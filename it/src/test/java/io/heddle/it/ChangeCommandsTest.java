@@ -113,7 +113,16 @@ class ChangeCommandsTest {
     var saved = folder.resolve("plan.json").toString();
     var route =
         "- {kind: LogicalRouter, name: r}\n- {kind: StaticRoute, logical_router: r, ip_prefix: 10.9.0.0/16, nexthop: discard}\n";
-    var plan = run(7, "plan", "--prune", "--owner", "net", file("net.yaml", BLUE + VM1 + route), "--out", saved);
+    var plan =
+        run(
+            7,
+            "plan",
+            "--prune",
+            "--owner",
+            "net",
+            file("net.yaml", BLUE + VM1 + route),
+            "--out",
+            saved);
     controller
         .store()
         .commit(Edit.observation(Edit.put(Chassis.newBuilder().setName("hv1").build())))
@@ -124,14 +133,18 @@ class ChangeCommandsTest {
   }
 
   @Test
-void filesKeepTheirOwnRows() throws IOException {
-assertContains("--prune needs --owner NAME", run(2, "apply", "--prune", file("a/net.yaml", BLUE + VM1)));
-apply("--prune", "--owner", "a", file("a/net.yaml", BLUE + VM1));
-apply("--prune", "--owner", "b", file("b/net.yaml", "{kind: LogicalSwitch, name: green}"));
-var shorter = file("a/net.yaml", BLUE);
-assertContains("for owner a", run(7, "plan", "--prune", "--owner", "a", shorter));
-assertContains(": 1 row, 1 pruned\n- LogicalSwitchPort vm1\n", run(0, "apply", "--prune", "--owner", "a", shorter));
-assertContains("green", run(0, "list", "LogicalSwitch", "--where", "external_ids:heddle-owner=b"));
+  void filesKeepTheirOwnRows() throws IOException {
+    assertContains(
+        "--prune needs --owner NAME", run(2, "apply", "--prune", file("a/net.yaml", BLUE + VM1)));
+    apply("--prune", "--owner", "a", file("a/net.yaml", BLUE + VM1));
+    apply("--prune", "--owner", "b", file("b/net.yaml", "{kind: LogicalSwitch, name: green}"));
+    var shorter = file("a/net.yaml", BLUE);
+    assertContains("for owner a", run(7, "plan", "--prune", "--owner", "a", shorter));
+    assertContains(
+        ": 1 row, 1 pruned\n- LogicalSwitchPort vm1\n",
+        run(0, "apply", "--prune", "--owner", "a", shorter));
+    assertContains(
+        "green", run(0, "list", "LogicalSwitch", "--where", "external_ids:heddle-owner=b"));
     assertContains(
         "belongs to the owner \"a\"", run(1, "apply", "--prune", "--owner", "c", shorter));
     assertContains("--owner needs --prune", run(2, "apply", "--owner", "c", shorter));

@@ -1,10 +1,6 @@
 package io.heddle.it;
 
 import static io.heddle.model.Eventually.eventually;
-import io.heddle.v1.Acl;
-import io.heddle.v1.StaticRoute;
-import io.heddle.model.net.Address;
-import io.heddle.model.net.AddressText;
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -14,6 +10,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.Message;
 import io.heddle.model.ManualPages;
 import io.heddle.model.Thorough;
+import io.heddle.model.net.Address;
+import io.heddle.model.net.AddressText;
 import io.heddle.model.schema.Kind;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Outcome;
@@ -21,6 +19,7 @@ import io.heddle.model.store.Edit;
 import io.heddle.northbound.client.connection.HeddleClient;
 import io.heddle.northbound.resource.ResourceCommit;
 import io.heddle.northbound.rowfile.ResourceFile;
+import io.heddle.v1.Acl;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.Encap;
 import io.heddle.v1.LogicalSwitch;
@@ -29,6 +28,7 @@ import io.heddle.v1.PortBinding;
 import io.heddle.v1.PortResource;
 import io.heddle.v1.Resource;
 import io.heddle.v1.ResourceChange;
+import io.heddle.v1.StaticRoute;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -133,8 +133,11 @@ class EverydayCommandsTest {
 
   @Test
   void theMoreSpecificRuleWins() {
-    heddlectl.prints(0, "rule add my-db allow tcp 5432,8000-8099", "my-db accepts only the connections that rules allow");
-stops("vm1 db1 tcp 22", "my-db-default-deny");
+    heddlectl.prints(
+        0,
+        "rule add my-db allow tcp 5432,8000-8099",
+        "my-db accepts only the connections that rules allow");
+    stops("vm1 db1 tcp 22", "my-db-default-deny");
     run(
         "rule add my-db deny",
         "rule add my-db reject --from vm2",
@@ -154,65 +157,109 @@ stops("vm1 db1 tcp 22", "my-db-default-deny");
   }
 
   @Test
-void aNameIncludesItsFloatingIpsAndLinkLocalAddresses() {
-  run("port add web vm2 --mac 52:54:00:00:00:02 --update", "group add front vm1", "group add back vm2");
-  var local = "fe80::5054:ff:fe00:2";
-  for (var rule : List.of("vm2 deny --from vm1", "back deny --from front", "web deny --from web", "vm1 deny --to vm2", "front deny --to back", "front deny --to web")) {
-    // The floating IP comes after the rule, which has to follow.
-    run("rule add --name apart " + rule, "floating add vm2 198.51.100.12");
-    stops("vm1 198.51.100.12 tcp 22", "apart");
-    var packet = "eth %s > 52:54:00:00:00:02 ip6 %s > %s udp 1 > 53";
-    var mac = controller.store().snapshot().byName(LogicalSwitchPort.class, "vm1").orElseThrow().getAddresses(0).substring(0, 17);
-    var own = Address.eui64(0xfe80L << 48, AddressText.mac(mac).orElseThrow());
-// Commands splits its line at spaces only.
-var sent = "vm1 --packet " + packet.formatted(mac, own, local).replace(' ', '\t');
-    stops(sent, "apart");
-    passes("db1 198.51.100.12 tcp 22");
-    run("rule remove apart");
-    passes("vm1 198.51.100.12 tcp 22");
-    passes(sent);
-    run("floating remove vm2");
+  void aNameIncludesItsFloatingIpsAndLinkLocalAddresses() {
+    run(
+        "port add web vm2 --mac 52:54:00:00:00:02 --update",
+        "group add front vm1",
+        "group add back vm2");
+    var local = "fe80::5054:ff:fe00:2";
+    for (var rule :
+        List.of(
+            "vm2 deny --from vm1",
+            "back deny --from front",
+            "web deny --from web",
+            "vm1 deny --to vm2",
+            "front deny --to back",
+            "front deny --to web")) {
+      // The floating IP comes after the rule, which has to follow.
+      run("rule add --name apart " + rule, "floating add vm2 198.51.100.12");
+      stops("vm1 198.51.100.12 tcp 22", "apart");
+      var packet = "eth %s > 52:54:00:00:00:02 ip6 %s > %s udp 1 > 53";
+      var mac =
+          controller
+              .store()
+              .snapshot()
+              .byName(LogicalSwitchPort.class, "vm1")
+              .orElseThrow()
+              .getAddresses(0)
+              .substring(0, 17);
+      var own = Address.eui64(0xfe80L << 48, AddressText.mac(mac).orElseThrow());
+      // Commands splits its line at spaces only.
+      var sent = "vm1 --packet " + packet.formatted(mac, own, local).replace(' ', '\t');
+      stops(sent, "apart");
+      passes("db1 198.51.100.12 tcp 22");
+      run("rule remove apart");
+      passes("vm1 198.51.100.12 tcp 22");
+      passes(sent);
+      run("floating remove vm2");
+    }
   }
-}
 
-@Test
-void theUplinkReachesOnlyRoutedOrReachableSubnets() {
-  run("network add other 10.0.3.0/24 fd00:3::/64 --uplink public --routed ipv4,ipv6");
-  plug("other", "vm3");
-  for (var route : List.of("other 10.0.0.0/22 198.51.100.10", "other fd00::/16 2001:db8::10", "web 10.0.3.0/24 198.51.100.11", "web fd00:3::/64 2001:db8::11")) {
-    var words = route.split(" ", -1);
-    var row = StaticRoute.newBuilder().setLogicalRouter(words[0]).setIpPrefix(words[1]).setNexthop(words[2]);
-    controller.store().commit(Edit.transaction(Edit.put(row.build()))).join();
+  @Test
+  void theUplinkReachesOnlyRoutedOrReachableSubnets() {
+    run("network add other 10.0.3.0/24 fd00:3::/64 --uplink public --routed ipv4,ipv6");
+    plug("other", "vm3");
+    for (var route :
+        List.of(
+            "other 10.0.0.0/22 198.51.100.10",
+            "other fd00::/16 2001:db8::10",
+            "web 10.0.3.0/24 198.51.100.11",
+            "web fd00:3::/64 2001:db8::11")) {
+      var words = route.split(" ", -1);
+      var row =
+          StaticRoute.newBuilder()
+              .setLogicalRouter(words[0])
+              .setIpPrefix(words[1])
+              .setNexthop(words[2]);
+      controller.store().commit(Edit.transaction(Edit.put(row.build()))).join();
+    }
+    run("floating add vm1 198.51.100.12");
+    stops("vm3 10.0.1.2 tcp 22", "web-is-private");
+    stops("vm3 fd00:1::2 tcp 22", "web-is-private");
+    stops("vm3 10.0.2.1 tcp 22", "my-db-is-private");
+    passes("vm3 fd00:2::2 tcp 22");
+    passes("vm3 198.51.100.12 tcp 22");
+    run("network add web 10.0.1.0/24 fd00:1::/64 --update --reachable");
+    passes("vm3 10.0.1.2 tcp 22");
+    run("network add web 10.0.1.0/24 fd00:1::/64 --update --no-reachable");
+    stops("vm3 10.0.1.2 tcp 22", "web-is-private");
   }
-  run("floating add vm1 198.51.100.12");
-  stops("vm3 10.0.1.2 tcp 22", "web-is-private");
-  stops("vm3 fd00:1::2 tcp 22", "web-is-private");
-  stops("vm3 10.0.2.1 tcp 22", "my-db-is-private");
-  passes("vm3 fd00:2::2 tcp 22");
-  passes("vm3 198.51.100.12 tcp 22");
-  run("network add web 10.0.1.0/24 fd00:1::/64 --update --reachable");
-  passes("vm3 10.0.1.2 tcp 22");
-  run("network add web 10.0.1.0/24 fd00:1::/64 --update --no-reachable");
-  stops("vm3 10.0.1.2 tcp 22", "web-is-private");
-}
 
-/** Such rows come from an upgrade, or from the backup of an earlier release. */
-@Test
-void theLeaderLeavesTheTargetOfAnEarlierAllowRuleOpen() {
-  var earlier = Acl.newBuilder().setName("ssh").addSwitches("web").setDirection("to-lport").setPriority(1015)
-      .setMatch("outport == \"vm2\" && tcp.dst == 22").setAction("allow-related")
-      .putAllExternalIds(Map.of("heddle-rule", "ssh", "heddle-peer", "any", "heddle-port", "vm2", "heddle-network", "web"));
-  controller.store().commit(Edit.transaction(Edit.put(earlier.build()))).join();
-  eventually("the problem", () -> heddlectl.run(0, "problems").contains("heddlectl rule remove vm2-left-open"));
-  heddlectl.run(0, "wait latest --for compiled");
-  passes("vm1 vm2 tcp 80");
-  run("rule remove vm2-left-open");
-  stops("vm1 vm2 tcp 80", "vm2-default-deny");
-  passes("vm1 vm2 tcp 22");
-  eventually("its end", () -> !heddlectl.run(0, "problems").contains("left-open"));
-}
+  /** Such rows come from an upgrade, or from the backup of an earlier release. */
+  @Test
+  void theLeaderLeavesTheTargetOfAnEarlierAllowRuleOpen() {
+    var earlier =
+        Acl.newBuilder()
+            .setName("ssh")
+            .addSwitches("web")
+            .setDirection("to-lport")
+            .setPriority(1015)
+            .setMatch("outport == \"vm2\" && tcp.dst == 22")
+            .setAction("allow-related")
+            .putAllExternalIds(
+                Map.of(
+                    "heddle-rule",
+                    "ssh",
+                    "heddle-peer",
+                    "any",
+                    "heddle-port",
+                    "vm2",
+                    "heddle-network",
+                    "web"));
+    controller.store().commit(Edit.transaction(Edit.put(earlier.build()))).join();
+    eventually(
+        "the problem",
+        () -> heddlectl.run(0, "problems").contains("heddlectl rule remove vm2-left-open"));
+    heddlectl.run(0, "wait latest --for compiled");
+    passes("vm1 vm2 tcp 80");
+    run("rule remove vm2-left-open");
+    stops("vm1 vm2 tcp 80", "vm2-default-deny");
+    passes("vm1 vm2 tcp 22");
+    eventually("its end", () -> !heddlectl.run(0, "problems").contains("left-open"));
+  }
 
-@Test void rulesFollowThePortsOfAGroup() {
+  @Test
+  void rulesFollowThePortsOfAGroup() {
     run("group add front vm1", "rule add db1 deny", "rule add db1 allow tcp 5432 --from front");
     passes("vm1 db1 tcp 5432");
     stops("vm2 db1 tcp 5432", "db1-deny-all");
@@ -416,9 +463,9 @@ void theLeaderLeavesTheTargetOfAnEarlierAllowRuleOpen() {
     stops("w1 sql1 tcp 5432", "rest");
     passes("w2 sql1 tcp 5432");
     assertFalse(heddlectl.run(0, "rule list").contains("closed"));
-heddlectl.run(0, "declare --plan " + file);
-run("rule add sql1 allow --name hotfix");
-heddlectl.prints(8, "declare --plan " + file, "  rule hotfix");
+    heddlectl.run(0, "declare --plan " + file);
+    run("rule add sql1 allow --name hotfix");
+    heddlectl.prints(8, "declare --plan " + file, "  rule hotfix");
   }
 
   @Test

@@ -47,9 +47,7 @@ public final class Apply extends HeddleCommand {
           "Also delete the rows that an earlier --prune wrote from this file and that it no longer has")
   private boolean prune;
 
-  @Option(
-      name = "--owner",
-      description = "Needed for --prune: the name that marks the file's rows")
+  @Option(name = "--owner", description = "Needed for --prune: the name that marks the file's rows")
   private String owner = "";
 
   @Option(

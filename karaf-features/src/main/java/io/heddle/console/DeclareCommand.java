@@ -46,10 +46,13 @@ public final class DeclareCommand extends HeddleCommand {
   @Option(name = "--take-over", description = "Also accept resources of other owners")
   private boolean takeOver;
 
-  @Option(name = "--force", description = "Also if that opens ports, prunes ports that are up, or deletes rows of other clients")
-private boolean force;
+  @Option(
+      name = "--force",
+      description =
+          "Also if that opens ports, prunes ports that are up, or deletes rows of other clients")
+  private boolean force;
 
-@Option(name = "--plan", description = "Show what would change, and change nothing")
+  @Option(name = "--plan", description = "Show what would change, and change nothing")
   private boolean plan;
 
   @Option(
@@ -66,7 +69,10 @@ private boolean force;
   @Override
   void run(Session session) {
     var options = new ResourceFile.Options(ConsoleChanges.given(owner), prune, absent, takeOver);
-    var change = CommandFiles.resources(Optional.of(Path.of(file)), options).toBuilder().setForce(force).build();
+    var change =
+        CommandFiles.resources(Optional.of(Path.of(file)), options).toBuilder()
+            .setForce(force)
+            .build();
     if (!plan) {
       changes().keepingObserved(keepObserved).change(change, Optional.empty());
     } else if (changes().keepingObserved(keepObserved).planChange(change).isRefused()) {

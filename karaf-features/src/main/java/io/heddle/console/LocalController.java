@@ -1,6 +1,5 @@
 package io.heddle.console;
 
-import io.heddle.v1.Difference;
 import com.google.protobuf.Timestamp;
 import io.heddle.model.apply.Restoration;
 import io.heddle.model.change.PastChanges;
@@ -18,6 +17,7 @@ import io.heddle.northbound.view.RowJson;
 import io.heddle.northbound.view.Terminal;
 import io.heddle.v1.AccessReport;
 import io.heddle.v1.ChangePlan;
+import io.heddle.v1.Difference;
 import io.heddle.v1.HistoryEntry;
 import io.heddle.v1.Origin;
 import io.heddle.v1.Receipt;
@@ -69,12 +69,13 @@ record LocalController(HeddleCommand command, Session session) implements Contro
   }
 
   @Override
-public Optional<Difference> difference(long revision) {
-  var past = ConsoleChanges.past(command);
-  return past.snapshot().history.commit(revision).map(known -> past.of(revision));
-}
+  public Optional<Difference> difference(long revision) {
+    var past = ConsoleChanges.past(command);
+    return past.snapshot().history.commit(revision).map(known -> past.of(revision));
+  }
 
-@Override public Stream<Row> unconfirmed() {
+  @Override
+  public Stream<Row> unconfirmed() {
     return ConsoleChanges.past(command).snapshot().rows(UnconfirmedCommit.class).values().stream();
   }
 

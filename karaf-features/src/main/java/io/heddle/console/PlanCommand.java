@@ -35,9 +35,7 @@ public final class PlanCommand extends HeddleCommand {
   @Option(name = "--prune", description = "Plan heddle:apply --prune")
   private boolean prune;
 
-  @Option(
-      name = "--owner",
-      description = "Needed for --prune: the name that marks the file's rows")
+  @Option(name = "--owner", description = "Needed for --prune: the name that marks the file's rows")
   private String owner = "";
 
   @Option(

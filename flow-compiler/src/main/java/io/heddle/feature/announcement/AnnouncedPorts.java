@@ -1,6 +1,5 @@
 package io.heddle.feature.announcement;
 
-import io.heddle.model.allocation.AddressClaims;
 import com.google.common.collect.LinkedHashMultimap;
 import com.google.common.collect.SetMultimap;
 import com.google.common.collect.Sets;
@@ -13,6 +12,7 @@ import io.heddle.framework.pipeline.ProviderAddresses;
 import io.heddle.framework.topology.Addressing.Claim;
 import io.heddle.framework.topology.Addressing.Mac;
 import io.heddle.framework.topology.Addressing.SwitchAddress;
+import io.heddle.model.allocation.AddressClaims;
 import io.heddle.model.gateway.AnnouncedAddresses;
 import io.heddle.model.gateway.RouterClaims;
 import io.heddle.model.host.ProviderPort;

@@ -1,8 +1,5 @@
 package io.heddle.feature.security;
 
-import io.heddle.v1.LogicalSwitchPort;
-import io.heddle.model.analysis.KubernetesMarks;
-import io.heddle.model.schema.ExternalIds;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.feature.security.SecuredPorts.Announcement;
@@ -24,7 +21,10 @@ import io.heddle.framework.plan.Layer;
 import io.heddle.framework.topology.BoundPorts.WhereaboutsOf;
 import io.heddle.framework.topology.Topology;
 import io.heddle.framework.topology.Topology.PortOf;
+import io.heddle.model.analysis.KubernetesMarks;
 import io.heddle.model.net.PortAddresses;
+import io.heddle.model.schema.ExternalIds;
+import io.heddle.v1.LogicalSwitchPort;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -47,7 +47,7 @@ public final class PortSecurity implements Feature {
   private static final int DHCP_CLIENT = 68;
   private static final int DHCP_SERVER = 67;
   private static final int ROUTER_ADVERTISEMENT = 134;
-private static final int SOLICITATION = 135;
+  private static final int SOLICITATION = 135;
   private static final int ADVERTISEMENT = 136;
 
   /** Reports of multicast listeners (RFC 2710, RFC 3810). */
@@ -200,23 +200,25 @@ private static final int SOLICITATION = 135;
     rules.announcements().forEach(announcement -> addAnnounced(announcement, sent, flows));
     var drops = DropSamples.of(port.datapath(), network);
     addSampled(sent, drops, flows);
-if (rules.stations().stream().anyMatch(station -> station.uses(Family.IPV6)) && dropsRouterAdvertisements(network.get(LogicalSwitchPort.class, uuid).orElseThrow())) {
-  var table = Table.PORT_SECURITY_ND;
-  flows.add(Flow.of(table, OWN, icmp6(sent, ROUTER_ADVERTISEMENT), drops.in(table)));
-}
+    if (rules.stations().stream().anyMatch(station -> station.uses(Family.IPV6))
+        && dropsRouterAdvertisements(network.get(LogicalSwitchPort.class, uuid).orElseThrow())) {
+      var table = Table.PORT_SECURITY_ND;
+      flows.add(Flow.of(table, OWN, icmp6(sent, ROUTER_ADVERTISEMENT), drops.in(table)));
+    }
     addReceived(rules.stations(), here.and(Field.OUTPORT, port.key()), drops, flows);
     placed.get().hosts().forEach(layer -> flows.forEach(flow -> out.flow(layer, flow)));
   }
 
   /** No ACL can stop them. The ports of OVN's clients keep OVN's behaviour. */
-private static boolean dropsRouterAdvertisements(LogicalSwitchPort port) {
-  var option = port.getOptionsOrDefault("drop_router_advertisements", "");
-  return option.equalsIgnoreCase("true")
-      || (!option.equalsIgnoreCase("false")
-          && (port.containsExternalIds(ExternalIds.PORT) || port.containsExternalIds(KubernetesMarks.OWNER)));
-}
+  private static boolean dropsRouterAdvertisements(LogicalSwitchPort port) {
+    var option = port.getOptionsOrDefault("drop_router_advertisements", "");
+    return option.equalsIgnoreCase("true")
+        || (!option.equalsIgnoreCase("false")
+            && (port.containsExternalIds(ExternalIds.PORT)
+                || port.containsExternalIds(KubernetesMarks.OWNER)));
+  }
 
-private static void addSent(Station station, Match sent, Set<Flow> flows) {
+  private static void addSent(Station station, Match sent, Set<Flow> flows) {
     var from = station.macs().in(Field.ETH_SRC, sent);
     if (station.free()) {
       flows.add(Flow.of(Table.PORT_SECURITY, OWN + 1, from).then(Table.PORT_SECURITY_ND));

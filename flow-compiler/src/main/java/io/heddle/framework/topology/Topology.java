@@ -1,6 +1,5 @@
 package io.heddle.framework.topology;
 
-import io.heddle.model.allocation.AddressClaims;
 import com.google.common.collect.Sets;
 import io.heddle.engine.Domain;
 import io.heddle.engine.Facts;
@@ -8,6 +7,7 @@ import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
+import io.heddle.model.allocation.AddressClaims;
 import io.heddle.model.gateway.ServedMachines;
 import io.heddle.model.host.PortClaims;
 import io.heddle.model.host.PortQueue;

@@ -79,7 +79,8 @@ class DeclareBench {
       var again = measure("a repetition", 0, "declare %s %s", whole, ALL);
       assertTrue(again.contains(": 0 rows"), again);
       var ruled = folder.resolve("rule.yaml");
-      Files.writeString(ruled, Files.readString(whole) + "- rule: {name: closed, target: n1, verdict: deny}\n");
+      Files.writeString(
+          ruled, Files.readString(whole) + "- rule: {name: closed, target: n1, verdict: deny}\n");
       var plan = measure("the plan of one more rule", 7, "declare %s %s", ruled, PLAN);
       assertTrue(plan.contains("1 to add, 0 to change, 0 to delete"), plan);
       var all = measure("the export", 0, "resources");

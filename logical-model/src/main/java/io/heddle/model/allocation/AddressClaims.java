@@ -1,25 +1,25 @@
 package io.heddle.model.allocation;
 
+import com.google.protobuf.Message;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
 import io.heddle.model.schema.AllRows;
-import java.util.stream.Collectors;
+import io.heddle.model.schema.DerivedIndexes;
 import io.heddle.model.schema.FormatVersion;
-import java.util.List;
+import io.heddle.model.schema.Row;
+import io.heddle.model.schema.RowIdentity;
+import io.heddle.model.schema.SelectedRows;
+import io.heddle.model.schema.SwitchPorts;
+import io.heddle.v1.LoadBalancer;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitchPort;
-import com.google.protobuf.Message;
-import io.heddle.model.schema.Row;
-import io.heddle.model.schema.RowIdentity;
-import java.util.Set;
-import java.util.stream.Stream;
-import io.heddle.model.schema.SwitchPorts;
-import java.util.UUID;
-import io.heddle.model.schema.DerivedIndexes;
-import io.heddle.model.schema.SelectedRows;
-import io.heddle.v1.LoadBalancer;
 import io.heddle.v1.Nat;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Records in the field claimed when an edit gives an existing row an address. In a provider network
@@ -81,7 +81,8 @@ public record AddressClaims(PendingTransaction draft, AllRows before, long revis
         .filter(ip -> !before.index(LoadBalancer.class, DerivedIndexes.ADDRESS, ip).contains(uuid))
         .anyMatch(
             ip ->
-                Stream.of(LoadBalancer.class, Nat.class, LogicalRouterPort.class, LogicalRouter.class)
+                Stream.of(
+                        LoadBalancer.class, Nat.class, LogicalRouterPort.class, LogicalRouter.class)
                     .anyMatch(type -> !before.index(type, DerivedIndexes.ADDRESS, ip).isEmpty()));
   }
 

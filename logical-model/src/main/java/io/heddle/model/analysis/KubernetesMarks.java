@@ -9,9 +9,8 @@ import java.util.stream.Collectors;
  * What the watcher of Kubernetes writes into rows, so that guards and traces know pods and nodes.
  */
 public final class KubernetesMarks {
-/** The key in the external_ids of each row of the watcher, for the object that it belongs to. */
-public static final String OWNER = "k8s.heddle.io/owner";
-
+  /** The key in the external_ids of each row of the watcher, for the object that it belongs to. */
+  public static final String OWNER = "k8s.heddle.io/owner";
 
   /** The key in the external_ids of a pod's port for its labels, such as "app=web,tier=front". */
   public static final String LABELS = "k8s.heddle.io/labels";

@@ -1,7 +1,7 @@
 package io.heddle.model.gateway;
 
-import io.heddle.model.allocation.AddressClaims;
 import com.google.protobuf.Message;
+import io.heddle.model.allocation.AddressClaims;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
 import io.heddle.model.net.PortAddresses;

@@ -16,8 +16,8 @@ public final class ExternalIds {
   /** The key with the owner of a row, which {@code apply --prune} writes. */
   public static final String OWNER = "heddle-owner";
 
-/** The key with the name of a port of the everyday commands. */
-public static final String PORT = "heddle-port";
+  /** The key with the name of a port of the everyday commands. */
+  public static final String PORT = "heddle-port";
 
   private static final ClassValue<Function<Message, Map<String, String>>> GETTERS =
       new ClassValue<>() {

@@ -1,8 +1,8 @@
 package io.heddle.model.state;
 
-import io.heddle.model.allocation.AddressClaims;
 import com.google.protobuf.Message;
 import io.heddle.model.allocation.AddressAllocation;
+import io.heddle.model.allocation.AddressClaims;
 import io.heddle.model.allocation.GatewayNetworks;
 import io.heddle.model.allocation.NumberAllocation;
 import io.heddle.model.allocation.NumberPool;
@@ -299,7 +299,7 @@ public final class Draft implements PendingTransaction {
     new NameResolution(this).settle();
     pools = new NumberAllocation(this, before.pools).settle();
     new TagAllocation(this).settle();
-new AddressClaims(this, before, revision).settle();
+    new AddressClaims(this, before, revision).settle();
     if (!rules.has(OldRule.NO_SUBNET_POOLS)) {
       new SubnetAllocation(this, before.addresses).settle();
       new GatewayNetworks(this, before.addresses).settle();

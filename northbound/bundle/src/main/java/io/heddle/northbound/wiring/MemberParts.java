@@ -1,6 +1,5 @@
 package io.heddle.northbound.wiring;
 
-import io.heddle.northbound.writer.OutdatedResources;
 import io.heddle.model.activity.ActivityReader;
 import io.heddle.model.counter.CounterReader;
 import io.heddle.model.observation.ConnectionReader;
@@ -25,6 +24,7 @@ import io.heddle.northbound.writer.ChassisNumbers;
 import io.heddle.northbound.writer.ChassisSwitches;
 import io.heddle.northbound.writer.ConfigurationNumbers;
 import io.heddle.northbound.writer.HostingChassis;
+import io.heddle.northbound.writer.OutdatedResources;
 import io.heddle.northbound.writer.OverdueCommits;
 import io.heddle.northbound.writer.RollingUpgrade;
 import io.heddle.runtime.Assembly;
@@ -72,7 +72,7 @@ public final class MemberParts implements AutoCloseable {
       parts.add(new HostingChassis(store, membership, problems, scheduler));
       parts.add(new ChassisSwitches(guarded, membership, problems, scheduler));
       parts.add(new OutdatedResources(guarded, membership, problems, scheduler));
-parts.add(new ChassisDivider(store, membership, progress, messenger, pace, scheduler));
+      parts.add(new ChassisDivider(store, membership, progress, messenger, pace, scheduler));
       var silent = parts.add(new SilentMembers(log.cluster(), problems, scheduler));
       parts.add(membership.subscribe(view -> silent.viewChanged()));
       parts.add(new OverdueCommits(store, membership, problems, scheduler));

@@ -1,9 +1,9 @@
 package io.heddle.northbound.command;
 
-import io.heddle.v1.Difference;
 import io.heddle.model.schema.Row;
 import io.heddle.northbound.rowfile.RowFile;
 import io.heddle.v1.ChangePlan;
+import io.heddle.v1.Difference;
 import io.heddle.v1.HistoryEntry;
 import io.heddle.v1.Receipt;
 import io.heddle.v1.ResourceChange;
@@ -37,9 +37,9 @@ public interface Controller {
   Optional<HistoryEntry> newest();
 
   /** Returns the changes of a commit, if the history has it. */
-Optional<Difference> difference(long revision);
+  Optional<Difference> difference(long revision);
 
-/** Returns the rows of kind UnconfirmedCommit. */
+  /** Returns the rows of kind UnconfirmedCommit. */
   Stream<Row> unconfirmed();
 
   /** Replaces the configuration, and returns the new revision. */

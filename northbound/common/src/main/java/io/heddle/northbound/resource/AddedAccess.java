@@ -1,25 +1,25 @@
 package io.heddle.northbound.resource;
 
-import io.heddle.model.gateway.RouterClaims;
-import io.heddle.v1.Acl;
-import io.heddle.northbound.resource.value.Addresses;
+import com.google.protobuf.Message;
 import io.heddle.model.change.ChangeLimits;
-import java.util.Collection;
 import io.heddle.model.change.ForeignRows;
-import java.util.HashMap;
-import java.util.List;
+import io.heddle.model.gateway.RouterClaims;
+import io.heddle.northbound.resource.value.Addresses;
+import io.heddle.v1.Acl;
 import io.heddle.v1.LoadBalancer;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
-import java.util.Map;
-import com.google.protobuf.Message;
 import io.heddle.v1.Nat;
-import java.util.Objects;
 import io.heddle.v1.PortGroup;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.UUID;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import java.util.UUID;
 
 /** Finds the rows that give access to an owner's ports without that owner's {@link Consent}. */
 final class AddedAccess {
@@ -99,7 +99,9 @@ final class AddedAccess {
 
   private <T extends Message> Stream<Stored<T>> parents(Class<T> type, List<String> uuids) {
     return uuids.stream()
-        .map(uuid -> new Stored<>(uuid, rows.snapshot().get(type, UUID.fromString(uuid)).orElseThrow()));
+        .map(
+            uuid ->
+                new Stored<>(uuid, rows.snapshot().get(type, UUID.fromString(uuid)).orElseThrow()));
   }
 
   private boolean translates(Stored<Nat> nat) {
@@ -124,7 +126,8 @@ final class AddedAccess {
 
   private boolean lacksConsent(Stream<Port> ports, Stored<?> row) {
     return ports.anyMatch(
-        port -> lacksConsent(port.stored(), row) && !Consent.isGivenByNetwork(port, row.owner(), rows));
+        port ->
+            lacksConsent(port.stored(), row) && !Consent.isGivenByNetwork(port, row.owner(), rows));
   }
 
   private boolean lacksConsent(Stored<?> own, Stored<?> row) {

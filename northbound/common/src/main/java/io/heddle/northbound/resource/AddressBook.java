@@ -1,17 +1,16 @@
 package io.heddle.northbound.resource;
 
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Comparator;
-import java.util.function.ToLongBiFunction;
-import io.heddle.northbound.resource.value.Addresses;
-import io.heddle.northbound.resource.value.Range;
-import io.heddle.northbound.resource.value.Gateway;
 import com.google.common.collect.Iterators;
 import io.heddle.model.net.Address;
 import io.heddle.northbound.command.CommandFailure;
 import io.heddle.northbound.command.CommandFailure.Reason;
+import io.heddle.northbound.resource.value.Addresses;
+import io.heddle.northbound.resource.value.Gateway;
+import io.heddle.northbound.resource.value.Range;
 import io.heddle.v1.LoadBalancer;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
@@ -19,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.ToLongBiFunction;
 import java.util.stream.Stream;
 
 /** The addresses that can be given out in a network or an uplink. */
@@ -29,16 +29,16 @@ final class AddressBook {
   private final List<Gateway> gateways;
   private final Function<Address, Stream<User>> users;
   private final Consumer<Address> taken;
-private final ToLongBiFunction<Address, Draft> released;
+  private final ToLongBiFunction<Address, Draft> released;
 
   /** The addresses that no choice has passed yet, by whether they are IPv6. */
   private final Map<Boolean, Iterator<Address>> candidates = new HashMap<>();
 
   /** The released addresses that choices have passed, by their IP version. */
-private final Map<Boolean, List<Address>> passed = new HashMap<>();
+  private final Map<Boolean, List<Address>> passed = new HashMap<>();
 
-/**
- * A row with an address.
+  /**
+   * A row with an address.
    *
    * @param holder equal for rows that may share the address
    * @param text its name in messages
@@ -60,7 +60,7 @@ private final Map<Boolean, List<Address>> passed = new HashMap<>();
 
   /**
    * @param taken gets each address that is given out
- * @param released is higher for a later release of an address, and 0 if it can be reused at once
+   * @param released is higher for a later release of an address, and 0 if it can be reused at once
    */
   AddressBook(
       Mark sort,
@@ -68,7 +68,9 @@ private final Map<Boolean, List<Address>> passed = new HashMap<>();
       List<Range> ranges,
       List<Gateway> gateways,
       Function<Address, Stream<User>> users,
-      Consumer<Address> taken, ToLongBiFunction<Address, Draft> released) { this.released = released;
+      Consumer<Address> taken,
+      ToLongBiFunction<Address, Draft> released) {
+    this.released = released;
     this.place = sort + " " + name;
     this.name = name;
     this.ranges = ranges;
@@ -77,8 +79,10 @@ private final Map<Boolean, List<Address>> passed = new HashMap<>();
     this.taken = taken;
   }
 
-  /** Gives out the address that has been free longest, and that the change does not ask for. Of equal
- * ones, it takes the lowest. */
+  /**
+   * Gives out the address that has been free longest, and that the change does not ask for. Of
+   * equal ones, it takes the lowest.
+   */
   Address free(boolean ipv6, Draft draft) {
     var rest =
         candidates.computeIfAbsent(
@@ -89,24 +93,26 @@ private final Map<Boolean, List<Address>> passed = new HashMap<>();
                         .filter(range -> range.first().isIpv6() == ipv6)
                         .map(range -> range.addresses().iterator())
                         .iterator()));
-var waiting = passed.computeIfAbsent(ipv6, any -> new ArrayList<>());
-while (rest.hasNext()) {
-  var address = rest.next();
-  if (!draft.whole().claims().contains(name, address) && rival(address, "").isEmpty()) {
-    if (released.applyAsLong(address, draft) == 0) {
-      taken.accept(address);
-      return address;
+    var waiting = passed.computeIfAbsent(ipv6, any -> new ArrayList<>());
+    while (rest.hasNext()) {
+      var address = rest.next();
+      if (!draft.whole().claims().contains(name, address) && rival(address, "").isEmpty()) {
+        if (released.applyAsLong(address, draft) == 0) {
+          taken.accept(address);
+          return address;
+        }
+        waiting.add(address);
+      }
     }
-    waiting.add(address);
-  }
-}
-waiting.removeIf(address -> rival(address, "").isPresent());
-if (!waiting.isEmpty()) {
-  var oldest = Collections.min(waiting, Comparator.comparingLong(address -> released.applyAsLong(address, draft)));
-  waiting.remove(oldest);
-  taken.accept(oldest);
-  return oldest;
-}
+    waiting.removeIf(address -> rival(address, "").isPresent());
+    if (!waiting.isEmpty()) {
+      var oldest =
+          Collections.min(
+              waiting, Comparator.comparingLong(address -> released.applyAsLong(address, draft)));
+      waiting.remove(oldest);
+      taken.accept(oldest);
+      return oldest;
+    }
     throw CommandFailure.refused(
         "%s has no free %s address in %s"
             .formatted(place, Addresses.version(ipv6), Addresses.text(ranges)));

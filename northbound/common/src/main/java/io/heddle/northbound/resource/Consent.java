@@ -1,16 +1,16 @@
 package io.heddle.northbound.resource;
 
-import java.util.function.BiConsumer;
-import io.heddle.northbound.command.CommandFailure;
-import java.util.function.Consumer;
-import io.heddle.model.schema.ExternalIds;
-import io.heddle.northbound.resource.value.Fields;
-import java.util.List;
-import io.heddle.v1.LogicalSwitch;
-import com.google.protobuf.Message;
-import io.heddle.northbound.command.CommandFailure.Reason;
 import com.google.common.base.Splitter;
+import com.google.protobuf.Message;
+import io.heddle.model.schema.ExternalIds;
+import io.heddle.northbound.command.CommandFailure;
+import io.heddle.northbound.command.CommandFailure.Reason;
+import io.heddle.northbound.resource.value.Fields;
+import io.heddle.v1.LogicalSwitch;
+import java.util.List;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /**
  * Keeps a file from changing the access to another owner's ports. That owner consents with the
@@ -23,7 +23,9 @@ final class Consent {
   private Consent() {}
 
   static List<String> sharedWith(Message row) {
-    return Splitter.on('\n').omitEmptyStrings().splitToList(ExternalIds.of(row).getOrDefault(KEY, ""));
+    return Splitter.on('\n')
+        .omitEmptyStrings()
+        .splitToList(ExternalIds.of(row).getOrDefault(KEY, ""));
   }
 
   /** Sets the field shared_with of a resource's main row. */
@@ -98,7 +100,9 @@ final class Consent {
   }
 
   static boolean isGiven(Stored<?> row, String other) {
-    return row.owner().isEmpty() || row.owner().equals(other) || sharedWith(row.row()).contains(other);
+    return row.owner().isEmpty()
+        || row.owner().equals(other)
+        || sharedWith(row.row()).contains(other);
   }
 
   /** One file may create the resources of several owners, as the output of "resources" does. */

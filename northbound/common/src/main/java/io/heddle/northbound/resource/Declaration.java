@@ -1,10 +1,8 @@
 package io.heddle.northbound.resource;
 
-import io.heddle.model.change.ForeignRows;
-import java.util.stream.Stream;
-import io.heddle.northbound.resource.value.Claims;
 import com.google.protobuf.Message;
 import io.heddle.model.apply.StateMachine;
+import io.heddle.model.change.ForeignRows;
 import io.heddle.model.schema.Column;
 import io.heddle.model.schema.Kind;
 import io.heddle.model.schema.Row;
@@ -14,6 +12,7 @@ import io.heddle.model.state.Outcome;
 import io.heddle.model.store.Edit;
 import io.heddle.northbound.command.CommandFailure;
 import io.heddle.northbound.command.CommandFailure.Reason;
+import io.heddle.northbound.resource.value.Claims;
 import io.heddle.v1.Operation;
 import io.heddle.v1.ResourceChange.Action;
 import java.util.ArrayDeque;
@@ -30,6 +29,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Carries out a change of resources on a copy of the rows, one {@link Phase} after the other. The
@@ -57,30 +57,31 @@ final class Declaration {
   private final List<Change> changes = new ArrayList<>();
 
   /** For the rows and checks that belong to no single resource. */
-private final Draft shared;
+  private final Draft shared;
 
-private final ImpliedRows implied;
+  private final ImpliedRows implied;
 
-private record Step(Draft draft, Runnable work) {}
+  private record Step(Draft draft, Runnable work) {}
 
   Declaration(Request request, Rows base, Supplier<UUID> uuids) {
     this.request = request;
     this.base = base;
     this.rows = base.copy();
     this.uuids = uuids;
-    this.shared = new Draft(this, "", new Draft.Rights("", "", false, false, true, Optional.empty()));
-this.implied = new ImpliedRows(shared);
-request.removed().forEach(entry -> remove(entry, entry.resource()));
+    this.shared =
+        new Draft(this, "", new Draft.Rights("", "", false, false, true, Optional.empty()));
+    this.implied = new ImpliedRows(shared);
+    request.removed().forEach(entry -> remove(entry, entry.resource()));
     request.written().forEach(entry -> write(entry, entry.resource()));
-    }
+  }
 
-void implyRule(String name) {
-  implied.addRule(name);
-}
+  void implyRule(String name) {
+    implied.addRule(name);
+  }
 
-void implyBarrier(String network) {
-  shared.later(Phase.IMPLIED, () -> UplinkBarrier.write(network, shared));
-}
+  void implyBarrier(String network) {
+    shared.later(Phase.IMPLIED, () -> UplinkBarrier.write(network, shared));
+  }
 
   private <R extends Message> void remove(Request.Entry entry, Resources.Typed<R> resource) {
     var former = resource.owner(base);
@@ -168,18 +169,19 @@ void implyBarrier(String network) {
   }
 
   /** Carries out the change. */
-void run() {
-  shared.later(Phase.IMPLIED, () -> implied.write(List.copyOf(changes)));
-  runSteps();
-  rows.forget();
-  boolean force = request.change().getForce();
-  if (!force) {
-    Openings.check(changes, shared);
+  void run() {
+    shared.later(Phase.IMPLIED, () -> implied.write(List.copyOf(changes)));
+    runSteps();
+    rows.forget();
+    boolean force = request.change().getForce();
+    if (!force) {
+      Openings.check(changes, shared);
+    }
+    notes.addAll(OtherClients.check(changes, base.unrecorded(), rows.snapshot(), force));
   }
-  notes.addAll(OtherClients.check(changes, base.unrecorded(), rows.snapshot(), force));
-}
 
-private void runSteps() { var previous = Phase.REMOVAL;
+  private void runSteps() {
+    var previous = Phase.REMOVAL;
     while (!steps.isEmpty()) {
       var first = steps.firstEntry();
       var step = first.getValue().remove();
@@ -301,20 +303,20 @@ private void runSteps() { var previous = Phase.REMOVAL;
   }
 
   /** Begins with the removals, but leaves out the one that a single command names. */
-List<String> notes() {
-  var named =
-      request.removed().stream()
-          .filter(any -> request.change().getAction() == Action.DECLARE)
-          .<Resources.Typed<?>>map(Request.Entry::resource);
-  var dependents =
-      ForeignRows.changedBy(changes, base.snapshot())
-          .flatMap(row -> Resources.dependent(row.value()).stream())
-          .filter(resource -> !request.names(resource.subject()));
-  var removals =
-      Stream.concat(named, dependents)
-          .filter(resource -> !resource.exists(rows.unrecorded()))
-          .map(resource -> "removes " + resource.subject())
-          .distinct();
-  return Stream.concat(removals, notes.stream()).toList();
-}
+  List<String> notes() {
+    var named =
+        request.removed().stream()
+            .filter(any -> request.change().getAction() == Action.DECLARE)
+            .<Resources.Typed<?>>map(Request.Entry::resource);
+    var dependents =
+        ForeignRows.changedBy(changes, base.snapshot())
+            .flatMap(row -> Resources.dependent(row.value()).stream())
+            .filter(resource -> !request.names(resource.subject()));
+    var removals =
+        Stream.concat(named, dependents)
+            .filter(resource -> !resource.exists(rows.unrecorded()))
+            .map(resource -> "removes " + resource.subject())
+            .distinct();
+    return Stream.concat(removals, notes.stream()).toList();
+  }
 }

@@ -86,7 +86,8 @@ record DefaultDeny(Mark sort, String name, boolean outgoing) {
               .formatted(name, outgoing ? "opens" : "accepts"));
     } else if (ports.isEmpty()
         || !ports.stream().allMatch(port -> Openings.isClosed(port, outgoing, draft.base()))) {
-      // The allow rules of an earlier release closed nothing, and only their owner knows the intent.
+      // The allow rules of an earlier release closed nothing, and only their owner knows the
+      // intent.
       var rule = called("left-open");
       draft.saveShared(
           new Stored<>("", Acl.getDefaultInstance()),

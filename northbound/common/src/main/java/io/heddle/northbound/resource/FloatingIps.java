@@ -1,8 +1,5 @@
 package io.heddle.northbound.resource;
 
-import io.heddle.northbound.resource.value.Addresses;
-import io.heddle.northbound.resource.value.Fields;
-import io.heddle.northbound.resource.value.Claims;
 import com.google.common.collect.HashMultimap;
 import com.google.common.collect.SetMultimap;
 import io.heddle.model.net.Address;
@@ -11,6 +8,9 @@ import io.heddle.model.net.Prefix;
 import io.heddle.model.schema.DerivedIndexes;
 import io.heddle.northbound.command.CommandFailure;
 import io.heddle.northbound.command.CommandFailure.Reason;
+import io.heddle.northbound.resource.value.Addresses;
+import io.heddle.northbound.resource.value.Claims;
+import io.heddle.northbound.resource.value.Fields;
 import io.heddle.v1.FloatingResource;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitchPort;
@@ -196,7 +196,7 @@ final class FloatingIps implements ResourceKind<FloatingResource> {
             .putExternalIds(Mark.PORT.key(), name)
             .putExternalIds(Mark.NETWORK.key(), port.network()));
     Consent.checkPorts(List.of(name), draft);
-if (!present.equals(Optional.of(outside))) {
+    if (!present.equals(Optional.of(outside))) {
       draft.note("port " + name + " has the floating IP " + outside);
     }
   }

@@ -1,8 +1,7 @@
 package io.heddle.northbound.resource;
 
-import java.util.UUID;
-import io.heddle.northbound.resource.value.Fields;
 import io.heddle.northbound.command.CommandFailure;
+import io.heddle.northbound.resource.value.Fields;
 import io.heddle.v1.Acl;
 import io.heddle.v1.GroupResource;
 import io.heddle.v1.LogicalSwitch;
@@ -11,6 +10,7 @@ import io.heddle.v1.PortGroup;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -41,18 +41,19 @@ final class Groups implements ResourceKind<GroupResource> {
   private static GroupResource describe(Stored<PortGroup> group, Rows rows) {
     return GroupResource.newBuilder()
         .setName(group.id(Mark.GROUP))
-        .addAllSharedWith(Consent.sharedWith(group.row())).addAllPorts(members(group, rows).map(Port::name).sorted().toList())
+        .addAllSharedWith(Consent.sharedWith(group.row()))
+        .addAllPorts(members(group, rows).map(Port::name).sorted().toList())
         .build();
   }
 
   /** The names of a port's groups. */
-static Stream<String> of(LogicalSwitchPort port, Rows rows) {
-  return port.getPortGroupsList().stream()
-      .flatMap(uuid -> rows.snapshot().get(PortGroup.class, UUID.fromString(uuid)).stream())
-      .flatMap(group -> Fields.given(Mark.GROUP.in(group)).stream());
-}
+  static Stream<String> of(LogicalSwitchPort port, Rows rows) {
+    return port.getPortGroupsList().stream()
+        .flatMap(uuid -> rows.snapshot().get(PortGroup.class, UUID.fromString(uuid)).stream())
+        .flatMap(group -> Fields.given(Mark.GROUP.in(group)).stream());
+  }
 
-/** Leaves out the ports of other clients. */
+  /** Leaves out the ports of other clients. */
   static Stream<Port> members(Stored<PortGroup> group, Rows rows) {
     return rows.where(LogicalSwitchPort.class, "port_groups", group.uuid()).stream()
         .filter(port -> !port.id(Mark.PORT).isEmpty())
@@ -119,8 +120,8 @@ static Stream<String> of(LogicalSwitchPort port, Rows rows) {
       Ports.checkUnused(rows, name);
     }
     var row = rowFor(old, Mark.GROUP, name, rows);
-Consent.write(wanted.getSharedWithList(), row::putExternalIds, row::removeExternalIds, draft);
-var uuid = draft.save(old, row);
+    Consent.write(wanted.getSharedWithList(), row::putExternalIds, row::removeExternalIds, draft);
+    var uuid = draft.save(old, row);
     var present = members(old, rows).toList();
     var ports =
         wanted.getPortsCount() == 0 && !draft.rights().exact()
@@ -146,12 +147,14 @@ var uuid = draft.save(old, row);
       }
     }
     var joining = new ArrayList<String>();
-for (var port : ports) { if (!port.stored().row().getPortGroupsList().contains(uuid)) { joining.add(port.name());
+    for (var port : ports) {
+      if (!port.stored().row().getPortGroupsList().contains(uuid)) {
+        joining.add(port.name());
         draft.saveShared(port.stored(), port.stored().row().toBuilder().addPortGroups(uuid));
       }
     }
     Consent.checkMembers(name, joining, draft);
-if (draft.changed() || draft.rights().follows()) {
+    if (draft.changed() || draft.rights().follows()) {
       Rules.follow(draft, name, rows.where(Acl.class, "port_groups", uuid));
     }
   }

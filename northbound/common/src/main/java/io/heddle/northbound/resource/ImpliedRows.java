@@ -1,19 +1,19 @@
 package io.heddle.northbound.resource;
 
-import io.heddle.v1.Acl;
-import io.heddle.model.state.Change;
+import com.google.protobuf.Message;
 import io.heddle.model.schema.ExternalIds;
 import io.heddle.model.schema.FormatVersion;
+import io.heddle.model.schema.Row;
+import io.heddle.model.state.Change;
+import io.heddle.v1.Acl;
+import io.heddle.v1.LogicalSwitchPort;
+import io.heddle.v1.Nat;
 import java.util.LinkedHashSet;
 import java.util.List;
-import io.heddle.v1.LogicalSwitchPort;
-import com.google.protobuf.Message;
-import io.heddle.v1.Nat;
 import java.util.Optional;
-import io.heddle.model.schema.Row;
 import java.util.Set;
-import java.util.stream.Stream;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * Keeps the rows up to date that follow from several resources, and that no request names. They are
@@ -78,7 +78,10 @@ final class ImpliedRows {
 
   private void add(Change change) {
     var sides =
-        Stream.of(change.before(), change.after()).flatMap(Optional::stream).map(Row::value).toList();
+        Stream.of(change.before(), change.after())
+            .flatMap(Optional::stream)
+            .map(Row::value)
+            .toList();
     for (var row : sides) {
       switch (row) {
         case Acl acl when !Mark.RULE.in(acl).isEmpty() -> {

@@ -1,10 +1,10 @@
 package io.heddle.northbound.resource;
 
-import io.heddle.northbound.resource.value.Addresses;
-import io.heddle.northbound.resource.value.Gateway;
 import io.heddle.model.host.Mtu;
 import io.heddle.model.net.Address;
 import io.heddle.northbound.command.CommandFailure;
+import io.heddle.northbound.resource.value.Addresses;
+import io.heddle.northbound.resource.value.Gateway;
 import io.heddle.v1.DhcpOptions;
 import java.time.Duration;
 import java.util.List;

@@ -60,7 +60,8 @@ final class LostAcls {
   /** The rules of a port follow it, and each network has its own ACL for DHCP. */
   private static boolean isAtRisk(Stored<Acl> acl, Draft draft) {
     var rule = acl.id(Mark.RULE);
-    return !acl.owner().equals(draft.rights().owner()) && !ImpliedRows.has(acl.row())
+    return !acl.owner().equals(draft.rights().owner())
+        && !ImpliedRows.has(acl.row())
         && (rule.isEmpty()
             ? acl.id(Mark.NETWORK).isEmpty()
             : acl.id(Mark.PORT).isEmpty() && !draft.whole().request().writes("rule " + rule));

@@ -1,8 +1,8 @@
 package io.heddle.northbound.resource;
 
-import io.heddle.model.schema.ExternalIds;
 import com.google.protobuf.Message;
 import io.heddle.model.net.AddressText;
+import io.heddle.model.schema.ExternalIds;
 import io.heddle.northbound.command.CommandFailure;
 import java.util.List;
 import java.util.Locale;
@@ -33,10 +33,12 @@ public enum Mark {
   }
 
   /** The name that a row has under this key, or an empty text. */
-String in(Message row) { return ExternalIds.of(row).getOrDefault(key, ""); }
+  String in(Message row) {
+    return ExternalIds.of(row).getOrDefault(key, "");
+  }
 
-/**
- * Returns the usual name of a thing's port group, and the one for collisions. Matches allow no
+  /**
+   * Returns the usual name of a thing's port group, and the one for collisions. Matches allow no
    * hyphen there, so "a-b" and "a_b" have the same usual name.
    */
   List<String> groupNames(String name) {

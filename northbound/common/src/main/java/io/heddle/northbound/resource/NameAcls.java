@@ -1,25 +1,25 @@
 package io.heddle.northbound.resource;
 
-import io.heddle.v1.AddressSet;
 import com.google.common.collect.ArrayListMultimap;
-import io.heddle.v1.Acl;
 import io.heddle.model.net.Address;
+import io.heddle.model.net.Prefix;
 import io.heddle.northbound.resource.value.Addresses;
+import io.heddle.v1.Acl;
+import io.heddle.v1.AddressSet;
+import io.heddle.v1.Nat;
+import io.heddle.v1.PortGroup;
 import java.util.ArrayList;
-import java.util.stream.Collectors;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Matcher;
-import io.heddle.v1.Nat;
 import java.util.Optional;
-import java.util.regex.Pattern;
-import io.heddle.v1.PortGroup;
-import io.heddle.model.net.Prefix;
 import java.util.Set;
-import java.util.stream.Stream;
-import java.util.function.Supplier;
 import java.util.TreeSet;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Extends a rule whose other end is a name to the floating IPs and link-local addresses of that
@@ -116,7 +116,8 @@ final class NameAcls {
       floating(target, ipv6)
           .map(to -> "inport == " + peer.selector() + " && " + ip + ".dst == " + to + rest)
           .ifPresent(
-              sent -> copies.add(peer.hold(acl.toBuilder()).setDirection("from-lport").setMatch(sent)));
+              sent ->
+                  copies.add(peer.hold(acl.toBuilder()).setDirection("from-lport").setMatch(sent)));
     }
     return copies;
   }
@@ -183,24 +184,26 @@ final class NameAcls {
         .toList();
   }
 
-void deleteUnusedSets() {
-  released.stream()
-      .flatMap(name -> Stream.of(Mark.GROUP, Mark.NETWORK).flatMap(sort -> sort.groupNames(name).stream()))
-      .distinct()
-      .forEach(this::deleteUnusedSets);
-}
+  void deleteUnusedSets() {
+    released.stream()
+        .flatMap(
+            name ->
+                Stream.of(Mark.GROUP, Mark.NETWORK).flatMap(sort -> sort.groupNames(name).stream()))
+        .distinct()
+        .forEach(this::deleteUnusedSets);
+  }
 
-private void deleteUnusedSets(String group) {
-  Stream.of(FLOATING + 4, FLOATING + 6, LOCAL)
-      .map(group::concat)
-      .filter(set -> !rows.unrecorded().where(AddressSet.class, "name", set).isEmpty())
-      .filter(set -> !isUsed(set, group))
-      .forEach(set -> sets(set).forEach(draft::delete));
-}
+  private void deleteUnusedSets(String group) {
+    Stream.of(FLOATING + 4, FLOATING + 6, LOCAL)
+        .map(group::concat)
+        .filter(set -> !rows.unrecorded().where(AddressSet.class, "name", set).isEmpty())
+        .filter(set -> !isUsed(set, group))
+        .forEach(set -> sets(set).forEach(draft::delete));
+  }
 
-private boolean isUsed(String set, String group) {
-return rows.where(PortGroup.class, "name", group).stream()
- .flatMap(row -> Rules.about(row.id(Mark.GROUP) + row.id(Mark.NETWORK), rows))
+  private boolean isUsed(String set, String group) {
+    return rows.where(PortGroup.class, "name", group).stream()
+        .flatMap(row -> Rules.about(row.id(Mark.GROUP) + row.id(Mark.NETWORK), rows))
         .flatMap(rule -> implied(rule, rows).stream())
         .anyMatch(acl -> acl.row().getMatch().contains("$" + set + " "));
   }

@@ -1,7 +1,7 @@
 package io.heddle.northbound.resource;
 
-import io.heddle.northbound.resource.value.Range;
 import io.heddle.northbound.resource.value.Gateway;
+import io.heddle.northbound.resource.value.Range;
 import io.heddle.v1.LoadBalancer;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitch;
@@ -56,6 +56,8 @@ record Network(String name, String uuid, String router, List<Gateway> gateways) 
                             .map(AddressBook.User::ofService)),
                 address -> {
                   rows.reserve(uuid, address);
-                  rows.having(LoadBalancer.class, address); }, (address, draft) -> 0));
+                  rows.having(LoadBalancer.class, address);
+                },
+                (address, draft) -> 0));
   }
 }

@@ -1,15 +1,15 @@
 package io.heddle.northbound.resource;
 
-import io.heddle.northbound.resource.value.Addresses;
-import io.heddle.northbound.resource.value.Gateway;
-import io.heddle.northbound.resource.value.IpVersion;
-import io.heddle.northbound.resource.value.Fields;
-import io.heddle.northbound.resource.value.Claims;
 import com.google.common.base.Splitter;
 import com.google.common.collect.Sets;
 import com.google.common.primitives.Ints;
 import io.heddle.model.net.Address;
 import io.heddle.northbound.command.CommandFailure;
+import io.heddle.northbound.resource.value.Addresses;
+import io.heddle.northbound.resource.value.Claims;
+import io.heddle.northbound.resource.value.Fields;
+import io.heddle.northbound.resource.value.Gateway;
+import io.heddle.northbound.resource.value.IpVersion;
 import io.heddle.v1.Acl;
 import io.heddle.v1.DhcpOptions;
 import io.heddle.v1.LoadBalancerGroup;
@@ -101,8 +101,10 @@ final class Networks implements ResourceKind<NetworkResource> {
         .addAllOutside(Addresses.texts(Addresses.in(out.getNetworksList())));
     var own = rows.first(LogicalSwitch.getDefaultInstance(), Mark.NETWORK, name);
     network.addAllSharedWith(Consent.sharedWith(own.row()));
-if (Boolean.parseBoolean(own.id(UplinkBarrier.REACHABLE))) { network.setReachable(true); }
-if (own.row().containsExternalIds(ROUTED) && !network.getUplink().isEmpty()) {
+    if (Boolean.parseBoolean(own.id(UplinkBarrier.REACHABLE))) {
+      network.setReachable(true);
+    }
+    if (own.row().containsExternalIds(ROUTED) && !network.getUplink().isEmpty()) {
       return network
           .addAllRouted(Splitter.on(' ').omitEmptyStrings().split(own.id(ROUTED)))
           .build();
@@ -205,11 +207,13 @@ if (own.row().containsExternalIds(ROUTED) && !network.getUplink().isEmpty()) {
     if (draft.records(old, SUBNETS)) {
       row.putExternalIds(SUBNETS, Addresses.text(gateways));
     }
-    if (wanted.getReachable() || ((wanted.hasReachable() || draft.rights().exact() || !old.exists()) && ImpliedRows.areWritten(rows))) {
-  row.putExternalIds(UplinkBarrier.REACHABLE, "" + wanted.getReachable());
-}
-Consent.write(wanted.getSharedWithList(), row::putExternalIds, row::removeExternalIds, draft);
-var network = new Network(name, draft.save(old, row), router.name(), gateways);
+    if (wanted.getReachable()
+        || ((wanted.hasReachable() || draft.rights().exact() || !old.exists())
+            && ImpliedRows.areWritten(rows))) {
+      row.putExternalIds(UplinkBarrier.REACHABLE, "" + wanted.getReachable());
+    }
+    Consent.write(wanted.getSharedWithList(), row::putExternalIds, row::removeExternalIds, draft);
+    var network = new Network(name, draft.save(old, row), router.name(), gateways);
     writeGateway(wanted, network, oldPort, router, draft);
     var oldGroup = rows.first(PortGroup.getDefaultInstance(), Mark.NETWORK, name);
     var groupRow = Groups.rowFor(oldGroup, Mark.NETWORK, name, rows);
@@ -217,7 +221,9 @@ var network = new Network(name, draft.save(old, row), router.name(), gateways);
     var acls = rows.marked(Acl.class, Mark.NETWORK, name);
     var dhcp =
         Stored.first(
-            acls.stream().filter(acl -> acl.id(Mark.RULE).isEmpty() && !ImpliedRows.has(acl.row())).toList(),
+            acls.stream()
+                .filter(acl -> acl.id(Mark.RULE).isEmpty() && !ImpliedRows.has(acl.row()))
+                .toList(),
             Acl.getDefaultInstance());
     draft.save(
         dhcp, Rule.onto(dhcp.row(), Rule.forDhcp(name, gateways).addSwitches(network.uuid())));
@@ -246,7 +252,7 @@ var network = new Network(name, draft.save(old, row), router.name(), gateways);
       }
     }
     draft.later(Phase.SNAT, () -> leadOut(wanted, network, router, draft));
-draft.whole().implyBarrier(name);
+    draft.whole().implyBarrier(name);
     draft.later(
         Phase.CHECKS,
         () -> {
@@ -401,10 +407,11 @@ draft.whole().implyBarrier(name);
           own.row().toBuilder()
               .putExternalIds(ROUTED, Addresses.text(routed).toLowerCase(Locale.ROOT)));
     }
-    if (draft.rights().follows() && router.connector().filter(NetworkResource::getReachable).isPresent()) {
-  draft.later(Phase.SNAT, () -> UplinkBarrier.open(name, draft));
-}
-var rules = translations(name, rows);
+    if (draft.rights().follows()
+        && router.connector().filter(NetworkResource::getReachable).isPresent()) {
+      draft.later(Phase.SNAT, () -> UplinkBarrier.open(name, draft));
+    }
+    var rules = translations(name, rows);
     for (var version : IpVersion.values()) {
       boolean ipv6 = version == IpVersion.IPV6;
       var old = new ArrayList<>(rules);

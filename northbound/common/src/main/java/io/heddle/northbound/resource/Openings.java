@@ -1,17 +1,17 @@
 package io.heddle.northbound.resource;
 
-import io.heddle.v1.Acl;
-import io.heddle.model.state.Change;
-import java.util.Comparator;
 import io.heddle.model.change.ForeignRows;
+import io.heddle.model.state.Change;
+import io.heddle.v1.Acl;
+import io.heddle.v1.LogicalSwitchPort;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import io.heddle.v1.LogicalSwitchPort;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * Refuses a change that opens ports as a side effect: they leave a group, lose their last allow

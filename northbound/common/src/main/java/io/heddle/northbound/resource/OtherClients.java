@@ -41,20 +41,21 @@ final class OtherClients {
 
   /**
    * Refuses to delete rows that belong to no resource, and returns notes about those that a change
- * deletes or edits.
+   * deletes or edits.
    *
    * @param changes may have a row several times
    */
-  static List<String> check(Collection<Change> changes, Rows before, Snapshot after, boolean force) {
+  static List<String> check(
+      Collection<Change> changes, Rows before, Snapshot after, boolean force) {
     var affected =
         ForeignRows.changedBy(changes, before.snapshot())
             .filter(row -> !isMarked(row) && !isShared(row, before))
             .collect(Collectors.partitioningBy(row -> after.row(row.kind(), row.uuid()).isEmpty()));
     Dependents.refuse(
-    "the change would delete rows of other clients",
-    affected.get(true).stream().filter(any -> !force).map(ForeignRows::called),
-    "delete them first, or give --force");
-return Stream.concat(note("deletes", affected.get(true)), note("edits", affected.get(false)))
+        "the change would delete rows of other clients",
+        affected.get(true).stream().filter(any -> !force).map(ForeignRows::called),
+        "delete them first, or give --force");
+    return Stream.concat(note("deletes", affected.get(true)), note("edits", affected.get(false)))
         .toList();
   }
 
@@ -79,7 +80,10 @@ return Stream.concat(note("deletes", affected.get(true)), note("edits", affected
           && RouterPlan.ledThrough(route, Router.outside(ports).id(Mark.UPLINK), rows);
     }
     var ids = ids(row);
-    return ids.containsKey(ImpliedRows.KEY) || (ids.containsKey(Mark.ROUTER.key()) && !ids.containsKey(Mark.SERVICE.key()) && !ids.containsKey(Mark.NETWORK.key()));
+    return ids.containsKey(ImpliedRows.KEY)
+        || (ids.containsKey(Mark.ROUTER.key())
+            && !ids.containsKey(Mark.SERVICE.key())
+            && !ids.containsKey(Mark.NETWORK.key()));
   }
 
   private static boolean isMarked(Row row) {

@@ -1,9 +1,9 @@
 package io.heddle.northbound.resource;
 
-import io.heddle.northbound.resource.value.Gateway;
 import io.heddle.model.net.Prefix;
 import io.heddle.northbound.command.CommandFailure;
 import io.heddle.northbound.command.CommandFailure.Reason;
+import io.heddle.northbound.resource.value.Gateway;
 import io.heddle.v1.Acl;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
@@ -33,24 +33,27 @@ record Party(
   }
 
   /** Empty if there is none, or if other clients have deleted some of its rows. */
-static Optional<Party> find(Rows rows, String name) {
-  try {
-    return Optional.of(read(rows, name));
-  } catch (CommandFailure absent) {
-    return Optional.empty();
+  static Optional<Party> find(Rows rows, String name) {
+    try {
+      return Optional.of(read(rows, name));
+    } catch (CommandFailure absent) {
+      return Optional.empty();
+    }
   }
-}
 
-static Mark sortOfTarget(Acl acl) {
-  return Stream.of(Mark.PORT, Mark.GROUP).filter(sort -> !sort.in(acl).isEmpty()).findFirst().orElse(Mark.NETWORK);
-}
+  static Mark sortOfTarget(Acl acl) {
+    return Stream.of(Mark.PORT, Mark.GROUP)
+        .filter(sort -> !sort.in(acl).isEmpty())
+        .findFirst()
+        .orElse(Mark.NETWORK);
+  }
 
-/** The name of the target of a rule's ACL. */
-static String target(Acl acl) {
-  return sortOfTarget(acl).in(acl);
-}
+  /** The name of the target of a rule's ACL. */
+  static String target(Acl acl) {
+    return sortOfTarget(acl).in(acl);
+  }
 
-private static Party lookUp(Rows rows, String name) {
+  private static Party lookUp(Rows rows, String name) {
     if (!rows.where(LogicalSwitch.class, "name", name).isEmpty()) {
       var network = Network.read(rows, name);
       var selector = "@" + network.group(rows).row().getName();
@@ -94,35 +97,37 @@ private static Party lookUp(Rows rows, String name) {
     return network.map(own -> Gateway.ofVersion(own.gateways(), ipv6).isPresent()).orElse(true);
   }
 
-/** Whether the two may have ports in one network. */
-boolean mayShareLink(Party other) {
-  return network.isEmpty() || other.network.isEmpty() || parent.equals(other.parent);
-}
+  /** Whether the two may have ports in one network. */
+  boolean mayShareLink(Party other) {
+    return network.isEmpty() || other.network.isEmpty() || parent.equals(other.parent);
+  }
 
-/** Makes it the target of an ACL. */
-Acl.Builder attach(Acl.Builder acl) {
-  network.ifPresent(own -> acl.putExternalIds(Mark.NETWORK.key(), own.name()));
-  return hold(acl).putExternalIds(sort.key(), name);
-}
+  /** Makes it the target of an ACL. */
+  Acl.Builder attach(Acl.Builder acl) {
+    network.ifPresent(own -> acl.putExternalIds(Mark.NETWORK.key(), own.name()));
+    return hold(acl).putExternalIds(sort.key(), name);
+  }
 
-/** Makes its switch or port group the only parent of an ACL. */
-Acl.Builder hold(Acl.Builder acl) {
-  acl.clearSwitches().clearPortGroups();
-  return network.isPresent() ? acl.addSwitches(parent) : acl.addPortGroups(parent);
-}
+  /** Makes its switch or port group the only parent of an ACL. */
+  Acl.Builder hold(Acl.Builder acl) {
+    acl.clearSwitches().clearPortGroups();
+    return network.isPresent() ? acl.addSwitches(parent) : acl.addPortGroups(parent);
+  }
 
-/** The ACLs of resources that have this target. */
-static List<Stored<Acl>> acls(Mark sort, String name, Rows rows) {
-  var near =
-      sort == Mark.GROUP
-          ? Groups.row(rows, name).stream().flatMap(group -> rows.where(Acl.class, "port_groups", group.uuid()).stream())
-          : rows.marked(Acl.class, sort, name).stream();
-  return near.filter(acl -> sortOfTarget(acl.row()) == sort && acl.id(sort).equals(name)).toList();
-}
+  /** The ACLs of resources that have this target. */
+  static List<Stored<Acl>> acls(Mark sort, String name, Rows rows) {
+    var near =
+        sort == Mark.GROUP
+            ? Groups.row(rows, name).stream()
+                .flatMap(group -> rows.where(Acl.class, "port_groups", group.uuid()).stream())
+            : rows.marked(Acl.class, sort, name).stream();
+    return near.filter(acl -> sortOfTarget(acl.row()) == sort && acl.id(sort).equals(name))
+        .toList();
+  }
 
-static List<Port> ports(Mark sort, String name, Rows rows) {
-  return sort == Mark.GROUP
-      ? Groups.row(rows, name).stream().flatMap(group -> Groups.members(group, rows)).toList()
-      : rows.marked(LogicalSwitchPort.class, sort, name).stream().map(Port::new).toList();
-}
+  static List<Port> ports(Mark sort, String name, Rows rows) {
+    return sort == Mark.GROUP
+        ? Groups.row(rows, name).stream().flatMap(group -> Groups.members(group, rows)).toList()
+        : rows.marked(LogicalSwitchPort.class, sort, name).stream().map(Port::new).toList();
+  }
 }

@@ -17,7 +17,7 @@ enum Phase {
   /** Deletes switches and routers, once all that stays has moved away from them. */
   LEFTOVERS,
   /** The {@link ImpliedRows}. */
-IMPLIED,
-/** Judges the result, so that two resources can swap addresses. */
+  IMPLIED,
+  /** Judges the result, so that two resources can swap addresses. */
   CHECKS
 }

@@ -1,9 +1,9 @@
 package io.heddle.northbound.resource;
 
-import io.heddle.northbound.resource.value.Addresses;
 import io.heddle.model.net.Address;
 import io.heddle.model.schema.SelectedRows;
 import io.heddle.northbound.command.CommandFailure;
+import io.heddle.northbound.resource.value.Addresses;
 import io.heddle.v1.LogicalSwitchPort;
 import java.util.List;
 import java.util.Optional;

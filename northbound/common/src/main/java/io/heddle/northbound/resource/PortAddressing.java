@@ -1,15 +1,15 @@
 package io.heddle.northbound.resource;
 
 import com.google.common.base.Splitter;
-import io.heddle.northbound.resource.value.Addresses;
-import io.heddle.northbound.resource.value.Gateway;
-import io.heddle.northbound.resource.value.Fields;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.model.schema.SelectedRows;
 import io.heddle.northbound.command.CommandFailure;
 import io.heddle.northbound.command.CommandFailure.Reason;
+import io.heddle.northbound.resource.value.Addresses;
+import io.heddle.northbound.resource.value.Fields;
+import io.heddle.northbound.resource.value.Gateway;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
@@ -153,25 +153,34 @@ record PortAddressing(String name, Port present, Network network, String recorde
     return List.copyOf(entries);
   }
 
-  /** The entries of port_security for the addresses of virtual ports that this one is a parent of. */
-Stream<String> forVirtualIps() {
-  return present.stored().row().getPortSecurityList().stream()
-      .filter(entry -> draft.rights().exact())
-      .filter(entry -> {
-        var ips = Addresses.in(List.of(entry));
-        return !ips.isEmpty() && ips.stream().allMatch(this::isVirtualIp);
-      });
-}
+  /**
+   * The entries of port_security for the addresses of virtual ports that this one is a parent of.
+   */
+  Stream<String> forVirtualIps() {
+    return present.stored().row().getPortSecurityList().stream()
+        .filter(entry -> draft.rights().exact())
+        .filter(
+            entry -> {
+              var ips = Addresses.in(List.of(entry));
+              return !ips.isEmpty() && ips.stream().allMatch(this::isVirtualIp);
+            });
+  }
 
-private boolean isVirtualIp(Address address) {
-  return draft.rows().ports(network.uuid(), address)
-      .map(port -> port.stored().row())
-      .filter(port -> port.getType().equals("virtual"))
-      .flatMap(port -> Splitter.on(',').trimResults().splitToStream(port.getOptionsOrDefault("virtual-parents", "")))
-      .anyMatch(present.ifaceId()::equals);
-}
+  private boolean isVirtualIp(Address address) {
+    return draft
+        .rows()
+        .ports(network.uuid(), address)
+        .map(port -> port.stored().row())
+        .filter(port -> port.getType().equals("virtual"))
+        .flatMap(
+            port ->
+                Splitter.on(',')
+                    .trimResults()
+                    .splitToStream(port.getOptionsOrDefault("virtual-parents", "")))
+        .anyMatch(present.ifaceId()::equals);
+  }
 
-private boolean replacesAddress(List<Address> ips) {
+  private boolean replacesAddress(List<Address> ips) {
     var held = present.addresses();
     return Stream.of(false, true)
         .flatMap(ipv6 -> Addresses.ofVersion(held, ipv6).stream())

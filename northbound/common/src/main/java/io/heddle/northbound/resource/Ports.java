@@ -1,11 +1,11 @@
 package io.heddle.northbound.resource;
 
-import io.heddle.northbound.resource.value.Addresses;
-import io.heddle.northbound.resource.value.Fields;
-import io.heddle.northbound.resource.value.Claims;
 import io.heddle.model.net.Address;
 import io.heddle.northbound.command.CommandFailure;
 import io.heddle.northbound.command.CommandFailure.Reason;
+import io.heddle.northbound.resource.value.Addresses;
+import io.heddle.northbound.resource.value.Claims;
+import io.heddle.northbound.resource.value.Fields;
 import io.heddle.v1.Acl;
 import io.heddle.v1.DhcpOptions;
 import io.heddle.v1.GroupResource;
@@ -78,7 +78,8 @@ final class Ports implements ResourceKind<PortResource> {
         .setMac(port.mac().map(Address::toString).orElse(""))
         .setLibvirt(!port.ifaceId().equals(port.name()))
         .setPortSecurity(stored.row().getPortSecurityCount() > 0)
-        .setIfaceId(port.ifaceId()).addAllSharedWith(Consent.sharedWith(stored.row()))
+        .setIfaceId(port.ifaceId())
+        .addAllSharedWith(Consent.sharedWith(stored.row()))
         .setUp(stored.row().getUp())
         .build();
   }
@@ -160,7 +161,10 @@ final class Ports implements ResourceKind<PortResource> {
           old.row().getPortSecurityCount() == 0
               ? port.getAddressesList()
               : leased.entries(old.row().getPortSecurityList(), lease));
-leased.forVirtualIps().filter(entry -> !port.getPortSecurityList().contains(entry)).forEach(port::addPortSecurity);
+      leased
+          .forVirtualIps()
+          .filter(entry -> !port.getPortSecurityList().contains(entry))
+          .forEach(port::addPortSecurity);
     }
     if (draft.records(old, ADDRESSES)) {
       port.putExternalIds(ADDRESSES, Addresses.text(lease)).putExternalIds(SECURITY, "" + secure);
@@ -174,7 +178,8 @@ leased.forVirtualIps().filter(entry -> !port.getPortSecurityList().contains(entr
       draft.note("port " + name + " stays disabled");
     }
     Consent.write(wanted.getSharedWithList(), port::putExternalIds, port::removeExternalIds, draft);
-setIfaceId(wanted, present, network, port, draft); join(network, present, port, draft);
+    setIfaceId(wanted, present, network, port, draft);
+    join(network, present, port, draft);
     draft.save(old, port);
     boolean readdressed = !port.getAddressesList().equals(old.row().getAddressesList());
     if (readdressed) {
@@ -269,8 +274,9 @@ setIfaceId(wanted, present, network, port, draft); join(network, present, port, 
     rows.marked(Nat.class, Mark.PORT, name).forEach(nat -> draft.follow(FloatingIps.key(nat)));
     Services.using(present, draft.base())
         .forEach(service -> draft.follow(ServiceResource.newBuilder().setName(service).build()));
-Groups.of(present.stored().row(), rows).forEach(group -> draft.follow(GroupResource.newBuilder().setName(group).build()));
-}
+    Groups.of(present.stored().row(), rows)
+        .forEach(group -> draft.follow(GroupResource.newBuilder().setName(group).build()));
+  }
 
   @Override
   public void checkPlace(PortResource wanted, PortResource present, Rows rows) {

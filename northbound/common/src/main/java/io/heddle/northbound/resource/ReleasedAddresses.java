@@ -1,21 +1,21 @@
 package io.heddle.northbound.resource;
 
-import com.google.common.collect.Multimap;
 import com.google.common.collect.LinkedHashMultimap;
+import com.google.common.collect.Multimap;
 import com.google.common.primitives.Longs;
+import com.google.protobuf.Message;
 import io.heddle.model.net.Address;
-import io.heddle.northbound.resource.value.Addresses;
 import io.heddle.model.state.Change;
+import io.heddle.northbound.resource.value.Addresses;
+import io.heddle.v1.LoadBalancer;
+import io.heddle.v1.LogicalRouterPort;
+import io.heddle.v1.LogicalSwitch;
+import io.heddle.v1.Nat;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
-import io.heddle.v1.LoadBalancer;
-import io.heddle.v1.LogicalRouterPort;
-import io.heddle.v1.LogicalSwitch;
 import java.util.Map;
-import com.google.protobuf.Message;
-import io.heddle.v1.Nat;
 import java.util.Objects;
 
 /**
@@ -61,7 +61,8 @@ final class ReleasedAddresses {
   }
 
   private static String uplink(String router, Rows rows) {
-    return Router.outside(rows.marked(LogicalRouterPort.class, Mark.ROUTER, router)).id(Mark.UPLINK);
+    return Router.outside(rows.marked(LogicalRouterPort.class, Mark.ROUTER, router))
+        .id(Mark.UPLINK);
   }
 
   private static void record(String name, Collection<Address> addresses, Draft draft) {

@@ -1,16 +1,16 @@
 package io.heddle.northbound.resource;
 
-import java.util.ArrayList;
-import io.heddle.v1.PortResource;
-import io.heddle.northbound.resource.value.Fields;
 import com.google.protobuf.Message;
 import io.heddle.model.schema.ModelLimits;
 import io.heddle.northbound.command.CommandFailure;
+import io.heddle.northbound.resource.value.Fields;
 import io.heddle.v1.NetworkResource;
+import io.heddle.v1.PortResource;
 import io.heddle.v1.Resource;
 import io.heddle.v1.ResourceChange;
 import io.heddle.v1.ResourceChange.Action;
 import io.heddle.v1.RuleResource;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -26,10 +26,10 @@ final class Request {
   private final Map<String, Entry> removed = new LinkedHashMap<>();
 
   /** The names of the pruned ports that are up. */
-private final List<String> pruned = new ArrayList<>();
+  private final List<String> pruned = new ArrayList<>();
 
-/**
- * @param label begins error messages, unless it is empty
+  /**
+   * @param label begins error messages, unless it is empty
    * @param replaces whether the resource is among the absent ones too
    */
   record Entry(Resources.Typed<?> resource, String label, String owner, boolean replaces) {}
@@ -46,11 +46,12 @@ private final List<String> pruned = new ArrayList<>();
     }
     read("absent", change.getAbsentList(), one -> remove(one, false));
     if (change.getPrune()) {
-      Resources.kinds().flatMap(kind -> kind.remains(base)).forEach(this::prune); }
-Dependents.refuse(
-    "pruning would remove ports that are up",
-    pruned.stream().filter(any -> !change.getForce()),
-    "check the file's owner, and list them in absent or give --force");
+      Resources.kinds().flatMap(kind -> kind.remains(base)).forEach(this::prune);
+    }
+    Dependents.refuse(
+        "pruning would remove ports that are up",
+        pruned.stream().filter(any -> !change.getForce()),
+        "check the file's owner, and list them in absent or give --force");
   }
 
   static boolean deletes(ResourceChange change) {
@@ -103,11 +104,14 @@ Dependents.refuse(
   }
 
   private void write(Entry entry) {
-if (change.getAction() == Action.DECLARE && !change.getPrune() && entry.resource.wanted() instanceof RuleResource rule && rule.getName().isEmpty()) {
-  throw CommandFailure.invalid(
-      "without pruning, a rule needs a name, so that an edit replaces it; add \"name: %s\""
-          .formatted(new Rules().name(rule)));
-}
+    if (change.getAction() == Action.DECLARE
+        && !change.getPrune()
+        && entry.resource.wanted() instanceof RuleResource rule
+        && rule.getName().isEmpty()) {
+      throw CommandFailure.invalid(
+          "without pruning, a rule needs a name, so that an edit replaces it; add \"name: %s\""
+              .formatted(new Rules().name(rule)));
+    }
     written.merge(entry.resource.subject(), entry, this::combine);
   }
 
@@ -157,9 +161,11 @@ if (change.getAction() == Action.DECLARE && !change.getPrune() && entry.resource
     var subject = present.subject();
     if (!writes(subject) && present.owner(base.unrecorded()).equals(change.getOwner())) {
       var entry = new Entry(present, "pruning " + subject, change.getOwner(), false);
-if (removed.putIfAbsent(subject, entry) == null && present.wanted() instanceof PortResource port && port.getUp()) {
-  pruned.add(port.getName());
-}
+      if (removed.putIfAbsent(subject, entry) == null
+          && present.wanted() instanceof PortResource port
+          && port.getUp()) {
+        pruned.add(port.getName());
+      }
     }
   }
 
@@ -175,11 +181,11 @@ if (removed.putIfAbsent(subject, entry) == null && present.wanted() instanceof P
   }
 
   /** Whether the change writes or removes a resource by its own wish. */
-boolean names(String subject) {
-  return writes(subject) || removed.containsKey(subject);
-}
+  boolean names(String subject) {
+    return writes(subject) || removed.containsKey(subject);
+  }
 
-/** The requested fields of a resource, if the change writes it. */
+  /** The requested fields of a resource, if the change writes it. */
   Optional<Message> wanted(String subject) {
     return Optional.ofNullable(written.get(subject)).map(entry -> entry.resource.wanted());
   }

@@ -1,11 +1,11 @@
 package io.heddle.northbound.resource;
 
-import io.heddle.northbound.resource.value.Fields;
 import io.heddle.model.schema.ModelLimits;
 import io.heddle.model.schema.SelectedRows;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
 import io.heddle.northbound.command.CommandFailure;
+import io.heddle.northbound.resource.value.Fields;
 import io.heddle.v1.ChangePlan;
 import io.heddle.v1.Precondition;
 import io.heddle.v1.Receipt;
@@ -70,16 +70,17 @@ public record ResourceCommit(Transaction transaction, ResourceResult result, Sna
   public static ResourceCommit of(ResourceChange change, Snapshot base, Supplier<UUID> uuids) {
     var rows = new Rows(base);
     var declaration = new Declaration(new Request(change, rows), rows, uuids);
-declaration.run();
-return new ResourceCommit(
-    transaction(declaration),
-    result(change, declaration.rows().snapshot()).addAllNotes(declaration.notes()).build(),
-    declaration.rows().snapshot());
-}
+    declaration.run();
+    return new ResourceCommit(
+        transaction(declaration),
+        result(change, declaration.rows().snapshot()).addAllNotes(declaration.notes()).build(),
+        declaration.rows().snapshot());
+  }
 
-static Transaction transaction(Declaration declaration) {
-var change = declaration.request().change();
-var transaction = Transaction.newBuilder()
+  static Transaction transaction(Declaration declaration) {
+    var change = declaration.request().change();
+    var transaction =
+        Transaction.newBuilder()
             .setRequestId(change.getRequestId())
             .setConfirmWithinSeconds(change.getConfirmWithinSeconds())
             .setKeepObserved(change.getKeepObserved())
@@ -117,7 +118,9 @@ var transaction = Transaction.newBuilder()
         .map(own -> OtherClients.staying(new Rows(after).unrecorded(), own))
         .filter(foreign -> foreign.getAdded() > 0)
         .ifPresent(explained::setForeignRows);
-Fields.given(owner).map(own -> AddedAccess.of(new Rows(after).unrecorded(), own)).ifPresent(explained::addAllAddedAccess);
+    Fields.given(owner)
+        .map(own -> AddedAccess.of(new Rows(after).unrecorded(), own))
+        .ifPresent(explained::addAllAddedAccess);
     return explained.build();
   }
 

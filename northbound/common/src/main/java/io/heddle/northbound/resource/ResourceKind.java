@@ -1,8 +1,8 @@
 package io.heddle.northbound.resource;
 
-import io.heddle.northbound.resource.value.Claims;
 import com.google.protobuf.Message;
 import io.heddle.northbound.command.CommandFailure;
+import io.heddle.northbound.resource.value.Claims;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;

@@ -1,18 +1,18 @@
 package io.heddle.northbound.resource;
 
-import io.heddle.v1.Acl;
-import java.util.concurrent.atomic.AtomicInteger;
 import io.heddle.model.problem.Impact;
-import java.util.List;
-import io.heddle.v1.LogicalSwitch;
-import java.util.Optional;
 import io.heddle.model.problem.Problem;
-import io.heddle.v1.ResourceChange;
 import io.heddle.model.state.Snapshot;
-import java.nio.charset.StandardCharsets;
-import java.util.function.Supplier;
+import io.heddle.v1.Acl;
+import io.heddle.v1.LogicalSwitch;
+import io.heddle.v1.ResourceChange;
 import io.heddle.v1.Transaction;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 
 /**
  * Gives the networks and rules of earlier releases their {@link ImpliedRows}. The rows themselves
@@ -57,7 +57,9 @@ public final class ResourceUpgrade {
   public static Problem problem(Acl acl) {
     var target = Party.target(acl);
     var rule = Mark.RULE.in(acl);
-    return new Problem(Impact.SECURITY, "Acl",
+    return new Problem(
+        Impact.SECURITY,
+        "Acl",
         rule,
         ("leaves %s open for all %s connections, so its allow rules restrict nothing; add the rules"
                 + " that it lacks, and run: heddlectl rule remove %s")

@@ -1,13 +1,13 @@
 package io.heddle.northbound.resource;
 
-import io.heddle.v1.Acl;
-import io.heddle.v1.Nat;
-import io.heddle.northbound.resource.value.Fields;
 import com.google.protobuf.Message;
 import io.heddle.model.state.Snapshot;
 import io.heddle.northbound.command.CommandFailure;
+import io.heddle.northbound.resource.value.Fields;
+import io.heddle.v1.Acl;
 import io.heddle.v1.FloatingResource;
 import io.heddle.v1.GroupResource;
+import io.heddle.v1.Nat;
 import io.heddle.v1.NetworkResource;
 import io.heddle.v1.PortResource;
 import io.heddle.v1.Resource;
@@ -116,17 +116,17 @@ public final class Resources {
   }
 
   /** The rule or floating IP of a row. These are removed together with their port or target. */
-static Optional<Typed<?>> dependent(Message row) {
-  return switch (row) {
-    case Acl acl when Rules.isOwn(acl) ->
-        Optional.of(typed(RuleResource.newBuilder().setName(Mark.RULE.in(acl)).build()));
-    case Nat nat when !Mark.PORT.in(nat).isEmpty() ->
-        Optional.of(typed(FloatingIps.key(new Stored<>("", nat))));
-    default -> Optional.empty();
-  };
-}
+  static Optional<Typed<?>> dependent(Message row) {
+    return switch (row) {
+      case Acl acl when Rules.isOwn(acl) ->
+          Optional.of(typed(RuleResource.newBuilder().setName(Mark.RULE.in(acl)).build()));
+      case Nat nat when !Mark.PORT.in(nat).isEmpty() ->
+          Optional.of(typed(FloatingIps.key(new Stored<>("", nat))));
+      default -> Optional.empty();
+    };
+  }
 
-/** An empty resource of each kind. */
+  /** An empty resource of each kind. */
   static Stream<Typed<?>> kinds() {
     return Resource.getDescriptor().getRealOneofs().get(0).getFields().stream()
         .map(field -> typed((Message) Resource.getDefaultInstance().getField(field)));

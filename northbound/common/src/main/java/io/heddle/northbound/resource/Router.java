@@ -1,10 +1,10 @@
 package io.heddle.northbound.resource;
 
-import io.heddle.northbound.resource.value.Addresses;
-import io.heddle.northbound.resource.value.Gateway;
-import io.heddle.northbound.resource.value.Fields;
 import io.heddle.model.net.Prefix;
 import io.heddle.northbound.command.CommandFailure;
+import io.heddle.northbound.resource.value.Addresses;
+import io.heddle.northbound.resource.value.Fields;
+import io.heddle.northbound.resource.value.Gateway;
 import io.heddle.v1.LoadBalancer;
 import io.heddle.v1.LoadBalancerGroup;
 import io.heddle.v1.LogicalRouter;

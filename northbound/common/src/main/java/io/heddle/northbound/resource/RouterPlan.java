@@ -1,12 +1,12 @@
 package io.heddle.northbound.resource;
 
-import io.heddle.northbound.resource.value.Addresses;
-import io.heddle.northbound.resource.value.Gateway;
-import io.heddle.northbound.resource.value.Fields;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
 import io.heddle.model.net.Prefix;
 import io.heddle.northbound.command.CommandFailure;
+import io.heddle.northbound.resource.value.Addresses;
+import io.heddle.northbound.resource.value.Fields;
+import io.heddle.northbound.resource.value.Gateway;
 import io.heddle.v1.HaChassisGroup;
 import io.heddle.v1.LoadBalancerGroup;
 import io.heddle.v1.LogicalRouter;
@@ -232,9 +232,11 @@ final class RouterPlan {
   }
 
   /** The name of the uplink's port that leads to a router. */
-static String linkName(String uplink, String router) { return uplink + "-" + router; }
+  static String linkName(String uplink, String router) {
+    return uplink + "-" + router;
+  }
 
-/** Default routes of other clients stay, beside the one through the uplink or instead of it. */
+  /** Default routes of other clients stay, beside the one through the uplink or instead of it. */
   private void writeRoutes(Uplink uplink, Draft draft) {
     var routes = defaultRoutes(draft.rows(), uuid);
     var port = Router.outside(draft.base().where(LogicalRouterPort.class, "logical_router", uuid));

@@ -1,16 +1,16 @@
 package io.heddle.northbound.resource;
 
-import java.util.regex.Pattern;
-import io.heddle.northbound.resource.value.Addresses;
-import io.heddle.northbound.resource.value.Gateway;
 import com.google.common.base.Splitter;
 import io.heddle.model.net.Prefix;
 import io.heddle.northbound.command.CommandFailure;
+import io.heddle.northbound.resource.value.Addresses;
+import io.heddle.northbound.resource.value.Gateway;
 import io.heddle.v1.Acl;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -26,7 +26,7 @@ public record Rule(Verdict verdict, Protocol protocol, Optional<String> ports, b
 
   private static final int LOWEST_PRIORITY = 1000;
   private static final int DHCP_PRIORITY = 4000;
-private static final Pattern ALL = Pattern.compile("\\w+port == \\S+ && ip");
+  private static final Pattern ALL = Pattern.compile("\\w+port == \\S+ && ip");
 
   /** Of otherwise equal rules, the one with the highest rank wins. */
   public enum Verdict {
@@ -101,26 +101,28 @@ private static final Pattern ALL = Pattern.compile("\\w+port == \\S+ && ip");
   }
 
   static boolean isOutgoing(Acl acl) {
-  return acl.getDirection().equals("from-lport");
-}
+    return acl.getDirection().equals("from-lport");
+  }
 
-static boolean restricts(Acl acl) {
-  return acl.getAction().equals(Verdict.DENY.action) || acl.getAction().equals(Verdict.REJECT.action);
-}
+  static boolean restricts(Acl acl) {
+    return acl.getAction().equals(Verdict.DENY.action)
+        || acl.getAction().equals(Verdict.REJECT.action);
+  }
 
-/** Whether an ACL is about all connections of its target. */
-static boolean matchesAll(Acl acl) {
-  return ALL.matcher(acl.getMatch()).matches();
-}
+  /** Whether an ACL is about all connections of its target. */
+  static boolean matchesAll(Acl acl) {
+    return ALL.matcher(acl.getMatch()).matches();
+  }
 
-/** Returns a stored ACL with the decisive fields of a computed one. Its logging stays. */
+  /** Returns a stored ACL with the decisive fields of a computed one. Its logging stays. */
   static Acl.Builder onto(Acl stored, Acl.Builder wanted) {
     return stored.toBuilder()
         .clearSwitches()
         .clearPortGroups()
         .clearPriority()
         .clearTier()
-        .removeOptions("apply-after-lb").removeExternalIds(DefaultDeny.LEFT_OPEN)
+        .removeOptions("apply-after-lb")
+        .removeExternalIds(DefaultDeny.LEFT_OPEN)
         .removeExternalIds(Mark.NETWORK.key())
         .removeExternalIds(Mark.PORT.key())
         .removeExternalIds(Mark.GROUP.key())
@@ -157,7 +159,7 @@ static boolean matchesAll(Acl acl) {
   /** The inverse of {@link #acl}. Empty if another client has changed the ACL beyond that. */
   static Optional<Rule> of(Acl acl) {
     var action = ResourceUpgrade.leavesOpen(acl) ? Verdict.ALLOW.action : acl.getAction();
-var last = acl.getMatch().replaceFirst(".* && ", "");
+    var last = acl.getMatch().replaceFirst(".* && ", "");
     var numbers =
         last.replaceAll(" <= \\w+.dst <= ", "-")
             .replaceAll("\\w+.dst == |[()]", "")
@@ -170,10 +172,7 @@ var last = acl.getMatch().replaceFirst(".* && ", "");
     return Stream.of(Verdict.values())
         .filter(one -> one.action.equals(action))
         .findFirst()
-        .flatMap(
-            verdict ->
-                protocol.map(
-                    own -> new Rule(verdict, own, ports, isOutgoing(acl))));
+        .flatMap(verdict -> protocol.map(own -> new Rule(verdict, own, ports, isOutgoing(acl))));
   }
 
   /** Outgoing rules see the back end, so that a service's address does not bypass them. */

@@ -1,17 +1,17 @@
 package io.heddle.northbound.resource;
 
-import io.heddle.model.schema.ModelLimits;
 import com.google.common.base.CharMatcher;
-import io.heddle.v1.ResourceChange.Action;
-import io.heddle.northbound.resource.value.Addresses;
-import io.heddle.northbound.resource.value.Fields;
 import com.google.common.base.Splitter;
 import io.heddle.model.net.Prefix;
 import io.heddle.model.schema.ExternalIds;
+import io.heddle.model.schema.ModelLimits;
 import io.heddle.northbound.command.CommandFailure;
 import io.heddle.northbound.command.CommandFailure.Reason;
+import io.heddle.northbound.resource.value.Addresses;
+import io.heddle.northbound.resource.value.Fields;
 import io.heddle.v1.Acl;
 import io.heddle.v1.AclOrBuilder;
+import io.heddle.v1.ResourceChange.Action;
 import io.heddle.v1.RuleResource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -31,51 +31,60 @@ final class Rules implements ResourceKind<RuleResource> {
   static final String ANY = "any";
   private static final int NAME_LENGTH = 63;
 
-/** Maximum product of the numbers of a rule's targets, other ends and port ranges. */
-private static final int COMBINATIONS = 1_000_000;
+  /** Maximum product of the numbers of a rule's targets, other ends and port ranges. */
+  private static final int COMBINATIONS = 1_000_000;
 
   @Override
   public Phase phase() {
     return Phase.RULES;
   }
 
-@Override
-public Stream<RuleResource> remains(RuleResource selection, Rows rows) {
-  return names(rows.all(Acl.class)).sorted().map(name -> RuleResource.newBuilder().setName(name).build());
-}
-
-@Override
-public Stream<RuleResource> all(RuleResource selection, Rows rows) {
-  return remains(selection, rows).flatMap(rule -> find(rule, rows).stream());
-}
-
-private static Stream<String> names(List<Stored<Acl>> acls) {
-  return acls.stream().flatMap(acl -> Fields.given(acl.id(Mark.RULE)).stream()).distinct();
-}
-
-/** Whether an ACL describes a rule. The {@link ImpliedRows} follow from these. */
-static boolean isOwn(Acl acl) {
-  return !Mark.RULE.in(acl).isEmpty() && !ImpliedRows.has(acl);
-}
-
-static List<Stored<Acl>> ownAcls(String rule, Rows rows) {
-  return rows.marked(Acl.class, Mark.RULE, rule).stream().filter(acl -> isOwn(acl.row())).toList();
-}
-
-/** The rules that have a port, group or network at either end. */
-static Stream<String> about(String name, Rows rows) {
-  return Stream.concat(
-      names(naming(rows, name)),
-      Stream.of(Mark.PORT, Mark.GROUP, Mark.NETWORK).flatMap(sort -> names(Party.acls(sort, name, rows))));
-}
-
-@Override
-public Optional<RuleResource> find(RuleResource wanted, Rows rows) {
-  var name = name(wanted);
-  var acls = ownAcls(name, rows).stream().map(Stored::row).sorted(Comparator.comparing(Acl::getMatch)).toList();
-  if (acls.isEmpty()) {
-    return Optional.empty();
+  @Override
+  public Stream<RuleResource> remains(RuleResource selection, Rows rows) {
+    return names(rows.all(Acl.class))
+        .sorted()
+        .map(name -> RuleResource.newBuilder().setName(name).build());
   }
+
+  @Override
+  public Stream<RuleResource> all(RuleResource selection, Rows rows) {
+    return remains(selection, rows).flatMap(rule -> find(rule, rows).stream());
+  }
+
+  private static Stream<String> names(List<Stored<Acl>> acls) {
+    return acls.stream().flatMap(acl -> Fields.given(acl.id(Mark.RULE)).stream()).distinct();
+  }
+
+  /** Whether an ACL describes a rule. The {@link ImpliedRows} follow from these. */
+  static boolean isOwn(Acl acl) {
+    return !Mark.RULE.in(acl).isEmpty() && !ImpliedRows.has(acl);
+  }
+
+  static List<Stored<Acl>> ownAcls(String rule, Rows rows) {
+    return rows.marked(Acl.class, Mark.RULE, rule).stream()
+        .filter(acl -> isOwn(acl.row()))
+        .toList();
+  }
+
+  /** The rules that have a port, group or network at either end. */
+  static Stream<String> about(String name, Rows rows) {
+    return Stream.concat(
+        names(naming(rows, name)),
+        Stream.of(Mark.PORT, Mark.GROUP, Mark.NETWORK)
+            .flatMap(sort -> names(Party.acls(sort, name, rows))));
+  }
+
+  @Override
+  public Optional<RuleResource> find(RuleResource wanted, Rows rows) {
+    var name = name(wanted);
+    var acls =
+        ownAcls(name, rows).stream()
+            .map(Stored::row)
+            .sorted(Comparator.comparing(Acl::getMatch))
+            .toList();
+    if (acls.isEmpty()) {
+      return Optional.empty();
+    }
     var found =
         RuleResource.newBuilder()
             .setName(name)
@@ -91,8 +100,7 @@ public Optional<RuleResource> find(RuleResource wanted, Rows rows) {
                     .setProtocol("" + rule.protocol()));
     var peer = joined(acls, acl -> acl.getExternalIdsOrDefault(Rule.PEER, ANY));
     return Optional.of(
-        (Rule.isOutgoing(acls.get(0)) ? found.setTo(peer) : found.setFrom(peer))
-            .build());
+        (Rule.isOutgoing(acls.get(0)) ? found.setTo(peer) : found.setFrom(peer)).build());
   }
 
   @Override
@@ -133,7 +141,14 @@ public Optional<RuleResource> find(RuleResource wanted, Rows rows) {
 
   /** Deletes the ACLs of a deleted target. Rules that the change writes get their new one later. */
   static void deleteWithTarget(Draft draft, List<Stored<Acl>> acls) {
-    for (var acl : acls) { var rule = acl.id(Mark.RULE); if (ImpliedRows.has(acl.row())) { draft.delete(acl); } else { draft.deleteOther(rule.isEmpty() ? "the ACL " + acl.uuid() : "rule " + rule, acl); } }
+    for (var acl : acls) {
+      var rule = acl.id(Mark.RULE);
+      if (ImpliedRows.has(acl.row())) {
+        draft.delete(acl);
+      } else {
+        draft.deleteOther(rule.isEmpty() ? "the ACL " + acl.uuid() : "rule " + rule, acl);
+      }
+    }
   }
 
   @Override
@@ -141,7 +156,9 @@ public Optional<RuleResource> find(RuleResource wanted, Rows rows) {
     var rows = draft.rows();
     var name = name(request);
     var present = find(request, rows);
-    var wanted = draft.rights().follows() ? present.orElse(request) : request; draft.whole().implyRule(name); if (draft.rights().follows() && (present.isEmpty() || !mustFollow(wanted, draft))) {
+    var wanted = draft.rights().follows() ? present.orElse(request) : request;
+    draft.whole().implyRule(name);
+    if (draft.rights().follows() && (present.isEmpty() || !mustFollow(wanted, draft))) {
       return;
     }
     var acls = acls(wanted, rows, draft);
@@ -160,15 +177,18 @@ public Optional<RuleResource> find(RuleResource wanted, Rows rows) {
       if (old == null) {
         old = new Stored<>("", Acl.getDefaultInstance());
         Fields.given(owner).ifPresent(own -> acl.putExternalIds(ExternalIds.OWNER, own));
-if (ImpliedRows.areWritten(rows)) { acl.putExternalIds(ImpliedRows.COMPLETE, "true"); }
+        if (ImpliedRows.areWritten(rows)) {
+          acl.putExternalIds(ImpliedRows.COMPLETE, "true");
+        }
       }
       draft.save(old, Rule.onto(old.row(), acl));
     }
     spare.forEach(draft::delete);
     if (present.isEmpty()) {
       draft.note("the rule is called " + name);
-      }
-Fields.split("target", wanted.getTarget()).forEach(target -> Consent.checkTarget(target, draft));
+    }
+    Fields.split("target", wanted.getTarget())
+        .forEach(target -> Consent.checkTarget(target, draft));
   }
 
   /**
@@ -254,15 +274,16 @@ Fields.split("target", wanted.getTarget()).forEach(target -> Consent.checkTarget
     }
     var rights = draft.rights();
     var former = String.join(", ", left);
-boolean file = draft.whole().request().change().getAction() == Action.DECLARE;
-if (!rights.rebuilds() && (file || !rights.former().isEmpty())) {
+    boolean file = draft.whole().request().change().getAction() == Action.DECLARE;
+    if (!rights.rebuilds() && (file || !rights.former().isEmpty())) {
       throw CommandFailure.refused(
           Reason.EXISTS,
           "the rule %s exists for %s; give this rule another name, or remove that one first"
               .formatted(present.getName(), former));
     }
-draft.note("the rule %s moves from %s to %s".formatted(present.getName(), former, wanted.getTarget()));
-}
+    draft.note(
+        "the rule %s moves from %s to %s".formatted(present.getName(), former, wanted.getTarget()));
+  }
 
   @Override
   public void checkPlace(RuleResource wanted, RuleResource present, Rows rows) {
@@ -300,8 +321,9 @@ draft.note("the rule %s moves from %s to %s".formatted(present.getName(), former
             ? Fields.split("to", wanted.getTo())
             : wanted.hasFrom() ? Fields.split("from", wanted.getFrom()) : List.of(ANY);
     var targets = Fields.split("target", wanted.getTarget());
-checkSize((long) targets.size() * peers.size(), rule);
-var acls = new ArrayList<Acl.Builder>(); for (var text : targets) {
+    checkSize((long) targets.size() * peers.size(), rule);
+    var acls = new ArrayList<Acl.Builder>();
+    for (var text : targets) {
       var target = Party.read(rows, text);
       for (var peer : peers) {
         var ends =
@@ -319,23 +341,26 @@ var acls = new ArrayList<Acl.Builder>(); for (var text : targets) {
       }
     }
     Mark.RULE.checkName(name);
-if (rule.verdict() == Rule.Verdict.ALLOW && ownAcls(name, draft.base()).stream().anyMatch(acl -> ResourceUpgrade.leavesOpen(acl.row()))) {
-  acls.stream().filter(acl -> Rule.matchesAll(acl.build())).forEach(DefaultDeny::leavingOpen);
-}
-return acls;
+    if (rule.verdict() == Rule.Verdict.ALLOW
+        && ownAcls(name, draft.base()).stream()
+            .anyMatch(acl -> ResourceUpgrade.leavesOpen(acl.row()))) {
+      acls.stream().filter(acl -> Rule.matchesAll(acl.build())).forEach(DefaultDeny::leavingOpen);
+    }
+    return acls;
   }
 
   /** Each pair of a target and another end has an ACL with all port ranges. */
-private static void checkSize(long pairs, Rule rule) {
-  long ranges = rule.ports().map(text -> CharMatcher.is(',').countIn(text) + 1).orElse(1);
-  if (pairs > ModelLimits.OPERATIONS_PER_TRANSACTION || pairs * ranges > COMBINATIONS) {
-    throw CommandFailure.invalid(
-        ("the rule has %d pairs of a target and another end, and %d port ranges; the limits are %d pairs, and %d for their product with the ranges. Use groups or subnets")
-            .formatted(pairs, ranges, ModelLimits.OPERATIONS_PER_TRANSACTION, COMBINATIONS));
+  private static void checkSize(long pairs, Rule rule) {
+    long ranges = rule.ports().map(text -> CharMatcher.is(',').countIn(text) + 1).orElse(1);
+    if (pairs > ModelLimits.OPERATIONS_PER_TRANSACTION || pairs * ranges > COMBINATIONS) {
+      throw CommandFailure.invalid(
+          ("the rule has %d pairs of a target and another end, and %d port ranges; the limits are %d pairs, and %d for their product with the ranges. Use groups or subnets")
+              .formatted(pairs, ranges, ModelLimits.OPERATIONS_PER_TRANSACTION, COMBINATIONS));
+    }
   }
-}
 
-@Override public String name(RuleResource wanted) {
+  @Override
+  public String name(RuleResource wanted) {
     if (!wanted.getName().isEmpty()) {
       return wanted.getName();
     }
@@ -346,10 +371,10 @@ private static void checkSize(long pairs, Rule rule) {
     Fields.given(wanted.getFrom()).ifPresent(peer -> words.add("from-" + peer));
     Fields.given(wanted.getTo()).ifPresent(peer -> words.add("to-" + peer));
     return shortened(String.join("-", words).replaceAll("[^\\w.-]", "_"));
-}
+  }
 
-/** Fits a name into an ACL. */
-static String shortened(String name) {
+  /** Fits a name into an ACL. */
+  static String shortened(String name) {
     var hash = "-%08x".formatted(name.hashCode());
     return name.length() <= NAME_LENGTH
         ? name
@@ -380,9 +405,11 @@ static String shortened(String name) {
   private static void checkHostBits(String peer, Prefix subnet, Draft draft) {
     if (!Addresses.in(List.of(peer)).equals(List.of(subnet.network()))
         && !draft.rights().follows()) {
-throw CommandFailure.invalid("%s has host bits, and means all of %s; write that subnet, or the address alone".formatted(peer, subnet));
-}
-}
+      throw CommandFailure.invalid(
+          "%s has host bits, and means all of %s; write that subnet, or the address alone"
+              .formatted(peer, subnet));
+    }
+  }
 
   private static List<Rule.Peer> named(Rows rows, Party target, String peer) {
     if (peer.matches(".*[:/].*")) {

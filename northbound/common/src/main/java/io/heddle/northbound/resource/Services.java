@@ -1,8 +1,5 @@
 package io.heddle.northbound.resource;
 
-import io.heddle.northbound.resource.value.Addresses;
-import io.heddle.northbound.resource.value.Fields;
-import io.heddle.northbound.resource.value.Claims;
 import com.google.common.base.Splitter;
 import com.google.common.collect.HashMultimap;
 import com.google.common.collect.SetMultimap;
@@ -11,6 +8,9 @@ import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
 import io.heddle.northbound.command.CommandFailure;
 import io.heddle.northbound.command.CommandFailure.Reason;
+import io.heddle.northbound.resource.value.Addresses;
+import io.heddle.northbound.resource.value.Claims;
+import io.heddle.northbound.resource.value.Fields;
 import io.heddle.v1.LoadBalancer;
 import io.heddle.v1.LoadBalancerGroup;
 import io.heddle.v1.LoadBalancerHealthCheck;
@@ -267,8 +267,10 @@ final class Services implements ResourceKind<ServiceResource> {
     }
     own.forEach(draft::delete);
     attach(uuid, present.getRouter(), router.name(), draft);
-    Consent.checkPorts(wanted.getBackendsList().stream().map(one -> one.split(":", 2)[0].strip()).toList(), draft);
-if (!old.row().containsVips(vip)) { draft.note("service " + name + " is at " + vip);
+    Consent.checkPorts(
+        wanted.getBackendsList().stream().map(one -> one.split(":", 2)[0].strip()).toList(), draft);
+    if (!old.row().containsVips(vip)) {
+      draft.note("service " + name + " is at " + vip);
     }
     if (backends.isEmpty()) {
       draft.note("warning: service " + name + " has no back ends");

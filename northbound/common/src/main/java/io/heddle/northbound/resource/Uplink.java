@@ -1,9 +1,9 @@
 package io.heddle.northbound.resource;
 
-import io.heddle.northbound.resource.value.Range;
-import io.heddle.northbound.resource.value.Gateway;
 import io.heddle.model.net.Address;
 import io.heddle.northbound.command.CommandFailure;
+import io.heddle.northbound.resource.value.Gateway;
+import io.heddle.northbound.resource.value.Range;
 import io.heddle.v1.LoadBalancer;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitch;
@@ -51,18 +51,23 @@ record Uplink(String name, String uuid, List<Gateway> gateways, List<Range> pool
                 address -> users(rows.unrecorded(), address),
                 address -> {
                   rows.reserve(uuid, address);
-                  rows.reserve(address); }, this::released)); }
+                  rows.reserve(address);
+                },
+                this::released));
+  }
 
-/** An address that this change releases is the last choice. */
-private long released(Address address, Draft draft) {
-  return isUsed(address, draft.base())
-      ? Long.MAX_VALUE
-      : ReleasedAddresses.order(draft.base().first(LogicalSwitch.getDefaultInstance(), Mark.UPLINK, name).row(), address);
-}
+  /** An address that this change releases is the last choice. */
+  private long released(Address address, Draft draft) {
+    return isUsed(address, draft.base())
+        ? Long.MAX_VALUE
+        : ReleasedAddresses.order(
+            draft.base().first(LogicalSwitch.getDefaultInstance(), Mark.UPLINK, name).row(),
+            address);
+  }
 
-boolean isUsed(Address address, Rows rows) {
-  return users(rows.unrecorded(), address).findAny().isPresent();
-}
+  boolean isUsed(Address address, Rows rows) {
+    return users(rows.unrecorded(), address).findAny().isPresent();
+  }
 
   /** Also counts the rows of other clients. A router's UUID holds its port and its SNAT rules. */
   private Stream<AddressBook.User> users(Rows rows, Address address) {

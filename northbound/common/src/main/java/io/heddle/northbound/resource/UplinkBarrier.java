@@ -1,10 +1,10 @@
 package io.heddle.northbound.resource;
 
-import io.heddle.v1.Acl;
-import java.util.ArrayList;
 import io.heddle.northbound.resource.value.Gateway;
+import io.heddle.v1.Acl;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.NetworkResource;
+import java.util.ArrayList;
 import java.util.Optional;
 
 /**
@@ -22,12 +22,12 @@ final class UplinkBarrier {
   private UplinkBarrier() {}
 
   /** Lets a network do without the barrier. */
-static void open(String name, Draft draft) {
-  var own = draft.rows().named(LogicalSwitch.class, Mark.NETWORK, name);
-  draft.saveShared(own, own.row().toBuilder().putExternalIds(REACHABLE, "true"));
-}
+  static void open(String name, Draft draft) {
+    var own = draft.rows().named(LogicalSwitch.class, Mark.NETWORK, name);
+    draft.saveShared(own, own.row().toBuilder().putExternalIds(REACHABLE, "true"));
+  }
 
-static void write(String name, Draft draft) {
+  static void write(String name, Draft draft) {
     var rows = draft.rows();
     if (!ImpliedRows.areWritten(rows)) {
       return;

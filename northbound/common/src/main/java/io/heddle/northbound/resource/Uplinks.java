@@ -1,13 +1,13 @@
 package io.heddle.northbound.resource;
 
-import io.heddle.northbound.resource.value.Addresses;
-import io.heddle.northbound.resource.value.Range;
-import io.heddle.northbound.resource.value.Gateway;
-import io.heddle.northbound.resource.value.Fields;
 import com.google.common.base.Splitter;
 import io.heddle.model.net.BridgeMappings;
 import io.heddle.model.net.SimilarNames;
 import io.heddle.northbound.command.CommandFailure;
+import io.heddle.northbound.resource.value.Addresses;
+import io.heddle.northbound.resource.value.Fields;
+import io.heddle.northbound.resource.value.Gateway;
+import io.heddle.northbound.resource.value.Range;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.HaChassis;
 import io.heddle.v1.HaChassisGroup;

@@ -30,7 +30,14 @@ public final class ResourceFile {
 
   /** Lists that {@code []} empties. */
   private static final Set<String> EMPTIED =
-      Set.of("network.dns", "network.routed", "group.ports", "service.backends", "network.sharedwith", "port.sharedwith", "group.sharedwith");
+      Set.of(
+          "network.dns",
+          "network.routed",
+          "group.ports",
+          "service.backends",
+          "network.sharedwith",
+          "port.sharedwith",
+          "group.sharedwith");
 
   /** Fields that must not be empty, because leaving them out can widen access. */
   private static final Set<String> WIDENING =
@@ -88,7 +95,8 @@ public final class ResourceFile {
     return new ResourceFile(called).entries(text).change(options);
   }
 
-  private ResourceChange change(Options options) throws RowFile.MalformedException { if (options.owner.isPresent()) {
+  private ResourceChange change(Options options) throws RowFile.MalformedException {
+    if (options.owner.isPresent()) {
       var owner = options.owner.get().strip();
       if (owner.isEmpty()) {
         throw new RowFile.MalformedException("--owner is empty");
@@ -104,7 +112,8 @@ public final class ResourceFile {
         .setTakeOver(options.takeOver)
         .setPrune(options.prune || (change.getPrune() && !options.absent));
     if (change.getPrune() && change.getOwner().isEmpty()) {
-throw malformed("pruning needs an owner; add the line \"owner: NAME\", with a name that no other file uses");
+      throw malformed(
+          "pruning needs an owner; add the line \"owner: NAME\", with a name that no other file uses");
     }
     readResources(options.absent);
     if (change.getPrune() && change.getResourcesCount() == 0 && !listsResources) {

@@ -6,7 +6,6 @@ import io.heddle.northbound.rowfile.MessageReader.FaultException;
 import io.heddle.v1.Transaction;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -90,16 +89,17 @@ public record RowFile(List<String> labels, Transaction transaction) {
    * Makes the rows the whole truth for their owner.
    *
    * @param given the owner that the user has named
-   
    * @throws MalformedException if there is no owner
    */
   public RowFile pruning(Optional<String> given) throws MalformedException {
     var owner =
         given
             .or(() -> Optional.of(transaction.getOwner()).filter(own -> !own.isEmpty()))
-            
             .filter(name -> !name.isEmpty())
-            .orElseThrow(() -> new MalformedException("--prune needs --owner NAME, with a name that no other file uses"));
+            .orElseThrow(
+                () ->
+                    new MalformedException(
+                        "--prune needs --owner NAME, with a name that no other file uses"));
     return new RowFile(labels, transaction.toBuilder().setOwner(owner).build());
   }
 

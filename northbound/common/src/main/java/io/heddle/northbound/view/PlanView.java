@@ -17,9 +17,11 @@ public record PlanView(ChangePlan plan) {
   }
 
   /** Whether others have given access to the owner's ports, which the commit would not undo. */
-public boolean hasAddedAccess() { return plan.getAddedAccessCount() > 0; }
+  public boolean hasAddedAccess() {
+    return plan.getAddedAccessCount() > 0;
+  }
 
-/** Whether a guard or the observed connections would refuse the commit. */
+  /** Whether a guard or the observed connections would refuse the commit. */
   public boolean isRefused() {
     return breaksGuard() || plan.getTraffic().getRefuses();
   }
@@ -42,8 +44,11 @@ public boolean hasAddedAccess() { return plan.getAddedAccessCount() > 0; }
       section("Observed connections", traffic(), lines);
     }
     section("Rows of other clients that refer to these rows, and stay", foreign(), lines);
-    section("Access that others have added without consent, and that stays", plan.getAddedAccessList(), lines);
-section("Notes", plan.getNotesList(), lines);
+    section(
+        "Access that others have added without consent, and that stays",
+        plan.getAddedAccessList(),
+        lines);
+    section("Notes", plan.getNotesList(), lines);
     lines.add(summary());
     return DifferenceView.join(lines, terminal);
   }

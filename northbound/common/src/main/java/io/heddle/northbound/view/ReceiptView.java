@@ -1,33 +1,36 @@
 package io.heddle.northbound.view;
 
 import io.heddle.v1.Difference;
-import java.util.Optional;
-import io.heddle.v1.RowDifference;
-import java.util.function.LongFunction;
 import io.heddle.v1.Receipt;
+import io.heddle.v1.RowDifference;
 import io.heddle.v1.Transaction;
+import java.util.Optional;
+import java.util.function.LongFunction;
 
 /** The lines that report a commit. */
 public record ReceiptView(Receipt receipt, Terminal terminal) {
   /**
- * @param history returns the changes of a revision, which name the pruned rows
- */
-public String applied(Transaction transaction, LongFunction<Optional<Difference>> history) {
+   * @param history returns the changes of a revision, which name the pruned rows
+   */
+  public String applied(Transaction transaction, LongFunction<Optional<Difference>> history) {
     int all = receipt.getRowsCount();
     int written = Math.min(transaction.getOperationsCount(), all);
     int pruned = all - written;
     var wrote = "Wrote " + written + " rows";
     return transaction.getOwner().isEmpty()
         ? text(wrote, ": " + rows(all))
-        : text(wrote + ", pruned " + pruned, ": " + rows(written) + ", " + pruned + " pruned") + (pruned == 0 ? "" : deletions(history)); }
+        : text(wrote + ", pruned " + pruned, ": " + rows(written) + ", " + pruned + " pruned")
+            + (pruned == 0 ? "" : deletions(history));
+  }
 
-private String deletions(LongFunction<Optional<Difference>> history) {
-  var lines = history.apply(receipt.getRevision()).stream()
-      .flatMap(difference -> difference.getRowsList().stream())
-      .filter(row -> row.getType() == RowDifference.Type.DELETED)
-      .map(DifferenceView::brief);
-  return DifferenceView.join(lines.toList(), terminal);
-}
+  private String deletions(LongFunction<Optional<Difference>> history) {
+    var lines =
+        history.apply(receipt.getRevision()).stream()
+            .flatMap(difference -> difference.getRowsList().stream())
+            .filter(row -> row.getType() == RowDifference.Type.DELETED)
+            .map(DifferenceView::brief);
+    return DifferenceView.join(lines.toList(), terminal);
+  }
 
   public String written() {
     return text("Wrote " + rows(receipt.getRowsCount()), ": " + rows(receipt.getRowsCount()));

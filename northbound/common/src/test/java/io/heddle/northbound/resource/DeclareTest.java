@@ -1,6 +1,5 @@
 package io.heddle.northbound.resource;
 
-import java.util.stream.IntStream;
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -30,6 +29,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -118,15 +118,27 @@ class DeclareTest {
   }
 
   @Test
-void aHugeRuleIsRefusedBeforeItsAclsAreBuilt() {
-  cluster.declare(PROD);
-  var sources = IntStream.range(0, 2_000).mapToObj(i -> "10.9." + i / 250 + "." + i % 250).collect(Collectors.joining(","));
-  var ports = IntStream.rangeClosed(1, 30_000).mapToObj(Integer::toString).collect(Collectors.joining(","));
-  refuses("- rule: {name: r, target: db, verdict: allow, protocol: tcp, ports: [%s], from: [%s]}".formatted(ports, sources), "has 2000 pairs of a target and another end, and 30000 port ranges");
-}
+  void aHugeRuleIsRefusedBeforeItsAclsAreBuilt() {
+    cluster.declare(PROD);
+    var sources =
+        IntStream.range(0, 2_000)
+            .mapToObj(i -> "10.9." + i / 250 + "." + i % 250)
+            .collect(Collectors.joining(","));
+    var ports =
+        IntStream.rangeClosed(1, 30_000)
+            .mapToObj(Integer::toString)
+            .collect(Collectors.joining(","));
+    refuses(
+        "- rule: {name: r, target: db, verdict: allow, protocol: tcp, ports: [%s], from: [%s]}"
+            .formatted(ports, sources),
+        "has 2000 pairs of a target and another end, and 30000 port ranges");
+  }
 
-@Test void otherOwnersAreRefused() {
-    cluster.declare("- owner: a\n" + PROD.replace("libvirt: true", "libvirt: true, shared_with: [b]")); cluster.assertUnchanged(PROD);
+  @Test
+  void otherOwnersAreRefused() {
+    cluster.declare(
+        "- owner: a\n" + PROD.replace("libvirt: true", "libvirt: true, shared_with: [b]"));
+    cluster.assertUnchanged(PROD);
     cluster.declare("- owner: b\n- rule: {name: theirs, target: app, verdict: deny}");
     refusesEach(
         """
@@ -353,7 +365,9 @@ void aHugeRuleIsRefusedBeforeItsAclsAreBuilt() {
     cluster.commit(Edit.transaction(Edit.put(shared.build())));
     cluster.declare(file.replace("front", "back"));
     assertEquals(List.of("tcp"), matches("foreign"));
-    cluster.declare("{owner: a, prune: true, resources: []}"); assertEquals(List.of("tcp"), matches("foreign")); }
+    cluster.declare("{owner: a, prune: true, resources: []}");
+    assertEquals(List.of("tcp"), matches("foreign"));
+  }
 
   @Test
   void anEditedAclIsNotWidenedByFollowing() {
@@ -370,7 +384,8 @@ void aHugeRuleIsRefusedBeforeItsAclsAreBuilt() {
       cluster.edit(
           Acl.class,
           cluster.rows().rows(Acl.class).values().stream()
-              .filter(row -> row.as(Acl.class).getName().equals("sql")).filter(row -> !ImpliedRows.has(row.value()))
+              .filter(row -> row.as(Acl.class).getName().equals("sql"))
+              .filter(row -> !ImpliedRows.has(row.value()))
               .findFirst()
               .orElseThrow(),
           acl -> acl.toBuilder().setMatch(narrow).build());

@@ -1,10 +1,10 @@
 package io.heddle.northbound.resource;
 
-import io.heddle.northbound.command.CommandFailure;
-import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.heddle.northbound.command.CommandFailure;
 import io.heddle.northbound.rowfile.RowFile;
 import io.heddle.v1.ChangePlan;
 import io.heddle.v1.ResourceChange;
@@ -53,10 +53,14 @@ class OtherClientsTest {
     cluster.commit(RowFile.parse("rows", FOREIGN).transaction());
     assertEquals(List.of("Acl open", "Acl wide", "StaticRoute"), staying());
     assertEquals(
-"the change would delete rows of other clients: Acl open, StaticRoute 10.9.0.0/16; delete them first, or give --force",
-assertThrows(CommandFailure.class, () -> cluster.plan(NOTHING)).getMessage());
-assertEquals( List.of( "warning: the change deletes rows of other clients: Acl open, StaticRoute 10.9.0.0/16",
+        "the change would delete rows of other clients: Acl open, StaticRoute 10.9.0.0/16; delete them first, or give --force",
+        assertThrows(CommandFailure.class, () -> cluster.plan(NOTHING)).getMessage());
+    assertEquals(
+        List.of(
+            "warning: the change deletes rows of other clients: Acl open, StaticRoute 10.9.0.0/16",
             "warning: the change edits rows of other clients: Acl wide"),
-        cluster.forcing().plan(NOTHING).result().getNotesList().stream().filter(note -> !note.startsWith("removes")).toList());
+        cluster.forcing().plan(NOTHING).result().getNotesList().stream()
+            .filter(note -> !note.startsWith("removes"))
+            .toList());
   }
 }

@@ -240,11 +240,14 @@ public final class RandomFile {
     return leaving.equals("allow") ? decide(probe, false) : leaving;
   }
 
-  /** The list "If several rules match" of the manual. An allow rule closes its target for the rest. */
+  /**
+   * The list "If several rules match" of the manual. An allow rule closes its target for the rest.
+   */
   private String decide(Probe probe, boolean out) {
     var own = out ? probe.from : probe.to;
     int[] best = {-1};
-    var verdict = "allow"; boolean closed = false;
+    var verdict = "allow";
+    boolean closed = false;
     for (var rule : rules) {
       for (var target : rule.targets) {
         for (var peer : rule.peers) {
@@ -258,7 +261,9 @@ public final class RandomFile {
               target.equals(ports.get(own))
                   || groups.getOrDefault(target, List.of(target)).contains(own);
           closed |= rule.out == out && targets && rule.verdict.equals("allow");
-if (rule.out == out && targets && rank[0] >= 0
+          if (rule.out == out
+              && targets
+              && rank[0] >= 0
               && covers(rule, probe)
               && Arrays.compare(rank, best) > 0) {
             best = rank;
@@ -267,7 +272,10 @@ if (rule.out == out && targets && rank[0] >= 0
         }
       }
     }
-    return best[0] < 0 && closed ? "deny" : verdict; } private static boolean covers(Line rule, Probe probe) {
+    return best[0] < 0 && closed ? "deny" : verdict;
+  }
+
+  private static boolean covers(Line rule, Probe probe) {
     var numbers = Map.of("22", Set.of(22), "80,8000-8099", Set.of(80, 8050));
     return (rule.protocol.equals("all") || rule.protocol.equals(probe.protocol))
         && (rule.numbers.isEmpty() || numbers.get(rule.numbers).contains(probe.number));

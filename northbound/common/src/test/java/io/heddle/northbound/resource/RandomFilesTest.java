@@ -1,6 +1,5 @@
 package io.heddle.northbound.resource;
 
-import io.heddle.northbound.resource.value.Addresses;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -10,6 +9,7 @@ import io.heddle.model.Seeds;
 import io.heddle.model.schema.ExternalIds;
 import io.heddle.model.schema.Row;
 import io.heddle.model.store.Edit;
+import io.heddle.northbound.resource.value.Addresses;
 import io.heddle.v1.Acl;
 import io.heddle.v1.DhcpOptions;
 import io.heddle.v1.LoadBalancer;
@@ -48,7 +48,8 @@ public class RandomFilesTest {
 
   private static final Pattern SUFFIX = Pattern.compile("(?<=network_a_b)_[0-9a-f]+");
 
-  private final TestCluster cluster = new TestCluster().forcing(); private BiConsumer<RandomFile, List<Transaction>> judge = (file, log) -> {};
+  private final TestCluster cluster = new TestCluster().forcing();
+  private BiConsumer<RandomFile, List<Transaction>> judge = (file, log) -> {};
 
   /** Plays a seed, and shows all commits up to each file to a further judge. */
   public static void play(long seed, BiConsumer<RandomFile, List<Transaction>> judge) {

@@ -1,19 +1,20 @@
 package io.heddle.northbound.resource;
 
-import io.heddle.v1.Acl;
-import io.heddle.northbound.resource.value.Addresses;
-import io.heddle.model.store.Edit;
-import java.util.List;
-import io.heddle.v1.LogicalSwitch;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.function.Predicate;
-import java.util.Random;
-import io.heddle.model.Seeds;
-import org.junit.jupiter.api.Test;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.heddle.model.Seeds;
 import io.heddle.model.schema.FormatVersion;
+import io.heddle.model.store.Edit;
+import io.heddle.northbound.resource.value.Addresses;
+import io.heddle.v1.Acl;
 import io.heddle.v1.AddressSet;
 import io.heddle.v1.ClusterVersion;
+import io.heddle.v1.LogicalSwitch;
+import java.util.List;
+import java.util.Random;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
 
 /** Rules and networks that were written at the last release's format keep their connections. */
 class ResourceUpgradeTest {

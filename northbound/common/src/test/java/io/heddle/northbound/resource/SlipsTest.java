@@ -1,17 +1,17 @@
 package io.heddle.northbound.resource;
 
-import io.heddle.v1.ChangePlan;
-import io.heddle.northbound.command.CommandFailure;
-import io.heddle.model.store.Edit;
-import java.util.List;
-import io.heddle.v1.LogicalSwitchPort;
-import io.heddle.northbound.rowfile.RowFile;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
-import java.util.UUID;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.heddle.model.store.Edit;
+import io.heddle.northbound.command.CommandFailure;
+import io.heddle.northbound.rowfile.RowFile;
+import io.heddle.v1.ChangePlan;
+import io.heddle.v1.LogicalSwitchPort;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 
 /** A change neither deletes nor opens what its request does not name. */
 class SlipsTest {
@@ -76,8 +76,14 @@ class SlipsTest {
     cluster.plan(copy.replace("}", ", absent: [port: {name: db}]}"));
     assertEquals(
         Stream.of(
-                "floating app", "group back", "network prod", "port app", "port db", "rule hand",
-                "rule rest", "uplink public")
+                "floating app",
+                "group back",
+                "network prod",
+                "port app",
+                "port db",
+                "rule hand",
+                "rule rest",
+                "uplink public")
             .map("removes "::concat)
             .toList(),
         cluster.forcing().declare(copy).lines().sorted().toList());
@@ -93,7 +99,9 @@ class SlipsTest {
             "- service: {name: theirs, port: 80, backends: [db]}",
             GROUP + ALLOW);
     for (var file : files) {
-      refuses("- owner: data\n" + file, "port db belongs to the owner \"shop\"; that owner's file must give it \"shared_with: [data]\"");
+      refuses(
+          "- owner: data\n" + file,
+          "port db belongs to the owner \"shop\"; that owner's file must give it \"shared_with: [data]\"");
       refuses(file, "port db belongs to the owner \"shop\"");
     }
     var wide = "- owner: data\n- rule: {name: wide, target: prod, verdict: allow}";
@@ -118,12 +126,14 @@ class SlipsTest {
         "- owner: data\n- port: {name: own, network: prod}\n- floating: {port: own}\n"
             + ALLOW.replace("back", "own").replace("sql", "own"));
     assertEquals(List.of(), added());
-    cluster.byHand(GROUP + ALLOW + "- floating: {port: app}\n- service: {name: s, port: 80, backends: [db]}");
+    cluster.byHand(
+        GROUP + ALLOW + "- floating: {port: app}\n- service: {name: s, port: 80, backends: [db]}");
     var raw =
         "{kind: Acl, name: raw, switches: [prod], direction: to-lport, priority: 9, match: ip, action: allow}";
     cluster.commit(RowFile.parse("rows", raw).transaction());
     assertEquals(
-        List.of("Acl raw", "floating IP 198.51.100.12 of port app", "rule sql", "service s"), added());
+        List.of("Acl raw", "floating IP 198.51.100.12 of port app", "rule sql", "service s"),
+        added());
   }
 
   @Test
@@ -132,7 +142,8 @@ class SlipsTest {
     assertEquals("11", floating("db"));
     cluster.declare("absent: [floating: {port: db}]");
     assertEquals("12", floating("app"));
-    var notes = cluster.declare("{absent: [floating: {port: app}], resources: [floating: {port: db}]}");
+    var notes =
+        cluster.declare("{absent: [floating: {port: app}], resources: [floating: {port: db}]}");
     assertTrue(notes.contains("db has the floating IP 198.51.100.13"), notes);
     cluster.declare("absent: [floating: {port: db}]");
     assertEquals("11", floating("app"));

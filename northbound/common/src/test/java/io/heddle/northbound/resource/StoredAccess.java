@@ -1,12 +1,12 @@
 package io.heddle.northbound.resource;
 
-import io.heddle.v1.AddressSet;
 import com.google.common.base.Splitter;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.Prefix;
 import io.heddle.model.schema.SelectedRows;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.Acl;
+import io.heddle.v1.AddressSet;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.PortGroup;
@@ -64,7 +64,7 @@ record StoredAccess(Snapshot rows, Map<String, LogicalSwitchPort> ports) {
                     .allMatch(term -> holds(term, port, probe)))
         .max(Comparator.comparing(Acl::getPriority))
         .filter(acl -> !acl.getAction().equals("pass"))
-.map(acl -> acl.getAction().replace("-related", "").replace("drop", "deny"))
+        .map(acl -> acl.getAction().replace("-related", "").replace("drop", "deny"))
         .orElse("allow");
   }
 
@@ -95,8 +95,11 @@ record StoredAccess(Snapshot rows, Map<String, LogicalSwitchPort> ports) {
       return false;
     }
     var set = rows.byName(AddressSet.class, value.substring(1));
-if (set.isPresent()) { return set.get().getAddressesList().contains(address.toString()); }
-return value.startsWith("$") ? value.endsWith(field.substring(0, 3))
+    if (set.isPresent()) {
+      return set.get().getAddressesList().contains(address.toString());
+    }
+    return value.startsWith("$")
+        ? value.endsWith(field.substring(0, 3))
             && members(value.substring(1, value.length() - 4))
                 .flatMap(SelectedRows::addresses)
                 .anyMatch(address::equals)

@@ -1,6 +1,5 @@
 package io.heddle.northbound.resource;
 
-import io.heddle.v1.ResourceChange;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
@@ -20,6 +19,7 @@ import io.heddle.northbound.view.RowJson;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.DhcpOptions;
 import io.heddle.v1.Resource;
+import io.heddle.v1.ResourceChange;
 import io.heddle.v1.Transaction;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,7 +34,7 @@ import java.util.stream.Collectors;
 final class TestCluster {
   private final List<Transaction> log = new ArrayList<>();
   private Snapshot rows = FirstRows.NEW_STORE;
-private boolean force;
+  private boolean force;
 
   TestCluster() {
     var host =
@@ -60,11 +60,20 @@ private boolean force;
   }
 
   /** Gives all later changes --force. */
-TestCluster forcing() { force = true; return this; }
+  TestCluster forcing() {
+    force = true;
+    return this;
+  }
 
-ResourceCommit plan(String file) { return ResourceCommit.of(change(file), rows, UUID::randomUUID); }
+  ResourceCommit plan(String file) {
+    return ResourceCommit.of(change(file), rows, UUID::randomUUID);
+  }
 
-ResourceChange change(String file) { try { return ResourceFile.parse("f.yaml", file, ResourceFile.Options.NONE).toBuilder().setForce(force).build();
+  ResourceChange change(String file) {
+    try {
+      return ResourceFile.parse("f.yaml", file, ResourceFile.Options.NONE).toBuilder()
+          .setForce(force)
+          .build();
     } catch (RowFile.MalformedException e) {
       throw CommandFailure.invalid(e.getMessage());
     }
@@ -79,12 +88,12 @@ ResourceChange change(String file) { try { return ResourceFile.parse("f.yaml", f
   }
 
   /** Commits resources as a single command does, whatever their owner. */
-void byHand(String file) {
-  var change = change(file).toBuilder().setTakeOver(true).build();
-  commit(ResourceCommit.of(change, rows, UUID::randomUUID).transaction());
-}
+  void byHand(String file) {
+    var change = change(file).toBuilder().setTakeOver(true).build();
+    commit(ResourceCommit.of(change, rows, UUID::randomUUID).transaction());
+  }
 
-void assertUnchanged(String file) {
+  void assertUnchanged(String file) {
     assertEquals(List.of(), plan(file).transaction().getOperationsList(), file);
   }
 

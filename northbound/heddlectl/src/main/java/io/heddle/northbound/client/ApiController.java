@@ -1,7 +1,5 @@
 package io.heddle.northbound.client;
 
-import io.heddle.v1.api.DiffRequest;
-import io.heddle.v1.Difference;
 import io.grpc.StatusRuntimeException;
 import io.heddle.model.schema.Row;
 import io.heddle.northbound.client.argument.Connector;
@@ -13,11 +11,13 @@ import io.heddle.northbound.command.Controller;
 import io.heddle.northbound.rowfile.RowFile;
 import io.heddle.northbound.view.Terminal;
 import io.heddle.v1.ChangePlan;
+import io.heddle.v1.Difference;
 import io.heddle.v1.HistoryEntry;
 import io.heddle.v1.Receipt;
 import io.heddle.v1.ResourceChange;
 import io.heddle.v1.ResourceResult;
 import io.heddle.v1.Transaction;
+import io.heddle.v1.api.DiffRequest;
 import io.heddle.v1.api.ListHistoryRequest;
 import io.heddle.v1.api.PlanRequest;
 import java.util.List;
@@ -64,16 +64,17 @@ record ApiController(Connector connector, HeddleClient client) implements Contro
   }
 
   @Override
-public Optional<Difference> difference(long revision) {
-  try {
-    return Optional.of(client.diff(DiffRequest.newBuilder().setRevision(revision).build()));
-  } catch (StatusRuntimeException e) {
-    // The commit has succeeded, so the command must not fail.
-    return Optional.empty();
+  public Optional<Difference> difference(long revision) {
+    try {
+      return Optional.of(client.diff(DiffRequest.newBuilder().setRevision(revision).build()));
+    } catch (StatusRuntimeException e) {
+      // The commit has succeeded, so the command must not fail.
+      return Optional.empty();
+    }
   }
-}
 
-@Override public Stream<Row> unconfirmed() {
+  @Override
+  public Stream<Row> unconfirmed() {
     return client.list("UnconfirmedCommit", List.of()).stream().map(RowText::row);
   }
 

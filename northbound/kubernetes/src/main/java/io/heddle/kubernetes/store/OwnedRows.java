@@ -1,10 +1,10 @@
 package io.heddle.kubernetes.store;
 
-import io.heddle.model.analysis.KubernetesMarks;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.MapEntry;
 import com.google.protobuf.Message;
+import io.heddle.model.analysis.KubernetesMarks;
 import io.heddle.model.schema.Kind;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.Schema;

@@ -1,26 +1,26 @@
 package io.heddle.northbound.writer;
 
-import java.util.ArrayList;
 import io.heddle.engine.Domain;
-import io.heddle.model.problem.Impact;
-import java.util.List;
 import io.heddle.engine.LiveQuery;
-import io.heddle.v1.LogicalSwitch;
-import io.heddle.runtime.Loop;
+import io.heddle.engine.Reads;
+import io.heddle.engine.Relation;
 import io.heddle.model.cluster.Membership;
-import java.util.Optional;
+import io.heddle.model.problem.Impact;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
-import io.heddle.engine.Relation;
-import io.heddle.runtime.Scheduler;
-import io.heddle.model.store.Store;
-import io.heddle.v1.Transaction;
-import java.util.UUID;
 import io.heddle.model.schema.FormatVersion;
-import io.heddle.northbound.resource.ResourceUpgrade;
-import io.heddle.v1.Acl;
-import io.heddle.engine.Reads;
+import io.heddle.model.store.Store;
 import io.heddle.northbound.command.CommandFailure;
+import io.heddle.northbound.resource.ResourceUpgrade;
+import io.heddle.runtime.Loop;
+import io.heddle.runtime.Scheduler;
+import io.heddle.v1.Acl;
+import io.heddle.v1.LogicalSwitch;
+import io.heddle.v1.Transaction;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
 
 /**
  * Commits the {@link ResourceUpgrade} once all members support it, and reports the targets that it
@@ -40,7 +40,8 @@ public final class OutdatedResources extends LeaderWriter {
           "OUTDATED_NETWORKS", Domain.rows(LogicalSwitch.class, ResourceUpgrade::isDue));
 
   private static final Relation<Domain.Once, UUID> LEFT_OPEN =
-      Relation.listing("RULES_THAT_LEAVE_OPEN", Domain.rows(Acl.class, ResourceUpgrade::leavesOpen));
+      Relation.listing(
+          "RULES_THAT_LEAVE_OPEN", Domain.rows(Acl.class, ResourceUpgrade::leavesOpen));
 
   private record Work(List<UUID> acls, List<UUID> switches, List<Problem> faults) {}
 
@@ -83,7 +84,8 @@ public final class OutdatedResources extends LeaderWriter {
 
   @Override
   protected Optional<Transaction> next() {
-    var work = due.answers().getOrDefault(new Domain.Once(), new Work(List.of(), List.of(), List.of()));
+    var work =
+        due.answers().getOrDefault(new Domain.Once(), new Work(List.of(), List.of(), List.of()));
     problems.replace(SOURCE, work.faults());
     // The answer may be behind the leader's own commits.
     var rows = store.snapshot();

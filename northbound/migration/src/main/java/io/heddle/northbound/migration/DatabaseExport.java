@@ -67,7 +67,13 @@ public final class DatabaseExport {
       Map.of(
           "NB_Global", Set.of("encapsulation"),
           "Logical_Switch", Set.of("subnet_pool", "subnet_length"),
-          "Logical_Switch_Port", Set.of("interface", "direct_router", "vlan_tag", "vlan_trunks", "drop_router_advertisements"),
+          "Logical_Switch_Port",
+              Set.of(
+                  "interface",
+                  "direct_router",
+                  "vlan_tag",
+                  "vlan_trunks",
+                  "drop_router_advertisements"),
           "Logical_Router", Set.of("transport", "subnet_pool", "subnet_length"));
 
   private record Place(String table, UUID uuid) {}

@@ -20,9 +20,10 @@ final class AddNetwork extends Change.Adding {
   static final String ROUTED =
       "ipv4, ipv6 or both: leave without NAT, for which the outside needs a route back";
 
-  static final String REACHABLE = "let machines in the uplink route to its subnets, although these leave with SNAT";
+  static final String REACHABLE =
+      "let machines in the uplink route to its subnets, although these leave with SNAT";
 
-@Parameters(index = "0", paramLabel = "NAME", description = "the name of the network")
+  @Parameters(index = "0", paramLabel = "NAME", description = "the name of the network")
   private String name;
 
   @Parameters(
@@ -51,9 +52,10 @@ final class AddNetwork extends Change.Adding {
   private Set<IpVersion> routed = new HashSet<>();
 
   @Option(names = "--reachable", negatable = true, description = REACHABLE)
-private Optional<Boolean> reachable;
+  private Optional<Boolean> reachable;
 
-@Option( names = "--dns",
+  @Option(
+      names = "--dns",
       split = ",",
       paramLabel = "ADDRESS",
       description = "the name servers of VMs (default: none)")
@@ -77,7 +79,7 @@ private Optional<Boolean> reachable;
             .setRouter(given(shared))
             .addAllDns(dns);
     mtu.ifPresent(network::setMtu);
-reachable.ifPresent(network::setReachable);
+    reachable.ifPresent(network::setReachable);
     routed.forEach(version -> network.addRouted(version.name()));
   }
 }

@@ -23,10 +23,15 @@ abstract class Change extends Subcommand {
       description = "show what would change, and change nothing; the exit code is then 7")
   private boolean plan;
 
-  @Option(names = "--force", description = "also if that opens ports, prunes ports that are up, or deletes rows of other clients")
-private boolean force;
+  @Option(
+      names = "--force",
+      description =
+          "also if that opens ports, prunes ports that are up, or deletes rows of other clients")
+  private boolean force;
 
-Action action() { return Action.UPDATE; }
+  Action action() {
+    return Action.UPDATE;
+  }
 
   /** Adds the resources. */
   abstract void describe(ResourceChange.Builder change, ResourceClient present);
@@ -38,7 +43,7 @@ Action action() { return Action.UPDATE; }
       // A command names one resource on purpose, whatever its owner. A file decides for itself.
       var change = ResourceChange.newBuilder().setAction(action()).setTakeOver(true);
       describe(change, client.resources());
-change.setForce(force);
+      change.setForce(force);
       if (plan) {
         return ErrorMessages.exitCode(
             commit.commands(client, commandLine()).planChange(change.build()));

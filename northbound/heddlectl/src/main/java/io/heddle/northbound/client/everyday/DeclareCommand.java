@@ -30,8 +30,7 @@ public final class DeclareCommand extends Change {
   @Option(
       names = "--owner",
       paramLabel = "NAME",
-      description =
-          "the name that marks the file's resources (default: the owner in the file)")
+      description = "the name that marks the file's resources (default: the owner in the file)")
   private Optional<String> owner;
 
   @Option(names = "--take-over", description = "also accept resources of other owners")

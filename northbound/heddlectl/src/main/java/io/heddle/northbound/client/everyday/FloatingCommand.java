@@ -36,7 +36,8 @@ public final class FloatingCommand {
         index = "1",
         arity = "0..1",
         paramLabel = "ADDRESS",
-        description = "an address of the uplink's pool (default: the one that has been free longest)")
+        description =
+            "an address of the uplink's pool (default: the one that has been free longest)")
     private Optional<String> wanted;
 
     @Option(names = "--ipv6", description = "without ADDRESS, take an IPv6 address")

@@ -49,9 +49,9 @@ public final class NetworkCommand {
     private Set<IpVersion> routed = new HashSet<>();
 
     @Option(names = "--reachable", description = AddNetwork.REACHABLE)
-private boolean reachable;
+    private boolean reachable;
 
-@Option(names = "--may-exist", description = "also succeed if it has this uplink")
+    @Option(names = "--may-exist", description = "also succeed if it has this uplink")
     private boolean mayExist;
 
     @Override
@@ -63,8 +63,10 @@ private boolean reachable;
               .setName(name)
               .setUplink(given(Optional.of(uplink)));
       routed.forEach(version -> network.addRouted(version.name()));
-      if (reachable) { network.setReachable(true); }
-var former = present.get(change.getResourcesBuilder(0)).getNetwork().getUplink();
+      if (reachable) {
+        network.setReachable(true);
+      }
+      var former = present.get(change.getResourcesBuilder(0)).getNetwork().getUplink();
       if (!mayExist && !former.isEmpty()) {
         throw CommandFailure.refused("network " + name + " has the uplink " + former + " already");
       }
