@@ -2,11 +2,15 @@ package io.heddle.it;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import io.heddle.it.lab.Host;
 import io.heddle.it.lab.Vm;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.Timeout;
 
 /**
@@ -34,6 +38,15 @@ class TroubleshootingIT extends LabTest {
       """
       - {kind: LoadBalancer, name: web, vips: {"203.0.113.80:80": "10.0.2.12:8080"}, ip_port_mappings: {10.0.2.12: "vm2:10.0.2.9"}}
       - {kind: LoadBalancerHealthCheck, load_balancers: [web], vip: "203.0.113.80:80", options: {interval: "1", timeout: "1", failure_count: "1"}}
+      """;
+
+  private static final String FLOOD =
+      """
+      import socket, time
+      sender = socket.socket(type=socket.SOCK_DGRAM)
+      for port in range(1024, 2024):
+          sender.sendto(b"", ("10.0.2.12", port))
+          time.sleep(0.002)
       """;
 
   private final Operator operator =
@@ -156,6 +169,46 @@ class TroubleshootingIT extends LabTest {
     plug("br-int");
     operator.awaitEnd("A port stays down on a host with several bridges");
     hv2.vsctl("del-br", "br-ex");
+  }
+
+  /** With Open vSwitch before 3.3, the limits need the host's service. */
+  @Test
+  void conntrack(@TempDir Path folder) throws IOException {
+    var host = host();
+    var flooder = lab.vm("vm1", host, "vm1", mac(1), "10.0.1.11/24", "--gateway", "10.0.1.1");
+    lab.vm("vm2", host, "vm2", mac(2), "10.0.2.12/24", "--gateway", "10.0.2.1");
+    port("vm3", "addresses: [\"" + mac(3) + " 10.0.1.13\"]");
+    var neighbour = lab.vm("vm3", host, "vm3", mac(3), "10.0.1.13/24", "--gateway", "10.0.1.1");
+    nbctl("acl-add", "blue", "from-lport", "1", "ip", "allow-related");
+    northbound.awaitUp("vm1", "vm2", "vm3");
+    northbound.awaitInstalled();
+    flooder.assertReaches("10.0.2.12");
+    host.appctl("dpctl/ct-set-maxconns", "400");
+    var table = "New connections of all VMs on one host fail";
+    var zone = "New connections of one VM fail, while its open ones work";
+
+    try (var keeper = new FlowKeeper(host, folder)) {
+      awaitLimit(host, "limit=100,");
+      flooder.run("python3", "-c", FLOOD);
+      operator.awaitReport(zone);
+      neighbour.assertReaches("10.0.2.12");
+
+      nbctl("set", "Logical_Switch_Port", "vm1", "options:ct-zone-limit=0");
+      operator.awaitEnd(zone);
+      flooder.run("python3", "-c", FLOOD);
+      operator.awaitReport(table);
+      operator.awaitFinding(table, "hosts");
+      host.appctl("dpctl/ct-set-maxconns", "4000");
+      operator.awaitEnd(table);
+
+      host.killVswitchd();
+      host.startVswitchd();
+      awaitLimit(host, "limit=750000,");
+    }
+  }
+
+  private static void awaitLimit(Host host, String text) {
+    Northbound.await(text, PATIENCE, () -> host.appctl("dpctl/ct-get-limits").contains(text));
   }
 
   /** Moves the interface of the second VM to another bridge of its host. */

@@ -53,6 +53,11 @@ public record OpenflowSettings(
     return keepalive.multipliedBy(3);
   }
 
+  /** The time between two rounds of probes. Their answers make echo requests unnecessary. */
+  Duration conntrackProbes() {
+    return keepalive.multipliedBy(4).dividedBy(5);
+  }
+
   public static OpenflowSettings defaults() {
     return new OpenflowSettings(
         new InetSocketAddress(PORT),

@@ -194,10 +194,20 @@ final class PacketDuty {
     }
   }
 
-  /** Takes a message if it is a packet-in or the reply to a deputy. Runs on the network thread. */
+  private synchronized boolean isMaster() {
+    return duty == Duty.MASTER;
+  }
+
+  /**
+   * Takes a message if it is a packet-in or the reply to a deputy. The master's session gets the
+   * probes of connection tracking instead. Runs on the network thread.
+   */
   boolean takes(OpenflowMessage message) {
     if (PacketIn.is(message)) {
       var in = PacketIn.of(message);
+      if (in.probe().isPresent()) {
+        return !isMaster();
+      }
       in.receipt().ifPresentOrElse(this::confirm, () -> take(in.punted()));
       return true;
     }

@@ -6,8 +6,11 @@ import io.heddle.openflow.message.SwitchError;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Problems of one chassis' switch, worded for operators. */
@@ -35,6 +38,7 @@ final class SwitchProblems {
   private Optional<String> lastError = Optional.empty();
   private Optional<Problem> obstacle = Optional.empty();
   private final Set<String> handicaps = new LinkedHashSet<>();
+  private final Map<Integer, Problem> fullZones = new TreeMap<>();
 
   /**
    * @param chassis returns the chassis' name
@@ -90,11 +94,20 @@ final class SwitchProblems {
     return drops ? handicaps.add(message) : handicaps.remove(message);
   }
 
+  /** Records the conntrack zones that have no room; returns whether this is news. */
+  boolean fullZones(Set<Integer> zones, Function<Integer, Problem> describe) {
+    boolean news = !zones.equals(fullZones.keySet());
+    fullZones.keySet().retainAll(zones);
+    zones.forEach(zone -> fullZones.computeIfAbsent(zone, describe));
+    return news;
+  }
+
   /** All current problems, including those of refused flows. */
   List<Problem> problems(List<Problem> refused) {
     var problems = new ArrayList<Problem>();
     obstacle.ifPresent(problems::add);
     handicaps.forEach(why -> problems.add(problem(Impact.DEGRADED, why)));
+    problems.addAll(fullZones.values());
     problems.addAll(refused);
     return problems;
   }

@@ -4,6 +4,7 @@ import io.heddle.framework.flow.Meter;
 import io.heddle.framework.plan.Plans;
 import io.heddle.model.counter.RowCount;
 import io.heddle.model.net.Durations;
+import io.heddle.openflow.message.PacketIn;
 import io.heddle.openflow.message.Protocol;
 import io.heddle.openflow.message.Requests;
 import io.heddle.openflow.message.SwitchError;
@@ -43,6 +44,7 @@ final class SwitchSession {
   private final FlowInstaller flows;
   private final FlowCounters counters;
   private final MeterDrops meterDrops;
+  private final ConntrackWatch conntrack;
   private final SwitchProblems switchProblems;
   private Plans.Following following = () -> {};
 
@@ -88,6 +90,12 @@ final class SwitchSession {
             outbox,
             settings.meterReadings(),
             board.shared().unsampled()::add,
+            board.shared().scheduler().nanos());
+    this.conntrack =
+        new ConntrackWatch(
+            outbox::send,
+            dialogue::nextXid,
+            settings.conntrackProbes(),
             board.shared().scheduler().nanos());
   }
 
@@ -172,6 +180,18 @@ final class SwitchSession {
       overdue();
     }
     countDrops();
+    if (master()) {
+      conntrack.check(
+          () -> flows.reconciler().zones().owned(), alarm(), board.shared().scheduler().nanos());
+      reportConntrack();
+    }
+  }
+
+  private void reportConntrack() {
+    if (switchProblems.fullZones(
+        conntrack.full(), zone -> ConntrackProblems.of(directory.network(), chassis, zone))) {
+      report();
+    }
   }
 
   private void countDrops() {
@@ -269,6 +289,9 @@ final class SwitchSession {
     int type = body.getInt();
     if (experimenter == Protocol.NICIRA && type == Protocol.NX_TLV_TABLE_REPLY && answer) {
       tunnelOptions.received(TunnelOption.read(body));
+    } else if (PacketIn.is(message)) {
+      PacketIn.of(message).probe().ifPresent(conntrack::received);
+      reportConntrack();
     } else if (experimenter == Protocol.ONF && type == Protocol.ONF_BUNDLE_CONTROL) {
       body.getInt();
       flows.acknowledged(message.xid(), body.getShort());
@@ -286,6 +309,8 @@ final class SwitchSession {
       LOG.warn("{}: its counters cannot be read: {}", directory.name(chassis), error);
     } else if (meterDrops.handles(error)) {
       LOG.info("{}: its meters cannot be read: {}", directory.name(chassis), error);
+    } else if (conntrack.handles(error)) {
+      LOG.info("{}: it refuses a probe of conntrack: {}", directory.name(chassis), error);
     } else if (!flows.handles(error)) {
       unexpected(error);
     }

@@ -164,6 +164,12 @@ final class OvsHost implements AutoCloseable {
     return run(command.toArray(String[]::new));
   }
 
+  /** Reaches the columns that the installed ovs-vsctl does not know. Quotes may be single. */
+  void transact(String operation) {
+    var request = "['Open_vSwitch', " + operation + "]";
+    run("ovsdb-client", "transact", "unix:" + path("db.sock"), request.replace('\'', '"'));
+  }
+
   /** Runs a command in ovsdb-server. */
   void databaseCommand(String... words) {
     run(

@@ -8,6 +8,7 @@ import io.heddle.framework.flow.Bits;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Punt;
 import io.heddle.framework.packet.Packet;
+import io.heddle.it.simulation.ConntrackProbes;
 import io.heddle.openflow.message.Protocol;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
@@ -63,7 +64,7 @@ final class StandInSwitch {
 
   StandInSwitch(long datapathId, EventLoop thread) {
     this.datapathId = datapathId;
-    this.vms = new StandInVms(thread, (frame, registers) -> punt(Punt.DHCP, frame, registers));
+    this.vms = new StandInVms(thread, (frame, registers) -> punt(Punt.DHCP.name(), frame, registers));
   }
 
   /** Returns the handlers for a new connection. */
@@ -132,7 +133,7 @@ final class StandInSwitch {
   }
 
   /** Sends a packet-in in the format NXT_PACKET_IN2, unless there is no master. */
-  private void punt(Punt reason, byte[] frame, Map<Field, Long> registers) {
+  private void punt(String note, byte[] frame, Map<Field, Long> registers) {
     var fields = Unpooled.buffer();
     registers.forEach(
         (field, value) ->
@@ -140,7 +141,7 @@ final class StandInSwitch {
     var out = extension(0, Protocol.NICIRA, Protocol.NX_PACKET_IN2);
     property(out, 0, frame);
     property(out, 6, ByteBufUtil.getBytes(fields));
-    property(out, 7, reason.name().getBytes(StandardCharsets.US_ASCII));
+    property(out, 7, note.getBytes(StandardCharsets.US_ASCII));
     master.ifPresent(connection -> connection.send(out));
   }
 
@@ -342,8 +343,10 @@ final class StandInSwitch {
         var chassis = Map.of(Field.CHASSIS, in.getLong(24 + 16));
         // Geneve over an underlay of 1500 bytes.
         if (frame.readableBytes() <= 1456) {
-          punt(Punt.TUNNEL_PROBE, frame.array(), chassis);
+          punt(Punt.TUNNEL_PROBE.name(), frame.array(), chassis);
         }
+      } else if (ConntrackProbes.is(frame.array())) {
+        punt(ConntrackProbes.NOTE, ConntrackProbes.stored(frame.array()), Map.of());
       } else {
         vms.received(Packet.of(frame.array()));
       }

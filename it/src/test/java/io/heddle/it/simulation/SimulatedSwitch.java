@@ -359,6 +359,8 @@ final class SimulatedSwitch {
         punt(Punt.TUNNEL_PROBE.name(), frame, Map.of(Field.CHASSIS, in.getLong(24 + 16)));
       } else if (type == RECEIPT) {
         punt("RECEIPT", frame, Map.of());
+      } else if (ConntrackProbes.is(frame)) {
+        punt(ConntrackProbes.NOTE, ConntrackProbes.stored(frame), Map.of());
       } else {
         vms.forEach(receiver -> receiver.accept(Packet.of(frame)));
       }

@@ -14,5 +14,11 @@ public final class HostSoftware {
    */
   public static final String KEPT_FLOWS = "heddle-kept-flows";
 
+  /**
+   * The entries that the host's conntrack table can have. Only the host has this key, and operators
+   * may set it where heddle-join does not run.
+   */
+  public static final String CONNTRACK_SIZE = "heddle-conntrack-size";
+
   private HostSoftware() {}
 }

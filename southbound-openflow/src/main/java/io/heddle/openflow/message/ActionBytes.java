@@ -230,9 +230,9 @@ final class ActionBytes implements Action.Visitor<MessageBuffer> {
     return end(start);
   }
 
-  /** Sends the packet to the controllers as a {@link Receipt}. */
-  void receipt() {
-    end(controller(Receipt.NOTE));
+  /** Sends the packet to the controllers with a note that no flow has. */
+  void toController(String note) {
+    end(controller(note));
   }
 
   /** Begins a controller action, and returns its start. */

@@ -43,7 +43,7 @@ public final class PacketIn {
 
   private Optional<byte[]> packet = Optional.empty();
   private Optional<Action.Punt> why = Optional.empty();
-  private boolean receipt;
+  private String note = "";
   private final EnumMap<Field, Bits> registers = new EnumMap<>(Field.class);
 
   private PacketIn() {}
@@ -93,7 +93,12 @@ public final class PacketIn {
 
   /** Present if a member has sent this packet, and no flow. */
   public Optional<Receipt> receipt() {
-    return packet.filter(frame -> receipt).flatMap(Receipt::read);
+    return packet.filter(frame -> note.equals(Receipt.NOTE)).flatMap(Receipt::read);
+  }
+
+  /** Present if this packet is a probe of connection tracking. */
+  public Optional<ConntrackProbe.Answer> probe() {
+    return packet.flatMap(frame -> ConntrackProbe.read(note, frame));
   }
 
   /** The sender controls the frame length, so a bad length must not close the switch connection. */
@@ -119,8 +124,7 @@ public final class PacketIn {
       case PACKET -> packet = Optional.of(bytes(value));
       case METADATA -> fields(value);
       case USERDATA -> {
-        var note = new String(bytes(value), StandardCharsets.US_ASCII);
-        receipt = note.equals(Receipt.NOTE);
+        note = new String(bytes(value), StandardCharsets.US_ASCII);
         why = Action.Punt.read(note);
       }
       default -> {}

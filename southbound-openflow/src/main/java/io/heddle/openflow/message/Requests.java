@@ -141,16 +141,16 @@ public final class Requests {
   /** Packet-out. The switch does not answer it, so it has no transaction ID. */
   public static byte[] packetOut(Injection injection) {
     return packetOut(
-        ingress(injection), out -> out.write(actions(injection)), injection.packet().bytes());
+        0, ingress(injection), out -> out.write(actions(injection)), injection.packet().bytes());
   }
 
   /** Makes the switch send a receipt to all its controllers. */
   public static byte[] packetOut(Receipt receipt) {
-    return packetOut(Protocol.PORT_CONTROLLER, ActionBytes::receipt, receipt.frame());
+    return packetOut(0, Protocol.PORT_CONTROLLER, out -> out.toController(Receipt.NOTE), receipt.frame());
   }
 
-  private static byte[] packetOut(long ingress, Consumer<ActionBytes> writer, byte[] frame) {
-    var out = message(Protocol.PACKET_OUT, 0, 0);
+  static byte[] packetOut(int xid, long ingress, Consumer<ActionBytes> writer, byte[] frame) {
+    var out = message(Protocol.PACKET_OUT, xid, 0);
     out.u32(Protocol.NO_BUFFER).u32(ingress).u16(0).zeros(6);
     int actions = out.size();
     writer.accept(new ActionBytes(out, 0));

@@ -37,7 +37,7 @@ public final class ZoneUses {
     return flows.isEmpty();
   }
 
-  Set<Integer> owned() {
+  public Set<Integer> owned() {
     return flows.keySet().stream().map(ZoneOwner::zone).collect(Collectors.toSet());
   }
 

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  */
 final class DatapathCapabilities {
   /** Datapath type of a bridge whose datapath_type is empty. */
-  private static final String KERNEL = "system";
+  static final String KERNEL = "system";
 
   static final String CHECK_LENGTH = "heddle-check-pkt-len";
 

@@ -213,6 +213,12 @@ public sealed interface HostEdit {
    */
   record SetKeys(String table, UUID row, Set<String> keys, Map<String, String> values)
       implements HostEdit {
+    /** The keys of a datapath are the limits of its ports. */
+    @Override
+    public boolean followsPorts() {
+      return table.equals("Datapath");
+    }
+
     @Override
     public List<Operation> operations(int number) {
       var exclude = RowEdits.exclude(table, row, "external_ids", keys);

@@ -72,7 +72,7 @@ public final class HostRows {
                   "type",
                   "external_ids"))
           .put("Manager", Set.of("target", "inactivity_probe", "max_backoff", "external_ids"))
-          .put("Datapath", Set.of("capabilities", "ct_zones", "ct_zone_default_limit"))
+          .put("Datapath", Set.of("capabilities", "ct_zones", "ct_zone_default_limit", "external_ids"))
           .put("CT_Zone", Set.of("limit", "timeout_policy", "external_ids"))
           .put("QoS", Set.of("queues", "other_config", "external_ids"))
           .put("Queue", Set.of("other_config", "external_ids"))
@@ -326,15 +326,18 @@ public final class HostRows {
    *
    * @param zones UUIDs of CT_Zone rows by connection tracking zone
    * @param limitsZones whether these rows have the column limit
+   * @param hasDefaultLimit whether the operator has set a limit for all other zones
    */
   public record Datapath(
-      UUID uuid, Map<String, String> capabilities, Map<String, String> zones, boolean limitsZones) {
+      UUID uuid, Map<String, String> capabilities, Map<String, String> zones, boolean limitsZones, boolean hasDefaultLimit, Map<String, String> externalIds) {
     static Datapath of(UUID uuid, RowValues row) {
       return new Datapath(
           uuid,
           row.map("capabilities"),
           row.map("ct_zones"),
-          row.columns().containsKey("ct_zone_default_limit"));
+          row.columns().containsKey("ct_zone_default_limit"),
+          row.number("ct_zone_default_limit").isPresent(),
+          row.map("external_ids"));
     }
   }
 

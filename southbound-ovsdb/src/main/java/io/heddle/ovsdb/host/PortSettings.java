@@ -1,15 +1,19 @@
 package io.heddle.ovsdb.host;
 
+import com.google.common.collect.Multiset;
+import com.google.common.collect.TreeMultiset;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
 import io.heddle.ovsdb.host.HostRows.Bridge;
 import io.heddle.v1.PortBinding;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 
 /**
  * Computes the part of a host's configuration that follows its logical ports: the marks of working
@@ -31,6 +35,36 @@ final class PortSettings {
     }
   }
 
+/**
+ * The conntrack zones of a host that get the default limit. They come in blocks, so that few new
+ * ports change the host's limits, and most have their limit before their first packet.
+ */
+private static final class PortZones {
+  private static final int BLOCK = 32;
+
+  private final Map<String, Integer> blockOfInterface = new HashMap<>();
+  private final Multiset<Integer> blocks = TreeMultiset.create();
+
+  /**
+   * Returns whether {@link #all} has changed.
+   *
+   * @param zone 0 if the interface has none
+   */
+  boolean set(String name, int zone) {
+    boolean begun = zone != 0 && blocks.add(zone / BLOCK, 1) == 0;
+    var before = zone == 0 ? blockOfInterface.remove(name) : blockOfInterface.put(name, zone / BLOCK);
+    boolean ended = before != null && blocks.remove(before, 1) == 1;
+    return begun || ended;
+  }
+
+  /** Without the zone 0, which is the host's own. */
+  LongStream all() {
+    return blocks.elementSet().stream()
+        .flatMapToLong(block -> LongStream.range((long) block * BLOCK, (block + 1L) * BLOCK))
+        .filter(zone -> zone != 0);
+  }
+}
+
   /** The comparison of all needs with the host. */
   private record Provision(HostQueues queues, ZoneLimits limits, MirrorTunnels mirrors) {}
 
@@ -40,6 +74,7 @@ final class PortSettings {
   /** The edits that interfaces lack, by name. */
   private final Map<String, List<HostEdit>> marks = new TreeMap<>();
 
+  private final PortZones zones = new PortZones();
   private final StrayInterfaces strays = new StrayInterfaces();
   private Optional<Provision> provision = Optional.empty();
 
@@ -62,9 +97,9 @@ final class PortSettings {
       var edits =
           host.interfaceOf(bridge, name).map(row -> WorkingPorts.edits(chassis, row, snapshot));
       marks.compute(name, (key, old) -> edits.filter(some -> !some.isEmpty()).orElse(null));
-      var now =
-          Bindings.stored(chassis.uuid(), name, snapshot).map(claim -> Needs.of(claim, snapshot));
-      stale |= setNeeds(name, now.orElse(Needs.NONE));
+      var claim = Bindings.stored(chassis.uuid(), name, snapshot);
+      stale |= setNeeds(name, claim.map(row -> Needs.of(row, snapshot)).orElse(Needs.NONE));
+      stale |= zones.set(name, claim.map(row -> row.as(PortBinding.class).getCtZone()).orElse(0));
     }
     if (stale || provision.isEmpty()) {
       provision = Optional.of(provide(chassis, request, host, bridge, snapshot));
@@ -98,7 +133,7 @@ final class PortSettings {
         needs.values().stream().flatMap(one -> one.mirrors().stream()).collect(Collectors.toSet());
     return new Provision(
         HostQueues.of(queues, request, host, snapshot),
-        ZoneLimits.of(limits, chassis, host, bridge, snapshot),
+        ZoneLimits.of(limits, zones.all(), chassis, host, bridge, snapshot),
         MirrorTunnels.of(mirrors, host, bridge, snapshot));
   }
 }

@@ -1,6 +1,7 @@
 package io.heddle.ovsdb.host;
 
 import io.heddle.model.gateway.GatewayChoice;
+import io.heddle.model.host.HostSoftware;
 import io.heddle.model.migration.KeptZones;
 import io.heddle.model.schema.DerivedIndexes;
 import io.heddle.model.schema.Row;
@@ -10,6 +11,7 @@ import io.heddle.model.state.Snapshot;
 import io.heddle.ovsdb.host.HostRows.Bridge;
 import io.heddle.ovsdb.host.HostRows.Datapath;
 import io.heddle.ovsdb.wire.RowValues;
+import io.heddle.v1.KeptZone;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
@@ -24,21 +26,45 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
  * Limits on the connections in a host's connection tracking zones, from {@code ct-zone-limit} of
  * ports, switches and routers (ovn-nb(5)). They are rows of the host's table CT_Zone. Heddle marks
- * the rows whose limit it has set, and changes no other column.
+ * the rows whose limit it has set, and changes no other column. Before Open vSwitch 3.3 that table
+ * has no limits, and heddle-join takes them from a key of the datapath instead.
+ *
+ * <p>A VM's port without the option gets a share of the host's table. The datapath's own default is
+ * of no use for that: it would also limit routers, and before 3.5 all zones of the userspace
+ * datapath share it.
  */
 final class ZoneLimits {
   private static final String OPTION = "ct-zone-limit";
   private static final long HIGHEST = 0xffff_ffffL;
 
+  /** The key with ranges of zones and their limits, as in "1-31=65536,40=9". */
+  private static final String KEY = "heddle-zone-limits";
+
+  /** A port may have one of so many parts of the table. A connection has up to three entries. */
+  private static final int SHARES = 4;
+
+  /** The sizes of tables by default: of Linux with more than 4 GiB, and of lib/conntrack.c. */
+  private static final long KERNEL_TABLE = 262_144;
+
+  private static final long USERSPACE_TABLE = 3_000_000;
+
+  private static final Set<String> GATEWAYS = Set.of("localnet", "l2gateway");
+
   private final Snapshot snapshot;
 
   /** By zone; 0 stands for no limit, whatever the datapath's default is. */
   private final Map<Long, Long> limits = new TreeMap<>();
+
+  /** The zones of containers, and those of ports that stand for many machines. */
+  private final Set<Long> containers = new TreeSet<>();
+
+  private final Set<Long> gateways = new TreeSet<>();
 
   private final List<HostEdit> edits = new ArrayList<>();
   private final Set<String> faults = new TreeSet<>();
@@ -51,10 +77,12 @@ final class ZoneLimits {
    * The limits that some rows require.
    *
    * @param limits by zone
+   * @param containers further zones that get the default
+   * @param gateways zones that do not get it
    * @param faults invalid options, worded for operators
    */
-  record Wanted(Map<Long, Long> limits, Set<String> faults) {
-    static final Wanted NONE = new Wanted(Map.of(), Set.of());
+  record Wanted(Map<Long, Long> limits, Set<Long> containers, Set<Long> gateways, Set<String> faults) {
+    static final Wanted NONE = new Wanted(Map.of(), Set.of(), Set.of(), Set.of());
   }
 
   /** Returns the limits of the port of a binding, and of the containers behind it. */
@@ -64,20 +92,43 @@ final class ZoneLimits {
         .ports("name", binding.getLogicalPort())
         .forEach(port -> found.add(port, binding.getCtZone()));
     KeptRows.containers(binding, snapshot).forEach(found::add);
-    return new Wanted(found.limits, found.faults);
+    return new Wanted(found.limits, found.containers, found.gateways, found.faults);
   }
 
-  /** Compares the host's zones with the limits of its ports and with those of routers. */
+  /** Compares the host's zones with the limits of its ports and with those of routers.
+ *
+ * @param zones those that get the default, unless they belong to gateways
+ */
   static ZoneLimits of(
-      List<Wanted> ofPorts, Row chassis, HostState host, Bridge bridge, Snapshot snapshot) {
+      List<Wanted> ofPorts, LongStream zones, Row chassis, HostState host, Bridge bridge, Snapshot snapshot) {
     var all = new ZoneLimits(snapshot);
     for (var wanted : ofPorts) {
       all.limits.putAll(wanted.limits());
+      all.containers.addAll(wanted.containers());
+      all.gateways.addAll(wanted.gateways());
       all.faults.addAll(wanted.faults());
     }
     all.ports(DerivedIndexes.ROUTER_ZONES, "").forEach(port -> all.add(port, port.getRouterZone()));
     all.addRouters(chassis);
-    host.datapath(DatapathCapabilities.type(bridge)).ifPresent(row -> all.compare(row, host));
+    var type = DatapathCapabilities.type(bridge);
+    boolean kernel = type.equals(DatapathCapabilities.KERNEL);
+    boolean requested = all.limits.values().stream().anyMatch(limit -> limit != 0);
+    var settings = host.root().orElseThrow().externalIds();
+    host.datapath(type)
+        .ifPresent(
+            datapath -> {
+              if (!datapath.hasDefaultLimit()) {
+                all.addDefaults(zones, chassis, all.tableSize(settings, kernel));
+              }
+              if (!kernel) {
+                // The userspace datapath would take 0 literally.
+                all.limits.replaceAll((zone, limit) -> limit == 0 ? HIGHEST : limit);
+              }
+              if (datapath.limitsZones()) {
+                all.compare(datapath, host);
+              }
+              all.compareKey(datapath, settings, requested);
+            });
     return all;
   }
 
@@ -131,6 +182,11 @@ final class ZoneLimits {
 
   private void add(LogicalSwitchPort port, long zone) {
     if (zone != 0) {
+      if (!port.getParentName().isEmpty()) {
+        containers.add(zone);
+      } else if (GATEWAYS.contains(port.getType())) {
+        gateways.add(zone);
+      }
       limit(port.getOptionsMap(), "port", port.getName())
           .or(
               () ->
@@ -183,13 +239,65 @@ final class ZoneLimits {
     return limit;
   }
 
-  private void compare(Datapath datapath, HostState host) {
-    if (!datapath.limitsZones()) {
-      if (limits.values().stream().anyMatch(limit -> limit != 0)) {
-        faults.add(OPTION + " has no effect here; update Open vSwitch to 3.3 or later");
-      }
-      return;
+  private long tableSize(Map<String, String> settings, boolean kernel) {
+    var text = settings.getOrDefault(HostSoftware.CONNTRACK_SIZE, "");
+    if (text.matches("\\d{1,10}") && Long.parseLong(text) <= HIGHEST) {
+      return Long.parseLong(text);
+    } else if (!text.isEmpty()) {
+      faults.add(
+          "external_ids:%s is no number from 0 to %d, so it has no effect; set one"
+              .formatted(HostSoftware.CONNTRACK_SIZE, HIGHEST));
     }
+    return kernel ? KERNEL_TABLE : USERSPACE_TABLE;
+  }
+
+  /** Routers of a host that comes from OVN have their zones among those of ports. */
+  private void addDefaults(LongStream zones, Row chassis, long tableSize) {
+    snapshot
+        .values(KeptZone.class, "chassis", chassis.uuid().toString())
+        .filter(kept -> !kept.getUse().equals(KeptZones.CONTAINER))
+        .forEach(kept -> gateways.add((long) kept.getZone()));
+    if (tableSize >= SHARES) {
+      Stream.concat(zones.boxed(), containers.stream())
+          .filter(zone -> !gateways.contains(zone))
+          .forEach(zone -> limits.putIfAbsent(zone, tableSize / SHARES));
+    }
+  }
+
+  private void compareKey(Datapath datapath, Map<String, String> settings, boolean requested) {
+    boolean read =
+        !datapath.limitsZones()
+            && settings.containsKey(HostSoftware.KEPT_FLOWS)
+            && settings.containsKey(HostSoftware.CONNTRACK_SIZE);
+    var text = read ? ranges() : "";
+    if (!text.equals(datapath.externalIds().getOrDefault(KEY, ""))) {
+      var values = text.isEmpty() ? Map.<String, String>of() : Map.of(KEY, text);
+      edits.add(new HostEdit.SetKeys("Datapath", datapath.uuid(), Set.of(KEY), values));
+    }
+    if (!read && !datapath.limitsZones() && requested) {
+      faults.add(
+          OPTION
+              + " has no effect here; update Open vSwitch to 3.3 or later, or run the current"
+              + " heddle-flows.service");
+    }
+  }
+
+  private String ranges() {
+    var ranges = new ArrayList<String>();
+    limits.forEach(
+        (first, limit) -> {
+          if (!limit.equals(limits.get(first - 1))) {
+            long last = first;
+            while (limit.equals(limits.get(last + 1))) {
+              last++;
+            }
+            ranges.add(first + (last == first ? "" : "-" + last) + "=" + limit);
+          }
+        });
+    return String.join(",", ranges);
+  }
+
+  private void compare(Datapath datapath, HostState host) {
     var missing = new TreeMap<>(limits);
     new TreeMap<>(datapath.zones())
         .forEach(

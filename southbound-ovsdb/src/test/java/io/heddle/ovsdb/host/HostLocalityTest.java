@@ -252,8 +252,15 @@ class HostLocalityTest {
 
   @Test
   void aQueueAndALimitConcernNoPortsWithoutThem() {
-    assertLocal(
-        "a port with a queue and a limit",
+    // With the operator's default for all zones, the other ports have no limits of their own.
+    var small = new Cloud(20);
+    var large = new Cloud(1_000);
+    for (var site : List.of(small.site, large.site)) {
+      var datapath = site.comparison.host().datapath("system").orElseThrow().uuid();
+      site.host.set("Datapath", datapath, "ct_zone_default_limit", 0L);
+      site.settle();
+    }
+    ToLongBiFunction<Cloud, Integer> change =
         (cloud, n) -> {
           cloud.plug("slow" + n);
           cloud.site.settle();
@@ -263,9 +270,13 @@ class HostLocalityTest {
                   .putOptions("ct-zone-limit", "9");
           long work = cloud.work(List.of(Edit.put(port.build())));
           assertEquals(n, cloud.site.comparison.host().queues().size());
-          assertEquals(n, cloud.site.comparison.host().zones().size());
+          assertEquals(n, cloud.site.comparison.host().datapath("system").orElseThrow().zones().size());
           return work;
-        });
+        };
+    Work.assertLocal(
+        "a port with a queue and a limit",
+        n -> change.applyAsLong(small, n),
+        n -> change.applyAsLong(large, n));
   }
 
   @Test

@@ -61,6 +61,7 @@ follow_flows() {
 serve_switch() {
   open_monitor || return
   attempts=0
+  begin_limits
   until [ ! -e flows ] || restore_flows; do
     ask_switch && sleep 5 && ask_switch || return
   done
@@ -74,6 +75,8 @@ await_bridge() {
 }
 
 stop_keeping() {
+  end_limits
+  [ ! -s zones ] || apply_limits '' 2>/dev/null || true
   end_monitor
   [ -n "${RUNTIME_DIRECTORY:-}" ] || rm -rf "$directory"
   ovs-vsctl --timeout=5 --no-wait remove Open_vSwitch . external_ids heddle-kept-flows 2>/dev/null || true
@@ -91,6 +94,7 @@ keep_flows() {
     if await_bridge; then
       [ -n "$reported" ] || report_copy starting
       serve_switch || true
+      end_limits
       close_monitor
       # The switch has changed, and could not show how.
       if [ -e changed ] || [ -e checking ]; then discard_flows; fi
