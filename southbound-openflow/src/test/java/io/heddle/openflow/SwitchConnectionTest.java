@@ -54,6 +54,27 @@ class SwitchConnectionTest {
     }
   }
 
+  /** The kernel reassembles such frames. Here they come from a packet-out. */
+  @Test
+  void aPacketInOfMoreThan64KibKeepsTheConnection() {
+    try (var host = OvsSwitch.start(0x2003)) {
+      host.connect(controller.port());
+      var chassis = controller.chassis("hv1", host);
+      controller.install(chassis, units(0, 10));
+      var first = controller.state(chassis).orElseThrow().remote();
+      host.ofctl("add-flow", "table=250,actions=controller(userdata=00" + ".00".repeat(199) + ")");
+      // The lengths in the headers pass 65528, 0, 8, 16 and 24.
+      int sent = 0;
+      for (int length = 65_200; length <= 65_400; length += 8, sent++) {
+        var packet = "00".repeat(length);
+        host.ofctl("packet-out", "in_port=controller,packet=" + packet + ",actions=resubmit(,250)");
+      }
+      becomes((long) sent, () -> controller.state(chassis).orElseThrow().punts().strange());
+      controller.install(chassis, units(0, 11));
+      assertEquals(first, controller.state(chassis).orElseThrow().remote());
+    }
+  }
+
   /** The datapath ID of a new bridge follows from the name of its chassis, so it is no secret. */
   @Test
   void aSwitchGetsFlowsOnlyAtAnAddressOfItsChassis() {

@@ -140,9 +140,9 @@ final class OpenflowListener implements SwitchSockets.Listening {
       super.initChannel(channel);
       var line = channel.attr(LINE).get();
       channel.pipeline().addFirst(new ErrorHandler(line));
-      channel
-          .pipeline()
-          .addAfter(PipelineHandlers.OF_FRAME_DECODER.name(), "guard", new ProtocolGuard(line));
+      var frames = PipelineHandlers.OF_FRAME_DECODER.name();
+      channel.pipeline().replace(frames, frames, new FrameDecoder());
+      channel.pipeline().addAfter(frames, "guard", new ProtocolGuard(line));
       channel.pipeline().addLast(new FlushConsolidationHandler(WRITES_PER_FLUSH, true));
       tls.ifPresent(t -> encrypt(channel, t, line));
       line.begin();
