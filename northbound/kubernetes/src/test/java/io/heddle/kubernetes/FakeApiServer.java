@@ -44,6 +44,9 @@ final class FakeApiServer implements AutoCloseable {
 
   final AtomicInteger failedPages = new AtomicInteger();
 
+  /** The first pages of informers' lists of pods. */
+  final AtomicInteger podLists = new AtomicInteger();
+
   private record Logged(ObjectKind kind, String line) {}
 
   private final HttpServer server;
@@ -125,6 +128,9 @@ final class FakeApiServer implements AutoCloseable {
       } else if (query.containsKey("watch")) {
         watch(exchange, kind, Integer.parseInt(query.get("resourceVersion")));
       } else {
+        if (kind == ObjectKind.POD && !query.containsKey("continue") && !"1".equals(query.get("limit"))) {
+          podLists.incrementAndGet();
+        }
         list(exchange, kind, Integer.parseInt(query.getOrDefault("continue", "0")));
       }
     } catch (InterruptedException closed) {
@@ -189,7 +195,13 @@ final class FakeApiServer implements AutoCloseable {
         break;
       }
       if (log.get(next).kind == kind) {
-        out.write((log.get(next).line + "\n").getBytes(StandardCharsets.UTF_8));
+        for (byte one : (log.get(next).line + "\n").getBytes(StandardCharsets.UTF_8)) {
+          out.write(one);
+          if (one < 0) {
+            // A chunk may end within a character.
+            out.flush();
+          }
+        }
       }
     }
     var gone = GSON.toJson(Map.of("type", "ERROR", "object", status(410)));

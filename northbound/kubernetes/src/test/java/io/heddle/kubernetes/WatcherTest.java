@@ -125,6 +125,22 @@ class WatcherTest {
   }
 
   @Test
+  void textBeyondAsciiArrivesWholeAndCausesNoList() throws IOException {
+    try (var unused = start()) {
+      becomes(List.of("a", "b", "c"), this::pods);
+      var text = "Café 東京 😀";
+      for (var name : List.of("d", "e", "f")) {
+        server.apply(Manifests.annotated(pod("shop/" + name, "n2", ""), "description", text));
+        eventually("the pod", () -> pods().contains(name));
+      }
+      server.apply(
+          Manifests.annotated(pod("shop/g", "n2", ""), "kubernetes.io/egress-bandwidth", "é東"));
+      eventually("the problem quotes the text", () -> reports("é東"));
+      assertEquals(1, server.podLists.get());
+    }
+  }
+
+  @Test
   void followsChangesAndDeletesNothingForAHalfList() throws IOException {
     try (var unused = start()) {
       becomes(List.of("a", "b", "c"), this::pods);

@@ -38,6 +38,12 @@ final class WatchRequests implements Interceptor {
     }
   }
 
+  @Override
+  public AsyncBody.Consumer<List<ByteBuffer>> consumer(
+      AsyncBody.Consumer<List<ByteBuffer>> body, HttpRequest request) {
+    return has(request, "watch=true") ? new AsciiEvents(body) : body;
+  }
+
   boolean isWatched(ObjectKind kind) {
     return works(codes.getOrDefault(kind.plural(), 0));
   }
