@@ -51,7 +51,7 @@ public final class Reconciler implements AutoCloseable {
             });
 
     this.translation = new Translation(settings, rows);
-    this.writer = new RowWriter(store, rows, author, operations);
+    this.writer = new RowWriter(store, rows, author, operations, translation::hold);
   }
 
   /**

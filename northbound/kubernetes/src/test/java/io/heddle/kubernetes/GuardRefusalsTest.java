@@ -27,6 +27,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that a change which a guard refuses delays no other. */
@@ -159,6 +160,43 @@ class GuardRefusalsTest {
     cluster.settle();
     assertEquals(List.of(), cluster.faults());
     assertEquals("", closed());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, true", "true, false", "false, true", "false, false"})
+  void aNewPodWaitsForItsRefusedEgressAddress(boolean namesRows, boolean guardEnds) {
+    store.namesRows = namesRows;
+    add(
+        Guard.newBuilder()
+            .setRule("always-reaches")
+            .setFrom("port:shop/a")
+            .setTo("outside")
+            .setMatch("ip4.dst == 203.0.113.9 && tcp.dst == 443"));
+    var selector = "namespaceSelector: {}, podSelector: {matchExpressions: [%s]}";
+    var spec = "spec: {addresses: [192.0.2.60], " + selector + "}";
+    var most = spec.formatted("{key: app, operator: NotIn, values: [free]}");
+    cluster.apply(
+        Manifests.object("EgressAddress", "e", "", most) + pod("shop/c", "n1", "app: new"));
+    cluster.apply(pod("shop/d", "n2", "app: new") + pod("shop/free", "n1", "app: free"));
+    cluster.reconciler().retry();
+    cluster.settle();
+    assertTrue(cluster.port("shop/free").isPresent());
+    for (var pod : List.of("shop/c", "shop/d")) {
+      assertFalse(cluster.port(pod).isPresent(), pod);
+      assertTrue(
+          cluster.faults().toString().contains(pod + ": it waits for its EgressAddress e, because guard g"),
+          cluster.faults()::toString);
+    }
+
+    if (guardEnds) {
+      store.commit(Edit.transaction(Edit.delete(Guard.class, "g"))).join();
+      cluster.reconciler().retry();
+      cluster.settle();
+    } else {
+      var fewer = spec.formatted("{key: app, operator: In, values: [other]}");
+      cluster.apply(Manifests.object("EgressAddress", "e", "", fewer));
+    }
+    assertTrue(cluster.port("shop/c").isPresent() && cluster.port("shop/d").isPresent());
   }
 
   @ParameterizedTest

@@ -1,6 +1,7 @@
 package io.heddle.kubernetes.rows;
 
 import io.heddle.kubernetes.cluster.Names;
+import io.heddle.kubernetes.cluster.Inventory;
 import io.heddle.kubernetes.cluster.NodeRows;
 import io.heddle.kubernetes.cluster.Notes;
 import io.heddle.kubernetes.cluster.SharedEntries;
@@ -9,6 +10,7 @@ import io.heddle.kubernetes.object.ObjectKind;
 import io.heddle.kubernetes.store.DesiredRows;
 import io.heddle.kubernetes.store.Fault;
 import io.heddle.kubernetes.store.Part;
+import io.heddle.kubernetes.store.RowWriter;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.model.net.Prefix;
@@ -16,12 +18,16 @@ import io.heddle.model.state.Snapshot;
 import io.heddle.v1.LogicalSwitchPort;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /**
  * Keeps pods from leaving with their node's address while a guard refuses the rows of their
  * EgressAddress. The guard would also refuse a row that drops their packets, so the nodes do that.
+ * A node would learn of a new pod only as it starts, so such a pod gets no port.
  */
 final class RefusedEgress {
   private static final ObjectId ALL = new ObjectId(ObjectKind.EGRESS_ADDRESS, "", "");
@@ -50,6 +56,38 @@ final class RefusedEgress {
     owners.forEach(rows::remove);
     owners.clear();
     var entries = new ArrayList<SharedEntries.Entry>();
+    closed(refusals).forEach((share, why) -> entries.add(close(share, why, snapshot)));
+    if (!entries.isEmpty()) {
+      entries.add(
+          Notes.nodeAddresses(
+              sorted(nodes.all().stream().flatMap(node -> node.addresses().stream()))));
+    }
+    notes.replace(ALL, entries);
+  }
+
+  RowWriter.Hold hold(List<Fault> refusals, Inventory inventory) {
+    var byGroup = new HashMap<String, String>();
+    closed(refusals)
+        .forEach(
+            (share, why) ->
+                byGroup.put(
+                    egress.group(share).orElseThrow().reference(),
+                    "it waits for its %s, because %s".formatted(share.id().origin(), why)));
+    return (id, port) ->
+        inventory
+            .pod(id)
+            .filter(pod -> pod.addresses().isEmpty())
+            .flatMap(
+                pod ->
+                    port.getPortGroupsList().stream()
+                        .filter(byGroup::containsKey)
+                        .findFirst()
+                        .map(byGroup::get));
+  }
+
+  /** Returns the shares that lack a row, each with the reason. */
+  private Map<EgressRows.Share, String> closed(List<Fault> refusals) {
+    var closed = new LinkedHashMap<EgressRows.Share, String>();
     for (var share : refusals.isEmpty() ? List.<EgressRows.Share>of() : egress.shares().toList()) {
       refusals.stream()
           .filter(
@@ -57,14 +95,9 @@ final class RefusedEgress {
                   egress.group(share).filter(pods -> needs(share, pods, refusal)).isPresent())
           .map(Fault::message)
           .min(Comparator.naturalOrder())
-          .ifPresent(why -> entries.add(close(share, why, snapshot)));
+          .ifPresent(why -> closed.put(share, why));
     }
-    if (!entries.isEmpty()) {
-      entries.add(
-          Notes.nodeAddresses(
-              sorted(nodes.all().stream().flatMap(node -> node.addresses().stream()))));
-    }
-    notes.replace(ALL, entries);
+    return closed;
   }
 
   private boolean needs(EgressRows.Share share, Selections.Group pods, Fault refusal) {

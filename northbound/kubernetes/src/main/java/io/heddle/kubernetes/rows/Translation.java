@@ -28,6 +28,7 @@ import io.heddle.kubernetes.object.TenantNetwork;
 import io.heddle.kubernetes.store.DesiredRows;
 import io.heddle.kubernetes.store.Fault;
 import io.heddle.kubernetes.store.Grant;
+import io.heddle.kubernetes.store.RowWriter;
 import io.heddle.kubernetes.tenant.Memberships;
 import io.heddle.kubernetes.tenant.TenantEgress;
 import io.heddle.kubernetes.tenant.TenantInputs;
@@ -216,6 +217,11 @@ public final class Translation {
     refusedEgress.follow(refusals, snapshot);
     firewalls.refused(refusals, snapshot);
     scopes.settle(topics, announced, tenantRows, cluster.serviceNetworks());
+  }
+
+  /** Selects the pods that must not start while the store refuses these rows. */
+  public RowWriter.Hold hold(List<Fault> refusals) {
+    return refusedEgress.hold(refusals, inventory);
   }
 
   /** Returns a measure of all work so far. */

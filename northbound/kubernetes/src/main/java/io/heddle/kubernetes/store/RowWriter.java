@@ -2,6 +2,7 @@ package io.heddle.kubernetes.store;
 
 import com.google.protobuf.Message;
 import com.google.protobuf.Timestamp;
+import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.store.RowDifference.Step;
 import io.heddle.model.schema.Kind;
 import io.heddle.model.schema.Row;
@@ -9,6 +10,7 @@ import io.heddle.model.state.Change;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.store.Edit;
 import io.heddle.model.store.Store;
+import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Origin;
 import io.heddle.v1.Transaction;
 import java.time.Clock;
@@ -23,6 +25,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
 
 /**
  * Commits the difference between the desired rows and the store. A row that the store refuses
@@ -48,6 +51,12 @@ public final class RowWriter {
     }
   }
 
+  /** Selects the new ports that must not be written while other rows are refused. */
+  public interface Hold {
+    /** Returns why the port of this object must wait; empty if it need not. */
+    Optional<String> reason(ObjectId object, LogicalSwitchPort port);
+  }
+
   private static final int BYTES = 8 << 20;
 
   /**
@@ -66,14 +75,20 @@ public final class RowWriter {
   /** Obsolete rows on which foreign rows depend. */
   private final Map<UUID, Obstacle> kept = new HashMap<>();
 
+  /** New ports that wait for refused rows. Each {@link #write} looks at them again. */
+  private final Map<UUID, Obstacle> held = new HashMap<>();
+
+  private final Function<List<Fault>, Hold> holds;
   private long compared;
 
   /**
    * Starts with a comparison of all owned rows.
    *
    * @param operations the most operations in one transaction
+   * @param holds takes the {@link #refusals}
    */
-  public RowWriter(Store store, DesiredRows desired, Author author, int operations) {
+  public RowWriter(Store store, DesiredRows desired, Author author, int operations, Function<List<Fault>, Hold> holds) {
+    this.holds = holds;
     this.store = store;
     this.desired = desired;
     this.author = author;
@@ -107,6 +122,7 @@ public final class RowWriter {
    * {@link UnwrittenException}, the next call continues.
    */
   public CompletableFuture<Void> write() {
+    held.forEach((uuid, obstacle) -> desired.check(uuid, obstacle.kind));
     var rows = desired.takeUnchecked();
     for (var uuid : rows.keySet()) {
       kept.remove(uuid);
@@ -130,7 +146,25 @@ public final class RowWriter {
     difference.kept().forEach(this::keep);
     var steps = new ArrayDeque<>(difference.steps(most));
     steps.removeIf(this::stays);
+    held.clear();
+    if (!refused.isEmpty() && !steps.isEmpty()) {
+      var hold = holds.apply(refusals());
+      steps.forEach(step -> holdBack(step, hold));
+      steps.removeIf(step -> held.containsKey(step.uuid()));
+    }
     return commit(rows, steps, most);
+  }
+
+  private void holdBack(Step step, Hold hold) {
+    if (step.kind().type() == LogicalSwitchPort.class
+        && store.snapshot().row(step.kind(), step.uuid()).isEmpty()
+        && desired.row(step.uuid()).orElse(null) instanceof LogicalSwitchPort port) {
+      desired
+          .owner(step.uuid())
+          .flatMap(DesiredRows.Owner::subject)
+          .flatMap(subject -> hold.reason(subject.id(), port))
+          .ifPresent(why -> held.put(step.uuid(), obstacle(step, why, false)));
+    }
   }
 
   /** Commits one batch after the other. After a refusal, it compares the rows again. */
@@ -232,6 +266,7 @@ public final class RowWriter {
   public List<Fault> faults() {
     var faults = new ArrayList<>(desired.faults().toList());
     faults.addAll(refusals());
+    held.forEach((uuid, obstacle) -> faults.add(fault(uuid, obstacle.why)));
     kept.forEach((uuid, obstacle) -> faults.add(fault(uuid, obstacle.why)));
     return faults;
   }
