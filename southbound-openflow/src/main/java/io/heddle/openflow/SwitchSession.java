@@ -189,7 +189,7 @@ final class SwitchSession {
 
   private void reportConntrack() {
     if (switchProblems.fullZones(
-        conntrack.full(), zone -> ConntrackProblems.of(directory.network(), chassis, zone))) {
+        conntrack.full(), zone -> ProblemSubjects.fullZone(directory.network(), chassis, zone))) {
       report();
     }
   }
