@@ -3,12 +3,14 @@ package io.heddle.model.change;
 import io.heddle.model.analysis.AccessAnalysis;
 import io.heddle.model.analysis.Forecast;
 import io.heddle.model.analysis.Reachability;
+import io.heddle.model.apply.PrunedGuards;
 import io.heddle.model.observation.Traffic;
 import io.heddle.model.problem.ChangedRows;
 import io.heddle.model.problem.Impact;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Outcome;
+import io.heddle.model.state.Snapshot;
 import io.heddle.v1.AccessReport;
 import io.heddle.v1.ChangePlan;
 import io.heddle.v1.PlannedProblem;
@@ -98,7 +100,11 @@ public record Planner(Reachability compiler, AccessAnalysis analysis) {
     }
     var receipt = ((Outcome.Committed) result.outcome()).receipt();
     var before = forecast.before();
-    var access = analysis.compare(before, result.snapshot());
+    var access =
+        analysis
+            .compare(before, result.snapshot())
+            .thenCompose(
+                report -> withPrunedGuards(report, transaction, before, result.snapshot()));
     var named = receipt.getRowsList().stream().map(RowId::getUuid).collect(Collectors.toSet());
     var rows = new Differences(before, result.changes());
     boolean restores = !transaction.getBackup().isEmpty();
@@ -125,6 +131,17 @@ public record Planner(Reachability compiler, AccessAnalysis analysis) {
                 plan.setAccess(restores ? unguarded(report) : report).build(),
                 transaction,
                 receipt));
+  }
+
+  private CompletableFuture<AccessReport> withPrunedGuards(
+      AccessReport report, Transaction transaction, Snapshot before, Snapshot after) {
+    return PrunedGuards.added(
+            report.getGuardsList(),
+            before,
+            transaction,
+            after,
+            kept -> analysis.compare(before, kept).thenApply(AccessReport::getGuardsList))
+        .thenApply(all -> report.toBuilder().clearGuards().addAllGuards(all).build());
   }
 
   /** No guard refuses a restore. */

@@ -3,6 +3,7 @@ package io.heddle.northbound.guard;
 import io.heddle.model.analysis.AccessAnalysis;
 import io.heddle.model.analysis.GuardText;
 import io.heddle.model.apply.GuardAdmission;
+import io.heddle.model.apply.PrunedGuards;
 import io.heddle.model.apply.StateMachine;
 import io.heddle.model.cluster.MemberMessenger;
 import io.heddle.model.schema.Violation;
@@ -167,6 +168,14 @@ public final class GuardedStore implements Store {
               return GuardAdmission.needsCheck(before, transaction, applied)
                   ? analysis
                       .objections(before, applied.snapshot())
+                      .thenCompose(
+                          found ->
+                              PrunedGuards.added(
+                                  found,
+                                  before,
+                                  transaction,
+                                  applied.snapshot(),
+                                  kept -> analysis.objections(before, kept)))
                       .thenCompose(objections -> decide(transaction, before, objections, result))
                   : write(transaction, result);
             },
