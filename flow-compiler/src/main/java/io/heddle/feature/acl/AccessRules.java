@@ -19,6 +19,7 @@ import io.heddle.framework.plan.Coverage;
 import io.heddle.framework.plan.Decision;
 import io.heddle.framework.plan.Emission;
 import io.heddle.framework.plan.Feature;
+import io.heddle.framework.plan.Feature.Rule;
 import io.heddle.framework.punt.PacketIns;
 import io.heddle.framework.rule.RulePlaces;
 import io.heddle.model.problem.Impact;
@@ -34,8 +35,8 @@ import java.util.stream.Collectors;
 /**
  * Applies access rules to frames that enter or leave a switch by a port. In each tier the matching
  * rule with the highest priority decides. If several rules have the same match and priority, one
- * that drops decides, or else the oldest. The rules of a port group apply in all switches that have
- * ports of the group.
+ * that drops decides, then one that passes, or else the oldest. The rules of a port group apply in
+ * all switches that have ports of the group.
  */
 public final class AccessRules implements Feature {
   private static final String RIVAL =
@@ -115,8 +116,13 @@ public final class AccessRules implements Feature {
 
   private static void reportRival(UUID uuid, Reads network, Emission.Sink out) {
     var other = Acls.decider(network.related(Rivals.BEFORE, uuid), network);
-    var message =
-        RIVAL.formatted(label(other, network), Acls.drops(other, network) ? "drops" : "is older");
+    var why =
+        switch (network.ask(new MeaningOf(other)).verdict()) {
+          case DROP -> "drops";
+          case PASS -> "passes";
+          case ALLOW, ALLOW_STATELESS -> "is older";
+        };
+    var message = RIVAL.formatted(label(other, network), why);
     out.problem(unenforced(uuid, network), "Acl", label(uuid, network), message);
   }
 

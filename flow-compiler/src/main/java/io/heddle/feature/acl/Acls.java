@@ -289,19 +289,24 @@ public final class Acls {
   }
 
   /**
-   * The rule that decides if several have the same match and priority: the oldest that drops, or
-   * else the oldest.
+   * The rule that decides if several have the same match and priority: the oldest of the strictest.
    */
   static UUID decider(Set<UUID> rivals, Reads network) {
     if (rivals.size() == 1) {
       return rivals.iterator().next();
     }
-    var dropping = rivals.stream().filter(acl -> drops(acl, network)).toList();
-    return Routing.oldest(Acl.class, dropping.isEmpty() ? rivals : dropping, network).orElseThrow();
+    int most = rivals.stream().mapToInt(acl -> strictness(acl, network)).max().orElseThrow();
+    var strictest = rivals.stream().filter(acl -> strictness(acl, network) == most).toList();
+    return Routing.oldest(Acl.class, strictest, network).orElseThrow();
   }
 
-  static boolean drops(UUID acl, Reads network) {
-    return network.ask(new MeaningOf(acl)).verdict() == Verdict.DROP;
+  /** A rule that passes is stricter than one that allows, because a later tier may drop. */
+  private static int strictness(UUID acl, Reads network) {
+    return switch (network.ask(new MeaningOf(acl)).verdict()) {
+      case DROP -> 2;
+      case PASS -> 1;
+      case ALLOW, ALLOW_STATELESS -> 0;
+    };
   }
 
   /**

@@ -253,14 +253,50 @@ public final class Policies {
                       policy ->
                           IntStream.range(0, policy.products().size()).mapToObj(policy::decided)));
 
+  /** For a case of all chassis, those chassis on which a policy of their own drops its packets. */
+  static final Relation<Case, UUID> DROPPED_ON =
+      new Relation<>(
+          "POLICY_CHASSIS_DROPS",
+          Domain.rows(LogicalRouterPolicy.class, Policies::restricts),
+          (uuid, network) ->
+              all(uuid, network).stream()
+                  .filter(
+                      policy ->
+                          policy.chassis().isPresent() && policy.verdict() instanceof Verdict.Drop)
+                  .flatMap(
+                      policy ->
+                          IntStream.range(0, policy.products().size())
+                              .mapToObj(
+                                  i ->
+                                      new Pair<>(
+                                          policy.decided(i).everywhere(),
+                                          policy.chassis().orElseThrow())))
+                  .distinct()
+                  .toList());
+
+  /** The chassis on which a policy for all chassis gives way to one that drops. */
+  static Set<UUID> overruledOn(Policy policy, int product, Reads network) {
+    return policy.chassis().isPresent() || policy.verdict() instanceof Verdict.Drop
+        ? Set.of()
+        : network.related(DROPPED_ON, policy.decided(product));
+  }
+
   /**
    * The policy that decides a case: the oldest that drops, or else the oldest; first of those for
    * all chassis. A policy whose next hops have the other IP version than the packets comes last.
    */
   public static UUID decider(Case decided, Reads network) {
     var everywhere = network.related(CASES, decided.everywhere());
-    var policies = everywhere.isEmpty() ? network.related(CASES, decided) : everywhere;
-    var chassis = everywhere.isEmpty() ? decided.chassis() : Optional.<UUID>empty();
+    boolean own =
+        everywhere.isEmpty()
+            || (decided
+                    .chassis()
+                    .filter(
+                        here -> network.related(DROPPED_ON, decided.everywhere()).contains(here))
+                    .isPresent()
+                && everywhere.stream().noneMatch(uuid -> drops(uuid, Optional.empty(), network)));
+    var policies = own ? network.related(CASES, decided) : everywhere;
+    var chassis = own ? decided.chassis() : Optional.<UUID>empty();
     return policies.size() == 1
         ? policies.iterator().next()
         : policies.stream()

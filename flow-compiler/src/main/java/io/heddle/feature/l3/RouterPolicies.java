@@ -19,17 +19,20 @@ import io.heddle.framework.plan.Coverage;
 import io.heddle.framework.plan.Decision;
 import io.heddle.framework.plan.Emission;
 import io.heddle.framework.plan.Feature;
+import io.heddle.framework.plan.Feature.Rule;
 import io.heddle.framework.plan.Layer;
 import io.heddle.framework.rule.AddressSets;
 import io.heddle.framework.rule.RulePlaces;
 import io.heddle.framework.rule.WrittenMatch;
 import io.heddle.framework.topology.ConnectedDatapaths.RouterDomain;
+import io.heddle.framework.topology.Presence;
 import io.heddle.framework.topology.Routing.RouterOf;
 import io.heddle.model.problem.Impact;
 import io.heddle.v1.LogicalRouterPolicy;
-import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Function;
@@ -39,8 +42,9 @@ import java.util.stream.Stream;
 /**
  * Applies a router's policies to packets for which it has a route. The matching policy with the
  * highest priority allows the packet, drops it, sends it to another next hop, or lets the policies
- * of a chain decide ({@link Chains}). If several policies have the same match and priority, the
- * oldest decides. A policy can also give packets a mark, which they keep on this chassis.
+ * of a chain decide ({@link Chains}). If several policies have the same match and priority, one
+ * that drops decides, or else the oldest. A policy can also give packets a mark, which they keep on
+ * this chassis.
  */
 public final class RouterPolicies implements Feature {
   /** Even a policy of priority 0 comes before the flow for packets without a policy. */
@@ -54,7 +58,7 @@ public final class RouterPolicies implements Feature {
   public List<Relation<?, ?>> relations() {
     return Stream.of(
             Chains.RELATIONS,
-            List.of(Policies.CASES, Policies.HOPS_IPV6, Policies.MIXED),
+            List.of(Policies.CASES, Policies.DROPPED_ON, Policies.HOPS_IPV6, Policies.MIXED),
             CLAUSES.relations())
         .<Relation<?, ?>>flatMap(List::stream)
         .toList();
@@ -123,20 +127,43 @@ public final class RouterPolicies implements Feature {
     faults.forEach(fault -> problem(uuid, fault, network, out));
     for (var policy : Policies.all(uuid, network)) {
       var matches = decided(uuid, policy, network, out);
-      var layer = RulePlaces.layer(policy.chassis(), domain);
-      emit(uuid, policy, router.datapath(), matches, layer, network, out);
+      boolean overruled =
+          matches.keySet().stream()
+              .anyMatch(i -> !Policies.overruledOn(policy, i, network).isEmpty());
+      // Two layers of one chassis must not have the same flow.
+      var places =
+          overruled
+              ? Presence.with(domain, network).map(Optional::of).toList()
+              : List.of(policy.chassis());
+      for (var chassis : places) {
+        var here =
+            matches.entrySet().stream()
+                .filter(
+                    match ->
+                        chassis
+                            .filter(
+                                one ->
+                                    Policies.overruledOn(policy, match.getKey(), network)
+                                        .contains(one))
+                            .isEmpty())
+                .map(Map.Entry::getValue)
+                .toList();
+        emit(
+            uuid, policy, router.datapath(), here, RulePlaces.layer(chassis, domain), network, out);
+      }
     }
   }
 
-  /** The matches that no other policy decides; reports the other policies. */
-  private static List<Match> decided(UUID uuid, Policy policy, Reads network, Emission.Sink out) {
+  /** The matches that no other policy decides, by product; reports the other policies. */
+  private static Map<Integer, Match> decided(
+      UUID uuid, Policy policy, Reads network, Emission.Sink out) {
     var row = network.get(LogicalRouterPolicy.class, uuid).orElseThrow();
     var overriding = new LinkedHashSet<UUID>();
-    var matches = new ArrayList<Match>();
+    var matches = new LinkedHashMap<Integer, Match>();
     for (int i = 0; i < policy.products().size(); i++) {
       if (decides(uuid, policy, i, network)) {
         var product = policy.products().get(i);
-        matches.add(Conjunctions.result(product, policy.numbers(), i, Match.ALL));
+        matches.put(i, Conjunctions.result(product, policy.numbers(), i, Match.ALL));
       } else if (!Reroutes.mixes(row, policy.products().get(i))) {
         overriding.add(Policies.decider(policy.decided(i), network));
       }

@@ -24,8 +24,8 @@ import java.util.stream.Stream;
 
 /**
  * The order of rules that have the same priority and can match the same packet. Rules about certain
- * ports come first, then older ones. So a rule about one port is compared only with others about
- * this port, however many ports have rules.
+ * ports come first, then those with a lower rate, then older ones. So a rule about one port is
+ * compared only with others about this port, however many ports have rules.
  */
 final class Precedence {
   /** Limit on the rules of each kind with which a rule is compared: the first ones. */
@@ -105,15 +105,20 @@ final class Precedence {
   }
 
   /** A rule's place in the order. */
-  private record Place(Applied applied, boolean anyPort, Row row) {
+  private record Place(Applied applied, boolean anyPort, long rate, Row row) {
     static final Comparator<Place> ORDER =
-        Comparator.comparing(Place::anyPort).thenComparing(Place::row, Routing.FIRST);
+        Comparator.comparing(Place::anyPort)
+            .thenComparingLong(Place::rate)
+            .thenComparing(Place::row, Routing.FIRST);
 
     static Place of(Applied applied, Reads network) {
+      var row = network.row(Qos.class, applied.qos()).orElseThrow();
+      long rate = Integer.toUnsignedLong(row.as(Qos.class).getBandwidthOrDefault("rate", 0));
       return new Place(
           applied,
           network.ask(new PortsOf(applied)).isEmpty(),
-          network.row(Qos.class, applied.qos()).orElseThrow());
+          rate > 0 ? rate : Long.MAX_VALUE,
+          row);
     }
   }
 
