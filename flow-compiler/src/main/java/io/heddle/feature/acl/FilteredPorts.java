@@ -105,6 +105,10 @@ final class FilteredPorts {
           filter.has(Need.TRACKING)
               ? here.flatMap(one -> Zones.at(one, network))
               : Optional.<Action.ZoneOwner>empty();
+      if (filter.has(Need.TRACKING) && zone.isEmpty() && port.tag() != 0) {
+        emitCutOff(port, new Layer.Host(site.chassis()), out);
+        continue;
+      }
       emitOwn(port, filter, ExitBands.PORTS, zone, site.chassis(), out);
       if (zone.isPresent() && here.orElseThrow().binding().moved()) {
         MovedConnections.emitPort(port, filter, new Layer.Host(site.chassis()), out);
@@ -119,6 +123,20 @@ final class FilteredPorts {
         emitSender(port, filter, new Layer.Datapath(port.logicalSwitch()), network, out);
       }
     }
+  }
+
+  /** Drops the frames of a container without a zone, which would evade rules about connections. */
+  private static void emitCutOff(Port port, Layer layer, Emission.Sink out) {
+    var here = Match.of(Field.DATAPATH, port.datapath());
+    out.flow(
+        layer,
+        Flow.of(Table.SWITCH_IN_CLASSIFY, ExitBands.PORTS, here.and(Field.INPORT, port.key())));
+    out.flow(
+        layer, Flow.of(Table.PHYSICAL_OUT, ExitBands.PORTS, here.and(Field.OUTPORT, port.key())));
+    out.problem(
+        "LogicalSwitchPort",
+        port.name(),
+        "carries no frames, because all connection tracking zones for containers are taken; delete other container ports");
   }
 
   /** Emits the groups and zones of the ports that each chassis has for itself. */

@@ -33,8 +33,7 @@ import java.util.UUID;
  * see {@link ReversedReplies}.
  *
  * <p>The number is in the lowest 32 bits of the connection's label if the port's VM began the
- * connection, and otherwise in the next 32 bits. Containers of one VM may share a zone, and then a
- * connection between two of them has both numbers.
+ * connection, and otherwise in the next 32 bits.
  */
 final class Sessions {
   // Priorities above those of all rules.

@@ -9,7 +9,7 @@ import java.util.UUID;
 /**
  * A port's own share of each {@link Meter}, so that a VM that floods the controller does not affect
  * other ports. The share follows from the connection tracking zone, which is different for each VM
- * of a chassis. The containers of a VM may have its zone, but have shares of their own.
+ * of a chassis. Containers have shares of their own, with or without a zone.
  */
 public final class PortShare {
   private PortShare() {}

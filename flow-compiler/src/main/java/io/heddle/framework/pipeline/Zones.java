@@ -22,13 +22,15 @@ public final class Zones {
   private Zones() {}
 
   /**
-   * Conntrack zone of a port at one of its interfaces, for flows of both directions. Containers
-   * without one share that of their VM. Each flow that uses the zone must include the answer as an
-   * action. Empty if the port has no zone. It has none if all are taken, which is reported as a
-   * problem, or until all cluster members are updated.
+   * Conntrack zone of a port at one of its interfaces, for flows of both directions. Each flow that
+   * uses the zone must include the answer as an action. Empty if the port has no zone. It has none
+   * if all are taken, which is reported as a problem, or until all cluster members are updated.
    */
   public static Optional<Action.ZoneOwner> at(Placed placed, Reads network) {
     var port = placed.port();
+    if (port.tag() != 0 && port.containerZone() == 0) {
+      return Optional.empty();
+    }
     return Optional.of(
             port.containerZone() == 0
                 ? owned(placed.binding().zone(), port.carrier())
