@@ -4,25 +4,31 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.ModelLimits;
+import io.heddle.model.schema.Schema;
 import io.heddle.model.schema.Violation;
 import io.heddle.model.state.Difference;
 import io.heddle.model.state.Outcome;
+import io.heddle.model.state.RevisionJump;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.state.SnapshotFile;
 import io.heddle.model.state.StoredSnapshots;
 import io.heddle.model.state.TransactionResult;
+import io.heddle.v1.Origin;
 import io.heddle.v1.Receipt;
 import io.heddle.v1.Transaction;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.time.Instant;
 import java.util.List;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 
 /**
  * Replaces the configuration by that of a backup, in one commit. Its revision is higher than the
- * newest revision of both the store and the backup, so no row has a newer version.
+ * newest revision of both the store and the backup, so no row has a newer version. In another
+ * cluster it makes a {@link RevisionJump}, because clients may remember later revisions of the
+ * first one.
  *
  * <p>Facts stay, and so do the rows about the operation of the cluster: its members, their
  * addresses for hosts, the distribution of the chassis, and the format version. The receipts of
@@ -90,9 +96,9 @@ public final class Restoration {
     }
   }
 
-  static TransactionResult apply(Snapshot before, ByteString backup) {
+  static TransactionResult apply(Snapshot before, Transaction transaction) {
     Snapshot saved;
-    try (var in = new Bounded(new GZIPInputStream(backup.newInput()))) {
+    try (var in = new Bounded(new GZIPInputStream(transaction.getBackup().newInput()))) {
       saved = SnapshotFile.read(in);
     } catch (IOException | RuntimeException e) {
       return new TransactionResult(before, List.of(), refused(e));
@@ -100,13 +106,42 @@ public final class Restoration {
     if (FormatVersion.of(saved) > FormatVersion.of(before)) {
       return new TransactionResult(before, List.of(), refused(newer(saved, before)));
     }
-    long revision = Math.max(before.revision(), saved.revision()) + 1;
+    long revision = revision(before, saved, transaction.getOrigin());
     var after = StoredSnapshots.restore(saved, before, revision);
     var receipt = Receipt.newBuilder().setRevision(revision).build();
     var restored =
         new TransactionResult(
             after, Difference.between(before, after), new Outcome.Committed(receipt));
     return Reinterpretation.ofBackup(before, restored, saved.rules());
+  }
+
+  private static long revision(Snapshot before, Snapshot saved, Origin origin) {
+    long newest = Math.max(before.revision(), saved.revision());
+    return origin.hasTime()
+            && FormatVersion.of(before) >= FormatVersion.VERSION
+            && !follows(before, saved)
+        ? RevisionJump.from(
+            newest,
+            Instant.ofEpochSecond(origin.getTime().getSeconds(), origin.getTime().getNanos()))
+        : newest + 1;
+  }
+
+  /**
+   * Whether the store is a later state of the backup's, as a row shows that both got in one commit.
+   * Backups do not name their cluster.
+   */
+  private static boolean follows(Snapshot store, Snapshot saved) {
+    return store.revision() >= saved.revision()
+        && Schema.rows().kinds().stream()
+            .filter(kind -> !kind.observed() && kind.options().getMaxRows() != 1)
+            .flatMap(kind -> saved.rows(kind).values().stream())
+            .anyMatch(
+                row ->
+                    store
+                        .row(row.kind(), row.uuid())
+                        .filter(
+                            own -> own.created() == row.created() && own.name().equals(row.name()))
+                        .isPresent());
   }
 
   private static IOException newer(Snapshot saved, Snapshot before) {

@@ -110,7 +110,7 @@ public final class StateMachine {
       return Migrations.refusal(before)
           .map(why -> new Outcome.Refused(Reason.INVALID, List.of(new Violation(-1, "", "", why))))
           .map(refusal -> new TransactionResult(before, List.of(), refusal))
-          .orElseGet(() -> Restoration.apply(before, transaction.getBackup()));
+          .orElseGet(() -> Restoration.apply(before, transaction));
     }
     return transaction.hasOvsdb()
         ? OvsdbApply.apply(before, transaction.getOvsdb())

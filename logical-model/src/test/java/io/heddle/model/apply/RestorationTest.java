@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Message;
+import com.google.protobuf.Timestamp;
 import io.heddle.model.FirstRows;
 import io.heddle.model.TestRows;
 import io.heddle.model.cluster.Ownership;
@@ -18,6 +19,7 @@ import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Controller;
 import io.heddle.v1.Division;
 import io.heddle.v1.LogicalSwitch;
+import io.heddle.v1.Origin;
 import io.heddle.v1.Transaction;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -55,6 +57,28 @@ class RestorationTest {
     var file = new ByteArrayOutputStream();
     SnapshotFile.write(snapshot, file);
     return file.toByteArray();
+  }
+
+  private static long restore(TestRows store, byte[] file) {
+    var origin = Origin.newBuilder().setTime(Timestamp.newBuilder().setSeconds(1_800_000_000));
+    return store.commit(Restoration.of(file).toBuilder().setOrigin(origin).build()).getRevision();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 5})
+  void theRevisionJumpsOnlyInAnotherCluster(int commits) throws IOException {
+    run(backup, FormatVersion.VERSION, Map.of());
+    run(running, FormatVersion.VERSION, Map.of());
+    backup.commit(Edit.put(TestRows.sw("blue")));
+    var file = file(backup.snapshot);
+    for (int i = 0; i < commits; i++) {
+      running.commit(Edit.put(TestRows.sw("other" + i)));
+    }
+    long lost = backup.commit(Edit.put(TestRows.sw("lost"))).getRevision();
+
+    assertEquals(lost + 1, restore(backup, file));
+    assertEquals(1_800_000_000_000_000L, restore(running, file));
+    assertEquals(1_800_000_000_000_001L, restore(running, file));
   }
 
   private static Set<Message> values(Snapshot snapshot, Class<? extends Message> type) {
