@@ -107,15 +107,15 @@ class PoolsTest {
   @CsvSource({"dns, 80", "other, 81"})
   void theServiceThatEndsTheSharingLosesTheAddress(String value, String port) {
     var key = "k8s.heddle.io/allow-shared-ip";
-    var guest = balancer("bank/guest", 2, "");
+    var guest = balancer("shop/guest", 2, "");
     site.apply(LAN, annotated(balancer("shop/web", 1, ""), key, "dns"));
     site.apply(annotated(guest, key, "dns").replace("80", "81"));
-    assertEquals("192.0.2.50", site.addresses("bank/guest"));
+    assertEquals("192.0.2.50", site.addresses("shop/guest"));
     cluster.restart();
 
     site.apply(annotated(guest, key, value).replace("80", port));
     assertEquals("192.0.2.50", site.addresses("shop/web"));
-    assertEquals("192.0.2.51", site.addresses("bank/guest"));
+    assertEquals("192.0.2.51", site.addresses("shop/guest"));
   }
 
   @Test
@@ -178,6 +178,28 @@ class PoolsTest {
 
     site.apply(LAN.replace("spec: {", "spec: {nodeSelector: {matchLabels: {name: n2}}, "));
     site.assertFault("192.0.2.50 is not announced");
+  }
+
+  @Test
+  void namespacesShareNoAddress() {
+    var key = "k8s.heddle.io/allow-shared-ip";
+    site.apply(LAN, annotated(balancer("shop/web", 1, ""), key, "dns"));
+    site.apply(
+        annotated(balancer("bank/guest", 2, "loadBalancerIP: 192.0.2.50"), key, "dns")
+            .replace("80", "81"));
+    assertEquals("192.0.2.50", site.addresses("shop/web"));
+    site.assertFault("bank/guest: it cannot have 192.0.2.50: another service");
+  }
+
+  @Test
+  void bgpLeavesOutLayer2Pools() {
+    site.apply(pool("far", "addresses: [203.0.113.7]"), balancer("shop/a", 1, ""));
+    site.startBgp();
+    assertNextHops();
+    site.apply(pool("far", "addresses: [203.0.113.7], announce: BGP"));
+    assertNextHops(1, 2, 3);
+    site.apply(pool("far", "addresses: [203.0.113.7]"));
+    assertNextHops();
   }
 
   @Test

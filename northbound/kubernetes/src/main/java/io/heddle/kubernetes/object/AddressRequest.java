@@ -69,7 +69,7 @@ public record AddressRequest(
             Splitter.on(',').trimResults().omitEmptyStrings().splitToList(addresses),
             annotation(annotations, "allow-shared-ip")
                 .filter(key -> !local || !localPods.isEmpty())
-                .map(key -> local ? object.at("metadata", "namespace").text() + "/" + key : key)
+                .map(key -> object.at("metadata", "namespace").text() + "/" + key)
                 .map(key -> new Sharing(key, localPods)),
             !spec.at("ipFamilyPolicy").text().equals("PreferDualStack"),
             status));

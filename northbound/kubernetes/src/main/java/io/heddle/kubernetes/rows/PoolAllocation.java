@@ -183,7 +183,7 @@ final class PoolAllocation {
     return canShare(claim, address) && known.containsAll(inStatus.get(address))
         ? Optional.empty()
         : Optional.of(
-            "another service has this address; to share it, both need the same allow-shared-ip and traffic policy, and different ports");
+            "another service has this address; to share it, both need the same namespace, allow-shared-ip and traffic policy, and different ports");
   }
 
   private void takeAny(Claim claim) {

@@ -10,6 +10,7 @@ import io.heddle.kubernetes.cluster.SharedEntries;
 import io.heddle.kubernetes.object.AddressPool;
 import io.heddle.kubernetes.object.AddressRange;
 import io.heddle.kubernetes.object.AddressRequest;
+import io.heddle.kubernetes.object.Attraction;
 import io.heddle.kubernetes.object.EndpointSlice;
 import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.object.Selector;
@@ -164,12 +165,13 @@ final class PoolRows {
     rows.replace(part);
   }
 
-  /** Returns the test for the nodes that may be next hops of an address. */
+  /** Returns the test for the nodes that may be next hops of an address; none in a Layer2 pool. */
   Predicate<String> nextHops(Address address) {
-    var selector =
-        PoolAllocation.poolOf(address, pools)
-            .map(pool -> pool.spec().attraction().nodes())
-            .orElse(Selector.ALL);
+    var attraction = PoolAllocation.poolOf(address, pools).map(pool -> pool.spec().attraction());
+    if (attraction.filter(Attraction::layer2).isPresent()) {
+      return name -> false;
+    }
+    var selector = attraction.map(Attraction::nodes).orElse(Selector.ALL);
     return name ->
         holders.replies(name)
             && nodes.get(name).filter(node -> selector.matches(node.labels())).isPresent();
