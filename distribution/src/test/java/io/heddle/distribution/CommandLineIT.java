@@ -53,6 +53,7 @@ class CommandLineIT {
     var command = Files.createDirectory(folder.resolve("bin")).resolve("heddlectl");
     Files.copy(Instance.HOME.resolve("bin/heddlectl"), command, StandardCopyOption.COPY_ATTRIBUTES);
     Files.copy(Instance.HOME.resolve("lib/java.sh"), folder.resolve("lib/java.sh"));
+    Files.copy(Instance.HOME.resolve("lib/data.sh"), folder.resolve("lib/data.sh"));
     for (var file : FILES) {
       Files.copy(
           Instance.HOME.resolve("lib/heddlectl").resolve(file),
