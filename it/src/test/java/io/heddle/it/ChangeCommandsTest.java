@@ -71,6 +71,24 @@ class ChangeCommandsTest {
   }
 
   @Test
+  void aPlanShowsThatAPrunedGuardObjects() throws Exception {
+    var ports =
+        """
+        - {kind: LogicalSwitch, name: s}
+        - {kind: LogicalSwitchPort, name: a, logical_switch: s, addresses: ["0a:00:00:00:00:01 10.0.0.1"]}
+        - {kind: LogicalSwitchPort, name: b, logical_switch: s, addresses: ["0a:00:00:00:00:02 10.0.0.2"]}
+        """;
+    var closed =
+        """
+        - {kind: Acl, switches: [s], direction: to-lport, priority: 1, match: ip, action: drop}
+        - {kind: Guard, name: g, rule: never-reaches, from: "port:a", to: "port:b"}
+        """;
+    apply("--prune", "--owner", "net", file("net.yaml", ports + closed));
+    var plan = run(1, "plan", "--prune", "--owner", "net", file("net.yaml", ports));
+    assertContains("delete it by name first", plan);
+  }
+
+  @Test
   void planShowsRowsAndProblemsAndChangesNothing() throws IOException {
     var both = file("net.yaml", BLUE + VM1);
     assertContains(

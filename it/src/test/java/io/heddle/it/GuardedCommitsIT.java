@@ -203,6 +203,20 @@ class GuardedCommitsIT {
   }
 
   @Test
+  void aPrunedGuardStillRefuses() throws Exception {
+    var file = Files.writeString(folder.resolve("net.yaml"), NETWORK);
+    heddlectl(0, "apply", "--prune", "--owner", "net", file.toString());
+    Files.write(file, NETWORK.lines().filter(row -> !row.contains("closed")).toList());
+    var refusal = heddlectl(1, "apply", "--prune", "--owner", "net", file.toString());
+    assertEquals("heddlectl: Refused: " + BROKEN, refusal.getFirst());
+    assertEquals(1, acls());
+
+    heddlectl(0, "delete", "Guard", "db-closed");
+    heddlectl(0, "apply", "--prune", "--owner", "net", file.toString());
+    assertEquals(0, acls());
+  }
+
+  @Test
   void heddlectlIsRefused() throws Exception {
     assertEquals(
         List.of(
