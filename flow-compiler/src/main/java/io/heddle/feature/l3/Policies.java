@@ -19,6 +19,7 @@ import io.heddle.framework.rule.RulePackets;
 import io.heddle.framework.rule.RulePlaces;
 import io.heddle.framework.rule.WrittenMatch;
 import io.heddle.framework.topology.ConnectedDatapaths.RouterDomain;
+import io.heddle.framework.topology.Presence;
 import io.heddle.framework.topology.Routing;
 import io.heddle.model.net.Address;
 import io.heddle.model.schema.Row;
@@ -100,7 +101,8 @@ public final class Policies {
   }
 
   /** The packets that a policy matches. */
-  private record SelectedBy(UUID policy, Optional<UUID> chassis) implements Query<RulePackets> {
+  private record SelectedBy(UUID policy, UUID router, Optional<UUID> chassis)
+      implements Query<RulePackets> {
     @Override
     public RulePackets answer(Reads network) {
       var row = network.get(LogicalRouterPolicy.class, policy).orElseThrow();
@@ -108,7 +110,6 @@ public final class Policies {
       var written =
           WrittenMatch.of(row.getMatch(), chassis, network)
               .dropping(row.getAction().equals("drop"), network);
-      var router = UUID.fromString(row.getLogicalRouter());
       var names = new RouterNames(router, network, unknown, "policies", chassis);
       var packets =
           RulePackets.of(written, restricts(row), some -> products(row, some, names), network);
@@ -149,19 +150,30 @@ public final class Policies {
     }
   }
 
-  /** The policies of a row: one, or one for each chassis where it applies. */
+  /** The policies of a row: one, or one for each router and chassis where it applies. */
   static List<Policy> all(UUID uuid, Reads network) {
-    return network.ask(new PlacesOf(uuid)).stream()
-        .flatMap(chassis -> network.ask(new PolicyOf(uuid, chassis)).policy().stream())
-        .toList();
+    return uses(uuid, network).flatMap(use -> network.ask(use).policy().stream()).toList();
+  }
+
+  /** Further routers have flows for each chassis, which need no key; see {@link SharedRows}. */
+  static Stream<PolicyOf> uses(UUID uuid, Reads network) {
+    var row = network.get(LogicalRouterPolicy.class, uuid).orElseThrow();
+    var first = UUID.fromString(row.getLogicalRouter());
+    return Stream.concat(
+        network.ask(new PlacesOf(uuid)).stream().map(chassis -> new PolicyOf(uuid, first, chassis)),
+        SharedRows.routers(row).stream()
+            .flatMap(
+                router ->
+                    Presence.with(network.ask(new RouterDomain(router)), network)
+                        .map(chassis -> new PolicyOf(uuid, router, Optional.of(chassis)))));
   }
 
   /** A policy on one chassis, or with an empty value what all chassis have in common. */
-  record PolicyOf(UUID uuid, Optional<UUID> chassis) implements Query<Reading> {
+  record PolicyOf(UUID uuid, UUID router, Optional<UUID> chassis) implements Query<Reading> {
     @Override
     public Reading answer(Reads network) {
       var row = network.get(LogicalRouterPolicy.class, uuid).orElseThrow();
-      var selected = network.ask(new SelectedBy(uuid, chassis));
+      var selected = network.ask(new SelectedBy(uuid, router, chassis));
       var faults = new ArrayList<>(selected.faults());
       int mark = mark(row, faults);
       var place = place(row, row.getChain(), network, faults);
@@ -169,14 +181,14 @@ public final class Policies {
           place
               .flatMap(
                   at ->
-                      selected.drops()
+                      selected.drops() || isSharedJump(row)
                           ? Optional.of(new Verdict.Drop())
                           : verdict(row, selected.products(), network, faults))
               .filter(verdict -> !selected.products().isEmpty())
               .map(
                   verdict ->
                       new Policy(
-                          UUID.fromString(row.getLogicalRouter()),
+                          router,
                           chassis,
                           place.get(),
                           row.getPriority(),
@@ -185,6 +197,10 @@ public final class Policies {
                           verdict,
                           mark));
       return new Reading(policy, List.copyOf(faults));
+    }
+
+    private boolean isSharedJump(LogicalRouterPolicy row) {
+      return row.getAction().equals("jump") && !row.getLogicalRouter().equals(router.toString());
     }
 
     private static int mark(LogicalRouterPolicy row, List<String> faults) {
@@ -214,6 +230,13 @@ public final class Policies {
         return Optional.empty();
       }
       var chain = new Chains.Chain(UUID.fromString(row.getLogicalRouter()), row.getJumpChain());
+      if (SharedRows.isIncomplete(chain.router(), chain.name(), network)) {
+        faults.add(
+            "drops its packets: chain "
+                + chain.name()
+                + " has a policy that is shared with another router; give each router a policy of its own");
+        return Optional.of(new Verdict.Drop());
+      }
       var found = network.ask(new Chains.PlaceOf(chain));
       if (found.beyondLimit()) {
         faults.add("drops its packets: " + found.fault());
@@ -294,7 +317,8 @@ public final class Policies {
                     .filter(
                         here -> network.related(DROPPED_ON, decided.everywhere()).contains(here))
                     .isPresent()
-                && everywhere.stream().noneMatch(uuid -> drops(uuid, Optional.empty(), network)));
+                && everywhere.stream()
+                    .noneMatch(uuid -> drops(uuid, decided.router(), Optional.empty(), network)));
     var policies = own ? network.related(CASES, decided) : everywhere;
     var chassis = own ? decided.chassis() : Optional.<UUID>empty();
     return policies.size() == 1
@@ -305,15 +329,15 @@ public final class Policies {
                 Comparator.comparing(
                         (Row row) ->
                             Reroutes.mixes(row.as(LogicalRouterPolicy.class), decided.packets()))
-                    .thenComparing(row -> !drops(row.uuid(), chassis, network))
+                    .thenComparing(row -> !drops(row.uuid(), decided.router(), chassis, network))
                     .thenComparing(Routing.FIRST))
             .map(Row::uuid)
             .orElseThrow();
   }
 
-  private static boolean drops(UUID policy, Optional<UUID> chassis, Reads network) {
+  private static boolean drops(UUID policy, UUID router, Optional<UUID> chassis, Reads network) {
     return network
-        .ask(new PolicyOf(policy, chassis))
+        .ask(new PolicyOf(policy, router, chassis))
         .policy()
         .filter(found -> found.verdict() instanceof Verdict.Drop)
         .isPresent();

@@ -112,45 +112,56 @@ public final class RouterPolicies implements Feature {
 
   private static void emit(UUID uuid, Reads network, Emission.Sink out) {
     var row = network.get(LogicalRouterPolicy.class, uuid).orElseThrow();
-    var router = network.ask(new RouterOf(UUID.fromString(row.getLogicalRouter())));
-    if (!router.enabled()) {
-      return;
+    var first = network.ask(new RouterOf(UUID.fromString(row.getLogicalRouter())));
+    if (first.enabled()) {
+      report(uuid, row, first.uuid(), network, out);
     }
-    var domain = network.ask(new RouterDomain(router.uuid()));
+    for (var policy : Policies.all(uuid, network)) {
+      var router = network.ask(new RouterOf(policy.router()));
+      if (router.enabled()) {
+        emitIn(router.datapath(), uuid, policy, network, out);
+      }
+    }
+  }
+
+  private static void report(
+      UUID uuid, LogicalRouterPolicy row, UUID router, Reads network, Emission.Sink out) {
+    var domain = network.ask(new RouterDomain(router));
     var faults =
         new LinkedHashSet<>(
             WrittenMatch.faults(row.getMatch(), Policies.restricts(row), List.of(domain), network));
-    faults.addAll(network.ask(new PolicyOf(uuid, Optional.empty())).faults());
-    network
-        .ask(new Policies.PlacesOf(uuid))
-        .forEach(chassis -> faults.addAll(network.ask(new PolicyOf(uuid, chassis)).faults()));
+    faults.addAll(network.ask(new PolicyOf(uuid, router, Optional.empty())).faults());
+    Policies.uses(uuid, network).forEach(use -> faults.addAll(network.ask(use).faults()));
+    SharedRows.fault(row).ifPresent(faults::add);
     faults.forEach(fault -> problem(uuid, fault, network, out));
-    for (var policy : Policies.all(uuid, network)) {
-      var matches = decided(uuid, policy, network, out);
-      boolean overruled =
-          matches.keySet().stream()
-              .anyMatch(i -> !Policies.overruledOn(policy, i, network).isEmpty());
-      // Two layers of one chassis must not have the same flow.
-      var places =
-          overruled
-              ? Presence.with(domain, network).map(Optional::of).toList()
-              : List.of(policy.chassis());
-      for (var chassis : places) {
-        var here =
-            matches.entrySet().stream()
-                .filter(
-                    match ->
-                        chassis
-                            .filter(
-                                one ->
-                                    Policies.overruledOn(policy, match.getKey(), network)
-                                        .contains(one))
-                            .isEmpty())
-                .map(Map.Entry::getValue)
-                .toList();
-        emit(
-            uuid, policy, router.datapath(), here, RulePlaces.layer(chassis, domain), network, out);
-      }
+  }
+
+  private static void emitIn(
+      int datapath, UUID uuid, Policy policy, Reads network, Emission.Sink out) {
+    var domain = network.ask(new RouterDomain(policy.router()));
+    var matches = decided(uuid, policy, network, out);
+    boolean overruled =
+        matches.keySet().stream()
+            .anyMatch(i -> !Policies.overruledOn(policy, i, network).isEmpty());
+    // Two layers of one chassis must not have the same flow.
+    var places =
+        overruled
+            ? Presence.with(domain, network).map(Optional::of).toList()
+            : List.of(policy.chassis());
+    for (var chassis : places) {
+      var here =
+          matches.entrySet().stream()
+              .filter(
+                  match ->
+                      chassis
+                          .filter(
+                              one ->
+                                  Policies.overruledOn(policy, match.getKey(), network)
+                                      .contains(one))
+                          .isEmpty())
+              .map(Map.Entry::getValue)
+              .toList();
+      emit(uuid, policy, datapath, here, RulePlaces.layer(chassis, domain), network, out);
     }
   }
 

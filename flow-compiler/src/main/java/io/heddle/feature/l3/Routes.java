@@ -115,12 +115,23 @@ public final class Routes {
         name,
         routes,
         (uuid, network) ->
-            List.of(new Pair<>(key(network.get(StaticRoute.class, uuid).orElseThrow()), uuid)));
+            keys(network.get(StaticRoute.class, uuid).orElseThrow())
+                .map(key -> new Pair<>(key, uuid))
+                .toList());
   }
 
-  /** The packets that a row is about. */
+  private static Stream<Key> keys(StaticRoute row) {
+    return Stream.concat(
+        Stream.of(key(row)), SharedRows.routers(row).stream().map(router -> key(row, router)));
+  }
+
+  /** The packets that a row is about in its first router. */
   public static Key key(StaticRoute row) {
-    var table = new RouteTable(UUID.fromString(row.getLogicalRouter()), row.getRouteTable());
+    return key(row, UUID.fromString(row.getLogicalRouter()));
+  }
+
+  private static Key key(StaticRoute row, UUID router) {
+    var table = new RouteTable(router, row.getRouteTable());
     return Prefix.parse(row.getIpPrefix())
         .map(prefix -> key(row, table, prefix))
         .orElseGet(() -> Key.unknown(table));
@@ -144,9 +155,12 @@ public final class Routes {
 
   /** Returns a router's routes without those that are displaced, sorted. */
   public static List<UUID> of(UUID router, Reads network) {
-    return network.index(StaticRoute.class, "logical_router", router.toString()).stream()
+    return Stream.concat(
+            network.index(StaticRoute.class, "logical_router", router.toString()).stream(),
+            SharedRows.routes(router, network).stream())
         .collect(
-            Collectors.groupingBy(uuid -> key(network.get(StaticRoute.class, uuid).orElseThrow())))
+            Collectors.groupingBy(
+                uuid -> key(network.get(StaticRoute.class, uuid).orElseThrow(), router)))
         .values()
         .stream()
         .flatMap(routes -> preferred(routes, network).stream())

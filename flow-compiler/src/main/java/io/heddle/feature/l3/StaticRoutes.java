@@ -18,6 +18,7 @@ import io.heddle.framework.plan.Coverage;
 import io.heddle.framework.plan.Decision;
 import io.heddle.framework.plan.Emission;
 import io.heddle.framework.plan.Feature;
+import io.heddle.framework.plan.Feature.Rule;
 import io.heddle.framework.topology.ConnectedDatapaths.RouterDomain;
 import io.heddle.framework.topology.Routing.RouterOf;
 import io.heddle.framework.topology.Routing.TableNumber;
@@ -27,6 +28,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 
 /**
  * Emits the flows of static routes. A packet goes to the next hop of the route that matches it
@@ -53,7 +55,16 @@ public final class StaticRoutes implements Feature {
 
   @Override
   public List<Rule<?>> rules() {
-    return List.of(Rule.forEach(Domain.keys(Routes.ROUTES), StaticRoutes::emit));
+    return List.of(
+        Rule.forEach(Domain.keys(Routes.ROUTES), StaticRoutes::emit),
+        Rule.forEach(
+            Domain.rows(StaticRoute.class, row -> row.getFurtherRoutersCount() > 0),
+            StaticRoutes::reportShared));
+  }
+
+  private static void reportShared(UUID uuid, Reads network, Emission.Sink out) {
+    SharedRows.fault(network.get(StaticRoute.class, uuid).orElseThrow())
+        .ifPresent(fault -> out.problem("StaticRoute", Routes.label(uuid, network), fault));
   }
 
   private static void emit(Routes.Key key, Reads network, Emission.Sink out) {

@@ -9,6 +9,7 @@ import io.heddle.engine.Relation.Pair;
 import io.heddle.feature.gateway.GatewayList;
 import io.heddle.feature.gateway.Gateways.PlaceOf;
 import io.heddle.feature.gateway.Handovers;
+import io.heddle.feature.l3.SharedRows;
 import io.heddle.feature.nat.Gate;
 import io.heddle.feature.recovery.Message.Kind;
 import io.heddle.feature.recovery.Message.State;
@@ -109,6 +110,8 @@ record RecoveringPort(RouterPort port, GatewayList list, boolean searches) {
     public Boolean answer(Reads network) {
       var key = router.toString();
       return network.index(LogicalRouterPolicy.class, "logical_router", key).isEmpty()
+          && SharedRows.policies(router, network).isEmpty()
+          && SharedRows.routes(router, network).isEmpty()
           && network
               .values(StaticRoute.class, "logical_router", key)
               .allMatch(

@@ -8,6 +8,7 @@ import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.feature.l3.Policies;
 import io.heddle.feature.l3.Routes;
+import io.heddle.feature.l3.SharedRows;
 import io.heddle.framework.expression.Expression;
 import io.heddle.framework.expression.Symbol;
 import io.heddle.framework.expression.Value;
@@ -186,7 +187,24 @@ final class RouteTables {
           network.index(LogicalRouterPolicy.class, "logical_router", router.toString())) {
         rows.put(uuid, network.get(LogicalRouterPolicy.class, uuid).orElseThrow());
       }
-      return chain("", rows, network);
+      var entries = chain("", rows, network);
+      SharedRows.policies(router, network).stream()
+          .sorted()
+          .forEach(uuid -> addShared(uuid, entries, network));
+      return entries;
+    }
+
+    /** The match of a policy from another router is not covered: it may apply to any packet. */
+    private void addShared(UUID uuid, List<Entry<Ruling>> entries, Reads network) {
+      var row = network.get(LogicalRouterPolicy.class, uuid).orElseThrow();
+      var all = Estimate.atMost(Packets.space(network).all());
+      var id = Cause.row(LogicalRouterPolicy.class, uuid);
+      entries.add(
+          new Entry<>(
+              row.getPriority(),
+              all,
+              row.getAction().equals("allow") ? Ruling.KEEP : Ruling.DROP,
+              id));
     }
 
     private List<Entry<Ruling>> chain(
@@ -244,6 +262,10 @@ final class RouteTables {
         Map<UUID, LogicalRouterPolicy> rows,
         BiConsumer<Estimate, Ruling> add,
         Reads network) {
+      if (SharedRows.isIncomplete(router, row.getJumpChain(), network)) {
+        add.accept(packets, Ruling.DROP);
+        return;
+      }
       boolean nested =
           rows.values().stream()
               .anyMatch(other -> !other.getChain().isEmpty() && other.getAction().equals("jump"));
