@@ -51,6 +51,7 @@ class NbctlPacketsIT {
           "acl-corners.packets",
           "acl-decisions.packets",
           "acl-log.packets",
+          "acl-pass-ties.packets",
           "acl-replaced-rules.packets",
           "acl-sample.packets",
           "acl-tiers.packets",
@@ -93,6 +94,7 @@ class NbctlPacketsIT {
           "qos.packets",
           "router-chains.packets",
           "router-selection.packets",
+          "router-shared-chains.packets",
           "virtual-addresses.packets");
 
   /**
