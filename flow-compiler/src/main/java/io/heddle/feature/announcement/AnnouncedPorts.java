@@ -16,6 +16,7 @@ import io.heddle.model.allocation.AddressClaims;
 import io.heddle.model.gateway.AnnouncedAddresses;
 import io.heddle.model.gateway.RouterClaims;
 import io.heddle.model.host.ProviderPort;
+import io.heddle.model.net.Address;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.schema.AllRows;
@@ -33,6 +34,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -157,10 +159,13 @@ final class AnnouncedPorts {
     var pairs = new HashSet<Pair<Record, Claim>>();
     if ((!port.hasEnabled() || port.getEnabled()) && AnnouncedAddresses.end(port).isEmpty()) {
       var in = UUID.fromString(port.getLogicalSwitch());
-      var claim = new Claim(AddressClaims.since(row), uuid);
+      Function<Address, Claim> claim =
+          address -> new Claim(AddressClaims.since(row, address), uuid);
       for (var known : PortAddresses.known(port).toList()) {
-        pairs.add(new Pair<>(new Mac(in, known.mac()), claim));
-        known.ips().forEach(ip -> pairs.add(new Pair<>(new SwitchAddress(in, ip), claim)));
+        pairs.add(new Pair<>(new Mac(in, known.mac()), claim.apply(Address.mac(known.mac()))));
+        known
+            .ips()
+            .forEach(ip -> pairs.add(new Pair<>(new SwitchAddress(in, ip), claim.apply(ip))));
       }
     }
     return pairs;

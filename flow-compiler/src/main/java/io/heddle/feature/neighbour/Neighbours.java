@@ -131,7 +131,8 @@ public final class Neighbours implements Feature {
                           .stream())
               .filter(claim -> network.ask(new PortOf(claim.port())).orElseThrow().router())
               .min(Comparator.naturalOrder())
-              .equals(Optional.of(Claim.of(owner)));
+              .map(Claim::port)
+              .equals(Optional.of(owner.uuid()));
       if (first) {
         known(NeighbourBands.LINKED_PORTS, other, ip, owner, network)
             .forEach(flow -> out.flow(network.ask(new DomainOf(other)), flow));

@@ -9,6 +9,7 @@ import io.heddle.engine.Relation.Pair;
 import io.heddle.framework.topology.Topology.Behind;
 import io.heddle.framework.topology.Topology.Port;
 import io.heddle.framework.topology.Topology.PortOf;
+import io.heddle.model.allocation.AddressClaims;
 import io.heddle.model.gateway.ReservingPorts;
 import io.heddle.model.gateway.RouterClaims;
 import io.heddle.model.net.Address;
@@ -19,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.Set;
@@ -103,6 +105,7 @@ public final class Addressing {
   /**
    * The known addresses of a switch port.
    *
+   * @param claimed the revisions in which edits gave it addresses
    * @param permitted other MAC addresses from which its VM may send, from the row's port_security
    * @param local whether the switch does not know the addresses. It learns those that are valid
    *     only in some VLANs, and leaves those of a port that does not work to its physical network
@@ -112,13 +115,24 @@ public final class Addressing {
    */
   public record Addresses(
       Claim claim,
+      Map<String, Long> claimed,
       UUID logicalSwitch,
       List<Held> held,
       List<Long> permitted,
       boolean local,
       boolean securedAsHeld,
       List<UUID> groups,
-      List<Address> grouped) {}
+      List<Address> grouped) {
+    /** An address that an edit has added is newer than the port. */
+    private Claim claimTo(Object key) {
+      if (claimed.isEmpty() || claim.created() == 0) {
+        return claim;
+      }
+      var address =
+          key instanceof Mac mac ? Address.mac(mac.address()) : ((SwitchAddress) key).ip();
+      return new Claim(AddressClaims.since(claim.created(), claimed, address), claim.port());
+    }
+  }
 
   /**
    * The known addresses of a port. A port that leads to a router has the addresses of the router's
@@ -135,6 +149,7 @@ public final class Addressing {
         var only = held((PortAddresses.Known) PortAddresses.parse(text));
         return new Addresses(
             Claim.of(own),
+            AddressClaims.claimed(row),
             own.logicalSwitch(),
             List.of(only),
             List.of(),
@@ -158,6 +173,7 @@ public final class Addressing {
       held.forEach(addresses -> permitted.removeIf(mac -> mac == addresses.mac()));
       return new Addresses(
           Claim.of(own),
+          AddressClaims.claimed(row),
           own.logicalSwitch(),
           List.copyOf(held),
           List.copyOf(permitted),
@@ -223,12 +239,12 @@ public final class Addressing {
           }
           if (addresses.held().size() == 1 && addresses.held().get(0).ips().size() == 1) {
             var key = keys.apply(addresses.logicalSwitch(), addresses.held().get(0)).get(0);
-            return List.of(new Pair<>(key, addresses.claim()));
+            return List.of(new Pair<>(key, addresses.claimTo(key)));
           }
           var pairs = new ArrayList<Pair<K, Claim>>(1);
           for (var held : addresses.held()) {
             for (var key : keys.apply(addresses.logicalSwitch(), held)) {
-              pairs.add(new Pair<>(key, addresses.claim()));
+              pairs.add(new Pair<>(key, addresses.claimTo(key)));
             }
           }
           // Removes duplicates, because a port's row may contain an address twice.
@@ -267,7 +283,14 @@ public final class Addressing {
     }
     var nats = RouterClaims.floating(mac, network);
     return RouterClaims.ofFloating(port.logicalSwitch(), mac, nats, network).stream()
-        .anyMatch(held -> Claim.of(held).compareTo(Claim.of(port)) < 0);
+        .anyMatch(
+            held ->
+                Claim.of(held)
+                        .compareTo(
+                            network
+                                .ask(new AddressesOf(port.uuid()))
+                                .claimTo(new Mac(port.logicalSwitch(), mac)))
+                    < 0);
   }
 
   private static boolean isInProviderNetwork(Port port, Reads network) {

@@ -15,9 +15,12 @@ import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Nat;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
-import java.util.UUID;
+import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -29,20 +32,41 @@ import java.util.stream.Stream;
  * @param revision that of the transaction
  */
 public record AddressClaims(PendingTransaction draft, AllRows before, long revision) {
-  /** The revision since which a row has its addresses. */
+  /** The key for an edit that renews all claims of a row, such as enabling it. */
+  private static final String ALL = "all";
+
+  private static final List<Class<? extends Message>> INDEXED =
+      List.of(LoadBalancer.class, Nat.class, LogicalRouterPort.class, LogicalRouter.class);
+
+  /** The revision since which a row has its first addresses. */
   public static long since(Row row) {
-    long claimed =
-        switch (row.value()) {
-          case LogicalSwitchPort port -> port.getClaimed();
-          case Nat nat -> nat.getClaimed();
-          case LoadBalancer balancer -> balancer.getClaimed();
-          default -> 0;
-        };
-    return Math.max(row.created(), claimed);
+    return Math.max(row.created(), claimed(row.value()).getOrDefault(ALL, 0L));
   }
 
+  /** The revision since which a row has this address. */
+  public static long since(Row row, Address address) {
+    return since(since(row), claimed(row.value()), address);
+  }
+
+  /** The same for the parts of a row. */
+  public static long since(long first, Map<String, Long> claimed, Address address) {
+    return claimed.isEmpty()
+        ? first
+        : Math.max(first, claimed.getOrDefault(address.toString(), 0L));
+  }
+
+  public static Map<String, Long> claimed(Message row) {
+    return switch (row) {
+      case LogicalSwitchPort port when port.getClaimedCount() > 0 -> port.getClaimedMap();
+      case Nat nat when nat.getClaimedCount() > 0 -> nat.getClaimedMap();
+      case LoadBalancer balancer when balancer.getClaimedCount() > 0 -> balancer.getClaimedMap();
+      default -> Map.of();
+    };
+  }
+
+  /** Records the claims of edited rows. */
   public void settle() {
-    if (FormatVersion.of(before) < FormatVersion.VERSION || draft.rereads()) {
+    if (!applies()) {
       return;
     }
     for (var place : draft.places()) {
@@ -53,58 +77,140 @@ public record AddressClaims(PendingTransaction draft, AllRows before, long revis
     }
   }
 
+  /** A rollback restores the age of an address, unless another row has got it since that commit. */
+  public void settleRollback(long undone) {
+    if (!applies()) {
+      return;
+    }
+    for (var place : draft.places()) {
+      for (var row : draft.row(place).filter(any -> draft.restores(place)).stream().toList()) {
+        var taken = new HashSet<>(external(row.value()));
+        draft.old(place).ifPresent(old -> taken.removeAll(external(old.value())));
+        taken.removeIf(ip -> !hasRival(ip, row, other -> since(other, ip) > undone));
+        holder(row).forEach(holder -> write(holder, texts(taken), Set.of()));
+      }
+    }
+  }
+
+  private boolean applies() {
+    return FormatVersion.of(before) >= FormatVersion.VERSION && !draft.rereads();
+  }
+
   private void compare(Message old, Row now) {
     switch (now.value()) {
-      case Nat nat when gains((Nat) old, nat) -> renew(now);
-      case LoadBalancer balancer when gains((LoadBalancer) old, balancer, now.uuid()) -> renew(now);
-      case LogicalSwitchPort port when gains((LogicalSwitchPort) old, port) -> renewPort(now);
-      case LogicalRouterPort port when gains((LogicalRouterPort) old, port) -> renewLink(port);
+      case Nat nat -> {
+        var was = (Nat) old;
+        var from = List.of(was.getExternalIp(), was.getExternalMac());
+        var to = List.of(nat.getExternalIp(), nat.getExternalMac());
+        edit(now, from, to, !was.getRoutersList().containsAll(nat.getRoutersList()));
+      }
+      case LogicalSwitchPort port -> {
+        var was = (LogicalSwitchPort) old;
+        boolean joins =
+            (was.hasEnabled() && !was.getEnabled() && (!port.hasEnabled() || port.getEnabled()))
+                || !was.getLogicalSwitch().equals(port.getLogicalSwitch());
+        edit(now, was.getAddressesList(), port.getAddressesList(), joins);
+      }
+      case LogicalRouterPort port -> {
+        var was = (LogicalRouterPort) old;
+        boolean enabled =
+            was.hasEnabled() && !was.getEnabled() && (!port.hasEnabled() || port.getEnabled());
+        edit(now, own(was), own(port), enabled);
+      }
       case LogicalRouter router when isEnabled(router) && !isEnabled((LogicalRouter) old) ->
           before
-              .values(LogicalRouterPort.class, "logical_router", now.uuid().toString())
-              .forEach(this::renewLink);
+              .rows(LogicalRouterPort.class, "logical_router", now.uuid().toString())
+              .forEach(port -> edit(port, List.of(), List.of(), true));
+      case LoadBalancer balancer -> compareVips((LoadBalancer) old, balancer, now);
       default -> {}
     }
   }
 
-  private static boolean gains(Nat old, Nat now) {
-    return gains(List.of(old.getExternalIp()), List.of(now.getExternalIp()))
-        || gains(List.of(old.getExternalMac()), List.of(now.getExternalMac()))
-        || !old.getRoutersList().containsAll(now.getRoutersList());
+  /** A load balancer may get thousands of VIPs one by one, so only those in use are recorded. */
+  private void compareVips(LoadBalancer old, LoadBalancer now, Row row) {
+    var gained = vips(now.getVipsMap().keySet().stream().filter(vip -> !old.containsVips(vip)));
+    gained.removeIf(
+        ip ->
+            before.index(LoadBalancer.class, DerivedIndexes.ADDRESS, "" + ip).contains(row.uuid())
+                || !hasRival(ip, row, any -> true));
+    var lost = new HashSet<>(claimed(now).keySet());
+    if (!lost.isEmpty()) {
+      lost.removeAll(texts(external(now)));
+    }
+    write(row, texts(gained), lost);
   }
 
-  /** A load balancer has one age for many VIPs, so it keeps that unless a new one is in use. */
-  private boolean gains(LoadBalancer old, LoadBalancer now, UUID uuid) {
-    return now.getVipsMap().keySet().stream()
-        .filter(vip -> !old.containsVips(vip))
-        .flatMap(vip -> AddressText.canonical(AddressText.withoutPort(vip)).stream())
-        .filter(ip -> !before.index(LoadBalancer.class, DerivedIndexes.ADDRESS, ip).contains(uuid))
-        .anyMatch(
-            ip ->
-                Stream.of(
-                        LoadBalancer.class, Nat.class, LogicalRouterPort.class, LogicalRouter.class)
-                    .anyMatch(type -> !before.index(type, DerivedIndexes.ADDRESS, ip).isEmpty()));
+  /** Another spelling of an address is no new claim. */
+  private void edit(Row row, List<String> old, List<String> now, boolean all) {
+    if (all || !old.equals(now)) {
+      var had = texts(addresses(old));
+      var has = texts(addresses(now));
+      var gained = all ? Set.of(ALL) : without(has, had);
+      holder(row).forEach(holder -> write(holder, gained, without(had, has)));
+    }
   }
 
-  private static boolean gains(LogicalSwitchPort old, LogicalSwitchPort now) {
-    return (old.hasEnabled() && !old.getEnabled() && (!now.hasEnabled() || now.getEnabled()))
-        || !old.getLogicalSwitch().equals(now.getLogicalSwitch())
-        || gains(old.getAddressesList(), now.getAddressesList());
+  /** A router's port claims its addresses through the switch's port that leads to it. */
+  private Stream<Row> holder(Row row) {
+    var rows =
+        row.value() instanceof LogicalRouterPort port
+            ? draft.index(SwitchPorts.leadingToKey(port.getName())).stream()
+                .flatMap(uuid -> draft.row(UsedAddresses.PORTS, uuid).stream())
+            : Stream.of(row);
+    return rows
+        .filter(one -> !(one.value() instanceof LogicalSwitchPort port) || isPhysical(port))
+        .toList()
+        .stream();
   }
 
-  private static boolean gains(LogicalRouterPort old, LogicalRouterPort now) {
-    return (old.hasEnabled() && !old.getEnabled() && (!now.hasEnabled() || now.getEnabled()))
-        || gains(List.of(old.getMac()), List.of(now.getMac()))
-        || gains(old.getNetworksList(), now.getNetworksList());
+  private boolean isPhysical(LogicalSwitchPort port) {
+    return Stream.of("localnet", "l2gateway")
+        .anyMatch(type -> !SwitchPorts.ofType(port.getLogicalSwitch(), type, before).isEmpty());
+  }
+
+  private boolean hasRival(Address ip, Row own, Predicate<Row> counts) {
+    return INDEXED.stream()
+        .flatMap(type -> before.streamRows(type, DerivedIndexes.ADDRESS, ip.toString()))
+        .anyMatch(other -> !other.uuid().equals(own.uuid()) && counts.test(other));
+  }
+
+  private void write(Row row, Set<String> gained, Set<String> lost) {
+    var claims = new TreeMap<>(claimed(row.value()));
+    if (!claims.keySet().removeAll(lost) && gained.isEmpty()) {
+      return;
+    }
+    gained.forEach(address -> claims.put(address, revision));
+    Message value =
+        switch (draft.edit(row)) {
+          case LogicalSwitchPort.Builder port -> port.clearClaimed().putAllClaimed(claims).build();
+          case Nat.Builder nat -> nat.clearClaimed().putAllClaimed(claims).build();
+          case LoadBalancer.Builder other -> other.clearClaimed().putAllClaimed(claims).build();
+          default -> row.value();
+        };
+    draft.touch(new RowIdentity(row.kind(), row.uuid()));
+    draft.write(row.kind(), row.uuid(), value);
+  }
+
+  private static Set<Address> external(Message row) {
+    return switch (row) {
+      case Nat nat -> addresses(List.of(nat.getExternalIp()));
+      case LogicalRouterPort port -> addresses(port.getNetworksList());
+      case LoadBalancer balancer -> vips(balancer.getVipsMap().keySet().stream());
+      default -> Set.of();
+    };
+  }
+
+  private static Set<Address> vips(Stream<String> keys) {
+    return keys.flatMap(vip -> AddressText.address(AddressText.withoutPort(vip)).stream())
+        .collect(Collectors.toCollection(HashSet::new));
+  }
+
+  private static List<String> own(LogicalRouterPort port) {
+    return Stream.concat(Stream.of(port.getMac()), port.getNetworksList().stream()).toList();
   }
 
   private static boolean isEnabled(LogicalRouter router) {
     return !router.hasEnabled() || router.getEnabled();
-  }
-
-  /** Another spelling of an address is no new claim. */
-  private static boolean gains(List<String> old, List<String> now) {
-    return !old.equals(now) && !addresses(old).containsAll(addresses(now));
   }
 
   private static Set<Address> addresses(List<String> values) {
@@ -112,24 +218,11 @@ public record AddressClaims(PendingTransaction draft, AllRows before, long revis
         .collect(Collectors.toSet());
   }
 
-  /** A router claims its addresses through the switch's port that leads to it. */
-  private void renewLink(LogicalRouterPort port) {
-    SwitchPorts.leadingTo(port.getName(), before)
-        .flatMap(link -> draft.row(link.kind(), link.uuid()).stream())
-        .forEach(this::renewPort);
+  private static Set<String> without(Set<String> some, Set<String> others) {
+    return some.stream().filter(one -> !others.contains(one)).collect(Collectors.toSet());
   }
 
-  private void renewPort(Row row) {
-    var port = row.as(LogicalSwitchPort.class);
-    if (Stream.of("localnet", "l2gateway")
-        .anyMatch(type -> !SwitchPorts.ofType(port.getLogicalSwitch(), type, before).isEmpty())) {
-      renew(row);
-    }
-  }
-
-  private void renew(Row row) {
-    var field = row.kind().column("claimed").field();
-    draft.touch(new RowIdentity(row.kind(), row.uuid()));
-    draft.write(row.kind(), row.uuid(), draft.edit(row).setField(field, revision).build());
+  private static Set<String> texts(Set<Address> addresses) {
+    return addresses.stream().map(Address::toString).collect(Collectors.toSet());
   }
 }

@@ -1,5 +1,6 @@
 package io.heddle.model.apply;
 
+import io.heddle.model.allocation.AddressClaims;
 import io.heddle.model.migration.Migrations;
 import io.heddle.model.ovn.northbound.OvnSchema;
 import io.heddle.model.schema.Column;
@@ -92,6 +93,7 @@ final class Rollback {
     var violations = obstacles.isEmpty() ? draft.settle() : List.<Violation>of();
     if (obstacles.isEmpty() && violations.isEmpty()) {
       findLosses();
+      new AddressClaims(draft, snapshot, snapshot.revision() + 1).settleRollback(commit.revision());
     }
     return obstacles.isEmpty() && violations.isEmpty()
         ? List.of()
@@ -187,7 +189,7 @@ final class Rollback {
     if (column.isDefault(row.value())) {
       return Set.of();
     }
-    if (column.allotted()) {
+    if (column.allotted() && !column.isRepeated()) {
       return Set.copyOf(List.of(column.text(row.value()).split(" ", -1)));
     }
     return column.isRepeated()

@@ -20,6 +20,7 @@ import io.heddle.v1.Nat;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -45,7 +46,8 @@ public final class RouterClaims {
       Comparator.comparingLong(Held::created).thenComparing(Held::port);
 
   /** A working port of a router, and the switch's port that leads to it. */
-  private record End(UUID uuid, LogicalRouterPort port, UUID link, long linked) {
+  private record End(
+      UUID uuid, LogicalRouterPort port, UUID link, long linked, Map<String, Long> claimed) {
     long mac() {
       return PortAddresses.macBits(port.getMac());
     }
@@ -117,14 +119,15 @@ public final class RouterClaims {
     var mentions = Mentions.of(ip, kind -> true, rows);
     var text = ip.toString();
     var own = rows.index(LogicalRouterPort.class, DerivedIndexes.ADDRESS, text);
-    return withPorts(in, own, mentions.claims(in, rows), rows);
+    return withPorts(in, ip, own, mentions.claims(in, rows), rows);
   }
 
   /** The same for a MAC address. */
   public static List<Held> of(UUID in, long mac, AllRows rows) {
     var text = Address.mac(mac).toString();
     var own = rows.index(LogicalRouterPort.class, DerivedIndexes.MAC, text);
-    return withPorts(in, own, ofFloating(in, mac, floating(mac, rows), rows), rows);
+    return withPorts(
+        in, Address.mac(mac), own, ofFloating(in, mac, floating(mac, rows), rows), rows);
   }
 
   /** The NAT rows with this MAC address of their own, in any switch. */
@@ -154,10 +157,14 @@ public final class RouterClaims {
   }
 
   private static List<Held> withPorts(
-      UUID in, Set<UUID> routerPorts, List<Held> external, AllRows rows) {
+      UUID in, Address address, Set<UUID> routerPorts, List<Held> external, AllRows rows) {
     var all = new ArrayList<>(external);
     for (var uuid : routerPorts) {
-      end(in, uuid, rows).ifPresent(end -> all.add(end.since(0, end.mac(), false)));
+      end(in, uuid, rows)
+          .ifPresent(
+              end ->
+                  all.add(
+                      end.since(AddressClaims.since(0, end.claimed(), address), end.mac(), false)));
     }
     all.sort(OLDEST_FIRST);
     return all;
@@ -179,10 +186,13 @@ public final class RouterClaims {
                     : isAt(end, external.orElseThrow(), rows))
         .forEach(
             end -> {
-              all.add(end.since(AddressClaims.since(row), end.mac(), false));
+              long since = AddressClaims.since(row, external.orElseThrow());
+              all.add(end.since(since, end.mac(), false));
               if (nat.getType().equals("dnat_and_snat") && !nat.getExternalMac().isEmpty()) {
                 long mac = PortAddresses.macBits(nat.getExternalMac());
-                all.add(end.since(AddressClaims.since(row), mac, false));
+                all.add(
+                    end.since(
+                        Math.max(since, AddressClaims.since(row, Address.mac(mac))), mac, false));
               }
             });
   }
@@ -219,7 +229,7 @@ public final class RouterClaims {
     }
     return ends(vip.logicalSwitch(), routersOf(vip.balancer(), rows), rows)
         .filter(end -> responder.equals("all") || end.isNear(vip.ip()))
-        .map(end -> end.since(AddressClaims.since(row.get()), end.mac(), true))
+        .map(end -> end.since(AddressClaims.since(row.get(), vip.ip()), end.mac(), true))
         .sorted(OLDEST_FIRST)
         .toList();
   }
@@ -284,7 +294,8 @@ public final class RouterClaims {
                     routerPort,
                     rows.get(LogicalRouterPort.class, routerPort).orElseThrow(),
                     link.uuid(),
-                    AddressClaims.since(link)));
+                    AddressClaims.since(link),
+                    AddressClaims.claimed(link.value())));
   }
 
   /** The switch's port that leads to a router's port, if both and the router are enabled. */

@@ -41,6 +41,12 @@ public final class SwitchPorts {
         LogicalSwitchPort.class, DerivedIndexes.TYPE_IN_SWITCH, logicalSwitch + "," + type);
   }
 
+  /** The key of the index that {@link #leadingTo} reads. */
+  public static IndexKey leadingToKey(String routerPort) {
+    return new IndexKey(
+        Schema.rows().kind(LogicalSwitchPort.class), DerivedIndexes.ROUTER_PORT, routerPort);
+  }
+
   /** The ports that lead to the router port with this name, the oldest first. */
   public static Stream<Row> leadingTo(String routerPort, RowSource rows) {
     return rows.rows(LogicalSwitchPort.class, DerivedIndexes.ROUTER_PORT, routerPort).stream()
