@@ -39,6 +39,7 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -256,6 +257,27 @@ class EverydayCommandsTest {
     stops("vm1 vm2 tcp 80", "vm2-default-deny");
     passes("vm1 vm2 tcp 22");
     eventually("its end", () -> !heddlectl.run(0, "problems").contains("left-open"));
+  }
+
+  @Test
+  void aRollbackLeavesNeitherAnOpenPortNorARuleForAReleasedAddress() {
+    var changes = new ArrayList<Long>();
+    for (var change :
+        List.of(
+            "rule add db1 allow tcp 80",
+            "floating add vm1 198.51.100.12",
+            "rule add db1 allow tcp 22 --from vm1")) {
+      run(change);
+      changes.add(controller.store().snapshot().history.newest());
+    }
+    Predicate<String> stored = text -> heddlectl.run(0, "list Acl --json").contains(text);
+    assertTrue(stored.test("198.51.100.12"));
+    heddlectl.run(0, "rollback " + changes.get(0));
+    eventually("the default deny", () -> stored.test("db1-default-deny"));
+    heddlectl.run(0, "rollback " + changes.get(1));
+    eventually("no rule for the address", () -> !stored.test("198.51.100.12"));
+    heddlectl.prints(0, "floating add vm2", "198.51.100.11");
+    heddlectl.prints(0, "floating add db1", "198.51.100.13");
   }
 
   @Test

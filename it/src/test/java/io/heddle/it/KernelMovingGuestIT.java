@@ -127,8 +127,8 @@ client.recv(1)
   }
 
   /**
-   * As under libvirt, no command accompanies the migration, and the old interface stays for a while.
-   * The guest only answers. Its port security drops the RARP by which QEMU announces it.
+   * As under libvirt, no command accompanies the migration, and the old interface stays for a
+   * while. The guest only answers. Its port security drops the RARP by which QEMU announces it.
    *
    * @param announces whether the guest sends a gratuitous ARP too
    */
@@ -149,7 +149,8 @@ client.recv(1)
       try (var pings = peer.startPing("10.0.0.2", PING_INTERVAL);
           var target = guest(hv2, announces, "-incoming", "unix:" + incoming)) {
         Northbound.await("the target: " + target.output(), PATIENCE, () -> Files.exists(incoming));
-        Northbound.await("its binding", PATIENCE, () -> northbound.rows(PortBinding.class).size() == 3);
+        Northbound.await(
+            "its binding", PATIENCE, () -> northbound.rows(PortBinding.class).size() == 3);
         northbound.awaitInstalled();
         assertTrue(peer.pingAnswered("10.0.0.2", 20, PING_INTERVAL).lossless());
 
@@ -176,7 +177,8 @@ client.recv(1)
     var system =
         Path.of("../.run/emulated", System.getenv().getOrDefault("LAB_DEBIAN", "12"))
             .toAbsolutePath();
-    var qemu = host.start("sh", "-c", GUEST, system.toString(), announces ? "on" : "off", option, value);
+    var qemu =
+        host.start("sh", "-c", GUEST, system.toString(), announces ? "on" : "off", option, value);
     Northbound.await("the tap device", PATIENCE, () -> host.run("ip", "link").contains("guest:"));
     host.run("ip", "link", "set", "guest", "up");
     host.vsctl("wait-until", "Bridge", "br-int");

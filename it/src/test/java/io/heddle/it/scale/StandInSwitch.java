@@ -64,7 +64,8 @@ final class StandInSwitch {
 
   StandInSwitch(long datapathId, EventLoop thread) {
     this.datapathId = datapathId;
-    this.vms = new StandInVms(thread, (frame, registers) -> punt(Punt.DHCP.name(), frame, registers));
+    this.vms =
+        new StandInVms(thread, (frame, registers) -> punt(Punt.DHCP.name(), frame, registers));
   }
 
   /** Returns the handlers for a new connection. */

@@ -23,6 +23,7 @@ import io.heddle.northbound.guard.TrafficKeepingStore;
 import io.heddle.northbound.writer.ChassisNumbers;
 import io.heddle.northbound.writer.ChassisSwitches;
 import io.heddle.northbound.writer.ConfigurationNumbers;
+import io.heddle.northbound.writer.EditedResources;
 import io.heddle.northbound.writer.HostingChassis;
 import io.heddle.northbound.writer.OutdatedResources;
 import io.heddle.northbound.writer.OverdueCommits;
@@ -72,6 +73,7 @@ public final class MemberParts implements AutoCloseable {
       parts.add(new HostingChassis(store, membership, problems, scheduler));
       parts.add(new ChassisSwitches(guarded, membership, problems, scheduler));
       parts.add(new OutdatedResources(guarded, membership, problems, scheduler));
+      parts.add(new EditedResources(guarded, membership, problems, scheduler));
       parts.add(new ChassisDivider(store, membership, progress, messenger, pace, scheduler));
       var silent = parts.add(new SilentMembers(log.cluster(), problems, scheduler));
       parts.add(membership.subscribe(view -> silent.viewChanged()));

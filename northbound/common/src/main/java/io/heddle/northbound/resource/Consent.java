@@ -7,7 +7,9 @@ import io.heddle.northbound.command.CommandFailure;
 import io.heddle.northbound.command.CommandFailure.Reason;
 import io.heddle.northbound.resource.value.Fields;
 import io.heddle.v1.LogicalSwitch;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -39,12 +41,20 @@ final class Consent {
     }
   }
 
+  /** The owners whose rules for a target are checked already. */
+  private record Checked(Set<String> owners) {}
+
   /** Checks a rule for this port, group or network when the change ends. */
   static void checkTarget(String name, Draft draft) {
     later(
         draft,
         () -> {
           var rows = draft.rows();
+          if (!rows.cached(Checked.class, name, () -> new Checked(new HashSet<>()))
+              .owners()
+              .add(draft.rights().owner())) {
+            return;
+          }
           var sort = Party.read(rows, name).sort();
           if (sort == Mark.NETWORK) {
             check(sort, name, rows.named(LogicalSwitch.class, sort, name), draft);

@@ -60,6 +60,7 @@ final class Declaration {
   private final Draft shared;
 
   private final ImpliedRows implied;
+  private final List<Change> earlier = new ArrayList<>();
 
   private record Step(Draft draft, Runnable work) {}
 
@@ -77,6 +78,15 @@ final class Declaration {
 
   void implyRule(String name) {
     implied.addRule(name);
+  }
+
+  /** Also updates the implied rows for changes that are committed already. */
+  void follow(List<Change> committed) {
+    earlier.addAll(committed);
+    committed.stream()
+        .flatMap(change -> ImpliedRows.networks(change, rows))
+        .distinct()
+        .forEach(this::implyBarrier);
   }
 
   void implyBarrier(String network) {
@@ -170,7 +180,9 @@ final class Declaration {
 
   /** Carries out the change. */
   void run() {
-    shared.later(Phase.IMPLIED, () -> implied.write(List.copyOf(changes)));
+    shared.later(
+        Phase.IMPLIED,
+        () -> implied.write(Stream.concat(earlier.stream(), changes.stream()).toList()));
     runSteps();
     rows.forget();
     boolean force = request.change().getForce();

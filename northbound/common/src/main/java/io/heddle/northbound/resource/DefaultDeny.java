@@ -1,9 +1,12 @@
 package io.heddle.northbound.resource;
 
 import io.heddle.v1.Acl;
+import io.heddle.v1.LogicalSwitchPort;
+import io.heddle.v1.PortGroup;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Closes a port, group or network for all connections that its rules do not allow. It has one ACL
@@ -79,13 +82,11 @@ record DefaultDeny(Mark sort, String name, boolean outgoing) {
             && before.stream()
                 .anyMatch(
                     acl -> !Rule.restricts(acl) && !acl.containsExternalIds(ImpliedRows.COMPLETE));
-    var ports = earlier ? Party.ports(sort, name, draft.base()) : List.<Port>of();
     if (!earlier) {
       draft.note(
           "%s %s only the connections that rules allow"
               .formatted(name, outgoing ? "opens" : "accepts"));
-    } else if (ports.isEmpty()
-        || !ports.stream().allMatch(port -> Openings.isClosed(port, outgoing, draft.base()))) {
+    } else if (wasOpen(target, draft.base())) {
       // The allow rules of an earlier release closed nothing, and only their owner knows the
       // intent.
       var rule = called("left-open");
@@ -97,6 +98,46 @@ record DefaultDeny(Mark sort, String name, boolean outgoing) {
               .putExternalIds(Rule.PEER, Rules.ANY)
               .putExternalIds(ImpliedRows.COMPLETE, "true"));
     }
+  }
+
+  /** The ports of other clients count as open. Their lowest ACLs count as their default deny. */
+  private boolean wasOpen(Party target, Rows base) {
+    var ports = Party.ports(sort, name, base);
+    boolean foreign =
+        sort != Mark.PORT
+            && base.where(PortGroup.class, "name", target.selector().substring(1)).stream()
+                .flatMap(
+                    group ->
+                        base.where(LogicalSwitchPort.class, "port_groups", group.uuid()).stream())
+                .anyMatch(port -> port.id(Mark.PORT).isEmpty());
+    return ports.stream().noneMatch(port -> hasLowestDrop(port.stored().row(), base))
+        && (foreign
+            || ports.isEmpty()
+            || !ports.stream().allMatch(port -> Openings.isClosed(port, outgoing, base)));
+  }
+
+  /**
+   * Whether another client drops packets with a priority that {@link #leavingOpen} would override.
+   */
+  private boolean hasLowestDrop(LogicalSwitchPort port, Rows base) {
+    return Stream.concat(
+            Stream.of(List.of("switches", port.getLogicalSwitch())),
+            port.getPortGroupsList().stream().map(group -> List.of("port_groups", group)))
+        .anyMatch(
+            parent ->
+                base.cached(
+                    Boolean.class,
+                    outgoing + " " + parent,
+                    () ->
+                        base.where(Acl.class, parent.get(0), parent.get(1)).stream()
+                            .map(Stored::row)
+                            .anyMatch(
+                                acl ->
+                                    Rule.restricts(acl)
+                                        && !is(acl)
+                                        && Rule.isOutgoing(acl) == outgoing
+                                        && acl.getTier() == 0
+                                        && acl.getPriority() <= PRIORITY + 1)));
   }
 
   private Acl.Builder all(Rule.Verdict verdict, Party target) {

@@ -6,6 +6,8 @@ import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Change;
 import io.heddle.v1.Acl;
+import io.heddle.v1.LoadBalancer;
+import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Nat;
 import java.util.LinkedHashSet;
@@ -49,6 +51,40 @@ final class ImpliedRows {
     return FormatVersion.of(rows.snapshot()) >= FormatVersion.VERSION;
   }
 
+  /** Whether implied rows may depend on a row. */
+  static boolean dependOn(Message row) {
+    return switch (row) {
+      case Acl acl -> has(acl) || !Mark.RULE.in(acl).isEmpty();
+      case Nat nat -> !Mark.PORT.in(nat).isEmpty();
+      case LogicalSwitchPort port -> port.containsExternalIds(Mark.PORT.key());
+      case LogicalRouterPort port -> !Mark.ROUTER.in(port).isEmpty();
+      case LoadBalancer service -> service.containsExternalIds(Mark.SERVICE.key());
+      default -> false;
+    };
+  }
+
+  /** The networks whose {@link UplinkBarrier} a change may concern. */
+  static Stream<String> networks(Change change, Rows rows) {
+    return sides(change)
+        .flatMap(
+            row ->
+                switch (row) {
+                  case LogicalRouterPort port when !Mark.UPLINK.in(port).isEmpty() ->
+                      rows
+                          .marked(LogicalRouterPort.class, Mark.ROUTER, Mark.ROUTER.in(port))
+                          .stream()
+                          .map(one -> one.id(Mark.NETWORK));
+                  case LogicalRouterPort port -> Stream.of(Mark.NETWORK.in(port));
+                  case Acl acl when UplinkBarrier.is(acl) -> Stream.of(Mark.NETWORK.in(acl));
+                  default -> Stream.<String>empty();
+                })
+        .filter(name -> !name.isEmpty());
+  }
+
+  private static Stream<Message> sides(Change change) {
+    return Stream.of(change.before(), change.after()).flatMap(Optional::stream).map(Row::value);
+  }
+
   /** Checks the implied rows of a rule, even if the change leaves its own ACLs as they are. */
   void addRule(String name) {
     rules.add(name);
@@ -77,12 +113,7 @@ final class ImpliedRows {
   }
 
   private void add(Change change) {
-    var sides =
-        Stream.of(change.before(), change.after())
-            .flatMap(Optional::stream)
-            .map(Row::value)
-            .toList();
-    for (var row : sides) {
+    for (var row : sides(change).toList()) {
       switch (row) {
         case Acl acl when !Mark.RULE.in(acl).isEmpty() -> {
           rules.add(Mark.RULE.in(acl));
@@ -90,6 +121,7 @@ final class ImpliedRows {
             targets.add(DefaultDeny.of(acl));
           }
         }
+        case Acl acl when DefaultDeny.is(acl) -> targets.add(DefaultDeny.of(acl));
         case Nat nat when !Mark.PORT.in(nat).isEmpty() -> {
           names.addAll(List.of(Mark.PORT.in(nat), Mark.NETWORK.in(nat)));
           rows.marked(LogicalSwitchPort.class, Mark.PORT, Mark.PORT.in(nat))

@@ -80,9 +80,8 @@ final class ReleasedAddresses {
     for (var address : addresses) {
       if (uplink.isUsed(address, rows)) {
         released.remove(PREFIX + address);
-      } else if (uplink.isUsed(address, draft.base())
-          && uplink.pool().stream().anyMatch(range -> range.contains(address))) {
-        released.put(PREFIX + address, "" + next);
+      } else if (uplink.pool().stream().anyMatch(range -> range.contains(address))) {
+        released.putIfAbsent(PREFIX + address, "" + next);
       }
     }
     released.entrySet().stream()

@@ -354,7 +354,8 @@ final class Rules implements ResourceKind<RuleResource> {
     long ranges = rule.ports().map(text -> CharMatcher.is(',').countIn(text) + 1).orElse(1);
     if (pairs > ModelLimits.OPERATIONS_PER_TRANSACTION || pairs * ranges > COMBINATIONS) {
       throw CommandFailure.invalid(
-          ("the rule has %d pairs of a target and another end, and %d port ranges; the limits are %d pairs, and %d for their product with the ranges. Use groups or subnets")
+          ("the rule has %d pairs of a target and another end, and %d port ranges; the limits are %d"
+                  + " pairs, and %d for their product with the ranges. Use groups or subnets")
               .formatted(pairs, ranges, ModelLimits.OPERATIONS_PER_TRANSACTION, COMBINATIONS));
     }
   }

@@ -21,6 +21,10 @@ final class UplinkBarrier {
 
   private UplinkBarrier() {}
 
+  static boolean is(Acl acl) {
+    return acl.getExternalIdsOrDefault(ImpliedRows.KEY, "").equals(PURPOSE);
+  }
+
   /** Lets a network do without the barrier. */
   static void open(String name, Draft draft) {
     var own = draft.rows().named(LogicalSwitch.class, Mark.NETWORK, name);
@@ -38,7 +42,7 @@ final class UplinkBarrier {
       }
     }
     var stored = new ArrayList<>(rows.marked(Acl.class, Mark.NETWORK, name));
-    stored.removeIf(acl -> !acl.id(ImpliedRows.KEY).equals(PURPOSE));
+    stored.removeIf(acl -> !is(acl.row()));
     var old = Stored.first(stored, Acl.getDefaultInstance());
     new Networks()
         .find(NetworkResource.newBuilder().setName(name).build(), rows)
