@@ -4,6 +4,7 @@ import com.google.common.cache.CacheBuilder;
 import com.google.common.cache.CacheLoader;
 import com.google.common.cache.LoadingCache;
 import io.heddle.runtime.BackgroundTasks;
+import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -14,12 +15,16 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A cache of the user database. Callers are I/O threads, and a directory service such as LDAP can
- * hang. So lookups have their own thread, and the last result applies while one is overdue.
+ * hang. So lookups have their own thread, and the last result applies while one is overdue or
+ * fails.
  */
 final class Accounts {
+  private static final Logger LOG = LoggerFactory.getLogger(Accounts.class);
   private static final Duration FRESH = Duration.ofSeconds(2);
   private static final Duration FIRST_WAIT = Duration.ofSeconds(5);
   private static final Duration LATER_WAIT = Duration.ofMillis(500);
@@ -72,7 +77,11 @@ final class Accounts {
     }
 
     private void look() {
-      last = Optional.of(database.apply(uid));
+      try {
+        last = Optional.of(database.apply(uid));
+      } catch (UncheckedIOException e) {
+        LOG.debug("user {} keeps its last groups", uid, e);
+      }
     }
   }
 }

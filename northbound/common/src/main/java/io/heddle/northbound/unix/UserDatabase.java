@@ -4,10 +4,13 @@ import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Reads users and groups through the C library, and so from all sources of nsswitch.conf. */
@@ -20,6 +23,10 @@ final class UserDatabase {
       new CFunction("getgrouplist", JAVA_INT, ADDRESS, JAVA_INT, ADDRESS, ADDRESS);
 
   private static final int ERANGE = 34;
+
+  /** ENOENT and ESRCH, which getpwuid_r(3) lists for an absent entry. */
+  private static final Set<Integer> NOT_FOUND = Set.of(2, 3);
+
   private static final int NGROUPS_MAX = 65536;
 
   /** Enough for struct passwd and struct group. Both begin with a pointer to the name. */
@@ -59,7 +66,10 @@ final class UserDatabase {
       try (var arena = Arena.ofConfined()) {
         var result = arena.allocate(ADDRESS);
         int error = lookup.call(id, struct, arena.allocate(size), size, result);
-        if (error != ERANGE) {
+        if (error != 0 && error != ERANGE && !NOT_FOUND.contains(error)) {
+          throw new UncheckedIOException(
+              new IOException("the user database reports error " + error));
+        } else if (error != ERANGE) {
           return error != 0 || result.get(ADDRESS, 0).address() == 0
               ? Optional.empty()
               : Optional.of(struct.get(ADDRESS, 0).reinterpret(size).getString(0));
