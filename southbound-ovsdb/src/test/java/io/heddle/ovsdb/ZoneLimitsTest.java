@@ -43,12 +43,17 @@ class ZoneLimitsTest {
     return Pattern.compile("zone=(\\d+),limit=(\\d+)")
         .matcher(hv1.appctl("dpctl/ct-get-limits"))
         .results()
-        .collect(toMap(found -> Integer.valueOf(found.group(1)), found -> Long.valueOf(found.group(2))));
+        .collect(
+            toMap(found -> Integer.valueOf(found.group(1)), found -> Long.valueOf(found.group(2))));
   }
 
   /** The limits that options have set. */
   private List<Integer> limits() {
-    return all().values().stream().filter(limit -> limit != DEFAULT).map(Long::intValue).sorted().toList();
+    return all().values().stream()
+        .filter(limit -> limit != DEFAULT)
+        .map(Long::intValue)
+        .sorted()
+        .toList();
   }
 
   private long limitOf(String port) {
@@ -79,7 +84,9 @@ class ZoneLimitsTest {
     becomes(0L, () -> limitOf("b"));
     becomes(0L, () -> limitOf("wire"));
     assertEquals(
-        1, all().keySet().stream().filter(zone -> zone == 0 || zone >= 32).count(), "the container");
+        1,
+        all().keySet().stream().filter(zone -> zone == 0 || zone >= 32).count(),
+        "the container");
 
     hv1.vsctl("set", "Open_vSwitch", ".", "external_ids:heddle-conntrack-size=4000");
     becomes(1_000L, () -> limitOf("a"));

@@ -128,7 +128,9 @@ final class FakeApiServer implements AutoCloseable {
       } else if (query.containsKey("watch")) {
         watch(exchange, kind, Integer.parseInt(query.get("resourceVersion")));
       } else {
-        if (kind == ObjectKind.POD && !query.containsKey("continue") && !"1".equals(query.get("limit"))) {
+        if (kind == ObjectKind.POD
+            && !query.containsKey("continue")
+            && !"1".equals(query.get("limit"))) {
           podLists.incrementAndGet();
         }
         list(exchange, kind, Integer.parseInt(query.getOrDefault("continue", "0")));

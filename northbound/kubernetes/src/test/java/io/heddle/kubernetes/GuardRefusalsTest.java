@@ -184,7 +184,10 @@ class GuardRefusalsTest {
     for (var pod : List.of("shop/c", "shop/d")) {
       assertFalse(cluster.port(pod).isPresent(), pod);
       assertTrue(
-          cluster.faults().toString().contains(pod + ": it waits for its EgressAddress e, because guard g"),
+          cluster
+              .faults()
+              .toString()
+              .contains(pod + ": it waits for its EgressAddress e, because guard g"),
           cluster.faults()::toString);
     }
 

@@ -146,7 +146,8 @@ public final class Requests {
 
   /** Makes the switch send a receipt to all its controllers. */
   public static byte[] packetOut(Receipt receipt) {
-    return packetOut(0, Protocol.PORT_CONTROLLER, out -> out.toController(Receipt.NOTE), receipt.frame());
+    return packetOut(
+        0, Protocol.PORT_CONTROLLER, out -> out.toController(Receipt.NOTE), receipt.frame());
   }
 
   static byte[] packetOut(int xid, long ingress, Consumer<ActionBytes> writer, byte[] frame) {

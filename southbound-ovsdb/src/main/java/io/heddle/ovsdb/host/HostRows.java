@@ -72,7 +72,9 @@ public final class HostRows {
                   "type",
                   "external_ids"))
           .put("Manager", Set.of("target", "inactivity_probe", "max_backoff", "external_ids"))
-          .put("Datapath", Set.of("capabilities", "ct_zones", "ct_zone_default_limit", "external_ids"))
+          .put(
+              "Datapath",
+              Set.of("capabilities", "ct_zones", "ct_zone_default_limit", "external_ids"))
           .put("CT_Zone", Set.of("limit", "timeout_policy", "external_ids"))
           .put("QoS", Set.of("queues", "other_config", "external_ids"))
           .put("Queue", Set.of("other_config", "external_ids"))
@@ -329,7 +331,12 @@ public final class HostRows {
    * @param hasDefaultLimit whether the operator has set a limit for all other zones
    */
   public record Datapath(
-      UUID uuid, Map<String, String> capabilities, Map<String, String> zones, boolean limitsZones, boolean hasDefaultLimit, Map<String, String> externalIds) {
+      UUID uuid,
+      Map<String, String> capabilities,
+      Map<String, String> zones,
+      boolean limitsZones,
+      boolean hasDefaultLimit,
+      Map<String, String> externalIds) {
     static Datapath of(UUID uuid, RowValues row) {
       return new Datapath(
           uuid,

@@ -35,35 +35,36 @@ final class PortSettings {
     }
   }
 
-/**
- * The conntrack zones of a host that get the default limit. They come in blocks, so that few new
- * ports change the host's limits, and most have their limit before their first packet.
- */
-private static final class PortZones {
-  private static final int BLOCK = 32;
-
-  private final Map<String, Integer> blockOfInterface = new HashMap<>();
-  private final Multiset<Integer> blocks = TreeMultiset.create();
-
   /**
-   * Returns whether {@link #all} has changed.
-   *
-   * @param zone 0 if the interface has none
+   * The conntrack zones of a host that get the default limit. They come in blocks, so that few new
+   * ports change the host's limits, and most have their limit before their first packet.
    */
-  boolean set(String name, int zone) {
-    boolean begun = zone != 0 && blocks.add(zone / BLOCK, 1) == 0;
-    var before = zone == 0 ? blockOfInterface.remove(name) : blockOfInterface.put(name, zone / BLOCK);
-    boolean ended = before != null && blocks.remove(before, 1) == 1;
-    return begun || ended;
-  }
+  private static final class PortZones {
+    private static final int BLOCK = 32;
 
-  /** Without the zone 0, which is the host's own. */
-  LongStream all() {
-    return blocks.elementSet().stream()
-        .flatMapToLong(block -> LongStream.range((long) block * BLOCK, (block + 1L) * BLOCK))
-        .filter(zone -> zone != 0);
+    private final Map<String, Integer> blockOfInterface = new HashMap<>();
+    private final Multiset<Integer> blocks = TreeMultiset.create();
+
+    /**
+     * Returns whether {@link #all} has changed.
+     *
+     * @param zone 0 if the interface has none
+     */
+    boolean set(String name, int zone) {
+      boolean begun = zone != 0 && blocks.add(zone / BLOCK, 1) == 0;
+      var before =
+          zone == 0 ? blockOfInterface.remove(name) : blockOfInterface.put(name, zone / BLOCK);
+      boolean ended = before != null && blocks.remove(before, 1) == 1;
+      return begun || ended;
+    }
+
+    /** Without the zone 0, which is the host's own. */
+    LongStream all() {
+      return blocks.elementSet().stream()
+          .flatMapToLong(block -> LongStream.range((long) block * BLOCK, (block + 1L) * BLOCK))
+          .filter(zone -> zone != 0);
+    }
   }
-}
 
   /** The comparison of all needs with the host. */
   private record Provision(HostQueues queues, ZoneLimits limits, MirrorTunnels mirrors) {}

@@ -81,7 +81,8 @@ final class ZoneLimits {
    * @param gateways zones that do not get it
    * @param faults invalid options, worded for operators
    */
-  record Wanted(Map<Long, Long> limits, Set<Long> containers, Set<Long> gateways, Set<String> faults) {
+  record Wanted(
+      Map<Long, Long> limits, Set<Long> containers, Set<Long> gateways, Set<String> faults) {
     static final Wanted NONE = new Wanted(Map.of(), Set.of(), Set.of(), Set.of());
   }
 
@@ -95,12 +96,18 @@ final class ZoneLimits {
     return new Wanted(found.limits, found.containers, found.gateways, found.faults);
   }
 
-  /** Compares the host's zones with the limits of its ports and with those of routers.
- *
- * @param zones those that get the default, unless they belong to gateways
- */
+  /**
+   * Compares the host's zones with the limits of its ports and with those of routers.
+   *
+   * @param zones those that get the default, unless they belong to gateways
+   */
   static ZoneLimits of(
-      List<Wanted> ofPorts, LongStream zones, Row chassis, HostState host, Bridge bridge, Snapshot snapshot) {
+      List<Wanted> ofPorts,
+      LongStream zones,
+      Row chassis,
+      HostState host,
+      Bridge bridge,
+      Snapshot snapshot) {
     var all = new ZoneLimits(snapshot);
     for (var wanted : ofPorts) {
       all.limits.putAll(wanted.limits());

@@ -270,7 +270,8 @@ class HostLocalityTest {
                   .putOptions("ct-zone-limit", "9");
           long work = cloud.work(List.of(Edit.put(port.build())));
           assertEquals(n, cloud.site.comparison.host().queues().size());
-          assertEquals(n, cloud.site.comparison.host().datapath("system").orElseThrow().zones().size());
+          assertEquals(
+              n, cloud.site.comparison.host().datapath("system").orElseThrow().zones().size());
           return work;
         };
     Work.assertLocal(

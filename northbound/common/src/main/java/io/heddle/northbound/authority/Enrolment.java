@@ -156,8 +156,8 @@ public final class Enrolment {
 
   /**
    * curl checks a pinned key also with -k. In a pipe, the shell would hide that curl has failed.
+   * The shell itself runs echo, so no process has the token of a host or client as an argument.
    */
-  /** The shell itself runs echo, so no process has the token of a host or client as an argument. */
   private String command(Enrolled.Type type, JoinToken token) {
     return type == Enrolled.Type.MEMBER
         ? "heddle join '" + token.text() + "'"

@@ -10,6 +10,7 @@ import io.heddle.northbound.unix.Account;
 import io.heddle.northbound.unix.LocalClient;
 import io.heddle.tls.TlsPeer;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
@@ -60,7 +61,8 @@ class AccessTest {
   }
 
   private static Credentials user(int uid, boolean own) {
-    var client = new LocalClient(new InetSocketAddress(HERE, 4711), uid, own);
+    var client =
+        new LocalClient(new InetSocketAddress(InetAddress.ofLiteral(HERE), 4711), uid, own);
     return new Credentials(Optional.empty(), Optional.empty(), Optional.of(client));
   }
 
@@ -80,7 +82,9 @@ class AccessTest {
         Optional.of(Role.WRITE), role(access("read loopback", "write group root"), plain(HERE)));
     var unknown =
         new Credentials(
-            Optional.empty(), Optional.empty(), Optional.of(new InetSocketAddress(HERE, 4711)));
+            Optional.empty(),
+            Optional.empty(),
+            Optional.of(new InetSocketAddress(InetAddress.ofLiteral(HERE), 4711)));
     assertEquals(Optional.empty(), role(defaults, unknown));
   }
 

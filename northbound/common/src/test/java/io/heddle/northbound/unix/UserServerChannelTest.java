@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.heddle.model.Needs;
 import io.netty.channel.Channel;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketAddress;
@@ -69,7 +70,7 @@ class UserServerChannelTest {
 
   @Test
   void aClientThatOnlyWaitsForItsAnswerKeepsItsUser() throws Exception {
-    try (var socket = new Socket(HERE, server.listen(HERE))) {
+    try (var socket = new Socket(InetAddress.ofLiteral(HERE), server.listen(HERE))) {
       socket.shutdownOutput();
       assertTrue(assertInstanceOf(LocalClient.class, server.accept()).isPrivileged());
     }
@@ -77,19 +78,19 @@ class UserServerChannelTest {
 
   @Test
   void aClosedSocketHasNoUser() throws Exception {
-    new Socket(HERE, server.listen(HERE)).close();
+    new Socket(InetAddress.ofLiteral(HERE), server.listen(HERE)).close();
     assertFalse(server.accept() instanceof LocalClient);
   }
 
   @Test
   void aResetConnectionDoesNotGetTheNextUserOfItsPort() throws Exception {
     int port = server.listen(HERE);
-    var first = new Socket(HERE, port);
+    var first = new Socket(InetAddress.ofLiteral(HERE), port);
     var address = first.getLocalAddress();
     int reused = first.getLocalPort();
     first.setSoLinger(true, 0);
     first.close();
-    try (var second = new Socket(HERE, port, address, reused)) {
+    try (var second = new Socket(InetAddress.ofLiteral(HERE), port, address, reused)) {
       assertFalse(server.accept() instanceof LocalClient);
       assertEquals(
           second.getLocalPort(), assertInstanceOf(LocalClient.class, server.accept()).getPort());

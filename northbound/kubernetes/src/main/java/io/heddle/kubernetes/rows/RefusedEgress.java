@@ -1,7 +1,7 @@
 package io.heddle.kubernetes.rows;
 
-import io.heddle.kubernetes.cluster.Names;
 import io.heddle.kubernetes.cluster.Inventory;
+import io.heddle.kubernetes.cluster.Names;
 import io.heddle.kubernetes.cluster.NodeRows;
 import io.heddle.kubernetes.cluster.Notes;
 import io.heddle.kubernetes.cluster.SharedEntries;

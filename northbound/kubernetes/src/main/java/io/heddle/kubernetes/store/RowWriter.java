@@ -87,7 +87,12 @@ public final class RowWriter {
    * @param operations the most operations in one transaction
    * @param holds takes the {@link #refusals}
    */
-  public RowWriter(Store store, DesiredRows desired, Author author, int operations, Function<List<Fault>, Hold> holds) {
+  public RowWriter(
+      Store store,
+      DesiredRows desired,
+      Author author,
+      int operations,
+      Function<List<Fault>, Hold> holds) {
     this.holds = holds;
     this.store = store;
     this.desired = desired;

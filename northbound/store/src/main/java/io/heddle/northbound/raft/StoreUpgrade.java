@@ -86,8 +86,8 @@ record StoreUpgrade(
     return settings
         .restorePoints()
         .beforeUpgrade(rows)
-        .handle((saved, failure) -> failure == null ? raise(version, rows) : unsaved(failure))
-        .thenCompose(Function.identity());
+        .handle((saved, failure) -> Optional.ofNullable(failure))
+        .thenCompose(failure -> failure.map(this::unsaved).orElseGet(() -> raise(version, rows)));
   }
 
   private CompletableFuture<Boolean> unsaved(Throwable failure) {
