@@ -282,7 +282,8 @@ class StateMachineTest {
       all.add(put(chassis("c" + i)));
     }
     rows.commit(transaction(all));
-    assertTrue(rows.refuseOnce(put(chassis("more"))).message().contains("all numbers"));
+    assertTrue(
+        rows.refuseOnce(put(chassis("more"))).message().contains("its limit of 16000 chassis"));
     rows.commit(delete(Chassis.class, "c7"));
     rows.commit(put(chassis("more")));
     assertEquals(7, rows.host("more").getChassisKey());

@@ -10,6 +10,7 @@ import io.heddle.northbound.access.CannotListenException;
 import io.heddle.northbound.ovsdb.database.MemoryDatabase;
 import io.heddle.northbound.ovsdb.settings.OvsdbLimits;
 import io.heddle.northbound.ovsdb.settings.OvsdbServerSettings;
+import io.heddle.northbound.unix.LocalClient;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -96,7 +97,7 @@ class ClientProbesTest {
 
     @Override
     protected SocketAddress remoteAddress0() {
-      return new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
+      return new LocalClient(new InetSocketAddress(InetAddress.getLoopbackAddress(), 1), 0, true);
     }
 
     void send(String json) {
