@@ -48,8 +48,8 @@ class SuggestedRulesIT {
       owner: shop
       resources:
       - uplink: {name: public, next_hops: [198.51.100.254/24], pool: [198.51.100.10-198.51.100.20], physical: phys, hosts: [hv1]}
-      - network: {name: shop, subnets: [10.0.1.0/24, "fd00:1::fe/64"], uplink: public, dns: [198.51.100.254]}
-      - network: {name: data, subnets: [10.0.2.0/24, "fd00:2::fe/64"], router: shop}
+      - network: {name: shop, subnets: [10.0.1.0/24, "fd00:1::fe/64"], uplink: public, dns: [198.51.100.254], shared_with: [shop-rules]}
+      - network: {name: data, subnets: [10.0.2.0/24, "fd00:2::fe/64"], router: shop, shared_with: [data-rules]}
       - port: {name: web1, network: shop, mac: "02:00:00:00:00:11", addresses: [10.0.1.11, "fd00:1::11"]}
       - port: {name: web2, network: shop, mac: "02:00:00:00:00:12", addresses: [10.0.1.12, "fd00:1::12"]}
       - port: {name: app1, network: shop, mac: "02:00:00:00:00:21", addresses: [10.0.1.21, "fd00:1::21"]}
