@@ -19,3 +19,7 @@ argument_specs:
         description: Whether to remove the owner's other resources.
         type: bool
         default: false
+      heddle_force:
+        description: Whether a change may prune ports that are up, open ports as a side effect, or delete rows of other clients.
+        type: bool
+        default: false

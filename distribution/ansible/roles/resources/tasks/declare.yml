@@ -2,7 +2,7 @@
 # Without "string", Ansible would turn a single line into Python's syntax.
 - name: Plan
   ansible.builtin.command:
-    cmd: heddlectl declare - --plan
+    cmd: heddlectl declare - --plan {{ '--force' if heddle_force | bool else '' }}
     stdin: "{{ heddle_file | map('to_json') | join('\n') | string }}"
   check_mode: false
   register: heddle_plan
@@ -16,7 +16,7 @@
 
 - name: Commit
   ansible.builtin.command:
-    cmd: heddlectl declare -
+    cmd: heddlectl declare - {{ '--force' if heddle_force | bool else '' }}
     stdin: "{{ heddle_file | map('to_json') | join('\n') | string }}"
   changed_when: true
   when: heddle_plan.rc == 7
