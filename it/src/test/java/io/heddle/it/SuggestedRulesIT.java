@@ -254,6 +254,7 @@ class SuggestedRulesIT {
         Files.writeString(
             folder.resolve("wrong.yaml"),
             """
+            - owner: shop
             - rule: {name: wrong-in, target: [app2, db1], verdict: deny, protocol: tcp, ports: [5432, 8000], from: [web1, app1]}
             - rule: {name: wrong-out, target: app2, verdict: deny, protocol: udp, ports: 8125, to: 198.51.100.254}
             - rule: {name: wrong-ssh, target: web1, verdict: deny, protocol: tcp, ports: 22, from: 198.51.100.254}
