@@ -4,11 +4,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.heddle.model.gateway.RouterClaims;
 import io.heddle.model.store.Edit;
 import io.heddle.northbound.command.CommandFailure;
+import io.heddle.northbound.resource.value.Addresses;
 import io.heddle.northbound.rowfile.RowFile;
 import io.heddle.v1.ChangePlan;
+import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
+import io.heddle.v1.Nat;
+import io.heddle.v1.Transaction;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -149,6 +154,31 @@ class SlipsTest {
     assertEquals("11", floating("app"));
     cluster.declare("absent: [floating: {port: app}]");
     assertEquals(List.of("12", "13"), List.of(floating("db"), floating("app")));
+  }
+
+  @Test
+  void aRollbackLeavesAnAddressWithTheTenantThatHasGotIt() {
+    cluster.declare(SHOP);
+    cluster.declare(
+        "- network: {name: red, subnets: [10.0.9.0/24], uplink: public}\n- port: {name: vm, network: red}");
+    var floating = "- floating: {port: %s, address: 198.51.100.13}";
+    cluster.byHand(floating.formatted("db"));
+    var nat =
+        cluster.rows().rows(Nat.class).values().stream()
+            .filter(row -> Mark.PORT.in(row.value()).equals("db"))
+            .findFirst()
+            .orElseThrow();
+    cluster.commit(Edit.transaction(Edit.delete(Nat.class, nat.uuid())));
+    long removal = cluster.rows().revision();
+    cluster.declare(floating.formatted("vm"));
+    cluster.commit(Transaction.newBuilder().setRollback(removal).build());
+    var rows = cluster.rows();
+    var uplink = rows.rowByName(LogicalSwitch.class, "public").orElseThrow().uuid();
+    assertEquals(
+        List.of("public-red", "public-prod"),
+        RouterClaims.of(uplink, Addresses.parse("198.51.100.13"), rows).stream()
+            .map(claim -> rows.row(LogicalSwitchPort.class, claim.port()).orElseThrow().name())
+            .toList());
   }
 
   @Test
