@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
  * The general commands (create, set, add, remove, destroy) can write rows of all tables of
  * OVN_Northbound; {@link SpecificCommands} has the specific ones.
  */
-final class NbctlForm {
+public final class NbctlForm {
   private final Snapshot snapshot;
   private final boolean everyday;
   private final List<String> words = new ArrayList<>();
@@ -54,7 +54,7 @@ final class NbctlForm {
   }
 
   /** Uses only the general commands. */
-  static List<String> general(Snapshot snapshot, List<Operation> operations) {
+  public static List<String> general(Snapshot snapshot, List<Operation> operations) {
     return new NbctlForm(snapshot, false).words(operations);
   }
 
