@@ -1,14 +1,13 @@
 package io.heddle.analysis.reach;
 
-import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import com.google.common.collect.Streams;
 import io.heddle.analysis.reach.network.AccessModel;
-import io.heddle.analysis.reach.network.AnalysisLimits;
 import io.heddle.analysis.reach.network.Crossing;
 import io.heddle.analysis.reach.network.Direction;
 import io.heddle.analysis.reach.network.EndDecisions;
+import io.heddle.analysis.reach.network.Lookalikes;
 import io.heddle.analysis.reach.network.Packets;
 import io.heddle.analysis.reach.network.Party;
 import io.heddle.analysis.reach.network.PortClass;
@@ -19,9 +18,10 @@ import io.heddle.analysis.reach.network.SwitchModel;
 import io.heddle.analysis.reach.network.SwitchWalk.WaysOf;
 import io.heddle.analysis.reach.network.Walk;
 import io.heddle.analysis.reach.network.Walk.Mode;
+import io.heddle.analysis.reach.sets.AnalysisLimits;
 import io.heddle.analysis.reach.sets.Estimate;
+import io.heddle.analysis.reach.sets.HeaderField;
 import io.heddle.analysis.reach.sets.PacketSet;
-import io.heddle.analysis.reach.sets.PacketSpace;
 import io.heddle.engine.Reads;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.AccessChange;
@@ -48,8 +48,8 @@ import java.util.stream.Stream;
 final class AccessDifference {
   private static final Mode MODE = Mode.USUAL_WAY;
 
-  /** The profile and the halves of both snapshots, and then the pairs that differ. */
-  private static final int STAGES = 5;
+  /** The profile, the ends and the ways of both snapshots, and then the pairs that differ. */
+  private static final int STAGES = 7;
 
   /** The first ephemeral port of Linux; those of other systems are higher. */
   private static final int FIRST_CLIENT_PORT = 32_768;
@@ -58,22 +58,26 @@ final class AccessDifference {
   record Ends(Party from, Party to) {}
 
   /**
-   * The sets on both sides of the senders' ACLs.
+   * What one snapshot does at the senders.
    *
-   * @param sent for each sender, the packets that it passes to each way
-   * @param ways for each target and switch, the packets that get there from each way
-   * @param ends the decisions at the ports of the senders
+   * @param sent for each changed sender, the packets that it passes to each way
+   * @param ends the decisions at the ports of these senders
+   * @param looks how the other senders look to the targets
    */
-  private record Halves(
+  private record Sending(
       Map<Party, Map<Object, PacketSet>> sent,
-      Map<Party, Map<UUID, Map<Object, PacketSet>>> ways,
-      Map<Party, EndDecisions> ends) {}
+      Map<Party, EndDecisions> ends,
+      Map<Ends, Object> looks) {}
+
+  /** The way from a switch to a target. */
+  private record Way(UUID from, Party target) {}
 
   private final AccessModel model;
   private final Snapshot before;
   private final Snapshot after;
   private final PlanStages stages;
   private final List<Rewrites> translations = new ArrayList<>();
+  private SenderClasses classes;
   private boolean truncated;
 
   private AccessDifference(
@@ -116,10 +120,16 @@ final class AccessDifference {
     var targets =
         limited(scope.targets, AnalysisLimits.COMPARISONS / Math.max(1, is.switches().size()));
     var senders = limited(scope.senders, AnalysisLimits.COMPARISONS);
-    var later = model.read(after, network -> halves(is, senders, targets, network));
-    var earlier = model.read(before, network -> halves(was, senders, targets, network));
+    var others = Sets.difference(scope.parties(), scope.senders);
+    var later = model.read(after, network -> sending(senders, others, targets, network));
+    var earlier = model.read(before, network -> sending(senders, others, targets, network));
     var footprint = new Footprint(was, is, scope, earlier.ends(), later.ends());
-    var differing = pairs(scope, earlier, later, space);
+    classes = new SenderClasses(earlier.looks(), later.looks(), footprint::marksClient);
+    var differing = reaching(was, is, scope, targets);
+    for (var from : senders) {
+      var packets = ChangeScope.difference(earlier.sent().get(from), later.sent().get(from), space);
+      scope.receivers(packets).forEach(to -> differing.add(new Ends(from, to)));
+    }
     // Replies take the way of the first packets of the opposite pair.
     var answered =
         limited(
@@ -127,13 +137,16 @@ final class AccessDifference {
                 footprint.pairs(true),
                 differing.stream()
                     .filter(any -> scope.rerouted)
+                    .flatMap(classes::all)
                     .flatMap(ends -> Stream.of(ends, new Ends(ends.to(), ends.from())))
                     .filter(ends -> scope.stays(ends.from()) && scope.stays(ends.to()))));
     var pairs =
-        limited(Streams.concat(differing.stream(), answered.stream(), footprint.pairs(false)));
+        limited(
+            Streams.concat(differing.stream(), answered.stream(), footprint.pairs(false))
+                .map(classes::first));
     stages.begin(2L * pairs.size());
-    var old = access(before, pairs, MODE, scope);
     var now = access(after, pairs, MODE, scope);
+    var old = access(before, pairs, MODE, scope);
     var first =
         Maps.toMap(
             pairs, ends -> changes(old.get(ends), now.get(ends), footprint.between(ends, false)));
@@ -142,9 +155,12 @@ final class AccessDifference {
 
     // Replies are compared for the packets that may arrive both times, and have no sentence yet.
     var kept = new LinkedHashMap<Ends, Estimate>();
-    for (var ends : Iterables.filter(answered, first::containsKey)) {
-      var both = old.get(ends).and(now.get(ends)).and(first.get(ends).unclear().not());
-      if (!both.possible().isEmpty()) {
+    var unchanged =
+        Maps.toMap(
+            pairs, ends -> old.get(ends).and(now.get(ends)).and(first.get(ends).unclear().not()));
+    for (var ends : answered) {
+      var both = unchanged.get(classes.first(ends));
+      if (both != null && !both.possible().isEmpty()) {
         kept.put(ends, both);
       }
     }
@@ -226,10 +242,19 @@ final class AccessDifference {
     var changed = new LinkedHashMap<>(Maps.filterValues(all, packets -> !packets.isEmpty()));
     if (!changed.isEmpty()) {
       var sentences =
-          model.read(at, network -> Sentences.of(type, mode, changed, translations, network));
+          model.read(
+              at,
+              network ->
+                  Sentences.of(
+                      type, mode, changed, ends -> senders(ends, mode), translations, network));
       changes.addAll(sentences.getChangesList());
       truncated |= sentences.getTruncated();
     }
+  }
+
+  /** Replies are compared for each sender by itself. */
+  private List<Party> senders(Ends ends, Mode mode) {
+    return mode == MODE ? classes.senders(ends) : List.of(ends.from());
   }
 
   private List<Ends> limited(Stream<Ends> pairs) {
@@ -242,18 +267,20 @@ final class AccessDifference {
     return all.stream().limit(most).toList();
   }
 
-  private Halves halves(Profile profile, List<Party> senders, List<Party> targets, Reads network) {
-    stages.begin(senders.size() + (long) targets.size() * profile.switches().size());
-    return new Halves(
-        Maps.toMap(senders, party -> stages.count(sent(party, network))),
-        Maps.toMap(
-            targets,
-            target ->
-                Maps.toMap(
-                    profile.switches().keySet(),
-                    in ->
-                        stages.count(ways(profile.switches().get(in).senders(), target, network)))),
-        Maps.toMap(senders, party -> EndDecisions.of(party, network)));
+  private Sending sending(
+      List<Party> changed, Set<Party> others, List<Party> targets, Reads network) {
+    stages.begin(changed.size() + (long) targets.size() * others.size());
+    var looks = new LinkedHashMap<Ends, Object>();
+    for (var target : targets) {
+      var tenants = new Lookalikes(target, network);
+      for (var from : others) {
+        stages.count(tenants.look(from)).ifPresent(look -> looks.put(new Ends(from, target), look));
+      }
+    }
+    return new Sending(
+        Maps.toMap(changed, party -> stages.count(sent(party, network))),
+        Maps.toMap(changed, party -> EndDecisions.of(party, network)),
+        looks);
   }
 
   private static Map<Object, PacketSet> sent(Party party, Reads network) {
@@ -310,27 +337,43 @@ final class AccessDifference {
     return sets;
   }
 
-  private static Set<Ends> pairs(
-      ChangeScope scope, Halves earlier, Halves later, PacketSpace space) {
-    var pairs = new LinkedHashSet<Ends>();
-    for (var target : later.ways().keySet()) {
-      var was = earlier.ways().get(target);
-      var is = later.ways().get(target);
-      for (var in : new TreeSet<>(Sets.union(was.keySet(), is.keySet()))) {
-        var packets =
-            ChangeScope.difference(
-                was.getOrDefault(in, Map.of()), is.getOrDefault(in, Map.of()), space);
-        scope.senders(in, packets).forEach(from -> pairs.add(new Ends(from, target)));
+  /** The pairs whose packets fare differently after the sender's ACLs. */
+  private Set<Ends> reaching(Profile was, Profile is, ChangeScope scope, List<Party> targets) {
+    var ways = new ArrayList<Way>();
+    for (var target : targets) {
+      for (var in : new TreeSet<>(Sets.union(was.switches().keySet(), is.switches().keySet()))) {
+        if (!scope.partiesIn(in).allMatch(from -> classes.has(new Ends(from, target)))) {
+          ways.add(new Way(in, target));
+        }
       }
     }
-    for (var from : later.sent().keySet()) {
-      var packets = ChangeScope.difference(earlier.sent().get(from), later.sent().get(from), space);
-      scope.receivers(packets).forEach(to -> pairs.add(new Ends(from, to)));
+    var earlier = ways(before, was, ways);
+    var later = ways(after, is, ways);
+    var pairs = new LinkedHashSet<Ends>();
+    for (var way : ways) {
+      var packets =
+          ChangeScope.difference(earlier.get(way), later.get(way), is.outsideSources().space());
+      scope.senders(way.from(), packets).forEach(from -> pairs.add(new Ends(from, way.target())));
     }
+    pairs.addAll(classes.changed());
     return pairs;
   }
 
-  private static Estimate access(Ends ends, Mode mode, ChangeScope scope, Reads network) {
+  private Map<Way, Map<Object, PacketSet>> ways(Snapshot at, Profile profile, List<Way> ways) {
+    stages.begin(ways.size());
+    return model.read(
+        at,
+        network ->
+            Maps.toMap(
+                ways,
+                way -> {
+                  var in = profile.switches().get(way.from());
+                  var senders = in == null ? Set.<PortClass>of() : in.senders();
+                  return stages.count(ways(senders, way.target(), network));
+                }));
+  }
+
+  private Estimate access(Ends ends, Mode mode, ChangeScope scope, Reads network) {
     var walk = Walk.ofAll(ends.to(), mode, network);
     var parts = new ArrayList<Estimate>();
     for (var in : ends.from().switches(network)) {
@@ -339,6 +382,14 @@ final class AccessDifference {
       }
     }
     var all = Estimate.union(parts, walk.space);
+    var senders = senders(ends, mode);
+    if (senders.size() > 1 && !all.possible().isEmpty()) {
+      var sources = senders.stream().map(from -> Lookalikes.sources(from, network)).toList();
+      var field = HeaderField.SOURCE;
+      all =
+          new Estimate(all.sure().withSome(field), all.possible().withSome(field))
+              .and(walk.space.union(sources));
+    }
     var packets = Packets.of(network);
     return all.possible().isEmpty()
         ? all

@@ -99,6 +99,15 @@ final class ChangeScope {
     targets.addAll(far);
   }
 
+  Set<Party> parties() {
+    return byParty.keySet();
+  }
+
+  /** The party of each port in a switch. */
+  Stream<Party> partiesIn(UUID logicalSwitch) {
+    return bySwitch.get(logicalSwitch).stream().map(Member::party);
+  }
+
   /** The parties with VMs in some switches. */
   Set<Party> parties(Set<UUID> switches) {
     return switches.stream()

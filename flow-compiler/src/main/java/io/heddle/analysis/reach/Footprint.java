@@ -86,6 +86,11 @@ final class Footprint {
     return marks.stream().filter(mark -> mark.replies() || !replies).flatMap(this::pairs);
   }
 
+  /** Whether a place decides differently about connections of a party, wherever they go. */
+  boolean marksClient(Party party) {
+    return byClient.containsKey(party);
+  }
+
   /** The marked connections between two parties. */
   PacketSet between(Ends ends, boolean replies) {
     return space.union(
@@ -159,8 +164,19 @@ final class Footprint {
           Map.of(
               HeaderField.SOURCE, added.only(HeaderField.SOURCE),
               HeaderField.DESTINATION, added.only(HeaderField.DESTINATION));
+      // Most marks have all sources already, so the SNAT of other tenants can add nothing.
+      var missing =
+          Map.of(
+              HeaderField.SOURCE,
+              added.withSome(HeaderField.SOURCE).withSome(HeaderField.SOURCE_PORT).minus(all),
+              HeaderField.DESTINATION,
+              added
+                  .withSome(HeaderField.DESTINATION)
+                  .withSome(HeaderField.DESTINATION_PORT)
+                  .minus(all));
       for (var table : translations) {
-        if (table.targets().overlaps(addresses.get(table.field()))) {
+        if (table.targets().overlaps(addresses.get(table.field()))
+            && table.selected().overlaps(missing.get(table.field()))) {
           earlier.add(table.leadingTo(added));
         }
       }

@@ -2,7 +2,7 @@ package io.heddle.analysis.reach;
 
 import io.heddle.analysis.reach.network.AccessModel;
 import io.heddle.analysis.reach.network.AccessModel.Purpose;
-import io.heddle.analysis.reach.network.AnalysisLimits;
+import io.heddle.analysis.reach.sets.AnalysisLimits;
 import io.heddle.analysis.reach.sets.TooComplexException;
 import io.heddle.model.store.Store;
 import io.heddle.runtime.Loop;

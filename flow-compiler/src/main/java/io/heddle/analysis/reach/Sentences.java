@@ -5,7 +5,6 @@ import com.google.common.collect.MultimapBuilder;
 import com.google.common.collect.Multimaps;
 import com.google.common.collect.Sets;
 import io.heddle.analysis.reach.AccessDifference.Ends;
-import io.heddle.analysis.reach.network.AnalysisLimits;
 import io.heddle.analysis.reach.network.Cause.Role;
 import io.heddle.analysis.reach.network.Packets;
 import io.heddle.analysis.reach.network.Party;
@@ -16,6 +15,7 @@ import io.heddle.analysis.reach.network.Rewrites;
 import io.heddle.analysis.reach.network.SenderWalk;
 import io.heddle.analysis.reach.network.Walk;
 import io.heddle.analysis.reach.network.Walk.Mode;
+import io.heddle.analysis.reach.sets.AnalysisLimits;
 import io.heddle.analysis.reach.sets.Header;
 import io.heddle.analysis.reach.sets.HeaderField;
 import io.heddle.analysis.reach.sets.PacketSet;
@@ -53,12 +53,15 @@ final class Sentences {
 
   private final AccessChange.Type type;
   private final Mode mode;
+  private final Function<Ends, List<Party>> senders;
   private final Reads network;
   private final Packets packets;
   private final List<Access> all = new ArrayList<>();
   private boolean truncated;
 
-  private Sentences(AccessChange.Type type, Mode mode, Reads network) {
+  private Sentences(
+      AccessChange.Type type, Mode mode, Function<Ends, List<Party>> senders, Reads network) {
+    this.senders = senders;
     this.type = type;
     this.mode = mode;
     this.network = network;
@@ -67,15 +70,17 @@ final class Sentences {
 
   /**
    * @param mode {@link Mode#CONVERSATION} for changes that concern only replies
+   * @param senders the senders that each pair stands for
    * @param translations those of destinations in both snapshots
    */
   static AccessReport of(
       AccessChange.Type type,
       Mode mode,
       Map<Ends, PacketSet> changes,
+      Function<Ends, List<Party>> senders,
       List<Rewrites> translations,
       Reads network) {
-    var sentences = new Sentences(type, mode, network);
+    var sentences = new Sentences(type, mode, senders, network);
     var everTranslated =
         Suppliers.memoize(
             () ->
@@ -88,6 +93,10 @@ final class Sentences {
 
   private List<PortEnd> ports(Party party) {
     return party.parts(network).stream().flatMap(part -> part.ports(network).stream()).toList();
+  }
+
+  private List<PortEnd> senders(Ends ends) {
+    return senders.apply(ends).stream().flatMap(party -> ports(party).stream()).toList();
   }
 
   private void add(Ends ends, PacketSet changed, Supplier<PacketSet> everTranslated) {
@@ -133,7 +142,7 @@ final class Sentences {
     for (int named = 0; !rest.isEmpty() && named < ADDRESSES; named++) {
       var address = rest.first().destination();
       var some = rest.and(packets.space.address(HeaderField.DESTINATION, address));
-      example(ends.to(), having(ports(ends.from()), HeaderField.SOURCE, some), some)
+      example(ends.to(), having(senders(ends), HeaderField.SOURCE, some), some)
           .flatMap(example -> Examples.receiver(example.passage(), network))
           .ifPresent(port -> add(ends, Set.of(port.uuid()), " at " + address.toString(), some));
       rest = rest.minus(some);
@@ -142,7 +151,7 @@ final class Sentences {
   }
 
   private void add(Ends ends, Set<UUID> to, String address, PacketSet changed) {
-    var from = having(ports(ends.from()), HeaderField.SOURCE, changed);
+    var from = having(senders(ends), HeaderField.SOURCE, changed);
     if (!from.isEmpty() && !to.isEmpty() && !(from.size() == 1 && from.equals(to))) {
       var services =
           ServiceText.of(changed, packets)

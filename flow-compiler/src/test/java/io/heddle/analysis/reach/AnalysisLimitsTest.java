@@ -3,7 +3,7 @@ package io.heddle.analysis.reach;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.heddle.analysis.reach.network.AnalysisLimits;
+import io.heddle.analysis.reach.sets.AnalysisLimits;
 import io.heddle.model.Eventually;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.GuardResult;

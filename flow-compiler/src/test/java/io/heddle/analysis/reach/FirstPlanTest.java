@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.collect.Comparators;
 import io.heddle.analysis.reach.network.AccessModel.Purpose;
-import io.heddle.analysis.reach.network.AnalysisLimits;
+import io.heddle.analysis.reach.sets.AnalysisLimits;
 import io.heddle.model.Eventually;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.store.Edit;

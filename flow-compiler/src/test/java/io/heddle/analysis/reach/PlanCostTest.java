@@ -7,7 +7,6 @@ import io.heddle.analysis.reach.network.AccessModel.Purpose;
 import io.heddle.analysis.reach.network.Packets;
 import io.heddle.compiler.Tenants;
 import io.heddle.model.MemoryStore;
-import io.heddle.model.Thorough;
 import io.heddle.model.Work;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.store.Edit;
@@ -16,7 +15,7 @@ import java.util.List;
 import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
 
-/** A plan follows packets from each tenant, but not through the routers of all the others. */
+/** A plan follows the packets of one tenant, which stands for all that look alike. */
 class PlanCostTest {
   @Test
   void thePlanOfARuleGrowsWithTheTenantsNotWithTheirSquare() {
@@ -25,13 +24,10 @@ class PlanCostTest {
     assertTrue(many < 5 * few, many + " bytes instead of " + few);
   }
 
-  /** Testing a packet against each router of the provider network allocates almost nothing. */
   @Test
-  @Thorough
-  void theExampleOfATenantConcernsOnlyTheRouterThatGetsIt() {
-    long few = cost(16).operations() / 16;
-    long many = cost(128).operations() / 128;
-    assertTrue(many <= few, many + " operations for each tenant instead of " + few);
+  void aFurtherTenantTakesNoWalk() {
+    long each = (cost(40).operations() - cost(8).operations()) / 32;
+    assertTrue(each < 100, each + " operations for each tenant");
   }
 
   /**
@@ -51,7 +47,7 @@ class PlanCostTest {
     LongSupplier operations =
         () ->
             model.answer(
-                Purpose.PLAN, now -> now.read(store.snapshot(), Packets::space).operations());
+                Purpose.OTHER, now -> now.read(store.snapshot(), Packets::space).operations());
     long earlier = 0;
     for (int t = 0; t < 2; t++) {
       earlier = operations.getAsLong();

@@ -1,5 +1,6 @@
 package io.heddle.analysis.reach.network;
 
+import io.heddle.analysis.reach.sets.AnalysisLimits;
 import io.heddle.analysis.reach.sets.PacketSpace;
 import io.heddle.engine.Engine;
 import io.heddle.engine.Query;

@@ -1,5 +1,6 @@
 package io.heddle.analysis.reach.network;
 
+import io.heddle.analysis.reach.sets.AnalysisLimits;
 import io.heddle.analysis.reach.sets.HeaderField;
 import io.heddle.analysis.reach.sets.PacketSet;
 import io.heddle.analysis.reach.sets.PacketSpace;

@@ -9,6 +9,7 @@ import io.heddle.framework.topology.PortGroups;
 import io.heddle.framework.topology.Routing;
 import io.heddle.framework.topology.Uplinks;
 import io.heddle.model.analysis.KubernetesMarks;
+import io.heddle.model.net.Address;
 import io.heddle.model.schema.Row;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitch;
@@ -273,6 +274,23 @@ public sealed interface Party {
                   taken.containsKey(part.of())
                       ? part.without(taken.get(part.of()), network).stream()
                       : Stream.of(part));
+    }
+  }
+
+  /**
+   * Stands for whatever is behind the first router of a path, at one next hop.
+   *
+   * @param via empty if the router sends packets straight to their destination
+   */
+  record NextHop(Optional<Address> via) implements Party {
+    @Override
+    public Collection<UUID> findSwitches(Reads network) {
+      return List.of();
+    }
+
+    @Override
+    public Stream<Part> findParts(UUID logicalSwitch, Reads network) {
+      return Stream.empty();
     }
   }
 

@@ -24,6 +24,9 @@ final class RewriteWalk {
   private final PacketSet scope;
   private final BiFunction<PacketSet, Origin, Passage> next;
 
+  /** The translations that take packets of the scope. */
+  private final List<Rewrite> used;
+
   /** What follows, for all translated packets at once. */
   private final Map<Origin, Passage> translated = new EnumMap<>(Origin.class);
 
@@ -33,6 +36,11 @@ final class RewriteWalk {
     this.table = table;
     this.scope = scope;
     this.next = next;
+    this.used =
+        table.may().entrySet().stream()
+            .filter(one -> scope.overlaps(one.getValue()))
+            .map(Map.Entry::getKey)
+            .toList();
   }
 
   /**
@@ -58,16 +66,7 @@ final class RewriteWalk {
     if (!untouched.isEmpty()) {
       outcome.accept(table.untouched(), next.apply(untouched, Origin.NOTHING));
     }
-    var used = new ArrayList<Rewrite>();
-    table
-        .may()
-        .forEach(
-            (rewrite, packets) -> {
-              if (scope.overlaps(packets)) {
-                used.add(rewrite);
-                outcome.accept(packets, rewritten(rewrite));
-              }
-            });
+    used.forEach(rewrite -> outcome.accept(table.may().get(rewrite), rewritten(rewrite)));
     if (walk.mode != Mode.CONVERSATION && table.field() == HeaderField.DESTINATION) {
       failing.add(contested(used));
     }
@@ -188,10 +187,21 @@ final class RewriteWalk {
         : packet.withSome(port).and(space.number(port, target.port()));
   }
 
-  /** At least all packets after their translation. */
+  /**
+   * At least all packets after their translation. The destinations of unused translations could
+   * lead back here, and the walk would follow a loop that no packet takes.
+   */
   private PacketSet images() {
-    return table.field() == HeaderField.DESTINATION
+    if (table.field() == HeaderField.SOURCE) {
+      return scope.only(HeaderField.DESTINATION).and(table.targets());
+    }
+    return used.size() == table.may().size()
         ? table.targets()
-        : scope.only(HeaderField.DESTINATION).and(table.targets());
+        : walk.space.addresses(
+            table.field(),
+            used.stream()
+                .flatMap(rewrite -> rewrite.targets().stream())
+                .map(Endpoint::ip)
+                .toList());
   }
 }

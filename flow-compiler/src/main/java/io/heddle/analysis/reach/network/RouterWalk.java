@@ -4,6 +4,7 @@ import com.google.common.collect.Sets;
 import io.heddle.analysis.reach.network.Cause.Role;
 import io.heddle.analysis.reach.network.Rewrites.Origin;
 import io.heddle.analysis.reach.network.Walk.Mode;
+import io.heddle.analysis.reach.sets.AnalysisLimits;
 import io.heddle.analysis.reach.sets.Estimate;
 import io.heddle.analysis.reach.sets.HeaderField;
 import io.heddle.analysis.reach.sets.PacketSet;
@@ -251,6 +252,10 @@ final class RouterWalk {
   }
 
   private Passage send(RouterPort port, Optional<Address> via, PacketSet scope, Path path) {
+    if (walk.target instanceof Party.NextHop(var hop)) {
+      return unlessIdle(
+          walk, port, hop.equals(via) ? Passage.of(walk.space.all()) : walk.nothing());
+    }
     var rest =
         network
             .ask(new Routing.PeerOf(port.uuid()))

@@ -101,7 +101,11 @@ public final class SwitchWalk {
   /** A machine outside may have routes to any router, but reaches a VM of the switch directly. */
   private Ways ofOutside(Party receivers, PacketSet scope) {
     var onward = new ArrayList<>(leave(scope));
-    for (var link : model.links()) {
+    var links =
+        walk.mode == Mode.USUAL_WAY
+            ? network.ask(new Lookalikes.LinksFrom(from, walk.target))
+            : model.links();
+    for (var link : links) {
       onward.add(
           walk.mode == Mode.CONVERSATION
               ? walk.pass(
@@ -345,6 +349,9 @@ public final class SwitchWalk {
     }
 
     private boolean leadsOn(Link link, PacketSet held, Reads network) {
+      if (mode == Mode.USUAL_WAY && Lookalikes.keeps(link, held, target, network)) {
+        return false;
+      }
       var walk = Walk.ofAll(target, mode, network);
       var second = new Path(Set.of(), 1);
       return held.overlaps(

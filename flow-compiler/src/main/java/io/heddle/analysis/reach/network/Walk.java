@@ -2,6 +2,7 @@ package io.heddle.analysis.reach.network;
 
 import com.google.common.collect.Sets;
 import io.heddle.analysis.reach.network.Cause.Role;
+import io.heddle.analysis.reach.sets.AnalysisLimits;
 import io.heddle.analysis.reach.sets.PacketSet;
 import io.heddle.analysis.reach.sets.PacketSpace;
 import io.heddle.engine.Query;

@@ -1,4 +1,4 @@
-package io.heddle.analysis.reach.network;
+package io.heddle.analysis.reach.sets;
 
 import io.heddle.runtime.Timings;
 import java.time.Duration;
