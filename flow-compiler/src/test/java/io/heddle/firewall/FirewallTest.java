@@ -7,6 +7,7 @@ import io.heddle.model.Seeds;
 import io.heddle.model.Thorough;
 import io.heddle.packets.TestScene;
 import io.heddle.runtime.Threshold;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,6 +45,14 @@ class FirewallTest {
     } finally {
       Threshold.lower(Set.of());
     }
+  }
+
+  /** Three of the four groups then have flags. */
+  @ParameterizedTest
+  @Seeds(8)
+  void soDoTheyInTheGroupsOfPods(long seed) {
+    var groups = List.of("vms", "k8s_pods", "k8s_isolated_ingress", "k8s_isolated_egress");
+    FirewallTrial.run(seed, PACKETS, groups, new MemoryStore(), TestScene.Witness.NOBODY);
   }
 
   /** Shares vary between networks, so this test has fixed seeds. */

@@ -43,9 +43,11 @@ public final class FirewallTrial {
   private final Verdicts verdicts;
   private final RandomTraffic traffic;
   private final List<String> commands = new ArrayList<>();
+  private final List<String> groups;
   private int created;
 
-  private FirewallTrial(long seed, Store store, TestScene.Witness witness) {
+  private FirewallTrial(long seed, List<String> groups, Store store, TestScene.Witness witness) {
+    this.groups = groups;
     this.seed = seed;
     this.random = new Random(seed);
     this.scene = new TestScene(store, witness, Installation.forSeed(seed));
@@ -63,7 +65,13 @@ public final class FirewallTrial {
    *     the predicted VMs
    */
   public static Tally run(long seed, int packets, Store store, TestScene.Witness witness) {
-    var trial = new FirewallTrial(seed, store, witness);
+    return run(seed, packets, GROUPS, store, witness);
+  }
+
+  /** The same with other names for the port groups. */
+  static Tally run(
+      long seed, int packets, List<String> groups, Store store, TestScene.Witness witness) {
+    var trial = new FirewallTrial(seed, groups, store, witness);
     trial.build();
     var tally = Tally.NOTHING;
     while (tally.packets() < packets) {
@@ -91,7 +99,7 @@ public final class FirewallTrial {
           "port %s on %s at %s addresses \"%s %s %s\""
               .formatted(vm.name(), vm.network(), vm.host(), vm.mac(), vm.ip4(), vm.ip6()));
     }
-    for (var group : GROUPS) {
+    for (var group : groups) {
       perform("row PortGroup name=" + group);
       firewall.groups.put(group, new TreeSet<>());
     }
@@ -151,9 +159,9 @@ public final class FirewallTrial {
   /** Puts a port into other groups. */
   private void regroup() {
     var end = rules.one(firewall.ends().toList());
-    var chosen = new TreeSet<String>(Set.of(rules.one(GROUPS)));
+    var chosen = new TreeSet<String>(Set.of(rules.one(groups)));
     if (random.nextBoolean()) {
-      chosen.add(rules.one(GROUPS));
+      chosen.add(rules.one(groups));
     }
     if (!end.isVm()) {
       // Only VMs' addresses are predicted.

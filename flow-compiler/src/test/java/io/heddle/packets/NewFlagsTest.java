@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The free bits can take flags that last through the whole pipeline. */
 class NewFlagsTest {
-  private static final List<Integer> FREE = List.of(3, 4, 19, 22, 23, 27, 29);
+  private static final List<Integer> FREE = List.of(3, 4, 19, 29);
 
   /** Uses all flags and a network with route tables, and returns the number of new flags. */
   public static final class Trial implements Supplier<Integer> {
@@ -91,7 +91,7 @@ class NewFlagsTest {
   }
 
   @Test
-  void sevenBitsAreFree() {
+  void fourBitsAreFree() {
     var taken = Arrays.stream(Flag.values()).map(Flag::number).toList();
     assertEquals(
         FREE,

@@ -324,7 +324,7 @@ final class Attempts {
       return last()
           .filter(trace -> progress != Progress.COMPLETE)
           .flatMap(trace -> trace.decisions().stream())
-          .flatMap(decided -> decided.decision().row().flatMap(network::row).stream())
+          .flatMap(decided -> network.row(decided).stream())
           .filter(
               row ->
                   row.value() instanceof Acl acl

@@ -120,10 +120,8 @@ final class Refusals {
   }
 
   private Optional<Acl> acl(Decided decided) {
-    return decided
-        .decision()
-        .row()
-        .flatMap(network::row)
+    return network
+        .row(decided)
         .map(row -> row.value())
         .filter(Acl.class::isInstance)
         .map(Acl.class::cast);

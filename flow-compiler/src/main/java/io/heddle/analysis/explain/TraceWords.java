@@ -8,7 +8,6 @@ import io.heddle.analysis.trace.Trace.Looked;
 import io.heddle.analysis.trace.Trace.Tunnelled;
 import io.heddle.analysis.trace.TraceText;
 import io.heddle.analysis.trace.TracedNetwork;
-import io.heddle.framework.plan.Decision;
 import io.heddle.model.analysis.Reachability.Step;
 import io.heddle.model.analysis.Reachability.StepKind;
 import io.heddle.v1.RowId;
@@ -81,10 +80,7 @@ final class TraceWords {
                 place[0] = now.toString();
                 words.add(new Step(reply, host, now.kind(), place[0]));
               });
-      looked
-          .hit()
-          .flatMap(Trace.Hit::decision)
-          .ifPresent(decision -> words.add(decided(reply, host, decision)));
+      hop.decided(looked).ifPresent(made -> words.add(decided(reply, host, made)));
     } else if (step instanceof Tunnelled sent) {
       words.add(new Step(reply, host, StepKind.TUNNEL, sent(sent)));
     } else if (step instanceof Delivered delivered) {
@@ -93,11 +89,10 @@ final class TraceWords {
     return words;
   }
 
-  private Step decided(boolean reply, String host, Decision decision) {
+  private Step decided(boolean reply, String host, Trace.Decided made) {
     var row =
-        decision
-            .row()
-            .flatMap(network::row)
+        network
+            .row(made)
             .map(
                 found ->
                     RowId.newBuilder()
@@ -105,7 +100,7 @@ final class TraceWords {
                         .setUuid(found.uuid().toString())
                         .setVersion(found.version())
                         .build());
-    var text = TraceText.reason(network, decision);
+    var text = TraceText.reason(network, made);
     return new Step(reply, host, StepKind.DECISION, text, row, List.of());
   }
 

@@ -1,6 +1,5 @@
 package io.heddle.analysis.trace;
 
-import io.heddle.framework.plan.Decision;
 import io.heddle.model.schema.Row;
 import io.heddle.v1.Acl;
 import io.heddle.v1.EvpnRoute;
@@ -10,7 +9,6 @@ import io.heddle.v1.Nat;
 import io.heddle.v1.Qos;
 import io.heddle.v1.StaticRoute;
 import java.util.TreeMap;
-import java.util.UUID;
 import java.util.stream.Collectors;
 
 /** Describes decisions and the rows that made them for people. */
@@ -23,20 +21,17 @@ final class DecisionText {
    * For example {@code access rule web (allow-related, to-lport, tier 0, priority 1001)} or {@code
    * reply in a connection accepted by access rule web (…)}.
    */
-  static String of(TracedNetwork fabric, Decision decision) {
+  static String of(TracedNetwork fabric, Trace.Decided decided) {
+    var decision = decided.decision();
     var reason = decision.reason();
     if (decision.row().isEmpty()) {
       return reason;
     }
-    var row = row(fabric, decision.row().get());
+    var row = fabric.row(decided).map(DecisionText::row).orElseGet(decision.row().get()::toString);
     if (decision.answer()) {
       return reason + (row.startsWith(NAT) ? " by " : " accepted by ") + row;
     }
     return reason.isEmpty() ? row : row + ": " + reason;
-  }
-
-  private static String row(TracedNetwork fabric, UUID uuid) {
-    return fabric.row(uuid).map(DecisionText::row).orElseGet(uuid::toString);
   }
 
   private static String row(Row row) {

@@ -23,6 +23,7 @@ import io.heddle.framework.flow.Bits;
 import io.heddle.framework.flow.DropCause;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flag;
+import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.Stage;
 import io.heddle.framework.flow.Table;
 import io.heddle.framework.plan.UnitKey;
@@ -62,10 +63,26 @@ final class PacketResults {
     return all(hop.steps())
         .filter(Looked.class::isInstance)
         .map(Looked.class::cast)
-        .flatMap(
-            looked ->
-                looked.hit().flatMap(Trace.Hit::decision).stream()
-                    .map(decision -> new Decided(hop.host(), looked.table(), decision)));
+        .flatMap(looked -> decided(hop, looked).stream());
+  }
+
+  static Optional<Decided> decided(Hop hop, Looked looked) {
+    return looked
+        .hit()
+        .flatMap(Trace.Hit::decision)
+        .map(decision -> new Decided(hop.host(), looked.table(), decision, isolated(looked)));
+  }
+
+  private static Optional<Trace.PortKey> isolated(Looked looked) {
+    var match = looked.hit().orElseThrow().key().match();
+    boolean ingress = !match.overlaps(Match.ALL.and(Flag.ISOLATED_INGRESS, false));
+    if (!ingress && match.overlaps(Match.ALL.and(Flag.ISOLATED_EGRESS, false))) {
+      return Optional.empty();
+    }
+    var registers = looked.registers();
+    var port = registers.getOrDefault(ingress ? Field.OUTPORT : Field.INPORT, Bits.ZERO);
+    var datapath = registers.getOrDefault(Field.DATAPATH, Bits.ZERO);
+    return Optional.of(new Trace.PortKey(datapath.low(), (int) port.low()));
   }
 
   /** Packets that the host sent; none if it failed. */

@@ -53,6 +53,11 @@ public record Trace(List<Hop> hops, LearnedState learned) {
     public Stream<Step> allSteps() {
       return PacketResults.all(steps);
     }
+
+    /** What the flow of one of its look-ups has decided. */
+    public Optional<Decided> decided(Looked looked) {
+      return PacketResults.decided(this, looked);
+    }
   }
 
   /** One event in a switch; steps are in order. */
@@ -168,8 +173,16 @@ public record Trace(List<Hop> hops, LearnedState learned) {
   public record Handover(
       TracedNetwork.Host host, Action.Punt why, Packet packet, Map<Field, Bits> registers) {}
 
-  /** What a flow decided about the packet, such as whether an access rule accepts it. */
-  public record Decided(TracedNetwork.Host host, Table table, Decision decision) {}
+  /**
+   * What a flow decided about the packet, such as whether an access rule accepts it.
+   *
+   * @param isolated the port, if the flow is for all pods that policies isolate
+   */
+  public record Decided(
+      TracedNetwork.Host host, Table table, Decision decision, Optional<PortKey> isolated) {}
+
+  /** The tunnel keys of a switch and one of its ports. */
+  public record PortKey(long datapath, int port) {}
 
   /**
    * Where and why a packet was dropped.

@@ -21,7 +21,6 @@ import io.heddle.analysis.trace.Trace.Tracked;
 import io.heddle.analysis.trace.Trace.Tunnelled;
 import io.heddle.framework.flow.Bits;
 import io.heddle.framework.flow.Field;
-import io.heddle.framework.plan.Decision;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -90,12 +89,12 @@ public final class TraceText {
   public static String decision(TracedNetwork fabric, Decided decided) {
     return decided.host().name()
         + (" " + decided.table())
-        + (": " + DecisionText.of(fabric, decided.decision()));
+        + (": " + DecisionText.of(fabric, decided));
   }
 
   /** A decision without its place, for example {@code access rule web (…)}. */
-  public static String reason(TracedNetwork fabric, Decision decision) {
-    return DecisionText.of(fabric, decision);
+  public static String reason(TracedNetwork fabric, Decided decided) {
+    return DecisionText.of(fabric, decided);
   }
 
   /** For example {@code hv1 to remote ovn2, VNI 3, port 1 to 2: eth …}. */

@@ -6,12 +6,14 @@ import io.heddle.framework.flow.Priority;
 import io.heddle.framework.plan.Unit;
 import io.heddle.framework.plan.UnitKey;
 import io.heddle.framework.topology.UserspaceDatapath;
+import io.heddle.model.analysis.PolicyIsolation;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.DatapathCapability;
 import io.heddle.model.net.TunnelProtocol;
 import io.heddle.model.net.WatchPort;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.Schema;
+import io.heddle.model.schema.SwitchPorts;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.Acl;
 import io.heddle.v1.Chassis;
@@ -105,6 +107,7 @@ public final class TracedNetwork {
   private final Function<UUID, ? extends Collection<Unit>> plans;
   private final Function<UUID, Optional<Row>> rows;
   private final Function<DatapathKey, Optional<UUID>> datapaths;
+  private final Snapshot snapshot;
   private final Map<UUID, FlowTables> rules = new ConcurrentHashMap<>();
 
   /**
@@ -120,7 +123,8 @@ public final class TracedNetwork {
         hosts.stream().collect(Collectors.toUnmodifiableMap(Host::chassis, h -> h))::get,
         plans,
         rows,
-        key -> Optional.empty());
+        key -> Optional.empty(),
+        Snapshot.empty());
   }
 
   private TracedNetwork(
@@ -128,7 +132,9 @@ public final class TracedNetwork {
       Function<UUID, Host> described,
       Function<UUID, ? extends Collection<Unit>> plans,
       Function<UUID, Optional<Row>> rows,
-      Function<DatapathKey, Optional<UUID>> datapaths) {
+      Function<DatapathKey, Optional<UUID>> datapaths,
+      Snapshot snapshot) {
+    this.snapshot = snapshot;
     this.datapaths = datapaths;
     this.chassis = chassis;
     this.described = described;
@@ -156,7 +162,8 @@ public final class TracedNetwork {
         key ->
             Stream.of(LogicalSwitch.class, LogicalRouter.class)
                 .flatMap(type -> snapshot.index(type, "tunnel_key", "" + key.key()).stream())
-                .findFirst());
+                .findFirst(),
+        snapshot);
   }
 
   private static Optional<Row> row(Snapshot snapshot, UUID uuid) {
@@ -217,6 +224,23 @@ public final class TracedNetwork {
   /** The row with this UUID, if the network has one. */
   public Optional<Row> row(UUID uuid) {
     return rows.apply(uuid);
+  }
+
+  /** The row of a decision, for people. The ACL for isolated pods is named after their policies. */
+  public Optional<Row> row(Trace.Decided decided) {
+    var port =
+        decided
+            .isolated()
+            .flatMap(
+                key ->
+                    datapaths
+                        .apply(new DatapathKey(key.datapath()))
+                        .flatMap(in -> SwitchPorts.withKey(in, key.port(), snapshot)));
+    return decided
+        .decision()
+        .row()
+        .flatMap(this::row)
+        .map(row -> PolicyIsolation.of(row).map(one -> one.named(row, port, snapshot)).orElse(row));
   }
 
   /** Description of a unit for people: its feature and subject. */

@@ -17,6 +17,7 @@ import io.heddle.framework.flow.Table;
 import io.heddle.framework.pipeline.SwitchNeeds.Need;
 import io.heddle.framework.plan.Conjunctions;
 import io.heddle.framework.plan.Layer;
+import io.heddle.framework.rule.GroupFlags;
 import io.heddle.framework.rule.PortTerms;
 import io.heddle.framework.rule.RulePackets;
 import io.heddle.framework.rule.RulePlaces;
@@ -262,6 +263,9 @@ public final class Acls {
   static Match here(Scope scope, Reads network) {
     if (scope instanceof Scope.Switch in) {
       return Match.of(Field.DATAPATH, network.ask(new DatapathKey(in.logicalSwitch())));
+    }
+    if (scope instanceof Scope.Groups groups && groups.wide().isPresent()) {
+      return Match.ALL.and(GroupFlags.of(groups.wide().get()), true);
     }
     return Match.of(
         Field.CLASS,

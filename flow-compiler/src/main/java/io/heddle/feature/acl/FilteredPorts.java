@@ -19,15 +19,18 @@ import io.heddle.framework.pipeline.Zones;
 import io.heddle.framework.pipeline.Zones.SharedZoneOf;
 import io.heddle.framework.plan.Emission;
 import io.heddle.framework.plan.Layer;
+import io.heddle.framework.rule.GroupFlags;
 import io.heddle.framework.topology.Addressing;
 import io.heddle.framework.topology.BoundPorts;
 import io.heddle.framework.topology.BoundPorts.Site;
 import io.heddle.framework.topology.BoundPorts.WhereaboutsOf;
+import io.heddle.framework.topology.GroupSet;
 import io.heddle.framework.topology.Presence;
 import io.heddle.framework.topology.Topology;
 import io.heddle.framework.topology.Topology.Port;
 import io.heddle.framework.topology.Topology.PortOf;
 import io.heddle.framework.topology.Uplinks;
+import io.heddle.framework.topology.WideGroup;
 import io.heddle.v1.PortBinding;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -75,6 +78,14 @@ final class FilteredPorts {
       }
     }
     actions.add(filter.usual() ? Action.set(Flag.USUAL_FILTER) : Action.clear(Flag.USUAL_FILTER));
+    if (filter.flagsGroups()) {
+      for (var group : WideGroup.values()) {
+        var flag = GroupFlags.of(group);
+        if (!port.contains(Action.set(flag))) {
+          actions.add(Action.clear(flag));
+        }
+      }
+    }
     actions.addAll(port);
     var table = leaving ? Table.PHYSICAL_OUT : Table.SWITCH_IN_CLASSIFY;
     var flow = Flow.of(table, priority, match, actions);
@@ -93,7 +104,7 @@ final class FilteredPorts {
     if (!filters) {
       return;
     }
-    var untracked = new HashSet<Long>();
+    var untracked = new HashSet<GroupSet>();
     for (var uuid : network.related(BoundPorts.PORTS_AT, site)) {
       var placed = network.ask(new WhereaboutsOf(uuid)).placed().orElseThrow();
       var port = placed.port();
@@ -189,7 +200,8 @@ final class FilteredPorts {
       Emission.Sink out) {
     if (zone.isPresent() || !port.groups().isEmpty()) {
       var actions = new ArrayList<Action>();
-      actions.add(load(Field.CLASS, port.groupSet()));
+      actions.add(load(Field.CLASS, port.groupSet().number()));
+      port.groupSet().flags().forEach(group -> actions.add(Action.set(GroupFlags.of(group))));
       zone.ifPresent(owned -> actions.addAll(List.of(owned, zone(owned.zone()))));
       emitPort(port, filter, priority, actions, new Layer.Host(chassis), out);
     }
@@ -275,7 +287,7 @@ final class FilteredPorts {
   }
 
   private static List<Action> ofLink(Port port, Filter filter, Reads network) {
-    var actions = new ArrayList<Action>(List.of(load(Field.CLASS, port.groupSet())));
+    var actions = new ArrayList<Action>(List.of(load(Field.CLASS, port.groupSet().number())));
     zoneOfLink(port, filter, network)
         .ifPresent(owned -> actions.addAll(List.of(owned, zone(owned.zone()))));
     return actions;

@@ -18,6 +18,7 @@ import io.heddle.framework.rule.WrittenMatch;
 import io.heddle.framework.topology.GlobalOptions;
 import io.heddle.framework.topology.PortGroups;
 import io.heddle.framework.topology.Topology;
+import io.heddle.framework.topology.WideGroup;
 import io.heddle.model.problem.BooleanOptions;
 import io.heddle.v1.Acl;
 import io.heddle.v1.LogicalSwitch;
@@ -162,6 +163,10 @@ public final class Filters {
     return needs;
   }
 
+  private static boolean flagsGroups(Reads network) {
+    return !WideGroup.Present.in(network).groups().isEmpty();
+  }
+
   private static Relation<UUID, Demand> owned(String name, Function<Owners, List<UUID>> owners) {
     Function<Owners, Collection<Pair<UUID, Demand>>> pairs =
         owned -> Lists.transform(owners.apply(owned), owner -> new Pair<>(owner, owned.demand()));
@@ -216,6 +221,7 @@ public final class Filters {
    * @param drops whether it drops frames that no rule is about
    * @param traits those of all its rules
    * @param usual whether it has the flows of {@link Usual} instead of its own
+   * @param flagsGroups whether the network has wide groups, whose flags each port must write
    */
   public record Filter(
       Set<Need> needs,
@@ -223,7 +229,8 @@ public final class Filters {
       boolean tracksAll,
       boolean drops,
       Set<Trait> traits,
-      boolean usual) {
+      boolean usual,
+      boolean flagsGroups) {
     public int tiers(RuleSet set) {
       return tiers.get(set.ordinal());
     }
@@ -244,7 +251,14 @@ public final class Filters {
 
     @Override
     public Filter answer(Reads network) {
-      return new Filter(NEEDS, TIERS, false, network.ask(new DropsOthers()), Set.of(), true);
+      return new Filter(
+          NEEDS,
+          TIERS,
+          false,
+          network.ask(new DropsOthers()),
+          Set.of(),
+          true,
+          flagsGroups(network));
     }
 
     /** Samples of dropped packets contain the key of their switch, so their flows differ. */
@@ -259,7 +273,7 @@ public final class Filters {
 
   public record FilterOf(UUID logicalSwitch) implements Query<Filter> {
     private static final Filter NONE =
-        new Filter(Set.of(), List.of(0, 0, 0), false, false, Set.of(), false);
+        new Filter(Set.of(), List.of(0, 0, 0), false, false, Set.of(), false, false);
 
     @Override
     public Filter answer(Reads network) {
@@ -280,7 +294,8 @@ public final class Filters {
           demands.stream()
               .flatMap(demand -> demand.traits().stream())
               .collect(Sets.toImmutableEnumSet()),
-          Usual.suits(needs, tiers, network));
+          Usual.suits(needs, tiers, network),
+          flagsGroups(network));
     }
 
     private static int tiers(RuleSet set, Set<Demand> demands) {

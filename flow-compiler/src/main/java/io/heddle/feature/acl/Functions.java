@@ -112,7 +112,13 @@ public final class Functions {
     var group = load(GROUP, network.first(GROUPS, side).orElseThrow().id());
     var tracked = Bits.of(ConnectionState.TRACKED.bit());
     var here = Acls.here(side.scope(), network).and(Field.CT_STATE, tracked, tracked);
-    int priority = side.scope() instanceof Scope.Switch ? 1 : 2;
+    // A port may be in a scope of each kind, and in several wide groups.
+    int priority =
+        switch (side.scope()) {
+          case Scope.Switch _ -> 1;
+          case Scope.Links _ -> 2;
+          case Scope.Groups groups -> groups.wide().map(wide -> 3 + wide.ordinal()).orElse(2);
+        };
     for (var family : Family.values()) {
       var fragments = family.of(here).and(Field.IP_FRAG, Bits.of(1), Bits.of(1));
       out.flow(

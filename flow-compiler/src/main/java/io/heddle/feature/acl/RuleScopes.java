@@ -10,11 +10,14 @@ import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
 import io.heddle.feature.acl.Acls.Applied;
+import io.heddle.framework.expression.Expression;
+import io.heddle.framework.expression.Value;
 import io.heddle.framework.rule.PortTerms;
 import io.heddle.framework.rule.WrittenMatch;
 import io.heddle.framework.topology.PortGroups;
 import io.heddle.framework.topology.PortGroups.Scope;
 import io.heddle.framework.topology.Presence;
+import io.heddle.framework.topology.WideGroup;
 import io.heddle.runtime.Recent;
 import io.heddle.v1.Acl;
 import io.heddle.v1.PortGroup;
@@ -37,7 +40,7 @@ final class RuleScopes {
    * The rows that have a rule.
    *
    * @param confined whether the rule can match only the own ports of its groups. Otherwise it
-   *     applies to all ports of their switches
+   *     applies to all ports of their switches, as does a wide group's rule that names other groups
    * @param ordinary whether it has flows, and the same on all chassis
    * @param valid whether its match is
    */
@@ -68,11 +71,25 @@ final class RuleScopes {
                       PortTerms.confined(
                           expression.get(),
                           meaning.set(),
-                          network.get(PortGroup.class, group).orElseThrow().getName()));
+                          network.get(PortGroup.class, group).orElseThrow().getName()))
+              && !needsSets(groups, expression.get(), network);
       boolean ordinary = expression.filter(match -> match.residents().isEmpty()).isPresent();
       var demand = DEMANDS.shared(Filters.Demand.of(row));
       return new Owners(
           acl, demand, switches, groups, confined, ordinary, written.expression().isPresent());
+    }
+
+    /** The scope of a wide group does not show which other groups a port is in. */
+    private static boolean needsSets(List<UUID> groups, Expression match, Reads network) {
+      var present = WideGroup.Present.in(network);
+      return Iterables.any(groups, group -> present.used(group).isPresent())
+          && match
+                  .comparisons()
+                  .flatMap(compare -> compare.values().stream())
+                  .filter(Value.PortGroup.class::isInstance)
+                  .distinct()
+                  .count()
+              > 1;
     }
 
     private static List<UUID> uuids(List<String> references) {

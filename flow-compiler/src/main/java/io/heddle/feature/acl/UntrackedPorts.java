@@ -17,7 +17,9 @@ import io.heddle.framework.pipeline.Transport;
 import io.heddle.framework.pipeline.UntrackedGroups;
 import io.heddle.framework.plan.Emission;
 import io.heddle.framework.plan.Layer;
+import io.heddle.framework.rule.GroupFlags;
 import io.heddle.framework.topology.Topology.Port;
+import io.heddle.framework.topology.WideGroup;
 import io.heddle.model.problem.Impact;
 import io.heddle.v1.PortGroup;
 import java.util.ArrayList;
@@ -50,9 +52,20 @@ final class UntrackedPorts {
         && UntrackedGroups.cover(port.groups(), network);
   }
 
+  private static Match sameGroups(Port port, Filter filter) {
+    var set = port.groupSet();
+    var ports = Match.of(Field.DATAPATH, port.datapath()).and(Field.CLASS, set.number());
+    for (var group : WideGroup.values()) {
+      if (filter.flagsGroups() && !group.isInNumber()) {
+        ports = ports.and(GroupFlags.of(group), set.flags().contains(group));
+      }
+    }
+    return ports;
+  }
+
   /** Emits the flows for a port and all others of its switch with the same groups. */
   static void emit(Port port, Filter filter, Layer layer, Emission.Sink out) {
-    var ports = Match.of(Field.DATAPATH, port.datapath()).and(Field.CLASS, port.groupSet());
+    var ports = sameGroups(port, filter);
     boolean balances = filter.has(Need.SERVICES);
     var band = balances ? TrackBands.UNTRACKED : TrackBands.NEVER_TRACKED;
     for (var transport : Transport.ALL) {

@@ -233,14 +233,14 @@ public sealed interface EgressTables permits Table {
   /** Applies the rules of tier 2. */
   Table SWITCH_OUT_FILTER_2 =
       Table.at(Stage.EGRESS, 17)
-          .matching(FieldSets.FILTERED, INPORT, OUTPORT)
+          .matching(FieldSets.FILTERED, INPORT, OUTPORT, FLAGS)
           .otherwiseNext()
           .dropping(DropCause.NO_CONNECTION);
 
   /** Applies the rules of tier 3. */
   Table SWITCH_OUT_FILTER_3 =
       Table.at(Stage.EGRESS, 18)
-          .matching(FieldSets.FILTERED, INPORT, OUTPORT)
+          .matching(FieldSets.FILTERED, INPORT, OUTPORT, FLAGS)
           .otherwiseNext()
           .dropping(DropCause.NO_CONNECTION);
 
@@ -352,7 +352,7 @@ public sealed interface EgressTables permits Table {
   /** Marks and limits packets that leave the switch by a port. */
   Table SWITCH_OUT_QOS =
       Table.at(Stage.EGRESS, 24)
-          .matching(FieldSets.FILTERED, INPORT, OUTPORT)
+          .matching(FieldSets.FILTERED, INPORT, OUTPORT, FLAGS)
           .otherwiseNext()
           .banded(FilterTables.QosBands.class)
           .dropping(DropCause.NONE);

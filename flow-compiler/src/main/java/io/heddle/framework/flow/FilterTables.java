@@ -173,14 +173,14 @@ public sealed interface FilterTables permits Table {
   /** Applies the rules of tier 2. */
   Table SWITCH_IN_FILTER_2 =
       Table.at(Stage.FILTER, 14)
-          .matching(FieldSets.FILTERED, INPORT)
+          .matching(FieldSets.FILTERED, INPORT, FLAGS)
           .otherwiseNext()
           .dropping(DropCause.NO_CONNECTION);
 
   /** Applies the rules of tier 3. */
   Table SWITCH_IN_FILTER_3 =
       Table.at(Stage.FILTER, 15)
-          .matching(FieldSets.FILTERED, INPORT)
+          .matching(FieldSets.FILTERED, INPORT, FLAGS)
           .otherwise(Stage.QOS)
           .dropping(DropCause.NO_CONNECTION);
 
@@ -311,14 +311,14 @@ public sealed interface FilterTables permits Table {
   /** Applies those of tier 2. */
   Table SWITCH_IN_AFTER_LB_2 =
       Table.at(Stage.FILTER_AFTER_LB, 5)
-          .matching(FieldSets.FILTERED, INPORT)
+          .matching(FieldSets.FILTERED, INPORT, FLAGS)
           .otherwiseNext()
           .dropping(DropCause.NO_CONNECTION);
 
   /** Applies those of tier 3. */
   Table SWITCH_IN_AFTER_LB_3 =
       Table.at(Stage.FILTER_AFTER_LB, 6)
-          .matching(FieldSets.FILTERED, INPORT)
+          .matching(FieldSets.FILTERED, INPORT, FLAGS)
           .otherwise(Stage.SESSIONS)
           .dropping(DropCause.NO_CONNECTION);
 

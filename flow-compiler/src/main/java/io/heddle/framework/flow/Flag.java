@@ -61,6 +61,12 @@ public enum Flag {
           .without(Table.SWITCH_OUT_QOS, Table.GATEWAY_LIST)),
   /** The switch filters in the usual way, whose flows all such switches share. */
   USUAL_FILTER(16, Table.SWITCH_IN_CLASSIFY, Table.SWITCH_OUT_PICKUP),
+  /** The port that the frame is filtered for is in the group of all pods. */
+  POD(22, Table.SWITCH_IN_CLASSIFY, Table.SWITCH_OUT_QOS),
+  /** That port is in the group of the pods that policies isolate for ingress. */
+  ISOLATED_INGRESS(23, Table.SWITCH_IN_CLASSIFY, Table.SWITCH_OUT_QOS),
+  /** The same for egress. */
+  ISOLATED_EGRESS(27, Table.SWITCH_IN_CLASSIFY, Table.SWITCH_OUT_QOS),
   /**
    * The packet goes to a gateway that speaks OVN's dialect, with the MAC address of its next hop.
    */

@@ -14,9 +14,11 @@ import io.heddle.framework.expression.Symbol;
 import io.heddle.framework.expression.Value;
 import io.heddle.framework.flow.Bits;
 import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.Flag;
 import io.heddle.framework.topology.PortGroups;
 import io.heddle.framework.topology.PortGroups.Part;
 import io.heddle.framework.topology.PortGroups.Scope;
+import io.heddle.framework.topology.WideGroup;
 import io.heddle.v1.PortGroup;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -30,7 +32,8 @@ import java.util.stream.Stream;
 
 /**
  * Rewrites what an expression says about ports for the ports of one scope. If these are all in the
- * same groups, comparisons with groups are either true or false. Otherwise groups become numbers.
+ * same groups, comparisons with groups are either true or false. Otherwise groups become numbers. A
+ * comparison with a {@link WideGroup} becomes one with its flag.
  */
 public record PortTerms(RuleSet set, Scope scope, Reads network) {
   private static final Expression NEVER = new Constant(false);
@@ -165,10 +168,31 @@ public record PortTerms(RuleSet set, Scope scope, Reads network) {
               ? NEVER
               : new Compare(
                   compare.symbol(), compare.low(), compare.width(), Relation.EQUAL, names);
-      return any(List.of(named, members(port.field(), groups, in.logicalSwitch())));
+      var flags = port.field() == own(set) ? flags(groups) : NEVER;
+      return any(List.of(named, members(port.field(), groups, in.logicalSwitch()), flags));
     }
     var own = network.related(PortGroups.GROUPS_OF, number(scope));
-    return new Constant(!Collections.disjoint(own, groups));
+    if (!Collections.disjoint(own, groups)) {
+      return ALWAYS;
+    }
+    return scope instanceof Scope.Groups ? flags(groups) : NEVER;
+  }
+
+  /** Whether the own port has the flag of one of these groups. */
+  private Expression flags(List<UUID> groups) {
+    var present = WideGroup.Present.in(network);
+    return any(
+        groups.stream()
+            .flatMap(group -> present.used(group).stream())
+            .map(GroupFlags::of)
+            .map(PortTerms::isSet)
+            .toList());
+  }
+
+  private static Expression isSet(Flag flag) {
+    var symbol = new Symbol.Numeric(flag.name(), flag.field(), flag.number(), 1, true, ALWAYS);
+    var one = new Value.Number("1", 1, Bits.of(1), Optional.empty());
+    return new Compare(symbol, 0, 1, Relation.EQUAL, List.of(one));
   }
 
   private static long number(Scope scope) {
@@ -189,6 +213,7 @@ public record PortTerms(RuleSet set, Scope scope, Reads network) {
       Stream<Long> more =
           own
               ? network.related(PortGroups.SETS_IN, part).stream()
+                  .filter(number -> WideGroup.ofSet(number).isEmpty())
               : network.related(PortGroups.KEYS_IN, part).stream().map(Integer::longValue);
       more.forEach(numbers::add);
     }

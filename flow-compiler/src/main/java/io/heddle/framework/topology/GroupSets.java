@@ -6,7 +6,12 @@ import io.heddle.engine.Reads;
 import io.heddle.runtime.Recent;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.PortGroup;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.UUID;
 
@@ -20,6 +25,7 @@ final class GroupSets {
   private static final int FEW = 16;
 
   private static final Recent<List<UUID>> RECENT = new Recent<>();
+  private static final Recent<List<WideGroup>> FLAGS = new Recent<>();
 
   private GroupSets() {}
 
@@ -41,22 +47,38 @@ final class GroupSets {
   }
 
   /**
-   * The number of a port's set of groups; 0 if it is in none. It is derived from names, so that a
-   * network has the same flows after it was restored.
+   * Describes a port's groups. Numbers are derived from names, so that a network has the same flows
+   * after it was restored.
    *
-   * @param datapath key of the switch if the port leads to a router or another switch; otherwise 0
+   * @param datapath key of the switch if the port leads to a router or another switch; otherwise 0.
+   *     No group is wide for such a port
    */
-  static long number(List<UUID> groups, int datapath, Reads network) {
-    return groups.isEmpty() ? 0 : network.ask(new NumberOf(groups, datapath));
+  static GroupSet set(List<UUID> groups, int datapath, Reads network) {
+    return groups.isEmpty() ? GroupSet.NONE : network.ask(new SetOf(groups, datapath));
   }
 
-  private record NumberOf(List<UUID> groups, int datapath) implements Query<Long> {
+  private record SetOf(List<UUID> groups, int datapath) implements Query<GroupSet> {
     @Override
-    public Long answer(Reads network) {
-      var names = groups.stream().map(group -> network.ask(new NameOf(group))).sorted().toList();
-      return Hashing.farmHashFingerprint64()
-          .hashUnencodedChars(datapath + "@" + String.join("@", names))
-          .asLong();
+    public GroupSet answer(Reads network) {
+      var present = WideGroup.Present.in(network);
+      var flags = EnumSet.noneOf(WideGroup.class);
+      var names = new ArrayList<String>(groups.size());
+      for (var group : groups) {
+        var wide = Optional.ofNullable(datapath == 0 ? present.groups().get(group) : null);
+        wide.ifPresent(flags::add);
+        if (!present.inUse() || wide.map(WideGroup::isInNumber).orElse(true)) {
+          names.add(network.ask(new NameOf(group)));
+        }
+      }
+      Collections.sort(names);
+      long number =
+          Hashing.farmHashFingerprint64()
+              .hashUnencodedChars(datapath + "@" + String.join("@", names))
+              .asLong();
+      return new GroupSet(
+          number,
+          FLAGS.shared(List.copyOf(flags)),
+          present.inUse() && !flags.isEmpty() ? present.groups() : Map.of());
     }
   }
 }

@@ -23,8 +23,12 @@ public final class PortGroups {
     /** All ports of a switch. */
     record Switch(UUID logicalSwitch) implements Scope {}
 
-    /** The ports of VMs that are in the same groups. */
-    record Groups(long set) implements Scope {}
+    /** The ports of VMs that are in the same groups, or all those of one {@link WideGroup}. */
+    record Groups(long set) implements Scope {
+      public Optional<WideGroup> wide() {
+        return WideGroup.ofSet(set);
+      }
+    }
 
     /**
      * The ports of a switch that lead to routers or other switches and are in the same groups.
@@ -36,10 +40,10 @@ public final class PortGroups {
   /** A group within one switch. */
   public record Part(UUID logicalSwitch, UUID group) {}
 
-  private static Scope scope(Port port) {
+  private static Scope scope(Port port, UUID group) {
     return port.behind().ofVms()
-        ? new Scope.Groups(port.groupSet())
-        : new Scope.Links(port.logicalSwitch(), port.groupSet());
+        ? new Scope.Groups(port.groupSet().scopeIn(group))
+        : new Scope.Links(port.logicalSwitch(), port.groupSet().number());
   }
 
   /** Groups that have ports in a switch. */
@@ -52,17 +56,18 @@ public final class PortGroups {
 
   /** The ports of a group, by the sets of groups that they are in. */
   public static final Relation<UUID, Scope> SCOPES_OF =
-      ofPorts("SCOPES_OF", (port, group) -> new Pair<>(group, scope(port)));
+      ofPorts("SCOPES_OF", (port, group) -> new Pair<>(group, scope(port, group)));
 
   /** The groups of a set. */
   public static final Relation<Long, UUID> GROUPS_OF =
-      ofPorts("GROUPS_OF", (port, group) -> new Pair<>(port.groupSet(), group));
+      ofPorts("GROUPS_OF", (port, group) -> new Pair<>(port.groupSet().scopeIn(group), group));
 
   /** The sets that the ports of a group are in, within one switch. */
   public static final Relation<Part, Long> SETS_IN =
       ofPorts(
           "SETS_IN",
-          (port, group) -> new Pair<>(new Part(port.logicalSwitch(), group), port.groupSet()));
+          (port, group) ->
+              new Pair<>(new Part(port.logicalSwitch(), group), port.groupSet().scopeIn(group)));
 
   /** The keys of a group's ports within one switch. */
   public static final Relation<Part, Integer> KEYS_IN =
@@ -75,12 +80,18 @@ public final class PortGroups {
       BoundPorts.ofInterfaces(
           "SETS_AT",
           one ->
-              one.port().groups().isEmpty()
-                  ? List.of()
-                  : List.of(new Pair<>(one.binding().chassis(), one.port().groupSet())));
+              Lists.transform(sets(one.port()), set -> new Pair<>(one.binding().chassis(), set)));
 
   static final List<Relation<?, ?>> RELATIONS =
       List.of(GROUPS_IN, SWITCHES_WITH, SCOPES_OF, GROUPS_OF, SETS_IN, KEYS_IN, SETS_AT);
+
+  private static List<Long> sets(Port port) {
+    var set = port.groupSet();
+    if (set.wide().isEmpty()) {
+      return port.groups().isEmpty() ? List.of() : List.of(set.number());
+    }
+    return port.groups().stream().map(set::scopeIn).distinct().toList();
+  }
 
   /** Derives pairs from each port and each of its groups. */
   private static <K, V> Relation<K, V> ofPorts(

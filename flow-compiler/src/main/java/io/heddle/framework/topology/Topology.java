@@ -79,7 +79,7 @@ public final class Topology {
    * @param tag the VLAN tag that its frames have there; 0 for none
    * @param requested where the port may be
    * @param groups its port groups
-   * @param groupSet number of this set of groups; see {@link GroupSets}
+   * @param groupSet what packets carry about these groups
    * @param vlans its VLANs, if its row restricts them
    * @param queued whether its row asks for a queue
    * @param mirrors the mirrors that copy its packets, in a fixed order
@@ -109,7 +109,7 @@ public final class Topology {
       int tag,
       PortClaims.Requested requested,
       List<UUID> groups,
-      long groupSet,
+      GroupSet groupSet,
       Optional<PortVlans> vlans,
       boolean queued,
       List<UUID> mirrors,
@@ -179,7 +179,7 @@ public final class Topology {
                         ? PortClaims.Requested.ANYWHERE
                         : PortClaims.requested(row),
                     groups,
-                    GroupSets.number(groups, behind.ofVms() ? 0 : datapath, network),
+                    GroupSets.set(groups, behind.ofVms() ? 0 : datapath, network),
                     vlans,
                     !options.isEmpty() && PortQueue.isWanted(row),
                     mirrors(row),

@@ -24,6 +24,9 @@ public final class KubernetesMarks {
   /** The key in the external_ids of a pod's further port for its NetworkAttachmentDefinition. */
   public static final String ATTACHMENT = "k8s.heddle.io/attachment";
 
+  /** The port group of all pods. */
+  public static final String PODS = "k8s_pods";
+
   /** The port group of all nodes. They carry the packets between pods and the outside. */
   public static final String NODES = "k8s_nodes";
 

@@ -1,6 +1,7 @@
 package io.heddle.model.observation;
 
 import com.google.protobuf.Message;
+import io.heddle.model.analysis.PolicyIsolation;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
 import io.heddle.model.schema.Row;
@@ -89,11 +90,25 @@ public final class SampleNames {
             .setHost(snapshot.row(Chassis.class, sample.chassis()).map(Row::name).orElse(""));
     network.map(RowNames::of).ifPresent(connection::setNetwork);
     only(index.find(new RowIndex.Decider(mark.row())).stream())
+        .map(row -> withPolicies(row, network, mark))
         .map(RowNames::of)
         .or(() -> implied(cause, connection))
         .ifPresent(connection::setRow);
     var id = UUID.nameUUIDFromBytes(connection.build().toByteArray());
     return connection.setId(Long.toHexString(id.getMostSignificantBits())).build();
+  }
+
+  private Row withPolicies(Row row, Optional<Row> network, Mark mark) {
+    return PolicyIsolation.of(row)
+        .map(
+            isolation -> {
+              int key = isolation == PolicyIsolation.INGRESS ? mark.outport() : mark.inport();
+              return isolation.named(
+                  row,
+                  network.flatMap(in -> SwitchPorts.withKey(in.uuid(), key, snapshot)),
+                  snapshot);
+            })
+        .orElse(row);
   }
 
   /** The row behind a decision whose flow serves many rows. */

@@ -31,6 +31,7 @@ public final class Reconciler implements AutoCloseable {
   private final DesiredRows rows = new DesiredRows();
   private final Translation translation;
   private final RowWriter writer;
+  private final IsolationUpgrade isolation;
 
   /**
    * @param operations the most operations in one transaction
@@ -52,6 +53,7 @@ public final class Reconciler implements AutoCloseable {
 
     this.translation = new Translation(settings, rows);
     this.writer = new RowWriter(store, rows, author, operations, translation::hold);
+    this.isolation = new IsolationUpgrade(author.clock());
   }
 
   /**
@@ -66,14 +68,17 @@ public final class Reconciler implements AutoCloseable {
       changes.forEach(translation::changed);
       changes.forEach(writer::changed);
     }
-    translation.update(objects, store.snapshot());
+    var snapshot = store.snapshot();
+    translation.isolateBy(isolation.stage(snapshot));
+    translation.update(objects, snapshot);
     return writer
         .write()
         .thenCompose(
             nothing -> {
               translation.refused(writer.refusals(), store.snapshot());
               return writer.write();
-            });
+            })
+        .thenRun(() -> isolation.written(writer.refusesPorts()));
   }
 
   /** Has the next update try the rows again that the store has refused. */

@@ -117,6 +117,31 @@ class GuardRefusalsTest {
   }
 
   @Test
+  void aPodThatMustNotBecomeIsolatedStillFollowsOtherPolicies() {
+    cluster.delete(CLOSED);
+    add(
+        Guard.newBuilder()
+            .setRule("always-reaches")
+            .setFrom("port:shop/a")
+            .setTo("port:shop/b")
+            .setMatch("tcp.dst == 80"));
+    int groups = cluster.port("shop/b").orElseThrow().getPortGroupsCount();
+    var deny =
+        "tier: Admin, priority: 1, subject: {namespaces: {}}, egress: [{action: Deny, to: [{networks: [203.0.113.0/24]}]}]";
+    cluster.apply(CLOSED + Manifests.clusterPolicy("deny", deny));
+    assertFaultsNameTheGuard();
+    assertTrue(cluster.faults().toString().contains("shop/closed"), cluster.faults()::toString);
+    // It is in the groups of both selectors, but not in that of isolated pods.
+    assertEquals(groups + 2, cluster.port("shop/b").orElseThrow().getPortGroupsCount());
+
+    store.commit(Edit.transaction(Edit.delete(Guard.class, "g"))).join();
+    cluster.reconciler().retry();
+    cluster.settle();
+    assertEquals(List.of(), cluster.faults());
+    assertEquals(groups + 3, cluster.port("shop/b").orElseThrow().getPortGroupsCount());
+  }
+
+  @Test
   void deletionsBeyondALimitAreNotSplit() {
     cluster.apply(OPEN);
     int acls = store.snapshot().rows(Acl.class).size();

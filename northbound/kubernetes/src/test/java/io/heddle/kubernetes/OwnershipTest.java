@@ -16,6 +16,7 @@ import com.google.protobuf.Message;
 import io.heddle.kubernetes.store.RowWriter;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.TestRows;
+import io.heddle.model.analysis.PolicyIsolation;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
@@ -170,12 +171,12 @@ class OwnershipTest {
     var objects = new StringBuilder();
     for (var name : List.of("a", "b", "c")) {
       objects.append(namespace(name, "") + pod(name + "/p", "n1", "app: x"));
-      objects.append(policy(name + "/all", "podSelector: {}, policyTypes: [Ingress, Egress]"));
+      objects.append(policy(name + "/all", "podSelector: {}, policyTypes: [Egress], egress: [{}]"));
       objects.append(policy(name + "/x", "podSelector: {matchLabels: {app: x}}, ingress: [{}]"));
     }
     try (var small = new TestCluster(store, 1)) {
       small.apply(twoNodes() + namespace("old", "") + pod("old/p", "n2", ""));
-      small.apply(objects + policy("old/all", "podSelector: {}"));
+      small.apply(objects + policy("old/all", "podSelector: {}, ingress: [{ports: [{port: 80}]}]"));
       assertEquals(List.of(), small.faults());
     }
     var acls = store.snapshot().rows(Acl.class).values();
@@ -189,18 +190,21 @@ class OwnershipTest {
               .filter(acl -> acl.created() < port)
               .map(acl -> acl.as(Acl.class).getName())
               .toList();
-      assertEquals(4, earlier.stream().filter(acl -> acl.startsWith(name + "/")).count(), name);
-      assertTrue(earlier.contains("old/all"), earlier::toString);
+      assertEquals(2, earlier.stream().filter(acl -> acl.startsWith(name + "/")).count(), name);
+      var urgent = List.of("old/all", PolicyIsolation.INGRESS.acl(), PolicyIsolation.EGRESS.acl());
+      assertTrue(earlier.containsAll(urgent), earlier::toString);
+      var old = store.snapshot().rowByName(LogicalSwitchPort.class, "old/p").orElseThrow();
+      assertTrue(old.version() < port, "the running pod is isolated first");
       waitedFor.add(earlier.stream().filter(acl -> acl.matches("[abc]/.*")).count());
     }
-    assertEquals(List.of(4L, 8L, 12L), waitedFor.stream().sorted().toList());
+    assertEquals(List.of(2L, 4L, 6L), waitedFor.stream().sorted().toList());
   }
 
   private static List<String> unprotected(Snapshot snapshot) {
     var isolated =
         snapshot.rows(Acl.class).values().stream()
             .map(row -> row.as(Acl.class))
-            .filter(acl -> acl.getName().equals("shop/p"))
+            .filter(acl -> acl.getName().equals(PolicyIsolation.INGRESS.acl()))
             .flatMap(acl -> acl.getPortGroupsList().stream())
             .toList();
     return snapshot.rows(LogicalSwitchPort.class).values().stream()

@@ -230,7 +230,7 @@ class WatcherTest {
 
   @Test
   void aProblemOfAnAclIsAnEventOfItsPolicy() throws IOException {
-    server.apply(Manifests.policy("shop/large", "podSelector: {}"));
+    server.apply(Manifests.policy("shop/large", "podSelector: {}, ingress: [{}]"));
     try (var unused = start()) {
       becomes(List.of("a", "b", "c"), this::pods);
       var acl =

@@ -10,8 +10,11 @@ import io.heddle.analysis.reach.sets.PacketSet;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.framework.rule.RuleSet;
+import io.heddle.model.analysis.PolicyIsolation;
+import io.heddle.model.schema.RowIdentity;
 import io.heddle.v1.Acl;
 import io.heddle.v1.LogicalSwitch;
+import io.heddle.v1.PortGroup;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -121,6 +124,17 @@ public record AclFilter(
         packet -> cause(Cause.role(passing, packet, Role.ACCEPTS), packet, logicalSwitch, network));
   }
 
+  private String name(RowIdentity acl, Reads network) {
+    var row = network.row(acl.kind(), acl.uuid()).orElseThrow();
+    return Cause.name(
+        PolicyIsolation.of(row)
+            .map(
+                one ->
+                    one.named(
+                        row, own.groups().stream(), uuid -> network.get(PortGroup.class, uuid)))
+            .orElse(row));
+  }
+
   private Cause cause(Role role, PacketSet packet, UUID logicalSwitch, Reads network) {
     var it = direction.words;
     var deciding = new ArrayList<Entry<Verdict>>();
@@ -143,11 +157,12 @@ public record AclFilter(
         .findFirst()
         .map(
             entry ->
-                Cause.of(
+                new Cause(
                     role,
                     entry.row(),
-                    (role == Role.ACCEPTS ? "accepts " : "drops ") + it,
-                    network))
+                    name(entry.row(), network)
+                        + (role == Role.ACCEPTS ? " accepts " : " drops ")
+                        + it))
         .orElseGet(
             () ->
                 role == Role.ACCEPTS

@@ -19,6 +19,9 @@ public final class Acls {
   /** The priority in tier 0 of traffic that no policy can deny. */
   public static final int ADMITS = 32_000;
 
+  /** The priority, in the tier of NetworkPolicies, of the rules that drop what none admits. */
+  public static final int ISOLATES = 1000;
+
   private static final int LONGEST_NAME = 63;
 
   private Acls() {}

@@ -1,8 +1,10 @@
 package io.heddle.kubernetes.cluster;
 
 import io.heddle.kubernetes.object.Node;
+import io.heddle.kubernetes.object.Policy;
 import io.heddle.kubernetes.store.OwnedRows;
 import io.heddle.kubernetes.store.Part;
+import io.heddle.model.analysis.PolicyIsolation;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
 import io.heddle.v1.Acl;
@@ -30,6 +32,9 @@ public final class ClusterRows {
           .toList();
 
   public static final String NODE_ADDRESSES = "k8s_node_addresses";
+
+  private static final List<String> ISOLATED =
+      Stream.of(PolicyIsolation.values()).map(one -> Names.uuid(one.group()).toString()).toList();
 
   private ClusterRows() {}
 
@@ -117,6 +122,28 @@ public final class ClusterRows {
     var relayed =
         Acls.egress("ports of Heddle by a node", "inport == @" + Names.NODES + toController);
     add(part, nodes, relayed.setAction("drop"), Acls.PROTECTS);
+    return part;
+  }
+
+  /** Returns the UUID of the group of all pods that policies isolate. */
+  public static String isolated(PolicyIsolation direction) {
+    return ISOLATED.get(direction.ordinal());
+  }
+
+  /** Returns the groups of isolated pods, and the ACLs that drop what no policy admits. */
+  public static Part isolation() {
+    var part = Part.of("isolated pods");
+    for (var direction : PolicyIsolation.values()) {
+      var group = Names.uuid(direction.group());
+      part.add(group, PortGroup.newBuilder().setName(direction.group()));
+      var packets = " == @" + direction.group() + " && ip";
+      var acl =
+          direction == PolicyIsolation.INGRESS
+              ? Acls.ingress(direction.acl(), "outport" + packets)
+              : Acls.egress(direction.acl(), "inport" + packets);
+      acl.setAction("drop").setTier(Policy.Tier.NAMESPACE.number());
+      add(part, group, acl, Acls.ISOLATES);
+    }
     return part;
   }
 

@@ -16,7 +16,7 @@ public final class Names {
   public static final String ROUTER = "k8s.router";
 
   /** The port group of all pods. */
-  public static final String PODS = "k8s_pods";
+  public static final String PODS = KubernetesMarks.PODS;
 
   /** The port group of all nodes. */
   public static final String NODES = KubernetesMarks.NODES;

@@ -27,8 +27,7 @@ import java.util.stream.Stream;
  * number that a named port has in the destination pods.
  */
 final class PolicyAcls {
-  private static final int ISOLATES = 1000;
-  private static final int ADMITS = 1001;
+  private static final int ADMITS = Acls.ISOLATES + 1;
 
   /** The priority of the first rule of a ClusterNetworkPolicy with priority 0. */
   private static final int FIRST = 30_000;
@@ -62,11 +61,14 @@ final class PolicyAcls {
     this.part = Part.of(id, policy.uid());
   }
 
-  Part part() {
+  Part part(IsolatingAcls isolating) {
     part.faults().addAll(policy.faults());
     var subject = group(policy.subject());
-    for (var direction : policy.isolated()) {
-      add(direction.word(), acl(direction, subject, "ip").setAction("drop").setPriority(ISOLATES));
+    if (isolating != IsolatingAcls.SHARED) {
+      for (var direction : policy.isolated()) {
+        var acl = acl(direction, subject, "ip").setAction("drop").setPriority(Acls.ISOLATES);
+        add(direction.word(), acl);
+      }
     }
     for (var rule : rules(subject)) {
       var numbers = new ArrayList<String>();

@@ -1,6 +1,7 @@
 package io.heddle.kubernetes.rows;
 
 import com.google.common.collect.Sets;
+import io.heddle.kubernetes.cluster.ClusterRows;
 import io.heddle.kubernetes.object.ClusterObject;
 import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.object.ObjectKind;
@@ -28,6 +29,7 @@ final class PolicyRows {
   private final Map<ObjectId, Known> policies = new HashMap<>();
   private final BiConsumer<ObjectId, Part> built;
   private DomainRows domains;
+  private IsolatingAcls isolating = IsolatingAcls.OWN;
 
   /**
    * @param built gets the new rows and faults of each policy
@@ -57,6 +59,15 @@ final class PolicyRows {
     }
   }
 
+  /** Moves on to a later stage. */
+  void isolateBy(IsolatingAcls acls) {
+    if (acls != isolating) {
+      isolating = acls;
+      rows.replace(ClusterRows.isolation());
+      List.copyOf(policies.keySet()).forEach(this::rebuild);
+    }
+  }
+
   /** Returns the servers that guests should ask. */
   List<Address> dnsServers() {
     return domains.servers().isEmpty() ? domains.further() : domains.servers();
@@ -78,6 +89,10 @@ final class PolicyRows {
     build(id, Optional.ofNullable(policies.get(id)));
   }
 
+  private static Selection subject(Known known) {
+    return new Selection(known.policy.subject(), "");
+  }
+
   private void build(ObjectId id, Optional<Known> old) {
     var used = new HashMap<Selection, List<Selections.Group>>();
     var nodes = new HashSet<Policy.Peer>();
@@ -95,12 +110,18 @@ final class PolicyRows {
                 return nodeSets.use(peer, id);
               },
               domains);
-      var part = acls.part();
+      var part = acls.part(isolating);
       rows.replace(part);
       built.accept(id, part);
+      if (isolating != IsolatingAcls.OWN) {
+        selections.isolate(subject(known), id, known.policy.isolated());
+      }
       policies.put(id, new Known(known.policy, Set.copyOf(used.keySet()), Set.copyOf(nodes)));
     }
     if (old.isPresent()) {
+      if (known == null || !subject(known).equals(subject(old.get()))) {
+        selections.isolate(subject(old.get()), id, Set.of());
+      }
       Sets.difference(old.get().selections, used.keySet())
           .forEach(one -> selections.release(one, id));
       Sets.difference(old.get().nodes, nodes).forEach(one -> nodeSets.release(one, id));

@@ -81,6 +81,8 @@ final class Selections {
     final Set<ObjectId> policies = new HashSet<>(2);
     final Map<Optional<Policy.Range>, Members> groups = new HashMap<>(2);
 
+    Isolators isolators = Isolators.NONE;
+
     Selected(Selection selection) {
       this.selection = selection;
     }
@@ -166,6 +168,19 @@ final class Selections {
     }
   }
 
+  /** Replaces the directions in which a policy isolates the pods of a selection that it uses. */
+  void isolate(Selection selection, ObjectId policy, Set<Policy.Direction> directions) {
+    var selected = all.get(selection);
+    var before = selected.isolators;
+    selected.isolators = before.with(policy, directions);
+    if (!selected.isolators.equals(before)) {
+      selected.groups.values().forEach(this::write);
+      if (!selected.isolators.groups().equals(before.groups())) {
+        pods(selection).forEach(outdated);
+      }
+    }
+  }
+
   /** Updates the groups of a pod after it or its namespace has changed. */
   void update(ObjectId id) {
     var now = new HashSet<Members>();
@@ -196,8 +211,13 @@ final class Selections {
   List<String> groupsOf(ObjectId pod, String network) {
     return byPod.get(pod).stream()
         .filter(one -> one.selected.selection.pods().namespaces().network().equals(network))
-        .map(one -> one.group.reference())
+        .<String>mapMulti(
+            (one, groups) -> {
+              groups.accept(one.group.reference());
+              one.selected.isolators.groups().forEach(groups);
+            })
         .sorted()
+        .distinct()
         .toList();
   }
 
@@ -250,11 +270,17 @@ final class Selections {
       members = new Members(selected, group);
       selected.groups.put(port, members);
       selected.policies.forEach(outdated);
-      var part = Part.of(owner);
-      part.add(group.uuid(), PortGroup.newBuilder().setName(group.name()));
-      rows.replace(part);
+      write(members);
     }
     return members;
+  }
+
+  private void write(Members members) {
+    var row = PortGroup.newBuilder().setName(members.group.name());
+    members.selected.isolators.name(row);
+    var part = Part.of(members.group.owner());
+    part.add(members.group.uuid(), row);
+    rows.replace(part);
   }
 
   private void join(ObjectId pod, Members members) {

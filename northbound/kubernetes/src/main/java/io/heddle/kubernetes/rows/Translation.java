@@ -207,6 +207,11 @@ public final class Translation {
     settle(snapshot);
   }
 
+  /** Moves on to a later stage, whose rows the next {@link #update} completes. */
+  public void isolateBy(IsolatingAcls acls) {
+    policies.isolateBy(acls);
+  }
+
   /** Returns the addresses that the status of services does not show yet. */
   public Set<Grant> grants() {
     return external.pools().grants();

@@ -3,6 +3,7 @@ package io.heddle.kubernetes.store;
 import com.google.common.collect.Lists;
 import com.google.protobuf.Message;
 import io.heddle.kubernetes.object.ObjectKind;
+import io.heddle.model.analysis.PolicyIsolation;
 import io.heddle.model.observation.ObservationOptions;
 import io.heddle.model.schema.Column;
 import io.heddle.model.schema.IndexKey;
@@ -17,6 +18,7 @@ import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.OnDelete;
 import io.heddle.v1.Operation;
+import io.heddle.v1.PortGroup;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -41,6 +43,7 @@ final class RowDifference {
   private final DesiredRows desired;
   private final Snapshot snapshot;
   private final Set<UUID> refused;
+  private final Set<UUID> unisolated;
   private final Map<Kind, List<Step>> puts = new HashMap<>();
   private final Map<UUID, List<String>> changedPorts = new LinkedHashMap<>();
   private final NewPods pods;
@@ -49,8 +52,15 @@ final class RowDifference {
 
   /**
    * @param refused rows that must not be written
+   * @param unisolated ports that must not join a group of isolated pods
    */
-  RowDifference(DesiredRows desired, Snapshot snapshot, Set<UUID> refused, Map<UUID, Kind> rows) {
+  RowDifference(
+      DesiredRows desired,
+      Snapshot snapshot,
+      Set<UUID> refused,
+      Set<UUID> unisolated,
+      Map<UUID, Kind> rows) {
+    this.unisolated = unisolated;
     this.desired = desired;
     this.snapshot = snapshot;
     this.refused = refused;
@@ -105,7 +115,8 @@ final class RowDifference {
     } else {
       var value = wanted.get().value();
       if (stored.isEmpty() || !wanted.get().share(value, stored.get().value())) {
-        var row = complete(kind, value, stored);
+        var row =
+            complete(kind, unisolated.contains(uuid) ? unisolated(uuid, value) : value, stored);
         if (stored.filter(old -> old.value().equals(row)).isEmpty()) {
           put(new Step(uuid, kind, Edit.put(uuid, row)), row, stored.isEmpty());
         }
@@ -125,6 +136,28 @@ final class RowDifference {
       return;
     }
     puts.computeIfAbsent(step.kind(), kind -> new ArrayList<>()).add(step);
+  }
+
+  /** Returns the groups of isolated pods that a stored port is about to join. */
+  static List<String> newIsolation(UUID port, DesiredRows desired, Snapshot snapshot) {
+    var stored = snapshot.get(LogicalSwitchPort.class, port);
+    if (stored.isEmpty() || !(desired.row(port).orElse(null) instanceof LogicalSwitchPort wanted)) {
+      return List.of();
+    }
+    return wanted.getPortGroupsList().stream()
+        .filter(group -> !stored.get().getPortGroupsList().contains(group))
+        .filter(
+            group ->
+                desired.row(UUID.fromString(group)).orElse(null) instanceof PortGroup row
+                    && PolicyIsolation.isGroup(row))
+        .toList();
+  }
+
+  private Message unisolated(UUID uuid, Message wanted) {
+    var port = (LogicalSwitchPort) wanted;
+    var groups = new ArrayList<>(port.getPortGroupsList());
+    groups.removeAll(newIsolation(uuid, desired, snapshot));
+    return port.toBuilder().clearPortGroups().addAllPortGroups(groups).build();
   }
 
   private boolean isOfPod(UUID row) {
@@ -239,12 +272,16 @@ final class RowDifference {
     return new Step(row.uuid(), row.kind(), Edit.delete(row.kind().type(), row.uuid()));
   }
 
-  /** Puts an existing port into its new groups before the ACLs change, and leaves it in the old. */
+  /**
+   * Puts an existing port into its new groups before the ACLs change, and leaves it in the old. It
+   * becomes isolated only afterwards, when the ACLs of its policies admit their packets.
+   */
   private void joinGroups(UUID uuid, List<String> wanted, List<Step> steps) {
     var stored = snapshot.get(LogicalSwitchPort.class, uuid);
     if (stored.isPresent()) {
       var groups = new LinkedHashSet<>(stored.get().getPortGroupsList());
-      if (groups.addAll(wanted)) {
+      var later = newIsolation(uuid, desired, snapshot);
+      if (groups.addAll(wanted.stream().filter(group -> !later.contains(group)).toList())) {
         var row = LogicalSwitchPort.newBuilder().addAllPortGroups(groups).build();
         steps.add(new Step(uuid, PORTS, Edit.update(uuid, row, "port_groups")));
       }

@@ -72,6 +72,11 @@ public final class RowWriter {
   /** Rows that were refused. Each is tried again when it changes, or by {@link #retry}. */
   private final Map<UUID, Obstacle> refused = new HashMap<>();
 
+  /**
+   * Ports that a guard keeps from becoming isolated. Their other changes must not wait for that.
+   */
+  private final Map<UUID, Obstacle> unisolated = new HashMap<>();
+
   /** Obsolete rows on which foreign rows depend. */
   private final Map<UUID, Obstacle> kept = new HashMap<>();
 
@@ -119,7 +124,9 @@ public final class RowWriter {
   public void retry() {
     refused.forEach((uuid, obstacle) -> desired.check(uuid, obstacle.kind));
     kept.forEach((uuid, obstacle) -> desired.check(uuid, obstacle.kind));
+    unisolated.forEach((uuid, obstacle) -> desired.check(uuid, obstacle.kind));
     refused.clear();
+    unisolated.clear();
   }
 
   /**
@@ -131,7 +138,9 @@ public final class RowWriter {
     var rows = desired.takeUnchecked();
     for (var uuid : rows.keySet()) {
       kept.remove(uuid);
-      refused.computeIfPresent(uuid, (u, old) -> old.row.equals(desired.row(u)) ? old : null);
+      for (var obstacles : List.of(refused, unisolated)) {
+        obstacles.computeIfPresent(uuid, (u, old) -> old.row.equals(desired.row(u)) ? old : null);
+      }
     }
     return write(rows, operations)
         .whenComplete(
@@ -147,7 +156,8 @@ public final class RowWriter {
    */
   private CompletableFuture<Void> write(Map<UUID, Kind> rows, int most) {
     compared += rows.size();
-    var difference = new RowDifference(desired, store.snapshot(), refused.keySet(), rows);
+    var difference =
+        new RowDifference(desired, store.snapshot(), refused.keySet(), unisolated.keySet(), rows);
     difference.kept().forEach(this::keep);
     var steps = new ArrayDeque<>(difference.steps(most));
     steps.removeIf(this::stays);
@@ -208,7 +218,13 @@ public final class RowWriter {
     }
     var culprits = GuardRefusals.culprits(refusal, batch, steps, store.snapshot());
     culprits.forEach(
-        (step, why) -> refused.put(step.uuid(), obstacle(step, why, step.operation().hasDelete())));
+        (step, why) -> {
+          boolean isolates =
+              !unisolated.containsKey(step.uuid())
+                  && !RowDifference.newIsolation(step.uuid(), desired, store.snapshot()).isEmpty();
+          (isolates ? unisolated : refused)
+              .put(step.uuid(), obstacle(step, why, step.operation().hasDelete()));
+        });
     return !culprits.isEmpty();
   }
 
@@ -271,6 +287,7 @@ public final class RowWriter {
   public List<Fault> faults() {
     var faults = new ArrayList<>(desired.faults().toList());
     faults.addAll(refusals());
+    unisolated.forEach((uuid, obstacle) -> faults.add(fault(uuid, obstacle.why)));
     held.forEach((uuid, obstacle) -> faults.add(fault(uuid, obstacle.why)));
     kept.forEach((uuid, obstacle) -> faults.add(fault(uuid, obstacle.why)));
     return faults;
@@ -279,6 +296,13 @@ public final class RowWriter {
   /** Returns the faults of the rows that the store has refused. */
   public List<Fault> refusals() {
     return refused.entrySet().stream().map(one -> fault(one.getKey(), one.getValue().why)).toList();
+  }
+
+  /** Whether a stored port lacks a change, because the store has refused it. */
+  public boolean refusesPorts() {
+    return !unisolated.isEmpty()
+        || refused.keySet().stream()
+            .anyMatch(uuid -> store.snapshot().get(LogicalSwitchPort.class, uuid).isPresent());
   }
 
   /** Returns a fault of a row's owner. It has no subject if no object needs the row. */

@@ -5,6 +5,7 @@ import com.google.common.collect.HashMultimap;
 import com.google.common.collect.SetMultimap;
 import com.google.common.collect.Sets;
 import com.google.common.collect.Table;
+import io.heddle.kubernetes.cluster.ClusterRows;
 import io.heddle.kubernetes.cluster.Inventory;
 import io.heddle.kubernetes.object.AttachmentDefinition;
 import io.heddle.kubernetes.object.ClusterObject;
@@ -89,6 +90,7 @@ public final class TenantPolicies {
       return;
     }
     var part = Part.of(id, multi.policy().uid());
+    ClusterRows.record(part);
     part.faults().addAll(multi.policy().faults());
     for (var definition : multi.definitions()) {
       if (definition.name().isEmpty()) {
