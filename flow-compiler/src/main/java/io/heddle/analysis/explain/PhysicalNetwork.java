@@ -7,9 +7,10 @@ import io.heddle.analysis.trace.TracedNetwork;
 import io.heddle.analysis.trace.Tracer;
 import io.heddle.framework.flow.Table;
 import io.heddle.framework.packet.Packet;
+import io.heddle.model.gateway.FloatingIps;
 import io.heddle.model.host.ProviderPort;
 import io.heddle.model.net.Address;
-import io.heddle.model.net.AddressText;
+import io.heddle.model.schema.DerivedIndexes;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.GatewayChassis;
 import io.heddle.v1.HaChassis;
@@ -106,14 +107,9 @@ final class PhysicalNetwork {
 
   /** The host of the VM that has an address as its distributed floating IP. */
   Optional<UUID> holder(Address address) {
-    return snapshot
-        .values(Nat.class)
-        .filter(nat -> nat.hasExternalMac() && nat.hasLogicalPort())
-        .filter(
-            nat ->
-                AddressText.address(nat.getExternalIp())
-                    .filter(ip -> ip.equals(address))
-                    .isPresent())
+    return snapshot.rows(Nat.class, DerivedIndexes.ADDRESS, address.toString()).stream()
+        .filter(nat -> FloatingIps.isDistributed(nat, snapshot))
+        .map(nat -> nat.as(Nat.class))
         .flatMap(nat -> bindings(nat.getLogicalPort()))
         .map(binding -> UUID.fromString(binding.getChassis()))
         .findFirst();

@@ -3,8 +3,10 @@ package io.heddle.feature.announcement;
 import io.heddle.model.gateway.AnnouncedAddresses;
 import io.heddle.model.gateway.AnnouncedAddresses.Resident;
 import io.heddle.model.gateway.AnnouncementPeriod;
+import io.heddle.model.gateway.FloatingIps;
 import io.heddle.model.gateway.GatewayChoice;
 import io.heddle.model.gateway.PhysicalNetworks;
+import io.heddle.model.gateway.RouterClaims;
 import io.heddle.model.host.PortClaims;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.PortAddresses;
@@ -13,6 +15,7 @@ import io.heddle.model.schema.Row;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitchPort;
+import io.heddle.v1.Nat;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.UUID;
@@ -84,13 +87,14 @@ record AnnouncedRouter(UUID switchPort, LogicalSwitchPort port, Row end, AllRows
 
   /** Where the address of a VM is translated: by its chassis or, if that cannot, by the gateway. */
   private Optional<Place> ofVm(LogicalSwitchPort vm, long mac) {
-    var host = PortClaims.of(vm, rows).chassis();
-    if (host.isEmpty()
-        || (isConnected(host.get())
-            && PhysicalNetworks.routes(host.get(), vm.getLogicalSwitch(), port, rows))) {
-      return host.map(chassis -> new Place(chassis, mac));
-    }
-    long ofRouter = PortAddresses.macBits(end.as(LogicalRouterPort.class).getMac());
-    return gateway(end).map(chassis -> new Place(chassis, ofRouter));
+    var own = end.as(LogicalRouterPort.class);
+    boolean central =
+        RouterClaims.floating(mac, rows).stream()
+            .filter(nat -> nat.as(Nat.class).getLogicalPort().equals(vm.getName()))
+            .filter(nat -> nat.as(Nat.class).getRoutersList().contains(own.getLogicalRouter()))
+            .anyMatch(nat -> FloatingIps.isAtGateway(nat, port, rows));
+    return central
+        ? gateway(end).map(chassis -> new Place(chassis, PortAddresses.macBits(own.getMac())))
+        : PortClaims.of(vm, rows).chassis().map(chassis -> new Place(chassis, mac));
   }
 }

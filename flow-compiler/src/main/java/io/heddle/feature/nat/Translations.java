@@ -23,6 +23,7 @@ import io.heddle.framework.topology.Topology.PortOf;
 import io.heddle.framework.topology.Uplinks;
 import io.heddle.model.bgp.RouteKind;
 import io.heddle.model.bgp.RoutingOptions;
+import io.heddle.model.gateway.FloatingIps;
 import io.heddle.model.gateway.GatewayChoice;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
@@ -168,17 +169,20 @@ public final class Translations {
 
     @Override
     public Scope answer(Reads network) {
-      var row = network.get(Nat.class, nat).orElseThrow();
+      var stored = network.row(Nat.class, nat).orElseThrow();
+      var row = stored.as(Nat.class);
       var port = network.get(LogicalRouterPort.class, gatewayPort).orElseThrow();
       boolean distributed =
-          row.getType().equals("dnat_and_snat")
-              && row.hasLogicalPort()
-              && row.hasExternalMac()
+          FloatingIps.asksForHost(row)
               && (Uplinks.leadsOut(gatewayPort, network) || leadsToEdge(gatewayPort, network));
       if (!distributed
           || GatewayChoice.ofRouter(UUID.fromString(port.getLogicalRouter()), network)
               .isPresent()) {
         return CENTRAL;
+      }
+      var central = FloatingIps.central(stored, network);
+      if (central.isPresent()) {
+        return new Scope.Gateways(why(central.get(), row));
       }
       var taken = taken(row, port, network);
       if (taken.isPresent()) {
@@ -194,6 +198,18 @@ public final class Translations {
           .ask(new Residence.HostOf(found.get()))
           .map(chassis -> at(chassis, found.get(), row, network))
           .orElseGet(Scope.Nowhere::new);
+    }
+
+    private static Optional<String> why(FloatingIps.Central reason, Nat row) {
+      return switch (reason) {
+        case MAC_OF_ROUTER -> Optional.empty();
+        case MAC_ELSEWHERE ->
+            Optional.of(
+                "an older row uses its external_mac on another chassis; choose another address");
+        case NO_VM ->
+            Optional.of(
+                "port " + row.getLogicalPort() + " has no VM on a chassis; clear external_mac");
+      };
     }
 
     /** The VM's chassis would send from these addresses, and take the frames for them. */

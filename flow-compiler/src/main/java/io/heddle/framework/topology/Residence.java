@@ -101,7 +101,7 @@ public final class Residence {
 
   /**
    * The chassis of the VM that has a port, or has the address that VMs share. Empty if the VM can
-   * neither send nor receive.
+   * neither send nor receive. A shared address works even if its port is disabled, as Octavia's is.
    */
   public record HostOf(UUID port) implements Query<Optional<UUID>> {
     @Override
@@ -112,7 +112,6 @@ public final class Residence {
               ? Optional.of(port)
               : network
                   .get(LogicalSwitchPort.class, port)
-                  .filter(row -> own.enabled())
                   .flatMap(row -> VirtualPort.holder(row, network))
                   .map(Row::uuid);
       return vm.flatMap(uuid -> network.ask(new WhereaboutsOf(uuid)).placed())
