@@ -208,6 +208,10 @@ public final class AccessRules implements Feature {
   }
 
   private static Flow pass(Meaning meaning, Match match, Reads network) {
+    if (OneSidedFields.isForReplies(match)) {
+      // The request may stay in this tier or not, and each way may lead to a rule that drops it.
+      return Tables.refuse(meaning.table(), meaning.flowPriority(), match, meaning.set());
+    }
     var tables = Tables.tiers(meaning.set());
     var table = tables.get(meaning.tier());
     if (meaning.tier() + 1 < tables.size()) {

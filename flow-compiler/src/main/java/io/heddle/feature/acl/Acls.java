@@ -237,11 +237,16 @@ public final class Acls {
     private RulePackets expand(WrittenMatch written, Meaning meaning, boolean wide, Reads network) {
       var terms = new PortTerms(meaning.set(), applied.scope(), network);
       var names = new SwitchNames(applied.scope(), meaning.set(), applied.chassis(), network);
+      boolean refuses =
+          meaning.verdict() == Verdict.DROP
+              || meaning.verdict() == Verdict.PASS
+              || written.expression().isEmpty();
       return RulePackets.of(
           written.dropping(meaning.verdict() == Verdict.DROP, network),
           meaning.restricts(),
           some -> {
-            var own = ValidPackets.of(terms.checked(some), meaning.verdict(), network);
+            var decided = OneSidedFields.decided(terms.checked(some), refuses);
+            var own = ValidPackets.of(decided, meaning.verdict(), network);
             return wide ? WideRules.products(own, network) : names.products(own);
           },
           network);

@@ -30,19 +30,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The switches in which ACLs apply, and what the ACLs require of them. */
 public final class Filters {
-  /**
-   * Match fields that a reply does not show about its request: connection fields, such as ct.new
-   * and ct_label, and header fields that each sender chooses.
-   */
-  private static final Pattern ONE_SIDED =
-      Pattern.compile(
-          "(?<![\\w$@])(ct[._]|ip\\.(ttl|dscp|ecn)|tcp\\.flags|vlan\\.(pcp|tci)|pkt\\.mark)");
-
   private static final Set<Need> BOTH_WAYS = Set.of(Need.ENTERING, Need.LEAVING);
 
   private Filters() {}
@@ -55,7 +46,7 @@ public final class Filters {
     REFUSES_SENDERS,
     /** A rule for frames that leave may match either of their ports. */
     PORTS,
-    /** A rule may match something that a reply does not show about its request. */
+    /** A rule {@link OneSidedFields#mayNeedTracking}. */
     ONE_SIDED,
     /** A rule has the action allow-related. */
     STATEFUL,
@@ -85,7 +76,7 @@ public final class Filters {
       if (set == RuleSet.LEAVING && WrittenMatch.namesPorts(match)) {
         traits.add(Trait.PORTS);
       }
-      if (ONE_SIDED.matcher(match).find() || Templates.isMatch(match)) {
+      if (OneSidedFields.mayNeedTracking(row)) {
         traits.add(Trait.ONE_SIDED);
       }
       FunctionGroups.of(row).ifPresent(group -> traits.add(Trait.FUNCTIONS));

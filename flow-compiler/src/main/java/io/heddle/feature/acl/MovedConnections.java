@@ -89,8 +89,8 @@ public final class MovedConnections {
 
   /** Emits the flows of a moved port with a zone. */
   static void emitPort(Port port, Filter filter, Layer layer, Emission.Sink out) {
-    // A reply does not show what such rules ask about its request, or where they sent it.
-    if (filter.traits().contains(Trait.ONE_SIDED) || filter.traits().contains(Trait.FUNCTIONS)) {
+    // A reply does not show where such rules sent its request.
+    if (filter.traits().contains(Trait.FUNCTIONS)) {
       return;
     }
     var here = Match.of(Field.DATAPATH, port.datapath());

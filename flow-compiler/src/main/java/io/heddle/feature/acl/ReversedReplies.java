@@ -116,14 +116,10 @@ final class ReversedReplies {
       Filter filter, boolean physical, Match here, Layer layer, Emission.Sink out) {
     var traits = filter.traits();
     var reversed = here.and(REVERSED);
-    boolean oneSided = traits.contains(Trait.ONE_SIDED);
+
     boolean inport = traits.contains(Trait.INPORT);
-    if (oneSided) {
-      out.flow(
-          layer, Flow.of(Table.SWITCH_IN_STATELESS, StatelessBands.REFUSED_REVERSED, reversed));
-    }
-    if (oneSided || (inport && (physical || traits.contains(Trait.FUNCTIONS)))) {
-      // With inport: requests may come by another port than that of their sender.
+    if (inport && (physical || traits.contains(Trait.FUNCTIONS))) {
+      // Requests may come by another port than that of their sender.
       out.flow(
           layer, Flow.of(Table.SWITCH_OUT_STATELESS, StatelessBands.REFUSED_REVERSED, reversed));
     } else if (inport) {

@@ -1,7 +1,9 @@
 package io.heddle.feature.acl;
 
+import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.feature.acl.Filters.Filter;
+import io.heddle.framework.expression.Expression;
 import io.heddle.framework.flow.Action;
 import io.heddle.framework.flow.Bits;
 import io.heddle.framework.flow.ConnectionState;
@@ -18,12 +20,20 @@ import io.heddle.framework.pipeline.UntrackedGroups;
 import io.heddle.framework.plan.Emission;
 import io.heddle.framework.plan.Layer;
 import io.heddle.framework.rule.GroupFlags;
+import io.heddle.framework.rule.PortTerms;
+import io.heddle.framework.rule.RuleSet;
+import io.heddle.framework.rule.WrittenMatch;
+import io.heddle.framework.topology.PortGroups;
 import io.heddle.framework.topology.Topology.Port;
 import io.heddle.framework.topology.WideGroup;
 import io.heddle.model.problem.Impact;
+import io.heddle.v1.Acl;
 import io.heddle.v1.PortGroup;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Stream;
 
 /**
  * Lets the TCP and UDP of {@link UntrackedGroups} skip connection tracking. The rules then judge
@@ -47,9 +57,43 @@ final class UntrackedPorts {
     return filter.has(Need.TRACKING)
         && !filter.has(Need.CONNECTION_STATES)
         && !filter.has(Need.SERVICES_WITHOUT_PORT)
-        && !filter.traits().contains(Filters.Trait.ONE_SIDED)
         && !filter.traits().contains(Filters.Trait.FUNCTIONS)
-        && UntrackedGroups.cover(port.groups(), network);
+        && UntrackedGroups.cover(port.groups(), network)
+        && !(filter.traits().contains(Filters.Trait.ONE_SIDED)
+            && network.ask(new HasTrackingRule(port.logicalSwitch(), port.groups())));
+  }
+
+  /** Whether a rule for the TCP or UDP of these ports {@link OneSidedFields#mayNeedTracking}. */
+  private record HasTrackingRule(UUID logicalSwitch, List<UUID> groups) implements Query<Boolean> {
+    @Override
+    public Boolean answer(Reads network) {
+      var ofGroups =
+          network.related(PortGroups.GROUPS_IN, logicalSwitch).stream()
+              .flatMap(group -> ofGroup(group, network));
+      return Stream.concat(rules("switches", logicalSwitch, network), ofGroups)
+          .anyMatch(acl -> match(acl, network).map(OneSidedFields::selectTransport).orElse(true));
+    }
+
+    private Stream<Acl> ofGroup(UUID group, Reads network) {
+      var name = network.get(PortGroup.class, group).orElseThrow().getName();
+      return rules("port_groups", group, network)
+          .filter(
+              acl ->
+                  groups.contains(group)
+                      || match(acl, network).stream()
+                          .noneMatch(match -> PortTerms.confined(match, RuleSet.of(acl), name)));
+    }
+
+    private static Stream<Acl> rules(String column, UUID owner, Reads network) {
+      return network
+          .values(Acl.class, column, owner.toString())
+          .filter(OneSidedFields::mayNeedTracking);
+    }
+
+    /** Empty if it has variables. */
+    private static Optional<Expression> match(Acl acl, Reads network) {
+      return WrittenMatch.of(acl.getMatch(), Optional.empty(), network).superset();
+    }
   }
 
   private static Match sameGroups(Port port, Filter filter) {

@@ -52,6 +52,20 @@ public final class Superset {
     return replaced(expression, false, selected, compare -> new Constant(true));
   }
 
+  /** Whether packets can match, with some members of its sets and on some chassis. */
+  public static boolean canMatch(Expression expression) {
+    var open =
+        without(
+            expression,
+            (compare, equal) ->
+                !compare.values().stream().allMatch(Value.Number.class::isInstance));
+    try {
+      return !open.residents().isEmpty() || !open.products(new AnyNames()).isEmpty();
+    } catch (BadExpression e) {
+      return true;
+    }
+  }
+
   private static Expression replaced(
       Expression expression,
       boolean negated,
