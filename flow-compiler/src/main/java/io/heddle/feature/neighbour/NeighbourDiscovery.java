@@ -139,6 +139,8 @@ public final class NeighbourDiscovery implements PacketInHandler {
               var neighbour = NeighbourFrames.nexthop(link.name(), packet);
               var held = new Held(chassis, packet);
               perform(table.wanted(link.router(), neighbour, held, scheduler.nanos()));
+              RouterMacs.of(neighbour, store.snapshot())
+                  .ifPresent(mac -> learnAndReport(neighbour, mac));
             });
   }
 

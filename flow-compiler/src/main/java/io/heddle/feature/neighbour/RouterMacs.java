@@ -4,17 +4,23 @@ import io.heddle.feature.neighbour.Links.Link;
 import io.heddle.feature.neighbour.NeighbourMacs.Neighbour;
 import io.heddle.framework.rule.Templates;
 import io.heddle.framework.topology.Presence;
+import io.heddle.model.gateway.AnnouncedAddresses;
+import io.heddle.model.gateway.FloatingIps;
 import io.heddle.model.gateway.GatewayChoice;
 import io.heddle.model.gateway.RouterClaims;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
+import io.heddle.model.net.PortAddresses;
 import io.heddle.model.schema.AllRows;
 import io.heddle.model.schema.DerivedIndexes;
+import io.heddle.model.schema.Row;
 import io.heddle.model.schema.SwitchPorts;
 import io.heddle.runtime.Threshold;
 import io.heddle.v1.ChassisTemplateVar;
 import io.heddle.v1.LoadBalancer;
 import io.heddle.v1.LogicalRouterPort;
+import io.heddle.v1.LogicalSwitchPort;
+import io.heddle.v1.Nat;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
@@ -23,8 +29,8 @@ import java.util.stream.Stream;
 
 /**
  * The MAC addresses by which the routers of a switch answer for their addresses. Beyond {@link
- * Presence#KNOWN_ROUTERS}, hosts have no fixed flows for these and ask, so a forged reply would
- * divert the packets between two tenants.
+ * Presence#KNOWN_ROUTERS}, hosts have no fixed flows for these, and the controller resolves them
+ * from the rows. A forged reply must not divert the packets between two tenants.
  */
 final class RouterMacs {
   private final Address address;
@@ -44,6 +50,37 @@ final class RouterMacs {
         .map(in -> new RouterMacs(neighbour.ip(), in, snapshot).all())
         .filter(macs -> !macs.isEmpty() && !macs.contains(mac))
         .isPresent();
+  }
+
+  /**
+   * The MAC address at which a router in such a switch has the address. A routed provider network
+   * carries no reply from that router, but only that of a proxy, or none.
+   */
+  static Optional<Long> of(Neighbour neighbour, AllRows snapshot) {
+    return snapshot
+        .shared(RouterMacs::crowdedSwitch, neighbour.routerPort())
+        .flatMap(in -> new RouterMacs(neighbour.ip(), in, snapshot).current());
+  }
+
+  private Optional<Long> current() {
+    var claims = RouterClaims.of(logicalSwitch, address, snapshot);
+    if (claims.isEmpty()) {
+      return all().stream().sorted().findFirst();
+    }
+    var link = snapshot.get(LogicalSwitchPort.class, claims.getFirst().port()).orElseThrow();
+    var port =
+        snapshot
+            .byName(LogicalRouterPort.class, AnnouncedAddresses.end(link).orElseThrow())
+            .orElseThrow();
+    boolean central =
+        GatewayChoice.ofRouter(UUID.fromString(port.getLogicalRouter()), snapshot).isPresent();
+    var floating =
+        snapshot.rows(Nat.class, DerivedIndexes.ADDRESS, address.toString()).stream()
+            .filter(nat -> nat.as(Nat.class).getRoutersList().contains(port.getLogicalRouter()))
+            .filter(nat -> !central && !FloatingIps.isAtGateway(nat, link, snapshot))
+            .min(Row.OLDEST_FIRST)
+            .map(nat -> nat.as(Nat.class).getExternalMac());
+    return Optional.of(PortAddresses.macBits(floating.orElse(port.getMac())));
   }
 
   private static Optional<UUID> crowdedSwitch(String routerPort, AllRows rows) {

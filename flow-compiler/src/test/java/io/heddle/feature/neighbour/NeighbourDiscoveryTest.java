@@ -33,6 +33,7 @@ import io.heddle.v1.GatewayChassis;
 import io.heddle.v1.LoadBalancer;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
+import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.MacBinding;
 import io.heddle.v1.Nat;
@@ -176,15 +177,7 @@ class NeighbourDiscoveryTest {
     for (int n = 1; n <= Presence.KNOWN_ROUTERS; n++) {
       addRouter(n);
     }
-    host.commit(
-        Edit.put(
-            Nat.newBuilder()
-                .addRouters("other1")
-                .setType("dnat_and_snat")
-                .setExternalIp("10.0.0.200")
-                .setExternalMac("0e:00:00:00:02:00")
-                .setLogicalIp("10.1.0.2")
-                .build()));
+    addFloatingIp("");
     want(ip);
     injection();
     answer(ip, "0c:66");
@@ -196,6 +189,48 @@ class NeighbourDiscoveryTest {
     time.runFor(Duration.ofSeconds(5));
     answer(ip, "0c:66");
     time.runFor(Duration.ofSeconds(5));
+    assertEquals(List.of(mac), rows().stream().map(MacBinding::getMac).toList());
+  }
+
+  private void addFloatingIp(String portType) {
+    host.commit(
+        Edit.put(LogicalSwitch.newBuilder().setName("inside").build()),
+        Edit.put(
+            LogicalSwitchPort.newBuilder()
+                .setName("vm")
+                .setLogicalSwitch("inside")
+                .setType(portType)
+                .build()),
+        Edit.put(
+            Nat.newBuilder()
+                .addRouters("other1")
+                .setType("dnat_and_snat")
+                .setExternalIp("10.0.0.200")
+                .setExternalMac("0e:00:00:00:02:00")
+                .setLogicalIp("10.1.0.2")
+                .setLogicalPort("vm")
+                .build()));
+  }
+
+  /** A routed provider network carries no reply of the router. */
+  @ParameterizedTest
+  @CsvSource({
+    "10.0.0.101, '', 0e:00:00:00:01:01",
+    "10.0.0.200, '', 0e:00:00:00:02:00",
+    "10.0.0.200, external, 0e:00:00:00:01:01"
+  })
+  void amongManyRoutersTheRowsResolveAnotherRouter(String ip, String portType, String mac) {
+    for (int n = 1; n <= Presence.KNOWN_ROUTERS; n++) {
+      addRouter(n);
+    }
+    addFloatingIp(portType);
+    want(ip);
+    injection();
+    assertEquals(
+        text(
+            Table.SWITCH_IN_CLASSIFY, "eth 0e:01 > " + mac + " ip 10.9.9.9 > " + ip + " icmp echo"),
+        next());
+    time.runFor(Duration.ofMinutes(1));
     assertEquals(List.of(mac), rows().stream().map(MacBinding::getMac).toList());
   }
 
@@ -216,9 +251,7 @@ class NeighbourDiscoveryTest {
     want("10.0.0.99");
     answer("10.0.0.99", "0c:99");
     time.runFor(Duration.ofSeconds(1));
-    assertEquals(List.of(), rows());
-    answer("10.0.0.99", "0e:00:00:00:01:01");
-    time.eventually("the router's reply is written", () -> rows().size() == 1);
+    assertEquals(List.of("0e:00:00:00:01:01"), rows().stream().map(MacBinding::getMac).toList());
   }
 
   private void addRouter(int n) {
