@@ -9,6 +9,7 @@ import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
 import io.heddle.framework.pipeline.ProviderAddresses;
+import io.heddle.framework.pipeline.SharedNetworks;
 import io.heddle.framework.topology.Addressing.Claim;
 import io.heddle.framework.topology.Addressing.Mac;
 import io.heddle.framework.topology.Addressing.SwitchAddress;
@@ -66,7 +67,10 @@ final class AnnouncedPorts {
 
   private final LiveQuery<UUID, Set<Announcement>> byPort =
       new LiveQuery<>(
-          "address announcements", Domain.portsOf(UPLINKS), AnnouncedPorts::ofPort, LISTED);
+          "address announcements",
+          Domain.portsOf(UPLINKS),
+          AnnouncedPorts::ofPort,
+          Relation.all(List.of(LISTED), SharedNetworks.RELATIONS).toArray(Relation<?, ?>[]::new));
   private final SetMultimap<UUID, Announcement> byChassis = LinkedHashMultimap.create();
   private Snapshot snapshot = Snapshot.empty();
 
@@ -135,6 +139,10 @@ final class AnnouncedPorts {
     var ip = one.ip().filter(address -> !address.isIpv6LinkLocal());
     var listedIp = ip.flatMap(address -> rows.first(LISTED, new SwitchAddress(in, address)));
     if (!one.ofVm() && ip.filter(own -> RouterClaims.isInvalid(in, self, own, rows)).isPresent()) {
+      return false;
+    }
+    if (Stream.concat(Stream.of(Address.mac(one.mac())), ip.stream())
+        .anyMatch(address -> SharedNetworks.rival(self, in, address, rows).isPresent())) {
       return false;
     }
     if (listed.isEmpty()

@@ -31,6 +31,7 @@ import java.util.stream.Stream;
  * Decides conflicts in switches with a physical network, which tenants share. There the oldest
  * claim to an address wins, whether it is a port's or one of {@link RouterClaims}. Each method
  * returns the rival: the switch port that has the address instead of the one that is asked about.
+ * It may be in another switch of the same network ({@link SharedNetworks}).
  */
 public final class ProviderAddresses {
   private ProviderAddresses() {}
@@ -68,7 +69,8 @@ public final class ProviderAddresses {
                       || row.containsOptions("dnat_force_snat_ip")),
           (router, network) -> List.of(new Pair<>(new Domain.Once(), true)));
 
-  public static final List<Relation<?, ?>> RELATIONS = List.of(SHARED, BALANCERS, FORCED);
+  public static final List<Relation<?, ?>> RELATIONS =
+      Relation.all(List.of(SHARED, BALANCERS, FORCED), SharedNetworks.RELATIONS);
 
   /** Whether a switch has a physical network. */
   public static boolean applies(UUID logicalSwitch, Reads network) {
@@ -81,6 +83,22 @@ public final class ProviderAddresses {
     if (ip.isIpv6LinkLocal() || !applies(in, network)) {
       return Optional.empty();
     }
+    return inSwitch(port, ip, network).or(() -> inOtherSwitch(port, ip, network));
+  }
+
+  public static Optional<Port> rival(Port port, long mac, Reads network) {
+    return applies(port.logicalSwitch(), network)
+        ? inSwitch(port, mac, network).or(() -> inOtherSwitch(port, Address.mac(mac), network))
+        : Optional.empty();
+  }
+
+  private static Optional<Port> inOtherSwitch(Port port, Address address, Reads network) {
+    return SharedNetworks.rival(port.uuid(), port.logicalSwitch(), address, network)
+        .flatMap(uuid -> network.ask(new Topology.PortOf(uuid)));
+  }
+
+  private static Optional<Port> inSwitch(Port port, Address ip, Reads network) {
+    var in = port.logicalSwitch();
     var listed = network.first(Addressing.PORTS_WITH_IP, new SwitchAddress(in, ip));
     if (isOnlyRouter(port, listed, network)) {
       return Optional.empty();
@@ -92,10 +110,7 @@ public final class ProviderAddresses {
             .flatMap(uuid -> network.ask(new Topology.PortOf(uuid)));
   }
 
-  public static Optional<Port> rival(Port port, long address, Reads network) {
-    if (!applies(port.logicalSwitch(), network)) {
-      return Optional.empty();
-    }
+  private static Optional<Port> inSwitch(Port port, long address, Reads network) {
     var mac = new Mac(port.logicalSwitch(), address);
     var listed = network.first(Addressing.PORTS_WITH_MAC, mac);
     var nats = RouterClaims.floating(address, network);

@@ -1,6 +1,7 @@
 package io.heddle.model.allocation;
 
 import com.google.protobuf.Message;
+import io.heddle.model.host.ProviderPort;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
 import io.heddle.model.schema.AllRows;
@@ -108,7 +109,8 @@ public record AddressClaims(PendingTransaction draft, AllRows before, long revis
         var was = (LogicalSwitchPort) old;
         boolean joins =
             (was.hasEnabled() && !was.getEnabled() && (!port.hasEnabled() || port.getEnabled()))
-                || !was.getLogicalSwitch().equals(port.getLogicalSwitch());
+                || !was.getLogicalSwitch().equals(port.getLogicalSwitch())
+                || (ProviderPort.is(port) && !segment(was).equals(segment(port)));
         edit(now, was.getAddressesList(), port.getAddressesList(), joins);
       }
       case LogicalRouterPort port -> {
@@ -124,6 +126,11 @@ public record AddressClaims(PendingTransaction draft, AllRows before, long revis
       case LoadBalancer balancer -> compareVips((LoadBalancer) old, balancer, now);
       default -> {}
     }
+  }
+
+  /** The physical network and the VLAN into which a port brings the addresses of its switch. */
+  private static List<Object> segment(LogicalSwitchPort port) {
+    return List.of(port.getType(), port.getOptionsOrDefault("network_name", ""), port.getTag());
   }
 
   /** A load balancer may get thousands of VIPs one by one, so only those in use are recorded. */

@@ -330,7 +330,8 @@ public final class RouterClaims {
         .noneMatch(row -> !gateway || isNear(row.as(LogicalRouterPort.class), ip));
   }
 
-  private static boolean isNear(LogicalRouterPort port, Address ip) {
+  /** Whether an address is in a network of the port. */
+  public static boolean isNear(LogicalRouterPort port, Address ip) {
     return port.getNetworksList().stream().anyMatch(text -> Prefix.of(text).contains(ip));
   }
 }
