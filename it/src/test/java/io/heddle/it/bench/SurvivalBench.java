@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Counts the connections that survive each {@link Event}, of 432, under Heddle as distributed and
  * then under OVN. The properties {@code heddle.bench.*} choose the {@code events}, the IP {@code
  * versions} and the {@code sides}, as lists with commas, and the number of Heddle's {@code
- * members}.
+ * members}. {@code incus=true} adds the base rules of Incus.
  */
 class SurvivalBench {
   private static final Duration LIMIT = Duration.ofSeconds(15);
@@ -115,6 +115,9 @@ class SurvivalBench {
             host.apply("hv3", "192.0.2.5"));
     var versions = chosen("versions", Addresses.class, List.of(Addresses.IPV4));
     var network = new SurvivalNetwork(lab, northbound, hosts, versions);
+    if (Boolean.getBoolean("heddle.bench.incus")) {
+      network.addBaseRulesOfIncus();
+    }
     api.ifPresent(network.gateways()::useApi);
     var conversations = new Conversations(network, folder, EACH);
     for (var event : chosen("events", Event.class, List.of(Event.values()))) {

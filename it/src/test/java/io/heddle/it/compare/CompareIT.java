@@ -7,12 +7,14 @@ import static org.junit.jupiter.api.Assertions.fail;
 import com.google.common.io.Resources;
 import io.heddle.it.oracle.Oracle;
 import io.heddle.it.packets.SwitchPool;
+import io.heddle.model.Depth;
 import io.heddle.model.Rotation;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -27,6 +29,9 @@ import org.junit.jupiter.api.TestFactory;
 class CompareIT {
   /** A network whose differences all have reasons. */
   private static final long KEPT = 1035;
+
+  /** Neutron with distributed floating IPs, and few routers. */
+  private static final long KEPT_CLOUD = 12;
 
   /** Shrinking takes minutes for each difference. */
   private static final boolean SHRINKS = Boolean.getBoolean("compare.shrinks");
@@ -49,6 +54,18 @@ class CompareIT {
   Stream<DynamicTest> networks() {
     return Rotation.seeds("CompareIT", 0, KEPT)
         .mapToObj(seed -> DynamicTest.dynamicTest("seed " + seed, () -> compare(seed)));
+  }
+
+  /** CI takes a cloud of Neutron, and {@code make compare} one for each of its seeds. */
+  @TestFactory
+  Stream<DynamicTest> platforms() {
+    return Rotation.seeds("CompareIT#platforms", Depth.choose(0, 0, 8), KEPT_CLOUD)
+        .mapToObj(seed -> DynamicTest.dynamicTest("cloud " + seed, () -> comparePlatform(seed)));
+  }
+
+  private static void comparePlatform(long seed) throws Exception {
+    assertEquals(Optional.empty(), PlatformPlay.underOvn(seed, switches), "under OVN");
+    assertEquals(Optional.empty(), PlatformPlay.underHeddle(seed).fault(), "under Heddle");
   }
 
   @Test

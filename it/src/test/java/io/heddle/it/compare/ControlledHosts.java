@@ -5,12 +5,14 @@ import io.heddle.analysis.trace.TracedNetwork;
 import io.heddle.feature.announcement.AddressAnnouncements;
 import io.heddle.feature.dns.DnsQueries;
 import io.heddle.feature.neighbour.MacBindings;
+import io.heddle.feature.virtual.VirtualAddresses;
 import io.heddle.framework.flow.Stage;
 import io.heddle.framework.packet.Packet;
 import io.heddle.framework.punt.Injection;
 import io.heddle.framework.punt.Injector;
 import io.heddle.framework.punt.PacketInDispatcher;
 import io.heddle.framework.punt.PuntedPacket;
+import io.heddle.it.OverlappingRules;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.activity.LossyTunnels;
 import io.heddle.model.cluster.MemberMessenger;
@@ -20,6 +22,7 @@ import io.heddle.model.state.Change;
 import io.heddle.packets.Injected;
 import io.heddle.packets.TestScene;
 import io.heddle.runtime.VirtualTime;
+import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.MacBinding;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -31,9 +34,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Traced hosts whose controller announces addresses, resolves next hops and sends the heartbeats
- * for DNS, with the real handlers in virtual time. Its packets and rows are in the packet file too,
- * so a replay needs no such controller.
+ * Traced hosts whose controller announces addresses, resolves next hops, follows VIPs and sends the
+ * heartbeats for DNS, with the real handlers in virtual time. Its packets and rows are in the
+ * packet file too, so a replay needs no such controller.
  */
 final class ControlledHosts implements Surroundings.Hosts, TestScene.Witness, AutoCloseable {
   /** Longer than all announcements of a new address. */
@@ -55,7 +58,11 @@ final class ControlledHosts implements Surroundings.Hosts, TestScene.Witness, Au
 
   ControlledHosts() {
     var handlers =
-        Stream.of(new AddressAnnouncements(), new MacBindings(), new DnsQueries())
+        Stream.of(
+                new AddressAnnouncements(),
+                new MacBindings(),
+                new DnsQueries(),
+                new VirtualAddresses())
             .flatMap(feature -> feature.packetIns().stream())
             .filter(handler -> !handler.replies())
             .toList();
@@ -103,6 +110,15 @@ final class ControlledHosts implements Surroundings.Hosts, TestScene.Witness, Au
   }
 
   private void written(Change change) {
+    if (!editing && change.kind().type() == LogicalSwitchPort.class) {
+      var port = change.after().orElseThrow().as(LogicalSwitchPort.class);
+      lines()
+          .add(
+              "set LogicalSwitchPort "
+                  + port.getName()
+                  + " virtual_parent="
+                  + port.getVirtualParent());
+    }
     if (editing || change.kind().type() != MacBinding.class) {
       return;
     }
@@ -120,6 +136,11 @@ final class ControlledHosts implements Surroundings.Hosts, TestScene.Witness, Au
   @Override
   public List<String> with(String port) {
     return traced.with(port);
+  }
+
+  @Override
+  public List<String> uplinks(String port) {
+    return traced.uplinks(port);
   }
 
   @Override
@@ -155,6 +176,11 @@ final class ControlledHosts implements Surroundings.Hosts, TestScene.Witness, Au
   @Override
   public void injected(TestScene in, TracedNetwork.Host host, Injection injection, Trace trace) {
     punt(trace);
+  }
+
+  @Override
+  public boolean isHarmless(Trace.Looked ambiguous) {
+    return new OverlappingRules().isHarmless(ambiguous);
   }
 
   private void punt(Trace trace) {

@@ -30,8 +30,9 @@ final class Draft {
    * A switch with a physical network.
    *
    * @param far the subnet behind its router
+   * @param vlan 0 for untagged frames
    */
-  record ProviderNetwork(String name, Subnet subnet, Subnet far, Machine router) {}
+  record ProviderNetwork(String name, Subnet subnet, Subnet far, Machine router, int vlan) {}
 
   /** A switch of VMs. Its router has the first address. */
   record Segment(String name, Subnet subnet, String routerPort, boolean vlan) {}

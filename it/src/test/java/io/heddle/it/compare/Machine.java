@@ -39,6 +39,16 @@ record Machine(
     return machine;
   }
 
+  /** The first interface of a physical network. Others add a dot and a word to its name. */
+  static String network(String port) {
+    return port.startsWith(UPLINK) ? port.split("\\.", 2)[0] : port;
+  }
+
+  /** Whether it has an address in its own subnet. */
+  boolean answersFor(String ip) {
+    return addresses.contains(ip) && nextHop(ip).equals(Optional.of(ip));
+  }
+
   boolean isOutside() {
     return port.startsWith(UPLINK);
   }

@@ -27,6 +27,9 @@ record Neighbourhood(long seed, boolean lowered, List<Machine> machines, List<Ac
   /** The percentage of networks with more than 32 routers, among those with usual thresholds. */
   private static final int CROWDED = 8;
 
+  /** The percentage of networks that also have the cloud of a platform. */
+  private static final int WITH_PLATFORM = 50;
+
   /**
    * A part of the story.
    *
@@ -70,7 +73,11 @@ record Neighbourhood(long seed, boolean lowered, List<Machine> machines, List<Ac
     RandomTopology.addTo(draft);
     draft.tenants.forEach(tenant -> Trial.addFeature(draft, tenant));
     var story = new Misdeeds(draft, draft.chance(55) ? Family.IPV4 : Family.IPV6);
-    return new Neighbourhood(seed, lowered, draft.machines, story.acts(crowded));
+    var acts = story.acts(crowded);
+    if (draft.chance(WITH_PLATFORM)) {
+      acts = PlatformBystanders.among(acts, seed, draft);
+    }
+    return new Neighbourhood(seed, lowered, draft.machines, acts);
   }
 
   Verdict judge() {

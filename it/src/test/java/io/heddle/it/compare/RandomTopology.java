@@ -66,7 +66,7 @@ final class RandomTopology {
       mapped.add(name);
     }
     draft.machines.add(router);
-    draft.providers.add(new ProviderNetwork(name, subnet, far, router));
+    draft.providers.add(new ProviderNetwork(name, subnet, far, router, vlan));
     if (draft.chance(40)) {
       draft.vms.add(vm(name, subnet, 10, Draft.UPSTREAM, Optional.empty(), true));
     }

@@ -30,6 +30,11 @@ final class Surroundings {
     /** The names of those that have this interface. */
     List<String> with(String port);
 
+    /** The interfaces into the same physical network as this one, itself included. */
+    default List<String> uplinks(String port) {
+      return List.of(port);
+    }
+
     List<String> send(String host, String port, Packet packet);
 
     /** What leaves when the implementation's controllers have handled all packets. */
@@ -47,7 +52,11 @@ final class Surroundings {
    *
    * @param host empty for a machine in the physical network
    */
-  private record Frame(Optional<String> host, String port, Packet packet) {}
+  private record Frame(Optional<String> host, String port, Packet packet) {
+    boolean isAt(String otherHost, String otherPort) {
+      return host.equals(Optional.of(otherHost)) && port.equals(otherPort);
+    }
+  }
 
   private final Hosts hosts;
   private final List<Machine> machines;
@@ -55,7 +64,7 @@ final class Surroundings {
   private final Deque<Arrival> arrived = new ArrayDeque<>();
 
   /** By physical network and MAC address. */
-  private final Map<List<String>, Optional<String>> senders = new HashMap<>();
+  private final Map<List<String>, Frame> senders = new HashMap<>();
 
   /** By machine and IP address. */
   private final Map<List<String>, String> neighbours = new HashMap<>();
@@ -221,7 +230,7 @@ final class Surroundings {
       }
       if (frame.host().isPresent()) {
         machines.stream()
-            .filter(machine -> machine.port().equals(frame.port()))
+            .filter(machine -> machine.port().equals(Machine.network(frame.port())))
             .forEach(machine -> receive(machine, frame.packet()));
       }
     }
@@ -230,15 +239,19 @@ final class Surroundings {
   /** Passes a frame to the hosts in its physical network. */
   private void forward(Frame frame) {
     var packet = frame.packet();
-    senders.put(List.of(frame.port(), mac(packet, Field.ETH_SRC)), frame.host());
+    var network = Machine.network(frame.port());
+    senders.put(List.of(network, mac(packet, Field.ETH_SRC)), frame);
     var to = mac(packet, Field.ETH_DST);
-    if (machines.stream().anyMatch(m -> m.port().equals(frame.port()) && m.mac().equals(to))) {
+    if (machines.stream().anyMatch(m -> m.port().equals(network) && m.mac().equals(to))) {
       return;
     }
-    var known = senders.getOrDefault(List.of(frame.port(), to), Optional.empty());
-    for (var host : hosts.with(frame.port())) {
-      if (!frame.host().equals(Optional.of(host)) && known.orElse(host).equals(host)) {
-        leave(hosts.send(host, frame.port(), packet));
+    var known =
+        Optional.ofNullable(senders.get(List.of(network, to))).filter(f -> f.host().isPresent());
+    for (var port : hosts.uplinks(network)) {
+      for (var host : hosts.with(port)) {
+        if (!frame.isAt(host, port) && known.map(last -> last.isAt(host, port)).orElse(true)) {
+          leave(hosts.send(host, port, packet));
+        }
       }
     }
   }
@@ -285,7 +298,7 @@ final class Surroundings {
       if (own) {
         neighbours.put(List.of(machine.name(), sender), mac);
       }
-    } else if (target.equals(machine.address(Family.IPV4))) {
+    } else if (machine.answersFor(target)) {
       transmit(machine, mac, "arp reply " + target + " is-at " + machine.mac() + " to " + sender);
     }
   }

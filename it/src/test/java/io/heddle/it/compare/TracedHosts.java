@@ -6,6 +6,7 @@ import io.heddle.framework.packet.Packet;
 import io.heddle.packets.TestScene;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Heddle's hosts in a scene. All that they do is kept as the lines of a packet file. */
 final class TracedHosts implements Surroundings.Hosts {
@@ -47,6 +48,18 @@ final class TracedHosts implements Surroundings.Hosts {
                     .anyMatch(
                         wire -> wire instanceof Wire.Interface one && one.name().equals(port)))
         .map(TracedNetwork.Host::name)
+        .sorted()
+        .toList();
+  }
+
+  @Override
+  public List<String> uplinks(String port) {
+    return scene.fabric().hosts().stream()
+        .flatMap(host -> host.wires().values().stream())
+        .flatMap(
+            wire -> wire instanceof Wire.Interface one ? Stream.of(one.name()) : Stream.empty())
+        .filter(name -> Machine.network(name).equals(port))
+        .distinct()
         .sorted()
         .toList();
   }

@@ -43,9 +43,6 @@ public record Cloud(
   /** The port of the backends of load balancers. */
   public static final int BACKEND = 8081;
 
-  /** Clients must use ports from this one up to 60,999, or SNAT changes them. */
-  public static final int FIRST_CLIENT_PORT = 32_768;
-
   /** An IPv4 network of 256 addresses and an IPv6 network, by the beginnings of their addresses. */
   public record Net(String ipv4, String ipv6) {
     public String ip(boolean six, int number) {

@@ -10,7 +10,8 @@ import java.util.List;
 
 /**
  * A cluster of ovn-kubernetes with shared gateways. Each node has a switch for its pods, and a
- * gateway router with its own external switch. It has a service and a network policy.
+ * gateway router with its own external switch. It has a service and a network policy. Its NAT rows
+ * lack the port range of the real ones, with which switches choose source ports at random.
  */
 final class KubernetesShape {
   private static final String CLUSTER = "kc";
@@ -132,11 +133,7 @@ final class KubernetesShape {
       sketch.route(CLUSTER, join, join, "");
       for (var logical : List.of(pods(six), join)) {
         sketch.nat(
-            name,
-            "snat",
-            PROVIDER.ip(six, node.outer()),
-            logical,
-            " external_port_range=32768-60999 options.stateless=false");
+            name, "snat", PROVIDER.ip(six, node.outer()), logical, " options.stateless=false");
       }
     }
   }

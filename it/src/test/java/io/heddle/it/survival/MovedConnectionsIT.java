@@ -41,6 +41,7 @@ class MovedConnectionsIT {
       var northbound = "tcp:127.0.0.1:" + ports.northbound();
       var network =
           new SurvivalNetwork(lab, northbound, hosts.apply(lab), List.of(Addresses.values()));
+      network.addBaseRulesOfIncus();
       var result =
           new Conversations(network, folder, EACH)
               .across(Event.RESTRICTED_MOVE, PATIENCE, now -> lostTcp(now).isEmpty());

@@ -4,6 +4,7 @@ import io.heddle.it.lab.Command;
 import io.heddle.it.lab.Host;
 import io.heddle.it.lab.Lab;
 import io.heddle.it.lab.Vm;
+import io.heddle.it.platform.IncusShape;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -137,6 +138,13 @@ public final class SurvivalNetwork {
   public void restrictEgress(boolean restricted) {
     var rule = "g from-lport 1002 " + word(ALL_EGRESS);
     nbctl(restricted ? "acl-del " + rule : "--may-exist acl-add " + rule + " allow-related");
+    sync();
+  }
+
+  /** Adds the ACLs that Incus gives each network. They match ip.ttl and tcp.flags. */
+  public void addBaseRulesOfIncus() {
+    IncusShape.BASE_RULES.forEach(
+        match -> nbctl("acl-add s to-lport 1002 " + word(match) + " allow"));
     sync();
   }
 
