@@ -6,8 +6,10 @@ import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Reads the text of a match and evaluates it for one frame on the way. It shares no code with the
@@ -36,6 +38,9 @@ final class MatchText {
   private final boolean drops;
   private int next;
 
+  /** What comparisons of the fields that a reply does not show yield; empty for other frames. */
+  private Optional<Boolean> unseen = Optional.empty();
+
   private MatchText(String text, Map<String, String> fields, Surroundings around, boolean drops) {
     TOKEN.matcher(text).results().forEach(token -> tokens.add(token.group()));
     if (!String.join("", tokens).equals(text.replace(" ", ""))) {
@@ -46,9 +51,27 @@ final class MatchText {
     this.drops = drops;
   }
 
+  /** Whether a match asks for something that a reply does not show about its request. */
+  static boolean isOneSided(String text) {
+    return Stream.of("ip.ttl", "ip.dscp", "tcp.flags").anyMatch(text::contains);
+  }
+
   static boolean holds(
       String text, Map<String, String> fields, Surroundings around, boolean drops) {
+    return holds(text, fields, around, drops, Optional.empty());
+  }
+
+  /**
+   * @param unseen for a reversed reply, whether comparisons of one-sided fields count for the match
+   */
+  static boolean holds(
+      String text,
+      Map<String, String> fields,
+      Surroundings around,
+      boolean drops,
+      Optional<Boolean> unseen) {
     var reader = new MatchText(text, fields, around, drops);
+    reader.unseen = unseen;
     var truth = reader.any();
     if (reader.next != reader.tokens.size()) {
       throw new IllegalArgumentException("unexpected " + reader.token() + " in " + text);
@@ -88,7 +111,10 @@ final class MatchText {
 
   private Truth one() {
     if (take("!")) {
-      return one().not();
+      unseen = unseen.map(value -> !value);
+      var operand = one();
+      unseen = unseen.map(value -> !value);
+      return operand.not();
     }
     if (take("(")) {
       var inside = any();
@@ -102,7 +128,11 @@ final class MatchText {
     if (word.equals("inport") || word.equals("outport")) {
       return port(word.equals("inport") ? around.inport() : around.outport());
     }
-    return token().matches("[=!<>]=|[<>]|\\[.*") ? field(word) : Truth.of(predicate(word));
+    if (!token().matches("[=!<>]=|[<>]|\\[.*")) {
+      return Truth.of(predicate(word));
+    }
+    var truth = field(word);
+    return isOneSided(word) && truth != Truth.UNKNOWN ? unseen.map(Truth::of).orElse(truth) : truth;
   }
 
   /** A range of numbers, such as {@code 1 < tcp.dst <= 9}. */

@@ -189,7 +189,7 @@ final class Verdicts {
   /** Whether the rules accept a reply as a request. It gets no answer if they reject it. */
   private boolean acceptsReversed(List<Rule> rules, Passage passage, Frame reply) {
     var conversation = reply.conversation().orElseThrow();
-    if (conversation.protocol().equals("icmp") || rules.stream().anyMatch(Verdicts::isOneSided)) {
+    if (conversation.protocol().equals("icmp")) {
       return false;
     }
     var own = passage.end();
@@ -199,19 +199,38 @@ final class Verdicts {
         passage.leaving()
             ? passage(own, false, own, Optional.empty())
             : passage(own, true, sender, Optional.of(own));
-    boolean accepted = decide(rules, other, reply.reversed()).isPresent();
+    var concerned =
+        rules.stream()
+            .filter(rule -> mayConcern(rule, other, reply.reversed()))
+            .map(Verdicts::forReplies);
+    boolean accepted = decide(concerned.toList(), other).isPresent();
     rejected = false;
     return accepted;
   }
 
-  /** Whether a rule asks for something that a reply does not show about its request. */
-  private static boolean isOneSided(Rule rule) {
-    return Stream.of("ip.ttl", "ip.dscp", "tcp.flags").anyMatch(rule.match()::contains);
+  /** A reply does not show some fields of its request, so rules assume the worst about them. */
+  private static boolean mayConcern(Rule rule, Passage passage, Frame reversed) {
+    return rule.leaving() == passage.leaving()
+        && MatchText.holds(
+            rule.text(),
+            reversed.fields(),
+            passage.around(),
+            rule.action().matches("drop|reject"),
+            Optional.of(!rule.action().startsWith("allow")));
+  }
+
+  private static Rule forReplies(Rule rule) {
+    return rule.action().equals("pass") && MatchText.isOneSided(rule.match())
+        ? rule.with(rule.priority(), "drop", rule.match())
+        : rule;
   }
 
   /** What the rule says that accepts a frame; empty if the frame is dropped. */
   private Optional<String> decide(List<Rule> rules, Passage passage, Frame frame) {
-    var concerned = rules.stream().filter(rule -> concerns(rule, passage, frame)).toList();
+    return decide(rules.stream().filter(rule -> concerns(rule, passage, frame)).toList(), passage);
+  }
+
+  private Optional<String> decide(List<Rule> concerned, Passage passage) {
     var first = decide(concerned.stream().filter(rule -> !rule.late()));
     return !passage.leaving() && first.isPresent()
         ? decide(concerned.stream().filter(Rule::late))

@@ -9,6 +9,7 @@ import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
 import io.heddle.framework.expression.Product;
+import io.heddle.framework.expression.Superset;
 import io.heddle.framework.flow.EgressTables.StatelessBands;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Match;
@@ -241,14 +242,15 @@ public final class Acls {
           meaning.verdict() == Verdict.DROP
               || meaning.verdict() == Verdict.PASS
               || written.expression().isEmpty();
+      Superset.Conversion conversion =
+          some -> {
+            var own = ValidPackets.of(terms.checked(some), meaning.verdict(), network);
+            return wide ? WideRules.products(own, network) : names.products(own);
+          };
       return RulePackets.of(
           written.dropping(meaning.verdict() == Verdict.DROP, network),
           meaning.restricts(),
-          some -> {
-            var decided = OneSidedFields.decided(terms.checked(some), refuses);
-            var own = ValidPackets.of(decided, meaning.verdict(), network);
-            return wide ? WideRules.products(own, network) : names.products(own);
-          },
+          some -> OneSidedFields.products(some, refuses, conversion),
           network);
     }
 

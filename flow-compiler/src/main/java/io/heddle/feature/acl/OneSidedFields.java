@@ -1,11 +1,12 @@
 package io.heddle.feature.acl;
 
+import io.heddle.framework.expression.BadExpression;
 import io.heddle.framework.expression.Expression;
 import io.heddle.framework.expression.Expression.All;
-import io.heddle.framework.expression.Expression.Any;
 import io.heddle.framework.expression.Expression.Compare;
 import io.heddle.framework.expression.Expression.Constant;
 import io.heddle.framework.expression.Expression.Not;
+import io.heddle.framework.expression.Product;
 import io.heddle.framework.expression.Relation;
 import io.heddle.framework.expression.Superset;
 import io.heddle.framework.expression.Symbol;
@@ -15,8 +16,10 @@ import io.heddle.framework.flow.Flag;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.rule.Templates;
 import io.heddle.v1.Acl;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
@@ -29,8 +32,8 @@ import java.util.regex.Pattern;
  */
 final class OneSidedFields {
   private static final Pattern OF_CONNECTIONS = Pattern.compile("(?<![\\w$@])ct[._]");
-  private static final Pattern OF_SENDERS =
-      Pattern.compile("ip\\.(ttl|dscp|ecn)|tcp\\.flags|vlan\\.(pcp|tci)|pkt\\.mark");
+  private static final Set<String> OF_SENDERS =
+      Set.of("ip.ttl", "ip.dscp", "ip.ecn", "tcp.flags", "vlan.pcp", "vlan.tci", "pkt.mark");
 
   /** The TCP flags of a client that opens or uses a connection, without and with ECN. */
   private static final List<Integer> REQUEST_FLAGS =
@@ -54,14 +57,20 @@ final class OneSidedFields {
 
   private OneSidedFields() {}
 
-  /** Returns the packets that a rule decides, reversed replies included. */
-  static Expression decided(Expression match, boolean restricts) {
-    if (!match.has(part -> part instanceof Compare compare && isOneSided(compare))) {
-      return match;
+  /** Returns the packets that a rule decides. Reversed replies have products of their own. */
+  static List<Product> products(Expression match, boolean restricts, Superset.Conversion conversion)
+      throws BadExpression {
+    if (!hasAny(match)) {
+      return conversion.products(match);
     }
     var replies = restricts ? possibly(match) : certainly(match);
-    return new Any(
-        List.of(new All(List.of(match, new Not(REVERSED))), new All(List.of(replies, REVERSED))));
+    var all = new ArrayList<>(conversion.products(new All(List.of(match, new Not(REVERSED)))));
+    all.addAll(conversion.products(new All(List.of(replies, REVERSED))));
+    if (all.size() > 1 << Acls.PRODUCT_BITS) {
+      throw new BadExpression(
+          "it has more alternatives than the limit; divide it into several rules");
+    }
+    return all;
   }
 
   /** Whether a flow of such a rule has only reversed replies. */
@@ -78,13 +87,16 @@ final class OneSidedFields {
     var match = row.getMatch();
     return Templates.isMatch(match)
         || OF_CONNECTIONS.matcher(match).find()
-        || (!row.getAction().startsWith("allow") && OF_SENDERS.matcher(match).find());
+        || (!row.getAction().startsWith("allow") && OF_SENDERS.stream().anyMatch(match::contains));
   }
 
   /** Whether a match may select TCP or UDP packets by such a field. */
   static boolean selectTransport(Expression match) {
-    return match.has(part -> part instanceof Compare compare && isOneSided(compare))
-        && Superset.canMatch(new All(List.of(match, TCP_OR_UDP)));
+    return hasAny(match) && Superset.canMatch(new All(List.of(match, TCP_OR_UDP)));
+  }
+
+  private static boolean hasAny(Expression match) {
+    return match.has(part -> part instanceof Compare compare && isOneSided(compare));
   }
 
   private static Expression possibly(Expression match) {
@@ -98,11 +110,11 @@ final class OneSidedFields {
   }
 
   private static boolean isOneSided(Compare compare) {
-    return isOfConnection(compare) || OF_SENDERS.matcher(compare.symbol().name()).matches();
+    return isOfConnection(compare) || OF_SENDERS.contains(compare.symbol().name());
   }
 
   private static boolean isOfConnection(Compare compare) {
-    return OF_CONNECTIONS.matcher(compare.symbol().name()).lookingAt();
+    return compare.symbol().name().startsWith("ct");
   }
 
   /** Rules against port scans name flags that no usual request has. */

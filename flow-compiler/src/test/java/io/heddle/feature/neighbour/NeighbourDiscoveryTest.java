@@ -197,7 +197,7 @@ class NeighbourDiscoveryTest {
         Edit.put(LogicalSwitch.newBuilder().setName("inside").build()),
         Edit.put(
             LogicalSwitchPort.newBuilder()
-                .setName("vm")
+                .setName("floating")
                 .setLogicalSwitch("inside")
                 .setType(portType)
                 .build()),
@@ -208,7 +208,7 @@ class NeighbourDiscoveryTest {
                 .setExternalIp("10.0.0.200")
                 .setExternalMac("0e:00:00:00:02:00")
                 .setLogicalIp("10.1.0.2")
-                .setLogicalPort("vm")
+                .setLogicalPort("floating")
                 .build()));
   }
 
