@@ -33,7 +33,7 @@ final class OvnDialectReplay extends Replay {
           // With redirect-type=bridged, the gateway cannot tell a VM's packets from those outside.
           + "nat-bridged-hairpin.,"
           // The dialect has no marks.
-          + "moved-connections.,"
+          + "moved-connections.,acl-one-sided-others.,"
           // A gateway passes no segments to the former one, and asks no other chassis.
           + "nat-former-gateway.,recovery-,"
           // Hosts learn no MAC addresses from tunnels, and flood instead.

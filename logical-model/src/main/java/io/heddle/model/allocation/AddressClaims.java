@@ -1,7 +1,6 @@
 package io.heddle.model.allocation;
 
 import com.google.protobuf.Message;
-import io.heddle.model.host.ProviderPort;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
 import io.heddle.model.schema.AllRows;
@@ -35,6 +34,8 @@ import java.util.stream.Stream;
 public record AddressClaims(PendingTransaction draft, AllRows before, long revision) {
   /** The key for an edit that renews all claims of a row, such as enabling it. */
   private static final String ALL = "all";
+
+  private static final List<String> UPLINKS = List.of("localnet", "l2gateway");
 
   private static final List<Class<? extends Message>> INDEXED =
       List.of(LoadBalancer.class, Nat.class, LogicalRouterPort.class, LogicalRouter.class);
@@ -110,7 +111,7 @@ public record AddressClaims(PendingTransaction draft, AllRows before, long revis
         boolean joins =
             (was.hasEnabled() && !was.getEnabled() && (!port.hasEnabled() || port.getEnabled()))
                 || !was.getLogicalSwitch().equals(port.getLogicalSwitch())
-                || (ProviderPort.is(port) && !segment(was).equals(segment(port)));
+                || (UPLINKS.contains(port.getType()) && !segment(was).equals(segment(port)));
         edit(now, was.getAddressesList(), port.getAddressesList(), joins);
       }
       case LogicalRouterPort port -> {
@@ -171,7 +172,7 @@ public record AddressClaims(PendingTransaction draft, AllRows before, long revis
   }
 
   private boolean isPhysical(LogicalSwitchPort port) {
-    return Stream.of("localnet", "l2gateway")
+    return UPLINKS.stream()
         .anyMatch(type -> !SwitchPorts.ofType(port.getLogicalSwitch(), type, before).isEmpty());
   }
 
