@@ -1,5 +1,6 @@
 package io.heddle.compiler;
 
+import io.heddle.v1.LostHost;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -103,6 +104,29 @@ class PortStatusTest {
     await("vm", true);
     await("ln", true);
     await("unplugged", false);
+  }
+
+  @Test
+  void thePortsOfALostHostAreDownUntilItConnects() {
+    var host = store.snapshot().rowByName(Chassis.class, "hv1").orElseThrow().uuid();
+    commit(
+        Edit.put(named("vm").build()),
+        Edit.put(named("pod").setParentName("vm").setTagRequest(7).build()),
+        TestNetwork.bind("vm", "hv1", 1));
+    progress.installed(host, store.snapshot().revision() + 100);
+    await("vm", true);
+    await("pod", true);
+
+    progress.gone(host);
+    var lost = new UUID(7, 7);
+    commit(Edit.put(lost, LostHost.newBuilder().setChassis("hv1").build()));
+    await("vm", false);
+    await("pod", false);
+
+    commit(Edit.delete(LostHost.class, lost));
+    progress.installed(host, store.snapshot().revision() + 100);
+    await("vm", true);
+    await("pod", true);
   }
 
   @Test

@@ -1,5 +1,8 @@
 package io.heddle.feature.fabric;
 
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.Comparator;
 import io.heddle.engine.Domain;
 import io.heddle.engine.LiveQuery;
 import io.heddle.framework.flow.Bits;
@@ -44,7 +47,7 @@ import java.util.stream.Stream;
  * Finds tunnels that carry nothing, because of a wrong address, a blocked port or a bad cable, and
  * those that lose long packets ({@link LongProbes}). The chassis of this member take turns in
  * probing one other chassis ({@link TunnelProbes}), within a budget that does not depend on their
- * number. It also has the MTU of hosts measured ({@link ProbedMtus}).
+ * number. It also has the MTU of hosts measured ({@link ProbedMtus}), and finds the hosts that are switched off ({@link LostHostRows}).
  */
 final class TunnelCheck implements PacketInHandler {
   private static final String SOURCE = "tunnels";
@@ -65,6 +68,8 @@ final class TunnelCheck implements PacketInHandler {
   private final LongProbes longProbes = new LongProbes();
 
   private final ProbedMtus probedMtus;
+  private final AbsentHosts absentHosts;
+  private final LostHostRows lostHosts;
   private final Store.Subscription probedEncaps;
 
   /** Starts measurements before the next tick, because VMs remember an MTU that is too small. */
@@ -102,6 +107,8 @@ final class TunnelCheck implements PacketInHandler {
     this.switches = services.switches();
     this.trials = new TrialProbes(services, loop);
     this.peers = services.peers();
+    this.absentHosts = new AbsentHosts(switches, new Random(services.scheduler().random().nextLong()));
+    this.lostHosts = new LostHostRows(services, loop);
     this.probedMtus = new ProbedMtus(services, loop, this::candidates, this::isMeasurable);
     this.early =
         new Alarm(loop, services.scheduler()::nanos, TunnelCheckLimits.MTU_TICK, this::runEarly);
@@ -126,6 +133,7 @@ final class TunnelCheck implements PacketInHandler {
 
   @Override
   public void connected(UUID of, Injector back) {
+    lostHosts.connected(of);
     loop.execute(() -> measure(of));
   }
 
@@ -173,6 +181,7 @@ final class TunnelCheck implements PacketInHandler {
     int key = (int) packet.register(Field.CHASSIS).low();
     long source = packet.packet().get(Field.ETH_SRC).orElse(Bits.ZERO).low();
     trials.answered(to, key, source);
+    absentHosts.answered(to, key, source);
     var from = byKey.get(key);
     if (from != null && (source == 0 || source == LONG)) {
       var pair = new ChassisPair(to, from);
@@ -195,8 +204,23 @@ final class TunnelCheck implements PacketInHandler {
       rounds.next(this::exists).forEach(pair -> probe(pair, SHORT, 0));
       probedMtus.narrow(longProbes.narrow());
       probedMtus.tick();
+      probeAbsentHosts(snapshot);
     }
     problems.replace(SOURCE, report(snapshot));
+  }
+
+  private void probeAbsentHosts(Snapshot snapshot) {
+    var absent = new TreeMap<UUID, Integer>();
+    chassis.forEach(
+        (host, row) -> {
+          if (lostHosts.isAbsent(host, snapshot)) {
+            absent.put(host, row.getChassisKey());
+          }
+        });
+    var oldestFirst = Comparator.<UUID>comparingInt(host -> chassis.get(host).getChassisKey());
+    var from = absent.isEmpty() ? List.<UUID>of() : sources.stream().sorted(oldestFirst).toList();
+    absentHosts.probe(absent, from, this::exists);
+    lostHosts.update(absentHosts.forwarding(), absentHosts.silent(), snapshot);
   }
 
   private void follow(Snapshot snapshot) {
@@ -300,6 +324,7 @@ final class TunnelCheck implements PacketInHandler {
   @Override
   public void close() {
     probedEncaps.close();
+    lostHosts.close();
     loop.close();
     probedMtus.close();
     trials.close();

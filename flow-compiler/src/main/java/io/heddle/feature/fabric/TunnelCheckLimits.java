@@ -31,6 +31,9 @@ final class TunnelCheckLimits {
   /** Number of broken tunnels of one chassis from which on they are reported as one problem. */
   static final int TOGETHER = 3;
 
+  /** Peers that probe a host without a connection in each round, until one of them hears it. */
+  static final int ABSENT_PEERS = 3;
+
   /** Interval between two rounds of {@link TrialProbes}. */
   static final Duration TRIAL_TICK = Duration.ofMillis(50);
 

@@ -122,10 +122,22 @@ public final class TunnelProbes implements Feature {
    * @param source its source MAC; 0 for short probes by the tunnel in use
    */
   static Injection to(int key, int length, long source) {
-    var frame = ByteBuffer.allocate(Math.max(length, SHORT));
-    frame.put(Bits.of(REQUEST).bytes(6)).put(Bits.of(source).bytes(6));
-    frame.putShort((short) ETHERTYPE);
-    var registers = Map.of(Field.CHASSIS, Bits.of(key));
-    return new Injection(Packet.of(frame.array()), registers, Stage.TUNNELS);
+    return injection(key, frame(REQUEST, source, length), Stage.TUNNELS);
+  }
+
+  /** A packet that takes the way of a probe which the chassis with this key has returned. */
+  static Injection echo(int key, long source) {
+    return injection(key, frame(REPLY, source, SHORT), Stage.TUNNEL_ARRIVAL);
+  }
+
+  private static Injection injection(int key, ByteBuffer frame, Stage stage) {
+    return new Injection(Packet.of(frame.array()), Map.of(Field.CHASSIS, Bits.of(key)), stage);
+  }
+
+  private static ByteBuffer frame(long destination, long source, int length) {
+    return ByteBuffer.allocate(Math.max(length, SHORT))
+        .put(Bits.of(destination).bytes(6))
+        .put(Bits.of(source).bytes(6))
+        .putShort((short) ETHERTYPE);
   }
 }

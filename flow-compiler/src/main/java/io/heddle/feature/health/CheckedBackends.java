@@ -1,5 +1,6 @@
 package io.heddle.feature.health;
 
+import io.heddle.model.problem.Impact;
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
@@ -288,11 +289,23 @@ public final class CheckedBackends implements Feature {
                     "ip_port_mappings: there is no switch port "
                         + port
                         + "; create it or name another"));
+    unprobed(checks.all().stream(), network)
+        .forEach(fault -> out.problem(Impact.NOTICE, "LoadBalancer", name, fault + ", so its backends always get connections; remove them from vips if they fail"));
+  }
+
+  /** Describes the ports of these checks that get no probes. */
+  private static Stream<String> unprobed(Stream<Check> checks, Reads network) {
+    return checks
+        .map(check -> check.target().port())
+        .distinct()
+        .flatMap(port -> network.values(LogicalSwitchPort.class, "name", port))
+        .filter(HealthChecks::isUnprobed)
+        .map(port -> "health checks cannot probe port %s of type %s".formatted(port.getName(), port.getType()));
   }
 
   private static void reportPort(UUID uuid, Reads network, Emission.Sink out) {
-    PortChecks.of(uuid, network)
-        .faults()
+    var checks = PortChecks.of(uuid, network);
+    Stream.concat(checks.faults().stream(), unprobed(checks.checks().stream(), network).map(fault -> fault + "; remove the check"))
         .forEach(fault -> out.problem("LogicalSwitchPortHealthCheck", uuid.toString(), fault));
   }
 }

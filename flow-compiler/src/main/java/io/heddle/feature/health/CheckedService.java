@@ -1,5 +1,6 @@
 package io.heddle.feature.health;
 
+import io.heddle.model.host.LostHosts;
 import io.heddle.feature.function.FunctionGroups;
 import io.heddle.feature.health.HealthChecks.Check;
 import io.heddle.feature.health.ServiceProbes.Sender;
@@ -32,10 +33,29 @@ import java.util.stream.Stream;
  * function.
  *
  * @param place empty if its port is not bound
+ * @param reach whether probes can reach it
  * @param type the type of its row
  * @param reports the {@link LogicalSwitchPortHealthCheck} rows that have its status
  */
-record CheckedService(Check check, Optional<Place> place, String type, List<UUID> reports) {
+record CheckedService(Check check, Optional<Place> place, Reach reach, String type, List<UUID> reports) {
+  /** Whether probes can reach a service. */
+  enum Reach {
+    /** Probes decide, if its port is bound. */
+    PROBED,
+    /** Its port gets no probes, so the service has no status. */
+    UNPROBED,
+    /** The host of its port is lost, so the service is offline. */
+    LOST
+  }
+
+  private static CheckedService of(Check check, Optional<Place> place, String type, AllRows rows) {
+    if (rows.byName(LogicalSwitchPort.class, check.target().port()).filter(HealthChecks::isUnprobed).isPresent()) {
+      return new CheckedService(check, Optional.empty(), Reach.UNPROBED, type, List.of());
+    }
+    boolean lost = place.filter(at -> LostHosts.contain(at.chassis(), rows)).isPresent();
+    return new CheckedService(check, place, lost ? Reach.LOST : Reach.PROBED, type, List.of());
+  }
+
   /**
    * All checked services, by the UUID of their row. The oldest load balancer decides how, or else
    * the oldest check of the port.
@@ -54,8 +74,7 @@ record CheckedService(Check check, Optional<Place> place, String type, List<UUID
                 services.computeIfAbsent(
                     check.target().row(),
                     row ->
-                        new CheckedService(
-                            check, place(check, snapshot), "load-balancer", List.of())));
+                        of(check, place(check, snapshot), "load-balancer", snapshot)));
     snapshot.rows(LogicalSwitchPortHealthCheck.class).keySet().stream()
         .sorted()
         .forEach(uuid -> add(uuid, PortChecks.of(uuid, snapshot).checks(), snapshot, services));
@@ -81,7 +100,7 @@ record CheckedService(Check check, Optional<Place> place, String type, List<UUID
               var place =
                   inport.flatMap(
                       in -> place(check, snapshot).map(at -> at.through(in.getTunnelKey())));
-              return new CheckedService(check, place, FunctionGroups.MONITOR, List.of());
+              return of(check, place, FunctionGroups.MONITOR, snapshot);
             });
   }
 
@@ -94,8 +113,7 @@ record CheckedService(Check check, Optional<Place> place, String type, List<UUID
           services.computeIfAbsent(
               check.target().row(),
               key ->
-                  new CheckedService(
-                      check, place(check, snapshot), "logical-switch-port", List.of()));
+                  of(check, place(check, snapshot), "logical-switch-port", snapshot));
       if (i == 0) {
         services.put(check.target().row(), service.with(row));
       }
@@ -104,7 +122,7 @@ record CheckedService(Check check, Optional<Place> place, String type, List<UUID
 
   private CheckedService with(UUID report) {
     var all = Stream.concat(reports.stream(), Stream.of(report)).toList();
-    return new CheckedService(check, place, type, all);
+    return new CheckedService(check, place, reach, type, all);
   }
 
   private static Optional<Place> place(Check check, AllRows snapshot) {
@@ -179,7 +197,11 @@ record CheckedService(Check check, Optional<Place> place, String type, List<UUID
             .setType(type)
             .setSrcIp(check.source().toString())
             .setChassisName(place.map(Place::chassisName).orElse(""));
-    status.ifPresent(row::setStatus);
+    switch (reach) {
+      case PROBED -> status.ifPresent(row::setStatus);
+      case LOST -> row.setStatus(ServiceCheck.OFFLINE);
+      case UNPROBED -> row.clearStatus();
+    }
     return row.build();
   }
 }

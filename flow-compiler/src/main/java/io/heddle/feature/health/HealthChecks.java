@@ -30,7 +30,15 @@ import java.util.stream.Stream;
 public final class HealthChecks {
   private static final String KEY = "logical_port,ip,port,protocol";
 
+  /** Types of ports whose machines have no interface on any host. */
+  private static final Set<String> UNPROBED_TYPES = Set.of("external", "localnet", "l2gateway", "vtep",  "router", "switch");
+
   private HealthChecks() {}
+
+  /** Whether a port is enabled, but no probe can reach its machines. */
+  static boolean isUnprobed(LogicalSwitchPort port) {
+    return UNPROBED_TYPES.contains(port.getType()) && (!port.hasEnabled() || port.getEnabled());
+  }
 
   /**
    * A service of a VM. Load balancers that have the same back end share its check.
@@ -271,14 +279,15 @@ public final class HealthChecks {
 
   /**
    * Whether a back end gets new connections: its port is bound, and no check has failed. A back end
-   * that has not been checked yet gets connections.
+   * that has not been checked yet, or cannot be checked, gets connections.
    */
   private record Available(Target target) implements Query<Boolean> {
     @Override
     public Boolean answer(Reads network) {
-      return network
-              .values(ServiceMonitor.class, KEY, target.key())
-              .allMatch(row -> !row.hasStatus() || row.getStatus().equals("online"))
+      if (network.values(LogicalSwitchPort.class, "name", target.port()).anyMatch(HealthChecks::isUnprobed)) {
+        return true;
+      }
+      return network.values(ServiceMonitor.class, KEY, target.key()).noneMatch(row -> row.getStatus().equals(ServiceCheck.OFFLINE))
           && network.index(LogicalSwitchPort.class, "name", target.port()).stream()
               .anyMatch(
                   uuid -> network.ask(new BoundPorts.WhereaboutsOf(uuid)).placed().isPresent());

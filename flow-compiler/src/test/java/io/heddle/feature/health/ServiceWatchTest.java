@@ -1,5 +1,7 @@
 package io.heddle.feature.health;
 
+import io.heddle.v1.LostHost;
+import io.heddle.v1.LogicalSwitchPort;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -246,6 +248,30 @@ class ServiceWatchTest {
     var check = store.snapshot().rows(LoadBalancerHealthCheck.class).keySet().iterator().next();
     host.commit(Edit.delete(LoadBalancerHealthCheck.class, check));
     time.becomes("none", this::status);
+  }
+
+  @Test
+  void aBackendIsOfflineWhileItsHostIsLost() {
+    time.becomes("online", this::status);
+    connected.set(false);
+    time.stays("it is online", Duration.ofMinutes(1), () -> status().equals("online"));
+    var lost = new UUID(7, 7);
+    host.commit(Edit.put(lost, LostHost.newBuilder().setChassis("" + host.chassis()).build()));
+    time.becomes("offline", this::status);
+    host.commit(Edit.delete(LostHost.class, lost));
+    time.becomes("online", this::status);
+  }
+
+  @Test
+  void aBackendThatGetsNoProbesLosesItsStatus() {
+    vm.set(Vm.REFUSES);
+    time.becomes("offline", this::status);
+    var port = store.snapshot().rowByName(LogicalSwitchPort.class, "vm").orElseThrow().uuid();
+    host.commit(Edit.update(port, LogicalSwitchPort.newBuilder().setType("external").build(), "type"));
+    time.becomes("", this::status);
+    long revision = store.snapshot().revision();
+    time.runFor(Duration.ofMinutes(1));
+    assertEquals(revision, store.snapshot().revision());
   }
 
   /** As in OVN. Octavia takes a member for healthy until its row changes. */
