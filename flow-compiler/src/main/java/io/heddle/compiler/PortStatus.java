@@ -1,10 +1,9 @@
 package io.heddle.compiler;
 
-import io.heddle.v1.LostHost;
-import io.heddle.model.host.LostHosts;
 import com.google.common.collect.Sets;
 import io.heddle.model.cluster.Ownership;
 import io.heddle.model.gateway.ServedMachines;
+import io.heddle.model.host.LostHosts;
 import io.heddle.model.host.PortClaims;
 import io.heddle.model.host.ProviderPort;
 import io.heddle.model.host.RemoteChassis;
@@ -24,6 +23,7 @@ import io.heddle.v1.Division;
 import io.heddle.v1.HaChassis;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.LostGateway;
+import io.heddle.v1.LostHost;
 import io.heddle.v1.Operation;
 import io.heddle.v1.PortBinding;
 import java.time.Duration;
@@ -45,8 +45,9 @@ import java.util.function.Function;
  * to it, ports on remote chassis, ports that lead to routers or switches, and machines in physical
  * networks that a chassis serves. A bound port also waits until the other chassis can reach it, but
  * no longer than {@link #OTHERS}. A port that was up before this controller started, or before it
- * became the chassis' owner, stays up while its binding stays. The ports of {@link LostHosts} are down. In a cluster the owner of a port's
- * chassis writes its status; one member writes the status of all ports without a chassis.
+ * became the chassis' owner, stays up while its binding stays. The ports of {@link LostHosts} are
+ * down. In a cluster the owner of a port's chassis writes its status; one member writes the status
+ * of all ports without a chassis.
  */
 public final class PortStatus implements AutoCloseable {
 
@@ -67,7 +68,13 @@ public final class PortStatus implements AutoCloseable {
 
   /** Kinds of row that affect the status of ports. */
   private static final Set<Class<?>> OTHER_KINDS =
-      Set.of(PortBinding.class, Chassis.class, Division.class, HaChassis.class, LostGateway.class, LostHost.class);
+      Set.of(
+          PortBinding.class,
+          Chassis.class,
+          Division.class,
+          HaChassis.class,
+          LostGateway.class,
+          LostHost.class);
 
   /** A revision that ports of a chassis need. */
   private record Need(UUID chassis, long revision) {}
@@ -214,7 +221,8 @@ public final class PortStatus implements AutoCloseable {
       } else if (change.kind().type() == Division.class) {
         ports.addAll(leftToOthers);
       }
-      Sets.union(PortClaims.moved(after, change), LostHosts.affected(after, change)).forEach(name -> ports.addAll(after.index(LogicalSwitchPort.class, "name", name)));
+      Sets.union(PortClaims.moved(after, change), LostHosts.affected(after, change))
+          .forEach(name -> ports.addAll(after.index(LogicalSwitchPort.class, "name", name)));
       ports.addAll(ServedMachines.affected(after, change));
     }
     return ports;
@@ -271,7 +279,7 @@ public final class PortStatus implements AutoCloseable {
     long needed = Math.max(Math.max(claimed, created), movedBy.getOrDefault(uuid, 0L));
     var chassis = UUID.fromString(binding.as(PortBinding.class).getChassis());
     var name = snapshot.get(Chassis.class, chassis).map(Chassis::getName).orElse("");
-    
+
     // A localport is down as in OVN. Neutron would wait five seconds for a binding of each one.
     boolean down = port.getType().equals("localport") || LostHosts.contain(chassis, snapshot);
     if (!owners.owns(name)) {

@@ -1,6 +1,5 @@
 package io.heddle.compiler;
 
-import io.heddle.v1.LostHost;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -17,6 +16,7 @@ import io.heddle.v1.Division;
 import io.heddle.v1.HaChassis;
 import io.heddle.v1.HaChassisGroup;
 import io.heddle.v1.LogicalSwitchPort;
+import io.heddle.v1.LostHost;
 import io.heddle.v1.Operation;
 import io.heddle.v1.PortBinding;
 import java.time.Duration;

@@ -10,6 +10,7 @@ import io.heddle.model.state.Outcome;
 import io.heddle.model.store.Store;
 import io.heddle.northbound.command.ChangeCommands;
 import io.heddle.northbound.command.Controller;
+import io.heddle.northbound.command.DrainCommands;
 import io.heddle.northbound.resource.ResourceCommit;
 import io.heddle.northbound.rowfile.RowFile;
 import io.heddle.northbound.view.AccessView;
@@ -17,6 +18,7 @@ import io.heddle.northbound.view.RowJson;
 import io.heddle.northbound.view.Terminal;
 import io.heddle.v1.AccessReport;
 import io.heddle.v1.ChangePlan;
+import io.heddle.v1.Chassis;
 import io.heddle.v1.Difference;
 import io.heddle.v1.HistoryEntry;
 import io.heddle.v1.Origin;
@@ -25,6 +27,7 @@ import io.heddle.v1.ResourceChange;
 import io.heddle.v1.ResourceResult;
 import io.heddle.v1.Transaction;
 import io.heddle.v1.UnconfirmedCommit;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -51,6 +54,29 @@ record LocalController(HeddleCommand command, Session session) implements Contro
         Terminal.CONSOLE,
         text -> session.getConsole().append(text).flush(),
         json ? Optional.of(result -> RowJson.pretty(RowJson.of(result))) : Optional.empty());
+  }
+
+  /** The commands that drain hosts, with their output in the session. */
+  DrainCommands drains() {
+    var hosts =
+        new DrainCommands.Hosts() {
+          @Override
+          public List<Row> all() {
+            return List.copyOf(
+                ConsoleChanges.past(command).snapshot().rows(Chassis.class).values());
+          }
+
+          @Override
+          public Chassis get(UUID uuid) {
+            return ConsoleChanges.past(command)
+                .snapshot()
+                .get(Chassis.class, uuid)
+                .orElseThrow(() -> new IllegalArgumentException("the host was deleted"));
+          }
+        };
+    Consumer<String> out =
+        line -> session.getConsole().append(HeddleCommand.lines(line) + "\n").flush();
+    return new DrainCommands(this, hosts, out, Duration.ofMinutes(1));
   }
 
   @Override

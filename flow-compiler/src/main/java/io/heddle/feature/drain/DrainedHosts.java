@@ -13,6 +13,7 @@ import io.heddle.framework.topology.Nodes;
 import io.heddle.framework.topology.Routing.RouterPort;
 import io.heddle.framework.topology.Topology;
 import io.heddle.model.gateway.Drain;
+import io.heddle.model.gateway.DrainStage;
 import io.heddle.model.problem.Impact;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.LogicalSwitchPort;
@@ -25,7 +26,7 @@ import java.util.stream.Stream;
 
 /**
  * Reports the ports that stop working when a host in a {@link Drain} is switched off. It has no
- * flows: each topic moves its own roles away.
+ * flows: each topic moves its own roles away. The leader reads these problems for its verdict.
  */
 public final class DrainedHosts implements Feature {
   private static final int EXAMPLES = 3;
@@ -40,7 +41,18 @@ public final class DrainedHosts implements Feature {
 
   @Override
   public List<Rule<?>> rules() {
-    return List.of(Rule.forEach(Domain.rows(Chassis.class), DrainedHosts::report));
+    return List.of(
+        Rule.forEach(Domain.rows(Chassis.class), DrainedHosts::report),
+        Rule.forEach(
+            Domain.rows(Chassis.class, row -> DrainStage.of(row) == DrainStage.BLOCKED),
+            DrainedHosts::reportBlocked));
+  }
+
+  private static void reportBlocked(UUID chassis, Reads network, Emission.Sink out) {
+    var row = network.get(Chassis.class, chassis).orElseThrow();
+    for (var obstacle : row.getDrainObstaclesList()) {
+      out.problem(Impact.NOTICE, "Chassis", row.getName(), "waits for its drain: " + obstacle);
+    }
   }
 
   private static void report(UUID chassis, Reads network, Emission.Sink out) {
@@ -65,7 +77,7 @@ public final class DrainedHosts implements Feature {
                   ? " and " + (names.size() - EXAMPLES) + " more ports"
                   : "");
       out.problem(
-          Impact.NOTICE, "Chassis", host, Drain.INCOMPLETE + " still " + fault.formatted(text));
+          Impact.NOTICE, Drain.PROBLEMS, host, "is drained, but still " + fault.formatted(text));
     }
   }
 

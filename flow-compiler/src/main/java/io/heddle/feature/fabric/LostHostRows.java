@@ -1,27 +1,27 @@
 package io.heddle.feature.fabric;
 
-import io.heddle.runtime.Loop;
-import java.util.Map;
-import io.heddle.v1.Operation;
-import java.util.Optional;
 import io.heddle.framework.punt.PacketInServices;
-import java.util.Set;
-import io.heddle.model.state.Snapshot;
-import java.util.stream.Stream;
-import java.util.UUID;
 import io.heddle.model.cluster.MemberMessenger;
 import io.heddle.model.host.RemoteChassis;
 import io.heddle.model.migration.Migrations;
 import io.heddle.model.progress.ConnectedHosts.Protocol;
 import io.heddle.model.schema.FormatVersion;
+import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.BatchWriter;
 import io.heddle.model.store.Edit;
+import io.heddle.runtime.Loop;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.LostHost;
+import io.heddle.v1.Operation;
 import io.heddle.v1.PortBinding;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /**
  * Writes the {@link LostHost} rows of this member's chassis. The owner of a host may have no other

@@ -1,8 +1,5 @@
 package io.heddle.feature.fabric;
 
-import java.util.Random;
-import java.util.TreeMap;
-import java.util.Comparator;
 import io.heddle.engine.Domain;
 import io.heddle.engine.LiveQuery;
 import io.heddle.framework.flow.Bits;
@@ -30,12 +27,15 @@ import io.heddle.runtime.Timings;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.Encap;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
@@ -47,7 +47,8 @@ import java.util.stream.Stream;
  * Finds tunnels that carry nothing, because of a wrong address, a blocked port or a bad cable, and
  * those that lose long packets ({@link LongProbes}). The chassis of this member take turns in
  * probing one other chassis ({@link TunnelProbes}), within a budget that does not depend on their
- * number. It also has the MTU of hosts measured ({@link ProbedMtus}), and finds the hosts that are switched off ({@link LostHostRows}).
+ * number. It also has the MTU of hosts measured ({@link ProbedMtus}), and finds the hosts that are
+ * switched off ({@link LostHostRows}).
  */
 final class TunnelCheck implements PacketInHandler {
   private static final String SOURCE = "tunnels";
@@ -107,7 +108,8 @@ final class TunnelCheck implements PacketInHandler {
     this.switches = services.switches();
     this.trials = new TrialProbes(services, loop);
     this.peers = services.peers();
-    this.absentHosts = new AbsentHosts(switches, new Random(services.scheduler().random().nextLong()));
+    this.absentHosts =
+        new AbsentHosts(switches, new Random(services.scheduler().random().nextLong()));
     this.lostHosts = new LostHostRows(services, loop);
     this.probedMtus = new ProbedMtus(services, loop, this::candidates, this::isMeasurable);
     this.early =

@@ -14,10 +14,8 @@ import io.heddle.framework.plan.Emission;
 import io.heddle.framework.plan.Feature;
 import io.heddle.framework.plan.Feature.Rule;
 import io.heddle.framework.topology.Remotes;
-import io.heddle.framework.topology.Topology.ChassisName;
 import io.heddle.model.gateway.Drain;
 import io.heddle.model.net.PortAddresses;
-import io.heddle.model.problem.Impact;
 import io.heddle.v1.Chassis;
 import java.util.Collections;
 import java.util.List;
@@ -62,9 +60,7 @@ public final class Handovers implements Feature {
 
   @Override
   public List<Rule<?>> rules() {
-    return List.of(
-        GatewayPeers.forEachSeat(Handovers::emit),
-        Rule.forEach(Domain.under(new Domain.Once(), CHASSIS), Handovers::report));
+    return List.of(GatewayPeers.forEachSeat(Handovers::emit));
   }
 
   private static void emit(Seat seat, Reads network, Emission.Sink out) {
@@ -77,14 +73,5 @@ public final class Handovers implements Feature {
       var others = seat.anyOverLink(Field.CHASSIS, network);
       out.flow(seat.layer(), SharedPorts.speaker(25, seat.packets().and(frames), others, seat));
     }
-  }
-
-  private static void report(UUID chassis, Reads network, Emission.Sink out) {
-    out.problem(
-        Impact.NOTICE,
-        "Chassis",
-        network.ask(new ChassisName(chassis)),
-        "is handing over, so gateways do not announce its router ports; if heddlectl drain or"
-            + " undrain was interrupted, use that command again");
   }
 }

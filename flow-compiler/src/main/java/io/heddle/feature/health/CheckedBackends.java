@@ -1,6 +1,5 @@
 package io.heddle.feature.health;
 
-import io.heddle.model.problem.Impact;
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
@@ -33,6 +32,7 @@ import io.heddle.framework.topology.Topology.DatapathKey;
 import io.heddle.framework.topology.Topology.Port;
 import io.heddle.framework.topology.Topology.PortOf;
 import io.heddle.model.net.Address;
+import io.heddle.model.problem.Impact;
 import io.heddle.v1.ChassisTemplateVar;
 import io.heddle.v1.LoadBalancer;
 import io.heddle.v1.LogicalSwitchPort;
@@ -290,7 +290,14 @@ public final class CheckedBackends implements Feature {
                         + port
                         + "; create it or name another"));
     unprobed(checks.all().stream(), network)
-        .forEach(fault -> out.problem(Impact.NOTICE, "LoadBalancer", name, fault + ", so its backends always get connections; remove them from vips if they fail"));
+        .forEach(
+            fault ->
+                out.problem(
+                    Impact.NOTICE,
+                    "LoadBalancer",
+                    name,
+                    fault
+                        + ", so its backends always get connections; remove them from vips if they fail"));
   }
 
   /** Describes the ports of these checks that get no probes. */
@@ -300,12 +307,17 @@ public final class CheckedBackends implements Feature {
         .distinct()
         .flatMap(port -> network.values(LogicalSwitchPort.class, "name", port))
         .filter(HealthChecks::isUnprobed)
-        .map(port -> "health checks cannot probe port %s of type %s".formatted(port.getName(), port.getType()));
+        .map(
+            port ->
+                "health checks cannot probe port %s of type %s"
+                    .formatted(port.getName(), port.getType()));
   }
 
   private static void reportPort(UUID uuid, Reads network, Emission.Sink out) {
     var checks = PortChecks.of(uuid, network);
-    Stream.concat(checks.faults().stream(), unprobed(checks.checks().stream(), network).map(fault -> fault + "; remove the check"))
+    Stream.concat(
+            checks.faults().stream(),
+            unprobed(checks.checks().stream(), network).map(fault -> fault + "; remove the check"))
         .forEach(fault -> out.problem("LogicalSwitchPortHealthCheck", uuid.toString(), fault));
   }
 }

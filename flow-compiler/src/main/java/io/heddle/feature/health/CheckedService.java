@@ -1,9 +1,9 @@
 package io.heddle.feature.health;
 
-import io.heddle.model.host.LostHosts;
 import io.heddle.feature.function.FunctionGroups;
 import io.heddle.feature.health.HealthChecks.Check;
 import io.heddle.feature.health.ServiceProbes.Sender;
+import io.heddle.model.host.LostHosts;
 import io.heddle.model.host.PortClaims;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.model.schema.AllRows;
@@ -37,7 +37,8 @@ import java.util.stream.Stream;
  * @param type the type of its row
  * @param reports the {@link LogicalSwitchPortHealthCheck} rows that have its status
  */
-record CheckedService(Check check, Optional<Place> place, Reach reach, String type, List<UUID> reports) {
+record CheckedService(
+    Check check, Optional<Place> place, Reach reach, String type, List<UUID> reports) {
   /** Whether probes can reach a service. */
   enum Reach {
     /** Probes decide, if its port is bound. */
@@ -49,7 +50,9 @@ record CheckedService(Check check, Optional<Place> place, Reach reach, String ty
   }
 
   private static CheckedService of(Check check, Optional<Place> place, String type, AllRows rows) {
-    if (rows.byName(LogicalSwitchPort.class, check.target().port()).filter(HealthChecks::isUnprobed).isPresent()) {
+    if (rows.byName(LogicalSwitchPort.class, check.target().port())
+        .filter(HealthChecks::isUnprobed)
+        .isPresent()) {
       return new CheckedService(check, Optional.empty(), Reach.UNPROBED, type, List.of());
     }
     boolean lost = place.filter(at -> LostHosts.contain(at.chassis(), rows)).isPresent();
@@ -73,8 +76,7 @@ record CheckedService(Check check, Optional<Place> place, Reach reach, String ty
             check ->
                 services.computeIfAbsent(
                     check.target().row(),
-                    row ->
-                        of(check, place(check, snapshot), "load-balancer", snapshot)));
+                    row -> of(check, place(check, snapshot), "load-balancer", snapshot)));
     snapshot.rows(LogicalSwitchPortHealthCheck.class).keySet().stream()
         .sorted()
         .forEach(uuid -> add(uuid, PortChecks.of(uuid, snapshot).checks(), snapshot, services));
@@ -112,8 +114,7 @@ record CheckedService(Check check, Optional<Place> place, Reach reach, String ty
       var service =
           services.computeIfAbsent(
               check.target().row(),
-              key ->
-                  of(check, place(check, snapshot), "logical-switch-port", snapshot));
+              key -> of(check, place(check, snapshot), "logical-switch-port", snapshot));
       if (i == 0) {
         services.put(check.target().row(), service.with(row));
       }

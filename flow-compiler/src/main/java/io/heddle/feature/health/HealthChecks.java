@@ -31,7 +31,8 @@ public final class HealthChecks {
   private static final String KEY = "logical_port,ip,port,protocol";
 
   /** Types of ports whose machines have no interface on any host. */
-  private static final Set<String> UNPROBED_TYPES = Set.of("external", "localnet", "l2gateway", "vtep",  "router", "switch");
+  private static final Set<String> UNPROBED_TYPES =
+      Set.of("external", "localnet", "l2gateway", "vtep", "router", "switch");
 
   private HealthChecks() {}
 
@@ -284,10 +285,14 @@ public final class HealthChecks {
   private record Available(Target target) implements Query<Boolean> {
     @Override
     public Boolean answer(Reads network) {
-      if (network.values(LogicalSwitchPort.class, "name", target.port()).anyMatch(HealthChecks::isUnprobed)) {
+      if (network
+          .values(LogicalSwitchPort.class, "name", target.port())
+          .anyMatch(HealthChecks::isUnprobed)) {
         return true;
       }
-      return network.values(ServiceMonitor.class, KEY, target.key()).noneMatch(row -> row.getStatus().equals(ServiceCheck.OFFLINE))
+      return network
+              .values(ServiceMonitor.class, KEY, target.key())
+              .noneMatch(row -> row.getStatus().equals(ServiceCheck.OFFLINE))
           && network.index(LogicalSwitchPort.class, "name", target.port()).stream()
               .anyMatch(
                   uuid -> network.ask(new BoundPorts.WhereaboutsOf(uuid)).placed().isPresent());

@@ -134,7 +134,10 @@ final class MonitorRows implements AutoCloseable {
               .map(message -> Edit.put(row, message))
               .orElseGet(() -> Edit.delete(ServiceMonitor.class, row)));
     }
-    wanted .filter(ServiceMonitor::hasStatus) .ifPresent( message -> report(reports.getOrDefault(row, List.of()), message, snapshot, edits));
+    wanted
+        .filter(ServiceMonitor::hasStatus)
+        .ifPresent(
+            message -> report(reports.getOrDefault(row, List.of()), message, snapshot, edits));
     return edits;
   }
 

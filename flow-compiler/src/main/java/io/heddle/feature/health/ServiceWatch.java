@@ -37,8 +37,9 @@ import java.util.random.RandomGenerator;
 /**
  * Checks the services on the chassis of this member, and writes the results to {@link
  * ServiceMonitor} rows. After a restart, or when another member takes over, a check continues with
- * the last result, so only failed probes or a lost host take a backend out of service. The last result applies again when that host returns. If a probe gets no answer,
- * the member first makes sure that the fault is not its own connection to the switch.
+ * the last result, so only failed probes or a lost host take a backend out of service. The last
+ * result applies again when that host returns. If a probe gets no answer, the member first makes
+ * sure that the fault is not its own connection to the switch.
  */
 final class ServiceWatch implements PacketInHandler {
   /** A check that this member does. */

@@ -11,7 +11,6 @@ import io.heddle.framework.punt.RoutedHost;
 import io.heddle.model.Depth;
 import io.heddle.model.Rotation;
 import io.heddle.model.Work;
-import io.heddle.model.gateway.Drain;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
@@ -313,7 +312,7 @@ class DesiredSessionsTest {
                   .build()));
     }
     assertEquals(new UUID(8, 2), chassisOf(session));
-    commit(Edit.put(Chassis.newBuilder().setName("gw2").putExternalIds(Drain.KEY, "true").build()));
+    commit(Edit.put(Chassis.newBuilder().setName("gw2").setDrainStage("drained").build()));
     assertEquals(new UUID(8, 1), chassisOf(session));
   }
 

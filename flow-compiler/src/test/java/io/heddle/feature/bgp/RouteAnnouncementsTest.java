@@ -279,7 +279,7 @@ class RouteAnnouncementsTest {
     perform(
         """
         row BgpRoute logical_router=r ip_prefix=203.0.113.0/24
-        set Chassis hv1 external_ids.drained=true
+        set Chassis hv1 drain_stage=drained
         """);
     assertRoutes("203.0.113.0/24 100.64.1.2 10000", "203.0.113.0/24 100.64.2.2 1000");
     assertEquals(
@@ -296,7 +296,7 @@ class RouteAnnouncementsTest {
 
   @Test
   void aDrainedHostHasProblemsUntilNoPortNeedsIt() {
-    perform("set Chassis hv1 external_ids.drained=true");
+    perform("set Chassis hv1 drain_stage=drained");
     assertEquals(List.of("is drained, but still has a, b; move or stop the VMs"), problems());
     perform("move a to hv3\nmove b to hv3");
     assertEquals(List.of(), problems());
@@ -313,13 +313,13 @@ class RouteAnnouncementsTest {
               perform("delete " + kind + fields.substring(fields.lastIndexOf(' ')));
               assertEquals(List.of(), problems(), kind);
             });
-    perform("set Chassis hv2 external_ids.drained=true");
+    perform("set Chassis hv2 drain_stage=drained");
     assertTrue(problems().containsAll(needed), problems()::toString);
   }
 
   @Test
   void anIpv6NextHopHindersADrainOnlyWhileARouteHasIt() {
-    perform("move a to hv3\nmove b to hv3\nset Chassis hv1 external_ids.drained=true");
+    perform("move a to hv3\nmove b to hv3\nset Chassis hv1 drain_stage=drained");
     perform("row LearnedNextHops logical_router=r ports.fd64:1::1=r-1 route_key=1 ipv6=true");
     assertEquals(List.of(), problems());
     var hops = scene.snapshot().rows(LearnedNextHops.class).keySet().iterator().next();

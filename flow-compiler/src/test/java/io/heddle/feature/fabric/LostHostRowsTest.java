@@ -1,43 +1,44 @@
 package io.heddle.feature.fabric;
 
-import io.heddle.framework.flow.Action;
-import org.junit.jupiter.api.AfterEach;
-import java.util.ArrayList;
-import java.util.function.BiPredicate;
-import io.heddle.v1.Chassis;
-import java.time.Duration;
-import io.heddle.model.store.Edit;
-import io.heddle.v1.Encap;
-import io.heddle.framework.flow.Field;
-import java.util.HashSet;
-import io.heddle.framework.punt.Injection;
-import io.heddle.framework.punt.Injector;
-import java.util.stream.IntStream;
-import java.util.List;
-import io.heddle.model.LocalMessenger;
-import io.heddle.model.activity.LossyTunnels;
-import io.heddle.model.MemoryStore;
-import io.heddle.model.host.Mtu;
-import io.heddle.v1.Operation;
-import io.heddle.model.state.Outcome;
-import io.heddle.model.cluster.Ownership;
-import io.heddle.framework.punt.PacketInDispatcher;
-import io.heddle.v1.PortBinding;
-import io.heddle.model.problem.Problems;
-import io.heddle.model.progress.Progress;
-import io.heddle.framework.flow.Punt;
-import io.heddle.framework.punt.PuntedPacket;
-import io.heddle.runtime.Scheduler;
-import java.util.Set;
-import io.heddle.framework.flow.Stage;
-import org.junit.jupiter.api.Test;
-import java.util.UUID;
-import io.heddle.runtime.VirtualTime;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+
+import io.heddle.framework.flow.Action;
+import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.Punt;
+import io.heddle.framework.flow.Stage;
+import io.heddle.framework.punt.Injection;
+import io.heddle.framework.punt.Injector;
+import io.heddle.framework.punt.PacketInDispatcher;
+import io.heddle.framework.punt.PuntedPacket;
+import io.heddle.model.LocalMessenger;
+import io.heddle.model.MemoryStore;
+import io.heddle.model.activity.LossyTunnels;
+import io.heddle.model.cluster.Ownership;
+import io.heddle.model.host.Mtu;
+import io.heddle.model.problem.Problems;
 import io.heddle.model.progress.ConnectedHosts.Protocol;
+import io.heddle.model.progress.Progress;
+import io.heddle.model.state.Outcome;
+import io.heddle.model.store.Edit;
+import io.heddle.runtime.Scheduler;
+import io.heddle.runtime.VirtualTime;
+import io.heddle.v1.Chassis;
 import io.heddle.v1.Division;
+import io.heddle.v1.Encap;
 import io.heddle.v1.LostHost;
+import io.heddle.v1.Operation;
+import io.heddle.v1.PortBinding;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.BiPredicate;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 
 /** Three members with one host each, so that no owner can probe its own host. */
 class LostHostRowsTest {
@@ -65,8 +66,20 @@ class LostHostRowsTest {
       var chassis = host(i).toString();
       commit(
           Edit.put(host(i), Chassis.newBuilder().setName("hv" + i).build()),
-          Edit.put(Encap.newBuilder().setChassis(chassis).setType("geneve").setIp("192.0.2." + (i + 1)).putOptions(Mtu.OPTION, "1500").build()),
-          Edit.put(PortBinding.newBuilder().setChassis(chassis).setLogicalPort("vm" + i).setInterface("tap").setOfport(1).build()));
+          Edit.put(
+              Encap.newBuilder()
+                  .setChassis(chassis)
+                  .setType("geneve")
+                  .setIp("192.0.2." + (i + 1))
+                  .putOptions(Mtu.OPTION, "1500")
+                  .build()),
+          Edit.put(
+              PortBinding.newBuilder()
+                  .setChassis(chassis)
+                  .setLogicalPort("vm" + i)
+                  .setInterface("tap")
+                  .setOfport(1)
+                  .build()));
       connections.add(probe -> carry(number, probe));
       members.add(start(i));
       connect(i);
@@ -89,7 +102,8 @@ class LostHostRowsTest {
 
   private PacketInDispatcher start(int number) {
     var division = Division.newBuilder();
-    IntStream.range(0, HOSTS).forEach(i -> division.putShares("m" + i, 100).putOwners("hv" + i, "m" + i));
+    IntStream.range(0, HOSTS)
+        .forEach(i -> division.putShares("m" + i, 100).putOwners("hv" + i, "m" + i));
     var progress = new Progress();
     progress.hosts().listening(Protocol.OPENFLOW, connected);
     return new PacketInDispatcher(
@@ -118,8 +132,10 @@ class LostHostRowsTest {
     long key = probe.registers().get(Field.CHASSIS).low();
     int to = IntStream.range(0, HOSTS).filter(i -> row(host(i)).getChassisKey() == key).sum();
     if (!stalled && (probe.stage() == Stage.TUNNEL_ARRIVAL || tunnels.test(from, to))) {
-      var back = new PuntedPacket(new Action.Punt(Punt.TUNNEL_PROBE), probe.packet(), probe.registers());
-      scheduler.after(Duration.ofMillis(1), () -> members.get(from).punted(host(from), back, reply -> {}));
+      var back =
+          new PuntedPacket(new Action.Punt(Punt.TUNNEL_PROBE), probe.packet(), probe.registers());
+      scheduler.after(
+          Duration.ofMillis(1), () -> members.get(from).punted(host(from), back, reply -> {}));
     }
   }
 
@@ -129,7 +145,12 @@ class LostHostRowsTest {
 
   private List<String> lostAfter(Duration duration) {
     time.runFor(duration);
-    return store.snapshot().values(LostHost.class).map(lost -> row(UUID.fromString(lost.getChassis())).getName()).sorted().toList();
+    return store
+        .snapshot()
+        .values(LostHost.class)
+        .map(lost -> row(UUID.fromString(lost.getChassis())).getName())
+        .sorted()
+        .toList();
   }
 
   private void assertUnchanged() {

@@ -1,7 +1,5 @@
 package io.heddle.feature.health;
 
-import io.heddle.v1.LostHost;
-import io.heddle.v1.LogicalSwitchPort;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -33,7 +31,9 @@ import io.heddle.runtime.VirtualTime;
 import io.heddle.v1.Division;
 import io.heddle.v1.LoadBalancer;
 import io.heddle.v1.LoadBalancerHealthCheck;
+import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.LogicalSwitchPortHealthCheck;
+import io.heddle.v1.LostHost;
 import io.heddle.v1.NetworkFunction;
 import io.heddle.v1.NetworkFunctionGroup;
 import io.heddle.v1.PortBinding;
@@ -267,7 +267,8 @@ class ServiceWatchTest {
     vm.set(Vm.REFUSES);
     time.becomes("offline", this::status);
     var port = store.snapshot().rowByName(LogicalSwitchPort.class, "vm").orElseThrow().uuid();
-    host.commit(Edit.update(port, LogicalSwitchPort.newBuilder().setType("external").build(), "type"));
+    host.commit(
+        Edit.update(port, LogicalSwitchPort.newBuilder().setType("external").build(), "type"));
     time.becomes("", this::status);
     long revision = store.snapshot().revision();
     time.runFor(Duration.ofMinutes(1));

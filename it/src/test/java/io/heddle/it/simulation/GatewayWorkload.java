@@ -1,5 +1,6 @@
 package io.heddle.it.simulation;
 
+import io.heddle.model.gateway.DrainStage;
 import io.heddle.model.net.WatchPort;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.Chassis;
@@ -8,6 +9,7 @@ import io.heddle.v1.LogicalRouterPort;
 import java.util.Comparator;
 import java.util.List;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /** A standby or active gateway falls silent, which the BFD sessions of the other hosts report. */
 final class GatewayWorkload implements Workload {
@@ -59,13 +61,23 @@ final class GatewayWorkload implements Workload {
             .orElseThrow()
             .getChassisName();
     var port = rows.byName(LogicalRouterPort.class, "ha-public").orElseThrow();
-    return Workload.expect("the gateway", expected, port.getStatusOrDefault("hosting-chassis", ""));
+    var unfinished = rows.values(Chassis.class).filter(host -> !isAtRest(host)).toList();
+    return Stream.of(
+            Workload.expect(
+                "the gateway", expected, port.getStatusOrDefault("hosting-chassis", "")),
+            Workload.expect("the unfinished drains", List.of(), unfinished))
+        .flatMap(List::stream)
+        .toList();
+  }
+
+  /** Whether the leader has given the verdict that the row asks for. */
+  private static boolean isAtRest(Chassis host) {
+    return host.getDrainAnswered() == host.getDrainRequest()
+        && (host.getDrain() ? DrainStage.of(host).isVerdict() : !host.hasDrainStage());
   }
 
   private static boolean isDrained(String host, Snapshot rows) {
-    return rows.byName(Chassis.class, host)
-        .orElseThrow()
-        .getExternalIdsOrDefault("drained", "")
-        .equals("true");
+    var row = rows.byName(Chassis.class, host).orElseThrow();
+    return row.getDrain() && (row.getForceDrain() || DrainStage.of(row) != DrainStage.BLOCKED);
   }
 }

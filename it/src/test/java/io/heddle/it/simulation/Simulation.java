@@ -1,7 +1,6 @@
 package io.heddle.it.simulation;
 
 import com.google.common.collect.Sets;
-import io.heddle.model.gateway.Drain;
 import io.heddle.model.host.RemoteChassis;
 import io.heddle.model.state.Snapshot;
 import io.heddle.northbound.division.ChassisDivider;
@@ -49,7 +48,8 @@ final class Simulation {
   private static final List<String> OF_USERS =
       List.of(
           "iface-id",
-          Drain.INCOMPLETE,
+          "is drained, but",
+          "waits for its drain",
           "no back end of",
           "translated at the gateway",
           "set0",

@@ -8,29 +8,45 @@ import java.util.UUID;
 
 /**
  * Hosts that an operator wants to switch off. A drained host is the last choice for each role that
- * another host can take, and keeps the others.
+ * another host can take, and keeps the others. The leader moves the roles in {@linkplain DrainStage
+ * stages}.
  */
 public final class Drain {
-  /** The key in {@code external_ids} of a chassis; "true" drains it. */
-  public static final String KEY = "drained";
+  /** The kind of the problems about the ports that still need a drained host. */
+  public static final String PROBLEMS = "Drain";
 
-  /**
-   * The key of a chassis whose drain is about to begin or end. While it is "true", the gateways
-   * that share ports with the chassis do not announce these ports.
-   */
-  public static final String HANDOVER = "handing-over";
-
-  /** The beginning of the problems about the roles that a drained host keeps. */
-  public static final String INCOMPLETE = "is drained, but";
+  // Keys in external_ids with which release 0.5.0 has stored a drain. They count until the leader
+  // has converted them, which needs the new format.
+  private static final String OLD_MOVED = "drained";
+  private static final String OLD_SILENT = "handing-over";
 
   private Drain() {}
 
   public static boolean is(Chassis chassis) {
-    return chassis.getExternalIdsOrDefault(KEY, "").equalsIgnoreCase("true");
+    return DrainStage.of(chassis).hasMoved() || has(chassis, OLD_MOVED);
   }
 
+  /** Whether the gateways that share ports with the chassis must not announce these ports. */
   public static boolean handsOver(Chassis chassis) {
-    return chassis.getExternalIdsOrDefault(HANDOVER, "").equalsIgnoreCase("true");
+    return DrainStage.of(chassis).isSilent() || has(chassis, OLD_SILENT);
+  }
+
+  public static boolean hasOldKeys(Chassis chassis) {
+    return has(chassis, OLD_MOVED) || has(chassis, OLD_SILENT);
+  }
+
+  /**
+   * Converts a row that {@link #hasOldKeys} into the stage with the same flows. An interrupted
+   * drain continues if the roles have moved, and is otherwise withdrawn.
+   */
+  public static Chassis withoutOldKeys(Chassis chassis) {
+    var moved = handsOver(chassis) ? DrainStage.HANDING_OVER : DrainStage.ANNOUNCING;
+    return (is(chassis) ? moved : DrainStage.PREPARING)
+        .in(chassis)
+        .setDrain(chassis.getDrain() || has(chassis, OLD_MOVED))
+        .removeExternalIds(OLD_MOVED)
+        .removeExternalIds(OLD_SILENT)
+        .build();
   }
 
   /** Whether a chassis is drained, if it exists. */
@@ -43,6 +59,10 @@ public final class Drain {
     return change.kind().type() == Chassis.class
         && change.before().filter(Drain::is).isPresent()
             != change.after().filter(Drain::is).isPresent();
+  }
+
+  private static boolean has(Chassis chassis, String key) {
+    return chassis.getExternalIdsOrDefault(key, "").equalsIgnoreCase("true");
   }
 
   private static boolean is(Row chassis) {

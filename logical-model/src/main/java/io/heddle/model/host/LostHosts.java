@@ -1,13 +1,13 @@
 package io.heddle.model.host;
 
-import io.heddle.model.state.Change;
-import java.util.stream.Collectors;
-import io.heddle.v1.PortBinding;
 import io.heddle.model.schema.RowSource;
-import java.util.Set;
+import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
-import java.util.UUID;
 import io.heddle.v1.LostHost;
+import io.heddle.v1.PortBinding;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Collectors;
 
 /** Hosts that have no controller and forward nothing, by their {@link LostHost} rows. */
 public final class LostHosts {

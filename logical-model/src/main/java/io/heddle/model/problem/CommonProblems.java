@@ -47,6 +47,13 @@ final class CommonProblems {
     return last.problems();
   }
 
+  /** Returns all problems of one subject, also beyond the limit of a source. */
+  synchronized List<Problem> about(String kind, String name) {
+    return all.keySet().stream()
+        .filter(one -> one.kind().equals(kind) && one.name().equals(name))
+        .toList();
+  }
+
   private synchronized List<Problem> oldest(int most) {
     return all.keySet().stream().limit(most).toList();
   }

@@ -92,6 +92,11 @@ public final class Problems {
     return list(CommonProblems::byRow);
   }
 
+  /** Returns the problems of one subject that all members find, however many others there are. */
+  public List<Problem> common(String kind, String name) {
+    return sorted(common.values().stream().map(source -> source.about(kind, name))).toList();
+  }
+
   private List<Problem> list(Function<CommonProblems, List<Problem>> form) {
     return sorted(lists(source -> true, form)).toList();
   }

@@ -24,6 +24,7 @@ import io.heddle.northbound.writer.ChassisNumbers;
 import io.heddle.northbound.writer.ChassisSwitches;
 import io.heddle.northbound.writer.ConfigurationNumbers;
 import io.heddle.northbound.writer.EditedResources;
+import io.heddle.northbound.writer.HostDrains;
 import io.heddle.northbound.writer.HostingChassis;
 import io.heddle.northbound.writer.OutdatedResources;
 import io.heddle.northbound.writer.OverdueCommits;
@@ -94,6 +95,7 @@ public final class MemberParts implements AutoCloseable {
           parts.add(
               new Speaker(store, membership, boards.announcements(), problems, peers, scheduler));
       activity = parts.add(new ClusterActivity(own, speaker, membership, messenger, scheduler));
+      parts.add(new HostDrains(store, membership, progress, activity, problems, scheduler));
       parts.add(new RouteLearner(store, membership, speaker, problems, messenger));
     } catch (RuntimeException fault) {
       parts.close();

@@ -55,6 +55,10 @@ public final class CommandFailure extends IllegalArgumentException {
     return invalid(List.of(fault));
   }
 
+  static CommandFailure refused(List<String> reasons) {
+    return new CommandFailure(Reason.OTHER, reasons);
+  }
+
   static CommandFailure invalid(List<String> faults) {
     return new CommandFailure(Reason.INVALID, faults);
   }

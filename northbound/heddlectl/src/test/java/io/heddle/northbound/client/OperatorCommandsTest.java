@@ -1,6 +1,7 @@
 package io.heddle.northbound.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.model.activity.ActivityReport;
@@ -9,9 +10,12 @@ import io.heddle.model.analysis.Reachability.Step;
 import io.heddle.model.analysis.Reachability.StepKind;
 import io.heddle.model.counter.LivePath;
 import io.heddle.model.counter.LivePath.Flow;
+import io.heddle.model.gateway.DrainStage;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.store.Edit;
+import io.heddle.model.store.Store;
 import io.heddle.northbound.client.text.ActivityText;
+import io.heddle.northbound.client.text.ErrorMessages;
 import io.heddle.northbound.grpc.TestServer;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.Encap;
@@ -31,6 +35,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ForkJoinPool;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -365,38 +370,46 @@ class OperatorCommandsTest {
     run(2, "trace", "vm1", "vm2", "--svg", folder.resolve("none/path.svg").toString());
   }
 
+  /** Answers each request for a drain as the leader would. */
+  private Store.Subscription verdicts(DrainStage stage, String... obstacles) {
+    return served.store.subscribe(
+        (after, changes) -> {
+          var row = after.rowByName(Chassis.class, "gw1").orElseThrow();
+          var host = row.as(Chassis.class);
+          if (host.getDrainRequest() != host.getDrainAnswered()) {
+            var next = stage.in(host).setDrainAnswered(host.getDrainRequest());
+            next.clearDrainObstacles().addAllDrainObstacles(List.of(obstacles));
+            var edit = Edit.observation(Edit.put(row.uuid(), next.build()));
+            ForkJoinPool.commonPool().execute(() -> served.store.commit(edit).join());
+          }
+        });
+  }
+
+  private boolean isRequested() {
+    return served.store.snapshot().byName(Chassis.class, "gw1").orElseThrow().getDrain();
+  }
+
   @Test
-  void aDrainIsRefusedIfItsSuccessorMayNotWork() throws Exception {
-    var rows =
-        """
-        - {kind: Chassis, name: gw1}
-        - {kind: Chassis, name: gw2}
-        - {kind: LogicalRouter, name: r}
-        - {kind: LogicalRouterPort, name: out, logical_router: r, mac: "0a:00:00:00:00:01"}
-        - {kind: LogicalSwitch, name: pub}
-        - {kind: LogicalSwitchPort, name: ln, logical_switch: pub, type: localnet}
-        - {kind: LogicalSwitchPort, name: link, logical_switch: pub, type: router, options: {router-port: out}}
-        - {kind: GatewayChassis, name: g1, router_ports: [out], chassis_name: gw1, priority: 2}
-        - {kind: GatewayChassis, name: g2, router_ports: [out], chassis_name: gw2, priority: 1}
-        """;
-    run(0, "apply", Files.writeString(folder.resolve("rows.yaml"), rows).toString());
-    var before = served.store.snapshot();
-    var first =
-        HostActivity.newBuilder()
-            .setName("gw1")
-            .setOpenflow("192.0.2.1:1")
-            .addUnheardGateways("gw2");
-    var member = MemberActivity.newBuilder().setMember("m1").addHosts(first);
-    served.activity =
-        () ->
-            CompletableFuture.completedFuture(
-                new ActivityReport(List.of(member.build()), List.of()));
-    assertTrue(run(1, "drain", "gw1").contains("gw2 would take over out, but is not connected"));
-    member.addHosts(HostActivity.newBuilder().setName("gw2").setOpenflow("192.0.2.2:1"));
-    assertTrue(run(1, "drain", "gw1").contains("but does not answer gw1"));
-    assertEquals(before.revision(), served.store.snapshot().revision());
-    // No compiler runs here, so a drain that begins runs out of time.
-    assertTrue(run(5, "drain", "gw2", "--timeout", "1").contains("is draining"));
-    assertTrue(run(5, "drain", "gw1", "--timeout", "1").contains("is draining"));
+  void drainReportsTheVerdictOfTheLeader() throws Exception {
+    var rows = Files.writeString(folder.resolve("rows.yaml"), "{kind: Chassis, name: gw1}");
+    run(0, "apply", rows.toString());
+    assertTrue(run(ErrorMessages.NOT_FOUND, "drain", "gw9").contains("there is no host gw9"));
+    try (var _ = verdicts(DrainStage.BLOCKED, "gw2 is broken")) {
+      assertEquals("heddlectl: gw2 is broken\n", run(1, "drain", "gw1"));
+      assertFalse(isRequested());
+    }
+    try (var _ = verdicts(DrainStage.INCOMPLETE, "gw1 has a VM")) {
+      assertTrue(run(1, "drain", "gw1", "--force").contains("gw1 has a VM"));
+      assertTrue(isRequested());
+    }
+    // The last verdict does not answer a new request.
+    assertTrue(run(5, "drain", "gw1", "--timeout", "1").contains("the drain of gw1 continues"));
+    try (var _ = verdicts(DrainStage.DRAINED)) {
+      assertTrue(run(0, "drain", "gw1").endsWith("gw1 is draining\ngw1 can be switched off.\n"));
+    }
+    try (var _ = verdicts(DrainStage.IN_SERVICE)) {
+      assertTrue(run(0, "undrain", "gw1").endsWith("gw1 is returning\ngw1 is in service.\n"));
+      assertFalse(isRequested());
+    }
   }
 }

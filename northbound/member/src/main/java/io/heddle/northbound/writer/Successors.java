@@ -1,19 +1,17 @@
-package io.heddle.northbound.client;
+package io.heddle.northbound.writer;
 
+import io.heddle.model.activity.ActivityReport;
 import io.heddle.model.gateway.Drain;
+import io.heddle.model.gateway.DrainStage;
 import io.heddle.model.gateway.GatewayChoice;
 import io.heddle.model.host.RemoteChassis;
 import io.heddle.model.schema.Row;
-import io.heddle.northbound.client.connection.HeddleClient;
-import io.heddle.northbound.client.text.ListedRows;
-import io.heddle.northbound.client.text.RowText;
+import io.heddle.model.state.Snapshot;
 import io.heddle.v1.Chassis;
-import io.heddle.v1.GatewayChassis;
-import io.heddle.v1.HaChassis;
 import io.heddle.v1.HostActivity;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitchPort;
-import io.heddle.v1.api.Filter;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -26,28 +24,20 @@ final class Successors {
   private Successors() {}
 
   /** Returns why they may not be able to, for operators. */
-  static List<String> doubts(HeddleClient client, String host) {
-    var rows = ListedRows.of(client, List.of(Chassis.class, GatewayChassis.class, HaChassis.class));
-    var hosts =
-        client.activity().getMembersList().stream()
-            .flatMap(member -> member.getHostsList().stream())
-            .toList();
-    var connected =
-        hosts.stream()
-            .filter(one -> !one.getOpenflow().isEmpty())
-            .map(HostActivity::getName)
-            .collect(Collectors.toSet());
-    if (!connected.contains(host) || !GatewayChoice.isCandidate(host, rows)) {
+  static List<String> doubts(String host, ActivityReport report, Snapshot rows) {
+    var connected = connected(report);
+    if (!connected.contains(host)) {
       return List.of();
     }
     var unheard =
-        hosts.stream()
+        hosts(report)
             .filter(one -> one.getName().equals(host))
             .flatMap(one -> one.getUnheardGatewaysList().stream())
             .toList();
-    var physical = inProviderNetworks(client);
+    var physical = inProviderNetworks(rows);
     var doubts = new TreeMap<String, String>();
-    for (var port : ListedRows.list(client, LogicalRouterPort.class)) {
+    var ports = rows.rows(LogicalRouterPort.class).values().stream();
+    for (var port : ports.sorted(Comparator.comparing(Row::name)).toList()) {
       successor(host, port, rows)
           .ifPresent(
               next -> {
@@ -66,12 +56,24 @@ final class Successors {
     return List.copyOf(doubts.values());
   }
 
+  /** The names of the hosts that are connected to their owners. */
+  static Set<String> connected(ActivityReport report) {
+    return hosts(report)
+        .filter(one -> !one.getOpenflow().isEmpty())
+        .map(HostActivity::getName)
+        .collect(Collectors.toSet());
+  }
+
+  private static Stream<HostActivity> hosts(ActivityReport report) {
+    return report.members().stream().flatMap(member -> member.getHostsList().stream());
+  }
+
   /** The next gateway of a port after the host, if the host is the preferred or the active one. */
-  private static Optional<String> successor(String host, Row port, ListedRows rows) {
+  private static Optional<String> successor(String host, Row port, Snapshot rows) {
     var candidates =
         GatewayChoice.own(port.uuid(), port.as(LogicalRouterPort.class), rows).candidates().stream()
             .flatMap(name -> rows.byName(Chassis.class, name).stream())
-            .filter(one -> one.getName().equals(host) || !Drain.is(one))
+            .filter(one -> one.getName().equals(host) || !isLeaving(one))
             .toList();
     boolean active =
         host.equals(
@@ -85,24 +87,19 @@ final class Successors {
         .map(Chassis::getName);
   }
 
+  private static boolean isLeaving(Chassis host) {
+    return Drain.is(host) || (host.getDrain() && DrainStage.of(host) == DrainStage.PREPARING);
+  }
+
   /** The names of router ports. */
-  private static Set<String> inProviderNetworks(HeddleClient client) {
+  private static Set<String> inProviderNetworks(Snapshot rows) {
     var switches =
-        ports(client, "localnet")
+        rows.values(LogicalSwitchPort.class, "type", "localnet")
             .map(LogicalSwitchPort::getLogicalSwitch)
             .collect(Collectors.toSet());
-    return ports(client, "router")
+    return rows.values(LogicalSwitchPort.class, "type", "router")
         .filter(link -> switches.contains(link.getLogicalSwitch()))
         .map(link -> link.getOptionsOrDefault("router-port", ""))
         .collect(Collectors.toSet());
-  }
-
-  private static Stream<LogicalSwitchPort> ports(HeddleClient client, String type) {
-    return client
-        .list(
-            "LogicalSwitchPort",
-            List.of(Filter.newBuilder().setField("type").setValue(type).build()))
-        .stream()
-        .map(row -> RowText.row(row).as(LogicalSwitchPort.class));
   }
 }
