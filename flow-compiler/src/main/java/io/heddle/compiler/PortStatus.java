@@ -39,6 +39,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * Writes which ports are up: ports whose chassis has confirmed a revision in which they are bound
@@ -221,11 +222,25 @@ public final class PortStatus implements AutoCloseable {
       } else if (change.kind().type() == Division.class) {
         ports.addAll(leftToOthers);
       }
-      Sets.union(PortClaims.moved(after, change), LostHosts.affected(after, change))
+      Sets.union(PortClaims.moved(after, change), onLostHosts(after, change))
           .forEach(name -> ports.addAll(after.index(LogicalSwitchPort.class, "name", name)));
       ports.addAll(ServedMachines.affected(after, change));
     }
     return ports;
+  }
+
+  /** The names of the ports whose host a change marks as lost, or as no longer lost. */
+  private static Set<String> onLostHosts(Snapshot after, Change change) {
+    if (change.kind().type() != LostHost.class) {
+      return Set.of();
+    }
+    var claimed =
+        change
+            .sides()
+            .map(row -> row.as(LostHost.class).getChassis())
+            .flatMap(chassis -> after.values(PortBinding.class, "chassis", chassis))
+            .map(PortBinding::getLogicalPort);
+    return PortClaims.withDependents(claimed.collect(Collectors.toSet()), after);
   }
 
   private void confirmed(UUID chassis) {

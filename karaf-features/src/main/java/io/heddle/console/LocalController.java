@@ -73,6 +73,12 @@ record LocalController(HeddleCommand command, Session session) implements Contro
                 .get(Chassis.class, uuid)
                 .orElseThrow(() -> new IllegalArgumentException("the host was deleted"));
           }
+
+          @Override
+          public long sleep(Duration time) throws InterruptedException {
+            Thread.sleep(time);
+            return System.nanoTime();
+          }
         };
     Consumer<String> out =
         line -> session.getConsole().append(HeddleCommand.lines(line) + "\n").flush();

@@ -303,7 +303,7 @@ public record PortClaims(List<Row> accepted, List<Row> refused) {
    * Adds the ports of containers in VMs that have these ports, and the addresses that these VMs and
    * containers share with others.
    */
-  static Set<String> withDependents(Set<String> ports, Snapshot after) {
+  public static Set<String> withDependents(Set<String> ports, Snapshot after) {
     var all = dependents(ports, after);
     all.addAll(ports);
     return all;

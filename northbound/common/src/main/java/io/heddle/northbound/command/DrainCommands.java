@@ -9,7 +9,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -24,12 +23,15 @@ public record DrainCommands(
     Controller controller, Hosts hosts, Consumer<String> out, Duration timeout) {
   private static final Duration POLL = Duration.ofMillis(200);
 
-  /** Reads the newest Chassis rows. */
+  /** Polls the newest Chassis rows, in the time of the calling program. */
   public interface Hosts {
     List<Row> all();
 
     /** Fails if the row is gone. */
     Chassis get(UUID uuid);
+
+    /** Sleeps, and returns the nanoseconds of a monotonic clock afterwards. */
+    long sleep(Duration time) throws InterruptedException;
   }
 
   /** The leader has no verdict yet. The message says what it waits for. */
@@ -87,7 +89,8 @@ public record DrainCommands(
   private Chassis await(UUID host, boolean drain, Predicate<Chassis> test)
       throws InterruptedException {
     var stage = DrainStage.IN_SERVICE;
-    long entered = System.nanoTime();
+    long now = hosts.sleep(Duration.ZERO);
+    long entered = now;
     while (true) {
       var row = hosts.get(host);
       if (row.getDrain() != drain) {
@@ -96,15 +99,15 @@ public record DrainCommands(
         return row;
       } else if (DrainStage.of(row) != stage) {
         stage = DrainStage.of(row);
-        entered = System.nanoTime();
-      } else if (System.nanoTime() - entered > timeout.plus(stage.pause()).toNanos()) {
+        entered = now;
+      } else if (now - entered > timeout.plus(stage.pause()).toNanos()) {
         var lines = new ArrayList<>(row.getDrainObstaclesList());
         lines.add(
             "the %s of %s continues; repeat the command to wait for it"
                 .formatted(drain ? "drain" : "return", row.getName()));
         throw new LateException(lines);
       }
-      TimeUnit.NANOSECONDS.sleep(POLL.toNanos());
+      now = hosts.sleep(POLL);
     }
   }
 

@@ -1,6 +1,5 @@
 package io.heddle.northbound.client;
 
-import io.heddle.northbound.command.CommandFailure;
 import io.heddle.model.schema.Row;
 import io.heddle.northbound.client.Heddlectl.FailedException;
 import io.heddle.northbound.client.argument.SecondsParameter;
@@ -9,6 +8,7 @@ import io.heddle.northbound.client.connection.HeddleClient;
 import io.heddle.northbound.client.text.ErrorMessages;
 import io.heddle.northbound.client.text.ListedRows;
 import io.heddle.northbound.client.text.RowText;
+import io.heddle.northbound.command.CommandFailure;
 import io.heddle.northbound.command.DrainCommands;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.RowRef;
@@ -71,7 +71,9 @@ class DrainCommand extends Subcommand {
     } catch (DrainCommands.LateException late) {
       throw new FailedException(ErrorMessages.TIMED_OUT, late.getMessage().lines().toList());
     } catch (CommandFailure failure) {
-      throw failure.reason() == CommandFailure.Reason.NOT_FOUND ? new FailedException(ErrorMessages.NOT_FOUND, failure.lines()) : failure;
+      throw failure.reason() == CommandFailure.Reason.NOT_FOUND
+          ? new FailedException(ErrorMessages.NOT_FOUND, failure.lines())
+          : failure;
     }
     return 0;
   }
@@ -86,6 +88,12 @@ class DrainCommand extends Subcommand {
     public Chassis get(UUID uuid) {
       var row = RowRef.newBuilder().setKind("Chassis").setUuid(uuid.toString());
       return RowText.row(client.get(row.build())).as(Chassis.class);
+    }
+
+    @Override
+    public long sleep(Duration time) throws InterruptedException {
+      Thread.sleep(time);
+      return System.nanoTime();
     }
   }
 
