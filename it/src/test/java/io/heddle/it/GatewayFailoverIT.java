@@ -97,7 +97,8 @@ class GatewayFailoverIT extends TwoGateways {
     var port = "to-" + next.name() + " ";
     assertFalse(learnedPort().contains(port));
     try (var ping = inside.startPing(OUTSIDE, Duration.ofMillis(20))) {
-      assertTrue(ctl(command + " " + gw1.name()).endsWith(result));
+      var output = ctl(command + " " + gw1.name());
+      assertTrue(output.endsWith(result), output);
       // Only a drain waits for its handover.
       if (command.equals("undrain")) {
         Northbound.await(port, Duration.ofSeconds(20), () -> learnedPort().contains(port));

@@ -7,7 +7,9 @@ import io.heddle.kubernetes.TestCluster;
 import io.heddle.kubernetes.Watcher;
 import io.heddle.model.cluster.Generation;
 import io.heddle.model.host.Admission;
+import io.heddle.model.progress.Progress;
 import io.heddle.model.schema.FormatVersion;
+import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.RestorePoints;
 import io.heddle.model.store.Store;
 import io.heddle.model.wiring.Boards;
@@ -21,7 +23,9 @@ import io.heddle.ovsdb.OvsdbSouthbound;
 import io.heddle.runtime.BackgroundTasks;
 import io.heddle.runtime.Loop;
 import io.heddle.runtime.VirtualScheduler;
+import io.heddle.v1.Chassis;
 import io.heddle.v1.Controller;
+import io.heddle.v1.MemberActivity;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -191,7 +195,7 @@ final class SimulatedMember {
               replica.replication(),
               RestorePoints.NONE,
               ChassisDivider.Pace.DEFAULT,
-              boards.activity()::read,
+              () -> activity(boards.progress(), replica.replication().store().snapshot()),
               () -> new SimulatedPeerSockets(address, cluster, scheduler),
               scheduler);
       store = parts.add(member).guarded();
@@ -262,5 +266,14 @@ final class SimulatedMember {
       ready = true;
       cluster.story().tell(name + " is ready");
     }
+  }
+
+  /** The connected hosts of this member, which the bundle of metrics reports in a real one. */
+  private static MemberActivity activity(Progress progress, Snapshot rows) {
+    var report = MemberActivity.newBuilder();
+    rows.rows(Chassis.class).values().stream()
+        .filter(host -> progress.installed(host.uuid()).isPresent())
+        .forEach(host -> report.addHostsBuilder().setName(host.name()).setOpenflow("simulated"));
+    return report.build();
   }
 }

@@ -14,6 +14,7 @@ import io.heddle.model.gateway.DrainStage;
 import io.heddle.model.gateway.GatewayChoice;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.progress.Progress;
+import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
 import io.heddle.runtime.BackgroundTasks;
 import io.heddle.runtime.Scheduler;
@@ -25,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -45,6 +47,7 @@ final class DrainStep implements AutoCloseable {
       Progress progress, Problems problems, RecentActivity activity, Scheduler scheduler) {}
 
   private final Sources sources;
+  private final UUID uuid;
   private final Chassis first;
   private final DrainStage stage;
   private final long begun;
@@ -65,10 +68,11 @@ final class DrainStep implements AutoCloseable {
    * @param revision one in which the host has this row
    * @param wake is called when a revision is installed; it must not block
    */
-  DrainStep(Sources sources, Chassis host, long revision, Runnable wake) {
+  DrainStep(Sources sources, Row host, long revision, Runnable wake) {
     this.sources = sources;
-    this.first = host;
-    this.stage = DrainStage.of(host);
+    this.uuid = host.uuid();
+    this.first = host.as(Chassis.class);
+    this.stage = DrainStage.of(first);
     this.begun = sources.scheduler().nanos();
     this.wake = wake;
     await(revision);
@@ -184,7 +188,8 @@ final class DrainStep implements AutoCloseable {
   /** A revision counts as installed also if the host has no controller, and keeps its old flows. */
   private List<String> obstacles(Chassis host, ActivityReport report) {
     var all = new ArrayList<>(remaining(host));
-    if (!Successors.connected(report).contains(host.getName())) {
+    boolean connectedHere = sources.progress().installed(uuid).isPresent();
+    if (!connectedHere && !Successors.connected(report).contains(host.getName())) {
       all.add(
           host.getName()
               + " is not connected, so it may still act as a gateway; connect it, unless it is off already");

@@ -112,7 +112,7 @@ public final class HostDrains extends LeaderWriter {
     } else if (last != null) {
       last.close();
     }
-    var step = new DrainStep(sources, host, rows.revision(), alarm::soon);
+    var step = new DrainStep(sources, row, rows.revision(), alarm::soon);
     steps.put(row.uuid(), step);
     return step;
   }

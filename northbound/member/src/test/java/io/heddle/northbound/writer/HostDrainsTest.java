@@ -291,6 +291,8 @@ class HostDrainsTest {
   @Test
   void aHostWithoutAConnectionMayStillBeAGateway() {
     member.getHostsBuilder(0).clearOpenflow();
+    installs = false;
+    progress.gone(HOST);
     request(true);
     time.runFor(ENOUGH);
     assertVerdict("incomplete", "gw1 is not connected");
