@@ -10,7 +10,10 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 
-/** {@code heddle-join keep-flows} on a host. Its ovs-ofctl notes each command, and can wait. */
+/**
+ * {@code heddle-join keep-flows} on a host. Its ovs-ofctl notes each command, and can wait. As in
+ * heddle-flows.service, it cannot write to the run directory of Open vSwitch.
+ */
 final class FlowKeeper implements AutoCloseable {
   private static final Duration PATIENCE = Duration.ofSeconds(120);
   private static final Path SCRIPT =
@@ -30,6 +33,12 @@ final class FlowKeeper implements AutoCloseable {
       exec ovs-ofctl "$@"
       """;
 
+  private static final String UNIT =
+      """
+      mount -o bind,ro "$OVS_RUNDIR" "$OVS_RUNDIR" &&
+        RUNTIME_DIRECTORY=$(mktemp -d "$0/run.XXXXXX") PATH=$0:$PATH exec sh "$1" keep-flows
+      """;
+
   private final Host host;
   private final Path folder;
   private final RunningProgram program;
@@ -42,8 +51,7 @@ final class FlowKeeper implements AutoCloseable {
         PosixFilePermissions.fromString("rwx------"));
     release();
     var script = SCRIPT.toAbsolutePath().toString();
-    program =
-        host.start("sh", "-c", "PATH=$0:$PATH exec sh $1 keep-flows", folder.toString(), script);
+    program = host.start("unshare", "--mount", "sh", "-c", UNIT, folder.toString(), script);
   }
 
   /** Waits until so many lines begin with the word. */

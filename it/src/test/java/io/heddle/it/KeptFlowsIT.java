@@ -165,6 +165,7 @@ class KeptFlowsIT extends LabTest {
             keeper.await("Saved", 2);
             assertEquals(newer, flows());
             assertFalse(keeper.output().contains("Restored"), keeper::output);
+            assertFalse(keeper.output().contains("cannot read pidfile"), keeper::output);
 
             host.killVswitchd();
             host.startVswitchd();

@@ -19,6 +19,15 @@ is_root() { [ "$(id -u)" = 0 ]; }
 
 vsctl() { ovs-vsctl --timeout=60 "$@"; }
 
+# The target of ovs-appctl for ovs-vswitchd. For its name, ovs-appctl would open the PID file for writing, which heddle-flows.service may not.
+switch_control() {
+  rundir=${OVS_RUNDIR:-/var/run/openvswitch}
+  control=$rundir/ovs-vswitchd.$(cat "$rundir/ovs-vswitchd.pid" 2>/dev/null || true).ctl
+  if [ -S "$control" ]; then echo "$control"; else echo ovs-vswitchd; fi
+}
+
+appctl() { ovs-appctl --timeout=60 -t "$(switch_control)" "$@"; }
+
 external_id() { quoted=$(vsctl --if-exists get Open_vSwitch . "external_ids:$1") && printf '%s\n' "$quoted" | tr -d '"'; }
 
 # values KEY [FILE]

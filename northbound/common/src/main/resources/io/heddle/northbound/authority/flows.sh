@@ -83,7 +83,7 @@ restore_flows() {
     rm -f changed
   else
     # A member that has connected meanwhile must read the flows and meters again.
-    ovs-appctl --timeout=60 bridge/reconnect "$bridge"
+    appctl bridge/reconnect "$bridge"
   fi
   return "$failure"
 }

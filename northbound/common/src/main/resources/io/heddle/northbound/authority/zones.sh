@@ -7,7 +7,7 @@ limits_key=external_ids:heddle-zone-limits
 report_table_size() {
   case $datapath in
     system@*) size=$(cat /proc/sys/net/netfilter/nf_conntrack_max) ;;
-    *) size=$(ovs-appctl --timeout=60 dpctl/ct-get-maxconns "$datapath") ;;
+    *) size=$(appctl dpctl/ct-get-maxconns "$datapath") ;;
   esac && vsctl --no-wait set Open_vSwitch . "external_ids:heddle-conntrack-size=$size"
 }
 
@@ -19,8 +19,8 @@ apply_limits() {
   touch zones
   former=$(grep -Fxvf zones.new zones | paste -sd ,)
   mv zones.new zones
-  [ -z "$former" ] || ovs-appctl --timeout=60 dpctl/ct-del-limits "$datapath" "zone=$former" || true
-  xargs -r -n 500 ovs-appctl --timeout=60 dpctl/ct-set-limits "$datapath" <limits
+  [ -z "$former" ] || appctl dpctl/ct-del-limits "$datapath" "zone=$former" || true
+  xargs -r -n 500 ovs-appctl --timeout=60 -t "$(switch_control)" dpctl/ct-set-limits "$datapath" <limits
 }
 
 # Both wait in the background, so that a signal interrupts them.
