@@ -53,7 +53,8 @@ public final class DummySwitch implements TestSwitch, AutoCloseable {
 
   private final int number;
   private final SwitchFolder folder;
-  private final Unixctl control;
+  private final Version version;
+  private Unixctl control;
   private final Map<String, List<String>> ports = new TreeMap<>();
   private final Map<String, SentFrames> sent = new HashMap<>();
   private final Map<String, String> neighbours = new HashMap<>();
@@ -73,17 +74,21 @@ public final class DummySwitch implements TestSwitch, AutoCloseable {
     this.number = number;
     this.folder =
         new SwitchFolder(folder, version.schema(), "db:Open_vSwitch,Open_vSwitch,manager_options");
+    this.version = version;
+    this.control = start();
+  }
+
+  private Unixctl start() throws IOException {
     // It would import the machine's routes when they change, which may cover the tunnels'
     // addresses.
-    this.control =
-        new Unixctl(
-            this.folder.daemon(
-                version.launcher(),
-                version.program(),
-                database(),
-                "--enable-dummy=system",
-                "--disable-system",
-                "--disable-system-route"));
+    return new Unixctl(
+        folder.daemon(
+            version.launcher(),
+            version.program(),
+            database(),
+            "--enable-dummy=system",
+            "--disable-system",
+            "--disable-system-route"));
   }
 
   @Override
@@ -124,6 +129,21 @@ public final class DummySwitch implements TestSwitch, AutoCloseable {
             .flatMap(bridge -> words("-- --if-exists del-br " + bridge).stream())
             .toList());
     bridges.clear();
+    // Since 3.4, each address of a dummy device leaves a local route that no command removes. It
+    // would be the source of tunnel packets to the next owner of that address.
+    if (control.call("ovs/route/show").lines().anyMatch(route -> route.endsWith(" local"))) {
+      restart();
+    }
+  }
+
+  private void restart() {
+    try {
+      control.close();
+      folder.killLast("ovs-vswitchd");
+      control = start();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   @Override

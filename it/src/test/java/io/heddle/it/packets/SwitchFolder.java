@@ -104,6 +104,12 @@ final class SwitchFolder {
         .reduce(Duration.ZERO, Duration::plus);
   }
 
+  /** Kills the daemon that has started last, which has this name. */
+  void killLast(String name) throws IOException {
+    daemons.removeLast().destroyForcibly().onExit().join();
+    Files.delete(folder.resolve(name + ".ctl"));
+  }
+
   /** Kills the daemons, which have no data worth keeping. */
   void kill() {
     daemons.forEach(Process::destroyForcibly);
