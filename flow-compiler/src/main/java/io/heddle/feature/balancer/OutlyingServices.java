@@ -13,6 +13,7 @@ import io.heddle.feature.balancer.Services.Frontend;
 import io.heddle.feature.balancer.Services.Offer;
 import io.heddle.feature.balancer.Services.Source;
 import io.heddle.feature.gateway.Gateways.PlaceOf;
+import io.heddle.feature.nat.AvoidedPorts;
 import io.heddle.feature.nat.Gate;
 import io.heddle.feature.nat.Gate.At;
 import io.heddle.feature.nat.Gate.GatesOf;
@@ -138,6 +139,16 @@ final class OutlyingServices {
                 GatewayBands.OUTLYING_SERVICES.plus(order),
                 frontend.in(gate.leaving()),
                 gate.translateSource(source)));
+        for (var avoided :
+            source.equals(held.ip()) ? EqualPorts.of(frontend) : List.<AvoidedPorts>of()) {
+          out.flow(
+              gate.layer(),
+              Flow.of(
+                  Table.GATEWAY,
+                  GatewayBands.EQUAL_PORTS.plus(order),
+                  gate.leaving().and(avoided.packets()),
+                  avoided.translateSource(gate, source)));
+        }
       }
     }
   }

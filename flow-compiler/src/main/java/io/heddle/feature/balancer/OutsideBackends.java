@@ -58,7 +58,7 @@ import java.util.UUID;
  */
 final class OutsideBackends {
   /** All services at each address, with the gateway port that clients behind the router use. */
-  private static final Relation<Held, Offer> SERVICES =
+  static final Relation<Held, Offer> SERVICES =
       new Relation<>(
           "SERVICES_AT_GATEWAY_PORTS", Domain.keys(Services.OFFERS), OutsideBackends::services);
 

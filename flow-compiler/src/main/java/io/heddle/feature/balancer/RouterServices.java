@@ -92,7 +92,7 @@ public final class RouterServices implements Feature {
                 Rule.forEach(ServiceSources.ROUTERS, ServiceSources::emit),
                 Rule.forEach(Domain.keys(ServiceSources.HOLDERS), ServiceSources::emitHolder)),
             ServiceAddresses.RULES,
-            List.of(LongRequests.RULE, OutlyingServices.RULE),
+            List.of(LongRequests.RULE, OutlyingServices.RULE, EqualPorts.RULE),
             OutsideBackends.RULES,
             LocalServices.RULES,
             StatelessServices.RULES)

@@ -83,7 +83,8 @@ public final class AddressTranslation implements Feature {
 
   @Override
   public List<Relation<?, ?>> relations() {
-    return Relation.all(NatKeys.RELATIONS, List.of(GatewayConnections.RECEIVERS));
+    return Relation.all(
+        NatKeys.RELATIONS, List.of(GatewayConnections.RECEIVERS), DivertedHairpins.RELATIONS);
   }
 
   @Override

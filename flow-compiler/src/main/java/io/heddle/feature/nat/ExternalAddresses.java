@@ -90,6 +90,8 @@ final class ExternalAddresses {
                       && !network.related(NatKeys.GATEWAYS, place).isEmpty())
           .flatMap(place -> Gate.of(place, network).stream())
           .forEach(gate -> EarlyTranslations.emitOutlying(gate, held.ip(), out));
+    } else if (DivertedHairpins.existIn(port.router(), network)) {
+      held.emitReturn(port, Family.of(held.ip()).destination(), network, out);
     }
   }
 

@@ -367,6 +367,9 @@ public sealed interface RoutingTables permits Table {
      */
     Band UNTRANSLATED_CLIENTS = Band.of(164, 167);
 
+    /** Requests whose source port is that of their service; above the others for that service. */
+    Band EQUAL_PORTS = Band.of(162, 163);
+
     /**
      * ICMP errors about the connections of a floating address; above the other flows of gateways
      * and below rows.

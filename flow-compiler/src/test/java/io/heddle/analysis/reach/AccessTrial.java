@@ -296,10 +296,7 @@ final class AccessTrial {
         model.answer(Purpose.PLAN, now -> AccessDifference.between(now, before, scene.snapshot()));
     for (var change : report.getChangesList()) {
       var example = change.getExample();
-      if (change.getType() != AccessChange.Type.NOT_DECIDED
-          && !needsNeighbour(example)
-          && !(change.getType() == AccessChange.Type.LOST ? tracedBefore : traced)
-              .reflects(example)) {
+      if (change.getType() != AccessChange.Type.NOT_DECIDED && !needsNeighbour(example)) {
         Predicate<TracedAccess> arrives =
             flows ->
                 change.getSentence().contains(" replies ")

@@ -62,10 +62,9 @@ class RandomAccessTest {
     trial.checkChange();
   }
 
-  /** A known fault. Once it is repaired, {@link TracedAccess#reflects} can go. */
   @Test
   @Thorough
-  void aClientWithThePortOfARoutersVipNeedsTheLoadBalancerInItsSwitch() {
+  void aClientReachesTheVipOfItsRouterFromTheSamePort() {
     var trial = new AccessTrial(787_681_422);
     var example =
         ExamplePacket.newBuilder()
@@ -73,8 +72,7 @@ class RandomAccessTest {
             .setReceiver("v12")
             .setPacket("eth 0a:23 > 0e:12 ip6 fd00:2::3 > fd00:9::10 tcp 80 > 80")
             .build();
-    assertTrue(new TracedAccess(trial.scene).reflects(example));
-    trial.scene.perform("set LogicalSwitch s2 load_balancer=l4");
+
     assertTrue(new TracedAccess(trial.scene).delivers(example));
   }
 

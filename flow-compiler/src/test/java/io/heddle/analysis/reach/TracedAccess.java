@@ -140,25 +140,6 @@ final class TracedAccess {
                         || AccessPlan.VMS.stream().noneMatch(vm -> isOwn(vm, at.packet())));
   }
 
-  /**
-   * Whether an example returns to its sender as its own reply. That is a restriction of load
-   * balancers, which the analysis does not model: the client gets the router's address, which is
-   * also the VIP, and both ports are equal.
-   */
-  boolean reflects(ExamplePacket example) {
-    var packet = Packet.parse(example.getPacket());
-    return example.getPacket().matches(".* > (10\\.0\\.9\\.|fd00:9::)\\S+ \\w+ (\\d+) > \\2")
-        && send(example.getPort(), packet).stream()
-            .anyMatch(
-                at ->
-                    at.port().equals(example.getPort())
-                        && endpoints(reply(at.packet())).equals(endpoints(packet)));
-  }
-
-  private static String endpoints(Packet packet) {
-    return packet.toString().replaceAll("eth \\S+ > \\S+| (ttl|hops|flags) \\S+", "");
-  }
-
   /** Whether the receiver gets an example, and its reply returns. */
   boolean answers(ExamplePacket example) {
     var packet = Packet.parse(example.getPacket());

@@ -179,9 +179,6 @@ enum KnownDifferences {
               && has(d, SERVER_DISTRIBUTED)
               && isSentOut(d)
               && d.expected().arrivals().isEmpty()),
-  REROUTED_OWN_FLOATING(
-      d ->
-          has(d, TO_FLOATING) && has(d, FROM_ITSELF) && has(d, SERVER_DISTRIBUTED) && isSentOut(d)),
   ADDED_ROUTE_WITHOUT_GATEWAY(
       d ->
           has(d, ADDED_ROUTE)
@@ -191,11 +188,7 @@ enum KnownDifferences {
 
   /** The reasons for which a conversation may succeed in OVN alone. */
   private static final Set<KnownDifferences> LOSSES =
-      EnumSet.of(
-          REPLIES_BY_ANOTHER_PORT,
-          REPLIES_BY_ADDED_IPV6_ROUTES,
-          SKIPPED_IPV6_SNAT,
-          REROUTED_OWN_FLOATING);
+      EnumSet.of(REPLIES_BY_ANOTHER_PORT, REPLIES_BY_ADDED_IPV6_ROUTES, SKIPPED_IPV6_SNAT);
 
   private final Predicate<Difference> condition;
 

@@ -133,6 +133,19 @@ public record RouterAddresses(List<Address> own, List<Held> held) {
     }
   }
 
+  /** The packets for the external addresses of a router's NAT rules at a gateway port. */
+  record Externals(UUID router, UUID gate) implements Query<PacketSet> {
+    @Override
+    public PacketSet answer(Reads network) {
+      var ips =
+          network.ask(new NatRewrites.RulesOf(router)).stream()
+              .filter(nat -> nat.port().equals(gate) && !nat.rule().keepsAddress())
+              .map(nat -> nat.rule().external())
+              .toList();
+      return Packets.space(network).addresses(HeaderField.DESTINATION, ips);
+    }
+  }
+
   /**
    * The packets that a router passes on to its routes, because they are not for itself.
    *

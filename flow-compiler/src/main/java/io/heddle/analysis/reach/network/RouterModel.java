@@ -4,6 +4,7 @@ import com.google.protobuf.Message;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.feature.gateway.Gateways;
+import io.heddle.feature.nat.DivertedHairpins;
 import io.heddle.framework.topology.Routing;
 import io.heddle.framework.topology.Routing.RouterPort;
 import io.heddle.framework.topology.Routing.RouterPortOf;
@@ -32,6 +33,7 @@ import java.util.UUID;
  * @param idle the ports whose group of gateways is empty
  * @param zoned whether it has the connection tracking zone that translations need
  * @param plainReplies whether replies follow the routes, and are translated by their connection
+ * @param diverts whether it has {@link DivertedHairpins}
  */
 public record RouterModel(
     boolean central,
@@ -40,6 +42,7 @@ public record RouterModel(
     ServiceRewrites services,
     boolean zoned,
     boolean plainReplies,
+    boolean diverts,
     boolean namesInport,
     boolean namesOutport) {
   public record Of(UUID router) implements Query<RouterModel> {
@@ -71,10 +74,9 @@ public record RouterModel(
           idle.add(port.uuid());
         }
       }
-      var matches =
-          rows(LogicalRouterPolicy.class, "logical_router", network).stream()
-              .map(LogicalRouterPolicy::getMatch)
-              .toList();
+      var policies = rows(LogicalRouterPolicy.class, "logical_router", network);
+      var routes = rows(StaticRoute.class, "logical_router", network);
+      var matches = policies.stream().map(LogicalRouterPolicy::getMatch).toList();
       return new RouterModel(
           central,
           Set.copyOf(gates),
@@ -84,8 +86,10 @@ public record RouterModel(
           nats.stream()
                   .noneMatch(
                       nat -> nat.getOptionsOrDefault("stateless", "").equalsIgnoreCase("true"))
-              && rows(StaticRoute.class, "logical_router", network).stream()
-                  .noneMatch(route -> route.containsOptions("ecmp_symmetric_reply")),
+              && routes.stream().noneMatch(route -> route.containsOptions("ecmp_symmetric_reply")),
+          !central
+              && (policies.stream().anyMatch(DivertedHairpins::diverts)
+                  || routes.stream().anyMatch(DivertedHairpins::diverts)),
           matches.stream().anyMatch(match -> match.contains("inport")),
           matches.stream().anyMatch(match -> match.contains("outport")));
     }

@@ -239,7 +239,7 @@ final class RouterWalk {
     var table = network.ask(new NatRewrites.Sources(port.router(), port.uuid(), origin, ofVms));
     var sent =
         RewriteWalk.through(
-            walk, table, scope, (rest, now) -> send(port, via, rest, path.after(now)));
+            walk, table, scope, (rest, now) -> sendOrReturn(port, via, rest, path.after(now)));
     if (entrance.gate().isEmpty() || !scope.overlaps(table.selected())) {
       return sent;
     }
@@ -249,6 +249,24 @@ final class RouterWalk {
         Role.DOUBTS,
         row,
         "may fail to translate it between two gateway ports");
+  }
+
+  /** Packets for the external addresses at a gateway port ignore their next hop. */
+  private Passage sendOrReturn(RouterPort port, Optional<Address> via, PacketSet scope, Path path) {
+    if (via.isEmpty() || !model.diverts()) {
+      return send(port, via, scope, path);
+    }
+    var own = network.ask(new RouterAddresses.Externals(port.router(), port.uuid()));
+    var returning = Condition.of(Estimate.exactly(own), row, "", "", network);
+    var others = Condition.of(Estimate.exactly(walk.space.all().minus(own)), row, "", "", network);
+    var ways = new ArrayList<Passage>();
+    if (!walk.explains || scope.overlaps(own)) {
+      ways.add(walk.pass(scope, returning, rest -> send(port, Optional.empty(), rest, path)));
+    }
+    if (!walk.explains || !scope.within(own)) {
+      ways.add(walk.pass(scope, others, rest -> send(port, via, rest, path)));
+    }
+    return walk.any(ways, scope);
   }
 
   private Passage send(RouterPort port, Optional<Address> via, PacketSet scope, Path path) {
