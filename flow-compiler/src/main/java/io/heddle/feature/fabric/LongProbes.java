@@ -2,16 +2,21 @@ package io.heddle.feature.fabric;
 
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Predicate;
+import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 
 /**
  * Finds tunnels that carry only short packets, because the network between the hosts has a smaller
- * MTU than they report. Not thread-safe.
+ * MTU than they report. Each probe takes another path of its tunnel, but a path that loses one gets
+ * the next ones too. Not thread-safe.
  */
 final class LongProbes {
   /**
@@ -28,7 +33,20 @@ final class LongProbes {
   /** The rounds with long probes since each chassis last returned any probe. */
   private final Multiset<UUID> unheard = HashMultiset.create();
 
+  /** The path of each tunnel whose last long probe has not returned. */
+  private final Map<ChassisPair, Integer> paths = new HashMap<>();
+
+  private final RandomGenerator random;
   private Set<ChassisPair> narrow = Set.of();
+
+  LongProbes(RandomGenerator random) {
+    this.random = random;
+  }
+
+  /** The path for the probes of a tunnel that is chosen, suspect or narrow. */
+  int path(ChassisPair pair) {
+    return paths.computeIfAbsent(pair, first -> random.nextInt(TunnelProbes.PATHS));
+  }
 
   /** See {@link ProbeRounds#chassis}. */
   void chassis(Set<UUID> from, Set<UUID> to) {
@@ -45,16 +63,21 @@ final class LongProbes {
   List<ChassisPair> next(Predicate<ChassisPair> exists) {
     narrow = rounds.broken().stream().filter(working::contains).collect(Collectors.toSet());
     working.clear();
+    paths.keySet().retainAll(rounds.unanswered());
     var pairs = rounds.next(exists.and(pair -> unheard.count(pair.from()) < UNHEARD_ROUNDS));
     pairs.stream().map(ChassisPair::from).distinct().forEach(unheard::add);
     return pairs;
   }
 
   /**
+   * @param path empty for a probe that names none
    * @param isLong whether the answer is that to a long probe
    */
-  void answered(ChassisPair pair, boolean isLong) {
+  void answered(ChassisPair pair, Optional<Integer> path, boolean isLong) {
     unheard.setCount(pair.from(), 0);
+    if (path.filter(by -> by.equals(paths.get(pair))).isEmpty()) {
+      return;
+    }
     if (isLong) {
       rounds.answered(pair);
     } else {

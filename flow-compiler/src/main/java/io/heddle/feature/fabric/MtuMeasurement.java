@@ -19,7 +19,8 @@ import java.util.UUID;
  * MTU of its ends, so the chassis gets that of its widest path, unless a path is narrower than the
  * MTU of its other end: long packets would vanish there.
  *
- * @param paths the largest packet that each peer has returned, in bytes; not empty
+ * @param paths the largest packet that each peer has returned by all probed paths of its tunnel, in
+ *     bytes; not empty
  * @param complete whether all probed peers have answered
  */
 record MtuMeasurement(UUID chassis, Map<UUID, Integer> paths, boolean complete) {
@@ -64,9 +65,20 @@ record MtuMeasurement(UUID chassis, Map<UUID, Integer> paths, boolean complete) 
 
   /** The peer with the narrowest of the paths that carry less than the peer's MTU. */
   Optional<UUID> limiting(Snapshot rows) {
+    return limitingPeers(rows).stream().min(Comparator.comparing(paths::get));
+  }
+
+  /** All peers whose tunnels carry less than their MTU, ordered by UUID. */
+  List<UUID> limitingPeers(Snapshot rows) {
     return paths.keySet().stream()
         .filter(peer -> paths.get(peer) < carried(peer, rows))
-        .min(Comparator.<UUID, Integer>comparing(paths::get).thenComparing(peer -> peer));
+        .sorted()
+        .toList();
+  }
+
+  /** Whether the narrow link is probably the chassis' own, because most of its tunnels have it. */
+  boolean isOwnFault(Snapshot rows) {
+    return widest() < carried(chassis, rows) || 2 * limitingPeers(rows).size() > paths.size();
   }
 
   /** Whether the chassis would get a smaller MTU than it has. */

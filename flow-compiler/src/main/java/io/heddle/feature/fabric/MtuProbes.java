@@ -4,15 +4,20 @@ import io.heddle.framework.punt.PacketInServices;
 import io.heddle.model.host.Mtu;
 import io.heddle.runtime.Alarm;
 import io.heddle.runtime.Loop;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.BiConsumer;
+import java.util.function.IntFunction;
+import java.util.random.RandomGenerator;
 
 /**
- * Measures the paths from chassis to some of their peers, with a {@link PathSearch} for each. A
+ * Measures the tunnels from chassis to some of their peers, with a {@link TunnelSearch} for each. A
  * short probe ends each round, so a slow switch makes no long probe count as lost. Used only on the
  * loop.
  */
@@ -37,15 +42,15 @@ final class MtuProbes {
    */
   record Peer(UUID chassis, int key, int mtu) {}
 
-  private static final class Path {
+  private static final class Tunnel {
     private final Peer peer;
-    private final PathSearch search;
+    private final TunnelSearch search;
     private int round;
     private boolean roundEnded = true;
     private int silentTicks;
     private boolean done;
 
-    Path(Peer peer, PathSearch search) {
+    Tunnel(Peer peer, TunnelSearch search) {
       this.peer = peer;
       this.search = search;
     }
@@ -58,7 +63,11 @@ final class MtuProbes {
   private final PacketInServices services;
   private final Alarm alarm;
   private final BiConsumer<UUID, Map<UUID, Integer>> ended;
-  private final Map<UUID, List<Path>> running = new LinkedHashMap<>();
+  private final Map<UUID, List<Tunnel>> running = new LinkedHashMap<>();
+  private final RandomGenerator random;
+
+  /** The narrowest known path from each chassis to some peers. Chance could miss it next time. */
+  private final Map<UUID, Map<UUID, Integer>> narrowest = new HashMap<>();
 
   /**
    * @param ended gets a chassis, and the largest packet of each peer that has answered
@@ -66,12 +75,29 @@ final class MtuProbes {
   MtuProbes(PacketInServices services, Loop loop, BiConsumer<UUID, Map<UUID, Integer>> ended) {
     this.services = services;
     this.ended = ended;
+    this.random = new Random(services.scheduler().random().nextLong());
     this.alarm =
         new Alarm(loop, services.scheduler()::nanos, TunnelCheckLimits.MTU_TICK, this::run);
   }
 
   static boolean isOwn(long source) {
     return (source & ~NUMBER) == SOURCE;
+  }
+
+  /** Lets the next measurement of a tunnel begin with a path that loses long probes. */
+  void suspect(ChassisPair pair, int path) {
+    narrowest.computeIfAbsent(pair.from(), first -> new HashMap<>()).put(pair.to(), path);
+  }
+
+  /** Forgets the paths of other chassis. */
+  void retain(Set<UUID> connected) {
+    narrowest.keySet().retainAll(connected);
+  }
+
+  private int firstPath(UUID chassis, Peer peer) {
+    return narrowest
+        .getOrDefault(chassis, Map.of())
+        .getOrDefault(peer.chassis(), random.nextInt(TunnelProbes.PATHS));
   }
 
   boolean hasRoom() {
@@ -90,18 +116,22 @@ final class MtuProbes {
     int granted = Mtu.USUAL_UNDERLAY - overhead;
     int largest = TunnelCheckLimits.LENGTH - Mtu.ETHERNET;
     int jumbo = USUAL_JUMBO - overhead;
-    running.put(
-        chassis,
-        peers.stream()
-            .map(to -> new Path(to, new PathSearch(granted, largest, List.of(mtu, to.mtu), jumbo)))
-            .toList());
+    var tunnels = new ArrayList<Tunnel>();
+    for (var to : peers) {
+      IntFunction<PathSearch> searches =
+          most -> new PathSearch(granted, Math.min(most, largest), List.of(mtu, to.mtu), jumbo);
+      tunnels.add(
+          new Tunnel(to, new TunnelSearch(granted, firstPath(chassis, to), searches, random)));
+    }
+    running.put(chassis, tunnels);
     alarm.soon();
   }
 
   /** Sends one long probe to each peer, outside a measurement. */
   void offer(UUID chassis, int size, List<Peer> peers) {
     if (size + Mtu.ETHERNET <= TunnelCheckLimits.LENGTH) {
-      peers.forEach(peer -> send(chassis, peer, size + Mtu.ETHERNET, size));
+      peers.forEach(
+          peer -> send(chassis, peer, firstPath(chassis, peer), size + Mtu.ETHERNET, size));
     }
   }
 
@@ -115,27 +145,30 @@ final class MtuProbes {
    *
    * @param key that of the chassis that has returned it
    */
-  void answered(UUID to, int key, long source) {
+  void answered(UUID to, int key, int path, long source) {
     int number = (int) source & NUMBER;
-    for (var path : running.getOrDefault(to, List.of())) {
-      if (path.peer.key() == key && number >= ROUNDS) {
-        path.search.returned(number);
-      } else if (path.peer.key() == key) {
-        path.roundEnded |= number == path.round;
+    for (var tunnel : running.getOrDefault(to, List.of())) {
+      if (tunnel.peer.key() == key && number >= ROUNDS) {
+        tunnel.search.returned(new TunnelSearch.Probe(path, number));
+      } else if (tunnel.peer.key() == key) {
+        tunnel.roundEnded |= number == tunnel.round;
       }
     }
   }
 
   private void run() {
     for (var chassis : List.copyOf(running.keySet())) {
-      var paths = running.get(chassis);
-      paths.stream().filter(Path::isOpen).forEach(path -> probe(chassis, path));
-      if (paths.stream().noneMatch(Path::isOpen)) {
+      var tunnels = running.get(chassis);
+      tunnels.stream().filter(Tunnel::isOpen).forEach(tunnel -> probe(chassis, tunnel));
+      if (tunnels.stream().noneMatch(Tunnel::isOpen)) {
         running.remove(chassis);
         var results = new HashMap<UUID, Integer>();
-        paths.stream()
-            .filter(path -> path.done)
-            .forEach(path -> results.put(path.peer.chassis(), path.search.result()));
+        var paths = new HashMap<UUID, Integer>();
+        for (var tunnel : tunnels.stream().filter(one -> one.done).toList()) {
+          results.put(tunnel.peer.chassis(), tunnel.search.result());
+          paths.put(tunnel.peer.chassis(), tunnel.search.path());
+        }
+        narrowest.put(chassis, paths);
         ended.accept(chassis, results);
       }
     }
@@ -144,22 +177,23 @@ final class MtuProbes {
     }
   }
 
-  private void probe(UUID from, Path path) {
-    if (path.roundEnded) {
-      var sizes = path.search.nextRound();
-      path.done = sizes.isEmpty();
-      path.roundEnded = false;
-      path.silentTicks = 0;
-      path.round = (path.round + 1) % ROUNDS;
-      sizes.forEach(size -> send(from, path.peer, size + Mtu.ETHERNET, size));
+  private void probe(UUID from, Tunnel tunnel) {
+    if (tunnel.roundEnded) {
+      var probes = tunnel.search.nextRound();
+      tunnel.done = probes.isEmpty();
+      tunnel.roundEnded = false;
+      tunnel.silentTicks = 0;
+      tunnel.round = (tunnel.round + 1) % ROUNDS;
+      probes.forEach(
+          one -> send(from, tunnel.peer, one.path(), one.size() + Mtu.ETHERNET, one.size()));
     }
     // In silence the short probe is repeated, at growing intervals.
-    if (!path.done && Integer.bitCount(path.silentTicks++) <= 1) {
-      send(from, path.peer, TunnelProbes.SHORT, path.round);
+    if (!tunnel.done && Integer.bitCount(tunnel.silentTicks++) <= 1) {
+      send(from, tunnel.peer, tunnel.search.path(), TunnelProbes.SHORT, tunnel.round);
     }
   }
 
-  private void send(UUID from, Peer to, int length, int number) {
-    services.switches().inject(from, TunnelProbes.to(to.key(), length, SOURCE | number));
+  private void send(UUID from, Peer to, int path, int length, int number) {
+    services.switches().inject(from, TunnelProbes.to(to.key(), path, length, SOURCE | number));
   }
 }

@@ -6,9 +6,9 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 
 /**
- * Searches the largest packet that one tunnel returns, in rounds of probes. The result is at least
- * the size at which the search begins. Lost probes only delay it, unless the one that is a byte
- * larger than the result is lost {@link TunnelCheckLimits#LOST} times. Not thread-safe.
+ * Searches the largest packet that one path of a tunnel returns, in rounds of probes. The result is
+ * at least the size at which the search begins. Lost probes only delay it, unless the one that is a
+ * byte larger than the result is lost {@link TunnelCheckLimits#LOST} times. Not thread-safe.
  */
 final class PathSearch {
   /** Parts into which a round divides the sizes that are in doubt. */
@@ -65,6 +65,11 @@ final class PathSearch {
     }
     sent = List.copyOf(sizes.subSet(passes + 1, Math.max(fails, passes + 2)));
     return sent;
+  }
+
+  /** Whether the next larger size than the {@link #result} has been lost, so it may be final. */
+  boolean hasBound() {
+    return losses > 0 || passes >= largest;
   }
 
   int result() {

@@ -12,7 +12,6 @@ import io.heddle.runtime.Loop;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.Encap;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -52,6 +51,7 @@ final class ProbedMtus {
   private final MtuProbes probes;
   private final BatchWriter<UUID> writer;
   private final Random random;
+  private final NarrowPeers narrowPeers;
 
   /** The start of each chassis' last measurement or check, the oldest first. */
   private final Map<UUID, Long> begun = new LinkedHashMap<>();
@@ -90,6 +90,7 @@ final class ProbedMtus {
     this.candidates = candidates;
     this.measurable = measurable;
     this.probes = new MtuProbes(services, loop, this::ended);
+    this.narrowPeers = new NarrowPeers(services.memberMessenger(), loop, this::suspect);
     this.random = new Random(services.scheduler().random().nextLong());
     // One at a time, so that of two ends of a narrow path only the first gives way.
     var batches = new BatchWriter.Batches<UUID>(1, BatchWriter.NO_DELAY);
@@ -102,6 +103,7 @@ final class ProbedMtus {
       known.retainAll(connected);
     }
     doubted.keySet().retainAll(connected);
+    probes.retain(connected);
     var rows = services.store().snapshot();
     connected.stream()
         .filter(chassis -> !begun.containsKey(chassis) && !due.contains(chassis))
@@ -175,21 +177,28 @@ final class ProbedMtus {
     }
   }
 
-  /** Notes tunnels that lose the packets which their chassis allow. */
-  void narrow(Collection<ChassisPair> pairs) {
-    var rows = services.store().snapshot();
-    for (var pair : pairs) {
-      if (MtuMeasurement.encaps(pair.from(), rows).stream()
-          .anyMatch(row -> row.as(Encap.class).containsOptions(Mtu.PROBED))) {
-        suspects.put(pair.from(), pair.to());
-        outdate(pair.from());
-      }
+  /** Notes a path of a tunnel that loses the packets which its chassis allow. */
+  void narrow(ChassisPair pair, int path) {
+    if (suspect(pair)) {
+      probes.suspect(pair, path);
     }
   }
 
-  void answered(UUID to, int key, long source) {
+  /** Measures a tunnel again if its first chassis has a probed MTU. */
+  private boolean suspect(ChassisPair pair) {
+    boolean probed =
+        MtuMeasurement.encaps(pair.from(), services.store().snapshot()).stream()
+            .anyMatch(row -> row.as(Encap.class).containsOptions(Mtu.PROBED));
+    if (probed) {
+      suspects.put(pair.from(), pair.to());
+      outdate(pair.from());
+    }
+    return probed;
+  }
+
+  void answered(UUID to, int key, int path, long source) {
     if (probes.isRunning(to)) {
-      probes.answered(to, key, source);
+      probes.answered(to, key, path, source);
     } else if (results.containsKey(to) && MtuProbes.exceeds(source, results.get(to).widest())) {
       due.add(to);
       startDue();
@@ -197,6 +206,7 @@ final class ProbedMtus {
   }
 
   void close() {
+    narrowPeers.close();
     services.problems().replace(SOURCE, List.of());
   }
 
@@ -275,9 +285,14 @@ final class ProbedMtus {
   }
 
   private void doubt(MtuMeasurement result, Snapshot rows) {
-    boolean ownFault = result.widest() < MtuMeasurement.carried(result.chassis(), rows);
+    boolean ownFault = result.isOwnFault(rows);
     var delay = ownFault ? TunnelCheckLimits.MTU_DOUBT : TunnelCheckLimits.MTU_PEER_DOUBT;
     doubted.putIfAbsent(result.chassis(), services.scheduler().nanos() + delay.toNanos());
+    if (!ownFault) {
+      result
+          .limitingPeers(rows)
+          .forEach(peer -> narrowPeers.report(new ChassisPair(peer, result.chassis())));
+    }
   }
 
   private static Optional<Problem> problem(MtuMeasurement result, Snapshot rows) {

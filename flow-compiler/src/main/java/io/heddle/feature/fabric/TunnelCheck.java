@@ -66,7 +66,7 @@ final class TunnelCheck implements PacketInHandler {
   private final BiPredicate<UUID, UUID> peers;
   private final TrialProbes trials;
   private final ProbeRounds rounds = new ProbeRounds(TunnelCheckLimits.PROBES);
-  private final LongProbes longProbes = new LongProbes();
+  private final LongProbes longProbes;
 
   private final ProbedMtus probedMtus;
   private final AbsentHosts absentHosts;
@@ -108,8 +108,9 @@ final class TunnelCheck implements PacketInHandler {
     this.switches = services.switches();
     this.trials = new TrialProbes(services, loop);
     this.peers = services.peers();
-    this.absentHosts =
-        new AbsentHosts(switches, new Random(services.scheduler().random().nextLong()));
+    var random = new Random(services.scheduler().random().nextLong());
+    this.longProbes = new LongProbes(random);
+    this.absentHosts = new AbsentHosts(switches, random);
     this.lostHosts = new LostHostRows(services, loop);
     this.probedMtus = new ProbedMtus(services, loop, this::candidates, this::isMeasurable);
     this.early =
@@ -184,14 +185,15 @@ final class TunnelCheck implements PacketInHandler {
     long source = packet.packet().get(Field.ETH_SRC).orElse(Bits.ZERO).low();
     trials.answered(to, key, source);
     absentHosts.answered(to, key, source);
+    var path = TunnelProbes.path(packet.packet());
     var from = byKey.get(key);
     if (from != null && (source == 0 || source == LONG)) {
       var pair = new ChassisPair(to, from);
-      longProbes.answered(pair, source == LONG);
+      longProbes.answered(pair, path, source == LONG);
       rounds.answered(pair);
       working.add(to);
     } else if (MtuProbes.isOwn(source)) {
-      loop.execute(() -> probedMtus.answered(to, key, source));
+      path.ifPresent(by -> loop.execute(() -> probedMtus.answered(to, key, by, source)));
     }
   }
 
@@ -201,10 +203,12 @@ final class TunnelCheck implements PacketInHandler {
       working.forEach(probedMtus::works);
       working.clear();
       follow(snapshot);
-      longProbes.suspects().forEach(pair -> probe(pair, SHORT, 0));
-      longProbes.next(this::exists).forEach(pair -> probe(pair, mtu(pair) + Mtu.ETHERNET, LONG));
-      rounds.next(this::exists).forEach(pair -> probe(pair, SHORT, 0));
-      probedMtus.narrow(longProbes.narrow());
+      longProbes.suspects().forEach(pair -> probePath(pair, SHORT, 0));
+      longProbes
+          .next(this::exists)
+          .forEach(pair -> probePath(pair, mtu(pair) + Mtu.ETHERNET, LONG));
+      rounds.next(this::exists).forEach(this::probe);
+      longProbes.narrow().forEach(pair -> probedMtus.narrow(pair, longProbes.path(pair)));
       probedMtus.tick();
       probeAbsentHosts(snapshot);
     }
@@ -286,9 +290,13 @@ final class TunnelCheck implements PacketInHandler {
     return Math.min(mtu, TunnelCheckLimits.LENGTH - Mtu.ETHERNET);
   }
 
-  private void probe(ChassisPair pair, int length, long source) {
+  private void probe(ChassisPair pair) {
+    switches.inject(pair.from(), TunnelProbes.to(chassis.get(pair.to()).getChassisKey(), SHORT, 0));
+  }
+
+  private void probePath(ChassisPair pair, int length, long source) {
     int key = chassis.get(pair.to()).getChassisKey();
-    switches.inject(pair.from(), TunnelProbes.to(key, length, source));
+    switches.inject(pair.from(), TunnelProbes.to(key, longProbes.path(pair), length, source));
   }
 
   private List<Problem> report(Snapshot snapshot) {

@@ -67,6 +67,11 @@ final class TunnelCheckLimits {
   /** Peers that one measurement probes; the switch's meter passes their answers. */
   static final int MTU_PEERS = 6;
 
+  /** Paths of a tunnel that must carry a size, and how many of them a round probes. */
+  static final int MTU_PATHS = 16;
+
+  static final int MTU_PATHS_AT_ONCE = 6;
+
   /** Age at which a measurement is checked, for one chassis in each {@link #TICK}. */
   static final Duration MTU_AGE = Duration.ofSeconds(30);
 

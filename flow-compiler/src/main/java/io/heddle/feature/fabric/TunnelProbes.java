@@ -13,6 +13,7 @@ import io.heddle.framework.flow.Punt;
 import io.heddle.framework.flow.Stage;
 import io.heddle.framework.flow.Table;
 import io.heddle.framework.flow.TransmissionTables.TunnelOutBands;
+import io.heddle.framework.packet.HeaderOffsets;
 import io.heddle.framework.packet.Packet;
 import io.heddle.framework.plan.Coverage;
 import io.heddle.framework.plan.Emission;
@@ -24,6 +25,7 @@ import io.heddle.model.net.TunnelProtocol;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -31,6 +33,10 @@ import java.util.Set;
  * switch returns it through its own tunnel. The first switch then sends it to the controller. So
  * one packet checks both directions, without a session. Probes use network 0, which no port can
  * have. The source address of a probe can name the tunnel to take in both directions.
+ *
+ * <p>Hosts derive the outer source port from the headers of the inner packet, and bonds and ECMP
+ * choose a link by that port. So probes of the MTU are UDP datagrams, whose source port is the
+ * number of their <b>path</b>.
  */
 public final class TunnelProbes implements Feature {
   /** IEEE 802, local experimental Ethertype 1. */
@@ -55,7 +61,15 @@ public final class TunnelProbes implements Feature {
   /** Length of the shortest Ethernet frame, without its checksum. */
   static final int SHORT = 60;
 
+  /** The number of paths. */
+  static final int PATHS = 0x1_0000;
+
   private static final int NETWORK = 0;
+
+  /** The dummy address of RFC 7600, and the discard port. */
+  private static final int ADDRESS = 0xc000_0008;
+
+  private static final short PORT = 9;
 
   @Override
   public Coverage coverage() {
@@ -98,7 +112,7 @@ public final class TunnelProbes implements Feature {
   }
 
   private static Match probe(long to) {
-    return probes().and(Field.ETH_DST, to);
+    return Match.of(Field.DATAPATH, NETWORK).and(Field.ETH_DST, to);
   }
 
   private static Match probes() {
@@ -122,22 +136,42 @@ public final class TunnelProbes implements Feature {
    * @param source its source MAC; 0 for short probes by the tunnel in use
    */
   static Injection to(int key, int length, long source) {
-    return injection(key, frame(REQUEST, source, length), Stage.TUNNELS);
+    return injection(key, frame(REQUEST, source, ETHERTYPE, length), Stage.TUNNELS);
+  }
+
+  /** The same by one of the paths of the tunnel. */
+  static Injection to(int key, int path, int length, long source) {
+    var frame = frame(REQUEST, source, HeaderOffsets.IPV4, length);
+    int size = frame.capacity() - HeaderOffsets.ETHERNET;
+    // Without "don't fragment", to which Linux would answer with an error of its own.
+    frame.putShort((short) 0x4500).putShort((short) size).putInt(0);
+    frame.put((byte) 1).put((byte) HeaderOffsets.UDP).putShort((short) 0);
+    frame.putInt(ADDRESS).putInt(ADDRESS);
+    frame
+        .putShort((short) path)
+        .putShort(PORT)
+        .putShort((short) (size - HeaderOffsets.IPV4_HEADER));
+    return injection(key, frame, Stage.TUNNELS);
+  }
+
+  /** The path of a returned probe; empty if it names none. */
+  static Optional<Integer> path(Packet probe) {
+    return probe.get(Field.UDP_SRC).map(port -> (int) port.low());
   }
 
   /** A packet that takes the way of a probe which the chassis with this key has returned. */
   static Injection echo(int key, long source) {
-    return injection(key, frame(REPLY, source, SHORT), Stage.TUNNEL_ARRIVAL);
+    return injection(key, frame(REPLY, source, ETHERTYPE, SHORT), Stage.TUNNEL_ARRIVAL);
   }
 
   private static Injection injection(int key, ByteBuffer frame, Stage stage) {
-    return new Injection(Packet.of(frame.array()), Map.of(Field.CHASSIS, Bits.of(key)), stage);
+    return new Injection(Packet.corrected(frame), Map.of(Field.CHASSIS, Bits.of(key)), stage);
   }
 
-  private static ByteBuffer frame(long destination, long source, int length) {
+  private static ByteBuffer frame(long destination, long source, int type, int length) {
     return ByteBuffer.allocate(Math.max(length, SHORT))
         .put(Bits.of(destination).bytes(6))
         .put(Bits.of(source).bytes(6))
-        .putShort((short) ETHERTYPE);
+        .putShort((short) type);
   }
 }

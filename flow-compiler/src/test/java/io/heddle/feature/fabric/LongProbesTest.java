@@ -3,6 +3,8 @@ package io.heddle.feature.fabric;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.util.List;
+import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
@@ -14,7 +16,7 @@ class LongProbesTest {
   private static final UUID OTHER = new UUID(0, 2);
   private static final ChassisPair PAIR = new ChassisPair(ONE, OTHER);
 
-  private final LongProbes probes = new LongProbes();
+  private final LongProbes probes = new LongProbes(new Random(1));
 
   @BeforeEach
   void connect() {
@@ -25,11 +27,12 @@ class LongProbesTest {
   private void rounds(boolean returnsShort, boolean returnsLong) {
     for (int i = 0; i <= TunnelCheckLimits.LOST + 1; i++) {
       for (var pair : probes.next(pair -> true)) {
+        var path = Optional.of(probes.path(pair));
         if (returnsShort) {
-          probes.answered(pair, false);
+          probes.answered(pair, path, false);
         }
         if (returnsLong) {
-          probes.answered(pair, true);
+          probes.answered(pair, path, true);
         }
       }
     }
@@ -58,7 +61,7 @@ class LongProbesTest {
     }
     assertEquals(2, sent);
 
-    probes.answered(PAIR, false);
+    probes.answered(PAIR, Optional.empty(), false);
     assertEquals(List.of(PAIR), probes.next(pair -> true));
     assertEquals(Set.of(), probes.narrow());
   }

@@ -4,7 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.collect.Iterables;
+import com.google.common.hash.Hashing;
 import io.heddle.framework.flow.Action;
+import io.heddle.framework.flow.Bits;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Punt;
 import io.heddle.framework.packet.Packet;
@@ -37,6 +39,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The handler of tunnel probes, with a model of the underlay between hosts that use Geneve. */
@@ -66,6 +69,13 @@ class ProbedMtusTest {
 
   /** The MTU of the underlay between two hosts. */
   private IntBinaryOperator underlay = (one, other) -> 9000;
+
+  /** Whether a probe takes a link with the MTU 1500, by the hash of its inner headers. */
+  private NarrowLinks narrowLinks = (from, to, hash) -> false;
+
+  private interface NarrowLinks {
+    boolean carry(int from, int to, int hash);
+  }
 
   private Duration delay = Duration.ofMillis(1);
   private double loss;
@@ -101,7 +111,10 @@ class ProbedMtusTest {
     int to = IntStream.range(0, hosts.size()).filter(i -> key(i) == key.low()).sum();
     int size = probe.packet().bytes().length + HEADERS;
     sent.add(size);
-    if (size <= underlay.applyAsInt(from, to) && random.nextDouble() >= loss) {
+    var port = probe.packet().get(Field.UDP_SRC).orElse(Bits.ZERO).low();
+    int hash = Hashing.murmur3_32_fixed(from * hosts.size() + to).hashLong(port).asInt();
+    int mtu = narrowLinks.carry(from, to, hash) ? 1500 : underlay.applyAsInt(from, to);
+    if (size <= mtu && random.nextDouble() >= loss) {
       var back =
           new PuntedPacket(new Action.Punt(Punt.TUNNEL_PROBE), probe.packet(), probe.registers());
       scheduler.after(delay, () -> member.punted(hosts.get(from), back, reply -> {}));
@@ -221,6 +234,43 @@ class ProbedMtusTest {
       assertEquals(List.of(9000, 9000), mtusAfter(TunnelCheckLimits.MTU_TICK).subList(0, 2));
     }
     assertEquals(1500, mtusAfter(SOON).get(2));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"3,2", "3,4", "3,8", "12,2", "12,8"})
+  void oneNarrowLinkOfABondLowersOnlyItsHost(int count, int links) {
+    start(count);
+    assertEquals(List.of(9000), mtusAfter(CONFIRMED).stream().distinct().toList());
+    narrowLinks = (from, to, hash) -> (from == 1 || to == 1) && Math.floorMod(hash, links) == 0;
+    var expected = IntStream.range(0, count).mapToObj(i -> i == 1 ? 1500 : 9000).toList();
+    for (int i = 0; i < 60; i++) {
+      var mtus = new ArrayList<>(mtusAfter(SOON));
+      mtus.set(1, 1500);
+      assertEquals(expected, mtus);
+    }
+    assertEquals(expected, mtusAfter(SOON));
+    assertQuiet();
+    assertEquals(List.of(), problems.list());
+    narrowLinks = (from, to, hash) -> false;
+    assertEquals(List.of(9000), mtusAfter(RECHECKED).stream().distinct().toList());
+  }
+
+  @Test
+  void aNewHostWithOneNarrowLinkNeverGetsJumboFrames() {
+    narrowLinks = (from, to, hash) -> (from == 1 || to == 1) && hash % 2 == 0;
+    start(3);
+    for (int i = 0; i < 100; i++) {
+      assertEquals(1500, mtusAfter(TunnelCheckLimits.MTU_TICK).get(1));
+    }
+    assertEquals(List.of(9000, 1500, 9000), mtusAfter(SOON));
+  }
+
+  @Test
+  void oneNarrowLinkOfAHostWithASettingIsAProblem() {
+    narrowLinks = (from, to, hash) -> hash % 4 == 0;
+    IntStream.range(0, 2).forEach(i -> join(Chassis.newBuilder(), Map.of(Mtu.OPTION, "9000")));
+    time.runFor(RECHECKED);
+    assertTrue(problems.list().toString().contains("no packet of 8942 bytes passes"));
   }
 
   @Test

@@ -8,9 +8,9 @@ import io.heddle.analysis.trace.LearnedState;
 import io.heddle.analysis.trace.Tracer;
 import io.heddle.compiler.Network;
 import io.heddle.feature.Features;
-import io.heddle.framework.flow.Table;
 import io.heddle.framework.pipeline.TunnelPeers;
 import io.heddle.framework.plan.Layer;
+import io.heddle.framework.punt.Injection;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.host.TunnelPorts;
 import io.heddle.packets.Installation;
@@ -67,18 +67,23 @@ class TunnelPeersTest {
   /** Whether a probe returns; checks that the controller expects the same. */
   private boolean probe(int from, int to) {
     int key = scene.snapshot().get(Chassis.class, host(to)).orElseThrow().getChassisKey();
-    var probe = TunnelProbes.to(key, TunnelProbes.SHORT, 0);
+    boolean returned = returns(from, TunnelProbes.to(key, TunnelProbes.SHORT, 0));
+    assertEquals(returned, returns(from, TunnelProbes.to(key, 4711, 9000, 1)), "by one path");
+    assertTrue(returns(from, TunnelProbes.echo(key, 1)));
+    assertEquals(returned, scene.network().arePeers(host(from), host(to)), from + " to " + to);
+    return returned;
+  }
+
+  private boolean returns(int from, Injection probe) {
     var trace =
         Tracer.trace(
             scene.fabric(),
             LearnedState.NOTHING,
             host(from),
-            Table.TUNNEL_OUT,
+            probe.table(),
             probe.registers(),
             probe.packet());
-    boolean returned = !trace.handovers().isEmpty();
-    assertEquals(returned, scene.network().arePeers(host(from), host(to)), from + " to " + to);
-    return returned;
+    return !trace.handovers().isEmpty();
   }
 
   @Test

@@ -339,7 +339,8 @@ final class StandInSwitch {
       int start = 24 + in.getUnsignedShort(16);
       var frame =
           Unpooled.wrappedBuffer(ByteBufUtil.getBytes(in, start, in.readableBytes() - start));
-      if (frame.getUnsignedShort(12) == TunnelProbes.ETHERTYPE) {
+      if (frame.getLong(0) >>> Short.SIZE == TunnelProbes.REQUEST
+          || frame.getUnsignedShort(12) == TunnelProbes.ETHERTYPE) {
         // The only register that a probe loads is the key of the other chassis.
         var chassis = Map.of(Field.CHASSIS, in.getLong(24 + 16));
         // Geneve over an underlay of 1500 bytes.

@@ -353,7 +353,8 @@ final class SimulatedSwitch {
       int start = 24 + in.getUnsignedShort(16);
       var frame = ByteBufUtil.getBytes(in, start, in.readableBytes() - start);
       int type = in.getUnsignedShort(start + 12);
-      if (type == TunnelProbes.ETHERTYPE) {
+      if (in.getLong(start) >>> Short.SIZE == TunnelProbes.REQUEST
+          || type == TunnelProbes.ETHERTYPE) {
         probes++;
         // The only register that a probe loads is the key of the other chassis.
         punt(Punt.TUNNEL_PROBE.name(), frame, Map.of(Field.CHASSIS, in.getLong(24 + 16)));
