@@ -3,6 +3,7 @@ package io.heddle.compiler;
 import io.heddle.framework.flow.Flow;
 import io.heddle.framework.plan.Layer;
 import io.heddle.framework.plan.LongHashMap;
+import io.heddle.framework.plan.SetFlows;
 import io.heddle.framework.plan.Unit;
 import io.heddle.framework.plan.Units;
 import java.util.ArrayList;
@@ -28,7 +29,7 @@ final class RepeatedFlows {
     if (layer instanceof Layer.Host host) {
       var counts = ofHosts.computeIfAbsent(host.chassis(), first -> new LongHashMap());
       after.changesSince(
-          before, (unit, sign) -> unit.flows().forEach(flow -> counts.add(flow.cookie(), sign)));
+          before, (unit, sign) -> counted(unit).forEach(flow -> counts.add(flow.cookie(), sign)));
       if (after.isEmpty()) {
         ofHosts.remove(host.chassis());
       }
@@ -37,7 +38,7 @@ final class RepeatedFlows {
       after.changesSince(
           before,
           (unit, sign) ->
-              unit.flows()
+              counted(unit)
                   .forEach(flow -> shared.merge(flow, only, (all, one) -> plus(all, layer, sign))));
     }
   }
@@ -46,7 +47,7 @@ final class RepeatedFlows {
   boolean areAmong(Iterable<Unit> units, UUID chassis, Set<Layer> layers) {
     var own = ofHosts.get(chassis);
     for (var unit : units) {
-      for (var flow : unit.flows()) {
+      for (var flow : counted(unit)) {
         int inOwn = own == null ? 0 : own.get(flow.cookie());
         var others = shared.getOrDefault(flow, List.of());
         if (inOwn + others.size() > 1
@@ -56,6 +57,11 @@ final class RepeatedFlows {
       }
     }
     return false;
+  }
+
+  /** Each flow of a set belongs to one bucket, and a count for it would be most of its memory. */
+  private static List<Flow> counted(Unit unit) {
+    return unit.flows() instanceof SetFlows ? List.of() : unit.flows();
   }
 
   /** Returns null instead of an empty list. */

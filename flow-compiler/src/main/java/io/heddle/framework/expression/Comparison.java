@@ -10,8 +10,10 @@ import java.util.Optional;
 final class Comparison {
   private final Names names;
   private final ValueSets values;
+  private final boolean opens;
 
-  Comparison(Names names, ValueSets values) {
+  Comparison(Names names, ValueSets values, boolean opens) {
+    this.opens = opens;
     this.names = names;
     this.values = values;
   }
@@ -22,7 +24,19 @@ final class Comparison {
    */
   List<Integer> sets(Compare compare, boolean negated) throws BadExpression {
     boolean equal = compare.relation() == (negated ? Relation.NOT_EQUAL : Relation.EQUAL);
-    if (!equal || !whole(compare)) {
+    if (!equal
+        && !compare.relation().orders()
+        && mayOpen(compare)
+        && compare.values().size() == 1
+        && compare.values().getFirst() instanceof Value.AddressSet only) {
+      var outside = names.outside(only.name(), compare.width());
+      if (outside.isPresent()) {
+        var field = ((Symbol.Numeric) compare.symbol()).field();
+        ValueSets.Members lookup = () -> values.complement(equal(compare, List.of(only)));
+        return List.of(ValueSets.NONE, values.open(field, outside.get(), lookup));
+      }
+    }
+    if (!equal || !mayOpen(compare)) {
       int set = set(compare);
       return List.of(negated ? values.complement(set) : set);
     }
@@ -40,9 +54,10 @@ final class Comparison {
     return open;
   }
 
-  /** Whether it compares a whole field that flows can match under a mask. */
-  private static boolean whole(Compare compare) {
-    return compare.symbol() instanceof Symbol.Numeric numeric
+  /** Whether its sets may be open: it compares a whole field that flows can match under a mask. */
+  private boolean mayOpen(Compare compare) {
+    return opens
+        && compare.symbol() instanceof Symbol.Numeric numeric
         && numeric.field().maskable()
         && compare.width() == numeric.field().width();
   }

@@ -20,6 +20,9 @@ public sealed interface Expression {
   /** Maximum length of the text, in characters: some 70,000 IPv4 addresses. */
   int LENGTH = 1 << 20;
 
+  /** The most alternatives, and the most results of {@link #matches}. */
+  int MATCHES = Normalizer.MATCHES;
+
   /** Maximum nesting of parentheses. */
   int NESTING = 100;
 
@@ -64,7 +67,7 @@ public sealed interface Expression {
    *     takes more than {@link Normalizer#MATCHES} matches
    */
   default List<Match> matches(Names names) throws BadExpression {
-    return new Normalizer(names).matches(this);
+    return new Normalizer(names, false).matches(this);
   }
 
   /**
@@ -74,7 +77,7 @@ public sealed interface Expression {
    *     {@link Normalizer#FLOWS} matches
    */
   default List<Product> products(Names names) throws BadExpression {
-    return new Normalizer(names).products(this);
+    return new Normalizer(names, true).products(this);
   }
 
   /** All comparisons in the expression. */

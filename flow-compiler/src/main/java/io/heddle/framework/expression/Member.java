@@ -1,7 +1,9 @@
 package io.heddle.framework.expression;
 
 import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Match;
 import io.heddle.model.net.Address;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -26,6 +28,20 @@ public record Member(int width, boolean address, Bits bits, Optional<Bits> mask)
 
   public static Member of(Address ip) {
     return new Member(ip.bits(), true, Bits.of(ip), Optional.empty());
+  }
+
+  /** The matches in a field of this width. None if it does not fit the field. */
+  public List<Match.Masked> values(int fieldWidth) {
+    if (!fits(fieldWidth)) {
+      return List.of();
+    }
+    var compared = mask.orElseGet(() -> Bits.ones(fieldWidth));
+    if (!compared.isZero()) {
+      return List.of(new Match.Masked(bits, compared));
+    }
+    // Two halves, because another clause may have the match for all packets.
+    var half = Bits.of(1).shiftLeft(fieldWidth - 1);
+    return List.of(new Match.Masked(Bits.ZERO, half), new Match.Masked(half, half));
   }
 
   /** Whether a field, or a part of one, with this width can have the value. */

@@ -39,6 +39,14 @@ public interface Names {
     return false;
   }
 
+  /**
+   * The name of an open set with all values of this width that an address set lacks. Empty if
+   * products list these values.
+   */
+  default Optional<String> outside(String addressSet, int width) {
+    return Optional.empty();
+  }
+
   /** Names of the ports in a port group; empty if the group does not exist. */
   default Optional<List<String>> portGroup(String name) {
     return Optional.empty();

@@ -41,9 +41,12 @@ final class Normalizer {
   private final Comparison comparison;
   private final Names names;
 
-  Normalizer(Names names) {
+  /**
+   * @param opens whether results may name address sets, as only products can
+   */
+  Normalizer(Names names, boolean opens) {
     this.names = names;
-    this.comparison = new Comparison(names, values);
+    this.comparison = new Comparison(names, values, opens);
   }
 
   List<Match> matches(Expression expression) throws BadExpression {

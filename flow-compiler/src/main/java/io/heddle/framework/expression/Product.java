@@ -1,12 +1,9 @@
 package io.heddle.framework.expression;
 
-import io.heddle.framework.flow.Bits;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Match;
-import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
-import java.util.stream.Stream;
 
 /**
  * Packets that match {@code common} and at least one match of each clause. The number of flows is
@@ -64,28 +61,5 @@ public record Product(Match common, List<Clause> clauses) {
    *
    * @param base the prerequisites of the field
    */
-  public record Members(Match base, Field field, String set) implements Clause {
-    /**
-     * The matches for some of the set's members. Members that do not fit the field have none.
-     *
-     * @param here match that all of them contain
-     */
-    public List<Match> matches(Match here, Collection<Member> members) {
-      var all = here.and(base);
-      return members.stream()
-          .filter(member -> member.fits(field.width()))
-          .flatMap(member -> matches(all, member))
-          .toList();
-    }
-
-    private Stream<Match> matches(Match all, Member member) {
-      var mask = member.mask().orElse(field.all());
-      if (!mask.isZero()) {
-        return Stream.of(all.and(field, member.bits(), mask));
-      }
-      // Two halves, because another clause may have the match for all packets.
-      var half = Bits.of(1).shiftLeft(field.width() - 1);
-      return Stream.of(all.and(field, Bits.ZERO, half), all.and(field, half, half));
-    }
-  }
+  public record Members(Match base, Field field, String set) implements Clause {}
 }

@@ -2,6 +2,7 @@ package io.heddle.framework.plan;
 
 import com.google.common.collect.Lists;
 import io.heddle.engine.Domain;
+import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Contribution;
@@ -16,9 +17,15 @@ import io.heddle.framework.flow.Priority;
 import io.heddle.framework.flow.Table;
 import io.heddle.framework.plan.Feature.Rule;
 import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collection;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -26,7 +33,8 @@ import java.util.stream.Stream;
 /**
  * The conjunctive flows of one feature, for rules over several sets, such as addresses and ports.
  * Rules with a common clause share its flows, and clauses with a common match share one flow. The
- * members of an address set are read in buckets, so a rule does not depend on them.
+ * members of an address set are read in buckets, so a rule does not depend on them, and are kept
+ * once for all places ({@link SetFlows}).
  *
  * <p>The feature lists the {@link #relations} and the {@link #rule}, and emits the {@link #result}
  * of each product itself.
@@ -64,11 +72,31 @@ public final class Conjunctions {
    */
   public record Clause(Place place, Product.Clause matches, Optional<AddressSource> members) {}
 
-  /** Part of a clause, which is read at once. */
-  private record Share(Clause clause, int bucket) {}
+  /** Flows that are part of one or more clauses. */
+  private sealed interface Part {}
 
-  /** A flow that is part of one or more clauses. */
-  private record Part(Layer layer, Table table, Priority priority, Match match) {}
+  /** The flow of a listed match. */
+  private record Single(Layer layer, Table table, Priority priority, Match match) implements Part {}
+
+  /** The flows for one bucket of all sets that a field is compared with in a place. */
+  private record Bucket(Place place, Match base, Field field, int number) implements Part {}
+
+  /** The values in a bucket of a set, each once and in order. All places of the set share them. */
+  private record ValuesOf(AddressSource set, int bucket, int width)
+      implements Query<List<Match.Masked>> {
+    @Override
+    public List<Match.Masked> answer(Reads network) {
+      var values = new TreeSet<>(VALUES);
+      set.members(bucket, network).forEach(member -> values.addAll(member.values(width)));
+      return List.copyOf(values);
+    }
+  }
+
+  private static final Comparator<Bits> BITS =
+      Comparator.comparingLong(Bits::high).thenComparingLong(Bits::low);
+
+  private static final Comparator<Match.Masked> VALUES =
+      Comparator.comparing(Match.Masked::value, BITS).thenComparing(Match.Masked::mask, BITS);
 
   private static final Comparator<Action.Conjunction> ORDER =
       Comparator.comparingInt(Action.Conjunction::id).thenComparingInt(Action.Conjunction::clause);
@@ -79,10 +107,13 @@ public final class Conjunctions {
   /** From this bit on, {@link Field#DATAPATH} is always 0, and no place has a mask of its own. */
   private static final int SPARE_BIT = Integer.SIZE + 1;
 
+  /** The variant for members of sets, so that a listed match has a flow of its own. */
+  private static final long OF_SETS = 1L << (Long.SIZE - 1 - SPARE_BIT);
+
   private static final Product.Clause ALL_PACKETS = new Product.Listed(List.of(Match.ALL));
 
   private final Relation<Clause, Action.Conjunction> clauses;
-  private final Relation<Share, Clause> shares;
+
   private final Relation<Part, Clause> parts;
 
   /**
@@ -93,12 +124,12 @@ public final class Conjunctions {
   public <S> Conjunctions(
       String name, Domain<S> rules, Contribution<S, Clause, Action.Conjunction> contribution) {
     this.clauses = new Relation<>(name + "_CLAUSES", rules, contribution);
-    this.shares = new Relation<>(name + "_SHARES", Domain.keys(clauses), Conjunctions::sharesOf);
-    this.parts = new Relation<>(name + "_PARTS", Domain.keys(shares), Conjunctions::partsOf);
+
+    this.parts = new Relation<>(name + "_PARTS", Domain.keys(clauses), Conjunctions::partsOf);
   }
 
   public List<Relation<?, ?>> relations() {
-    return List.of(clauses, shares, parts);
+    return List.of(clauses, parts);
   }
 
   /** Creates the flow of each match that is part of any clause; several if it is part of many. */
@@ -106,19 +137,68 @@ public final class Conjunctions {
     return Rule.forEach(
         Domain.keys(parts),
         (part, network, out) -> {
-          var conjunctions = new ArrayList<Action.Conjunction>();
-          network
-              .related(parts, part)
-              .forEach(clause -> conjunctions.addAll(network.related(clauses, clause)));
-          conjunctions.sort(ORDER);
-          var portions = Lists.partition(conjunctions, IN_FLOW);
-          for (int i = 0; i < portions.size(); i++) {
-            var match = i == 0 ? part.match() : variant(part.match(), i);
-            out.flow(
-                part.layer(),
-                Flow.of(part.table(), part.priority(), match, List.copyOf(portions.get(i))));
+          switch (part) {
+            case Single one ->
+                flows(one, 0, network.related(parts, part), network)
+                    .forEach(flow -> out.flow(one.layer(), flow));
+            case Bucket bucket -> out.flows(bucket.place().layer(), flows(bucket, network));
           }
         });
+  }
+
+  /** The flows of a match that is part of these clauses. */
+  private List<Flow> flows(Single part, long variant, Collection<Clause> of, Reads network) {
+    var conjunctions = new ArrayList<Action.Conjunction>();
+    of.forEach(clause -> conjunctions.addAll(network.related(clauses, clause)));
+    conjunctions.sort(ORDER);
+    var flows = new ArrayList<Flow>(1);
+    for (var portion : Lists.partition(conjunctions, IN_FLOW)) {
+      long number = variant + flows.size();
+      var match = number == 0 ? part.match() : variant(part.match(), number);
+      flows.add(Flow.of(part.table(), part.priority(), match, List.copyOf(portion)));
+    }
+    return flows;
+  }
+
+  private SetFlows flows(Bucket bucket, Reads network) {
+    var place = bucket.place();
+    var match = unnumbered(place).and(bucket.base());
+    var part = new Single(place.layer(), place.table(), place.priority(), match);
+    // Shared sets have one conjunction, and their ID in the mask.
+    long variant = place.layer() instanceof Layer.Sets ? 0 : OF_SETS;
+    var sets = List.copyOf(network.related(parts, bucket));
+    var runs = new ArrayList<SetFlows.Run>();
+    bySets(sets, bucket, network)
+        .forEach(
+            (some, values) ->
+                flows(part, variant, some.stream().mapToObj(sets::get).toList(), network)
+                    .forEach(flow -> runs.add(new SetFlows.Run(flow, bucket.field(), values))));
+    return new SetFlows(runs);
+  }
+
+  /** Groups the values of a bucket by the positions of the sets that have them. */
+  private static Map<BitSet, List<Match.Masked>> bySets(
+      List<Clause> sets, Bucket bucket, Reads network) {
+    var values = new ArrayList<List<Match.Masked>>();
+    for (var clause : sets) {
+      var set = clause.members().orElseThrow();
+      values.add(network.ask(new ValuesOf(set, bucket.number(), bucket.field().width())));
+    }
+    if (values.size() == 1) {
+      return values.getFirst().isEmpty()
+          ? Map.of()
+          : Map.of(BitSet.valueOf(new long[] {1}), values.getFirst());
+    }
+    var owners = new TreeMap<Match.Masked, BitSet>(VALUES);
+    for (int i = 0; i < values.size(); i++) {
+      for (var value : values.get(i)) {
+        owners.computeIfAbsent(value, _ -> new BitSet()).set(i);
+      }
+    }
+    var groups = new LinkedHashMap<BitSet, List<Match.Masked>>();
+    owners.forEach(
+        (value, some) -> groups.computeIfAbsent(some, _ -> new ArrayList<>()).add(value));
+    return groups;
   }
 
   /** Matches the same packets with another mask, so that a switch keeps both flows. */
@@ -134,29 +214,28 @@ public final class Conjunctions {
     return variant;
   }
 
-  private static List<Pair<Share, Clause>> sharesOf(Clause clause, Reads network) {
-    var buckets = clause.members().map(members -> members.buckets(network)).orElse(List.of(0));
-    return buckets.stream().map(bucket -> new Pair<>(new Share(clause, bucket), clause)).toList();
-  }
-
-  private static List<Pair<Part, Clause>> partsOf(Share share, Reads network) {
-    var clause = share.clause();
+  private static List<Pair<Part, Clause>> partsOf(Clause clause, Reads network) {
     var place = clause.place();
-    // At this point no packet has an ID. Matching 0 distinguishes this flow from another rule's
-    // flow with the same match.
-    var here = place.here().and(Field.CONJUNCTION, 0);
-    return matches(here, share, network)
-        .map(match -> new Part(place.layer(), place.table(), place.priority(), match))
-        .map(part -> new Pair<>(part, clause))
-        .toList();
+    var here = unnumbered(place);
+    Stream<Part> parts =
+        switch (clause.matches()) {
+          case Product.Members set ->
+              clause.members().orElseThrow().buckets(network).stream()
+                  .map(number -> new Bucket(place, set.base(), set.field(), number));
+          case Product.Listed listed ->
+              listed.matches().stream()
+                  .map(here::and)
+                  .map(match -> new Single(place.layer(), place.table(), place.priority(), match));
+        };
+    return parts.map(part -> new Pair<>(part, clause)).toList();
   }
 
-  private static Stream<Match> matches(Match here, Share share, Reads network) {
-    if (share.clause().matches() instanceof Product.Members set) {
-      var members = share.clause().members().orElseThrow().members(share.bucket(), network);
-      return set.matches(here, members).stream();
-    }
-    return ((Product.Listed) share.clause().matches()).matches().stream().map(here::and);
+  /**
+   * No packet has an ID yet when it meets a clause. Matching 0 distinguishes this flow from another
+   * rule's flow with the same match.
+   */
+  private static Match unnumbered(Place place) {
+    return place.here().and(Field.CONJUNCTION, 0);
   }
 
   /**

@@ -45,6 +45,9 @@ public record Emission(
     private List<Announcement> announcements = List.of();
     private List<Problem> problems = List.of();
 
+    /** All flows of the output, if they are those of a set. */
+    private Map<Layer, List<Flow>> ofSet = Map.of();
+
     /** Null outside a query. */
     private Object key;
 
@@ -56,6 +59,7 @@ public record Emission(
         return emission();
       } finally {
         key = null;
+        ofSet = Map.of();
         flows = List.of();
         layers = List.of();
         decisions = Map.of();
@@ -81,6 +85,11 @@ public record Emission(
         decisions = new HashMap<>(FEW);
       }
       decisions.put(flow.cookie(), DECISIONS.shared(decision));
+    }
+
+    /** Makes these flows the whole output. They decide nothing, so no finisher sees them. */
+    void flows(Layer layer, SetFlows all) {
+      ofSet = all.isEmpty() ? Map.of() : Map.of(LAYERS.shared(layer), all);
     }
 
     /** Adds a route that each member sends to its BGP peers. */
@@ -136,6 +145,9 @@ public record Emission(
     }
 
     Emission emission() {
+      if (!ofSet.isEmpty()) {
+        return new Emission(ofSet, Decisions.NONE, List.of(), List.of());
+      }
       return flows.isEmpty() && announcements.isEmpty() && problems.isEmpty()
           ? NOTHING
           : new Emission(

@@ -20,7 +20,7 @@ public final class Unit {
 
   public Unit(UnitKey key, List<Flow> flows, Decisions decisions) {
     this.key = key;
-    this.flows = List.copyOf(flows);
+    this.flows = flows instanceof SetFlows ? flows : List.copyOf(flows);
     this.decisions = decisions;
   }
 

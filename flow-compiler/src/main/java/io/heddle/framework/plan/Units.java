@@ -129,6 +129,10 @@ public final class Units implements Iterable<Unit> {
   }
 
   private void count(Unit unit, int sign) {
+    if (unit.flows() instanceof SetFlows clauses) {
+      sum = sum.plus(clauses.sum(), sign);
+      return;
+    }
     sum = sum.plus(FlowSum.of(unit.flows()), sign);
     Consumer<Action> count = need -> needs = plus(needs, need, sign);
     for (var flow : unit.flows()) {

@@ -2,6 +2,8 @@ package io.heddle.framework.rule;
 
 import io.heddle.engine.CommonEnds;
 import io.heddle.framework.expression.Member;
+import io.heddle.framework.flow.Bits;
+import io.heddle.model.net.Address;
 import io.heddle.model.net.Quoted;
 import io.heddle.model.schema.Column;
 import java.util.ArrayList;
@@ -12,8 +14,8 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * The addresses of an AddressSet row, parsed and divided into buckets by the hashes of their texts.
- * Equals nothing else: its readers compare single buckets.
+ * The addresses of an AddressSet row, parsed and divided into buckets by the hashes of their
+ * values. Equals nothing else: its readers compare single buckets.
  */
 final class AddressBuckets {
   /**
@@ -97,9 +99,24 @@ final class AddressBuckets {
     this.filled = filled;
   }
 
-  /** The bucket of a text, or of the address of a port. */
-  static int bucket(Object member) {
-    return ((member.hashCode() * 0x9e37_79b9) >>> 16) % COUNT;
+  static int bucket(Address ip) {
+    return bucket(Bits.of(ip));
+  }
+
+  /** A member for all values has the flows of two halves, so these are in its bucket. */
+  static int bucket(Member member) {
+    boolean half =
+        member
+            .mask()
+            .filter(m -> Long.bitCount(m.high()) + Long.bitCount(m.low()) <= 1)
+            .isPresent();
+    return half ? 0 : bucket(member.bits());
+  }
+
+  private static int bucket(Bits value) {
+    // With one multiplication, addresses at equal distances would fill only a few buckets.
+    int hash = value.hashCode() * 0x9e37_79b9;
+    return (((hash ^ hash >>> 15) * 0x85eb_ca6b) >>> 16) % COUNT;
   }
 
   /** The buckets that are not empty, by their numbers. */
@@ -139,7 +156,7 @@ final class AddressBuckets {
     }
     for (int i = ends.first(); i < newEnd; i++) {
       newEntries[i] = known.computeIfAbsent(next.get(i), Entry::parse);
-      newPlaces[i] = (byte) bucket(next.get(i));
+      newPlaces[i] = newEntries[i].member().map(AddressBuckets::bucket).orElse(0).byteValue();
       touched[newPlaces[i]] = true;
     }
     return new AddressBuckets(

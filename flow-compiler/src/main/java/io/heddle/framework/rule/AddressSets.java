@@ -114,6 +114,11 @@ public final class AddressSets {
     }
 
     @Override
+    public int size(Reads network) {
+      return network.related(GroupAddresses.ALL, ports).size();
+    }
+
+    @Override
     public List<Member> members(int bucket, Reads network) {
       return List.copyOf(
           Collections2.transform(GroupAddresses.in(ports, bucket, network), Member::of));
@@ -126,17 +131,24 @@ public final class AddressSets {
 
     @Override
     public Collection<Integer> buckets(Reads network) {
-      return List.of(0);
+      return List.of(AddressBuckets.bucket(member()));
     }
 
     @Override
     public List<Member> members(int bucket, Reads network) {
-      return List.of(Member.parse(DuplicateAddresses.macText(Addressing.CONTROLLER_MAC)));
+      return List.of(member());
+    }
+
+    private static Member member() {
+      return Member.parse(DuplicateAddresses.macText(Addressing.CONTROLLER_MAC));
     }
   }
 
   /** Finds the set that expressions call {@code $name}. */
   public static Optional<AddressSource> named(String name, Reads network) {
+    if (name.startsWith(OutsideSets.MARK)) {
+      return OutsideSets.named(name, network);
+    }
     return network.index(AddressSet.class, "name", name).stream()
         .findFirst()
         .<AddressSource>map(OfRow::new)
@@ -167,6 +179,11 @@ public final class AddressSets {
                     ? GroupAddresses.isLarge(group.ports(), network)
                     : network.ask(new Large(set)))
         .isPresent();
+  }
+
+  /** See {@link io.heddle.framework.expression.Names#outside}. */
+  public static Optional<String> outside(String name, int width, Reads network) {
+    return OutsideSets.name(name, width, network);
   }
 
   private record Empty(AddressSource set) implements Query<Boolean> {
@@ -224,15 +241,15 @@ public final class AddressSets {
 
   /** All members of the set that expressions call {@code $name}. */
   public static Optional<List<Member>> members(String name, Reads network) {
-    return named(name, network)
-        .map(
-            set -> {
-              var members = new ArrayList<Member>();
-              for (int bucket : Ordering.natural().sortedCopy(set.buckets(network))) {
-                members.addAll(set.members(bucket, network));
-              }
-              return List.copyOf(members);
-            });
+    return named(name, network).map(set -> members(set, network));
+  }
+
+  static List<Member> members(AddressSource set, Reads network) {
+    var members = new ArrayList<Member>();
+    for (int bucket : Ordering.natural().sortedCopy(set.buckets(network))) {
+      members.addAll(set.members(bucket, network));
+    }
+    return List.copyOf(members);
   }
 
   /** Descriptions of what is wrong with the members of an AddressSet row. */

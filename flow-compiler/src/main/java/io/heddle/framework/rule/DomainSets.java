@@ -53,6 +53,13 @@ final class DomainSets {
     }
 
     @Override
+    public int size(Reads network) {
+      return buckets(network).stream()
+          .mapToInt(bucket -> network.related(ADDRESSES, new Bucket(set, bucket)).size())
+          .sum();
+    }
+
+    @Override
     public List<Member> members(int bucket, Reads network) {
       return network.related(ADDRESSES, new Bucket(set, bucket)).stream().map(Member::of).toList();
     }

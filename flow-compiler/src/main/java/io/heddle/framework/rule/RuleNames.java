@@ -28,6 +28,13 @@ public interface RuleNames extends Names {
   }
 
   @Override
+  default Optional<String> outside(String addressSet, int width) {
+    return chassis().isEmpty()
+        ? AddressSets.outside(addressSet, width, network())
+        : Optional.empty();
+  }
+
+  @Override
   default boolean resident(String port) {
     return RulePlaces.at(chassis(), port, network());
   }

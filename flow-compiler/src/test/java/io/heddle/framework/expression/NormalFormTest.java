@@ -118,7 +118,10 @@ class NormalFormTest {
     for (var clause : product.clauses()) {
       var any =
           clause instanceof Product.Members members
-              ? members.matches(Match.ALL, names.addressSet(members.set()).orElseThrow())
+              ? names.addressSet(members.set()).orElseThrow().stream()
+                  .flatMap(member -> member.values(members.field().width()).stream())
+                  .map(one -> members.base().and(members.field(), one.value(), one.mask()))
+                  .toList()
               : ((Product.Listed) clause).matches();
       assertTrue(new HashSet<>(any).stream().allMatch(all::add), () -> "twice: " + product);
       matches.add(any);

@@ -51,7 +51,9 @@ class AddressBucketsTest {
   }
 
   private static Map<Integer, List<String>> texts(List<String> row) {
-    return row.stream().collect(groupingBy(AddressBuckets::bucket));
+    return row.stream()
+        .collect(
+            groupingBy(t -> t.startsWith(INVALID) ? 0 : AddressBuckets.bucket(Member.parse(t))));
   }
 
   private static Map<Integer, Filled> byNumber(AddressBuckets buckets) {
@@ -103,7 +105,7 @@ class AddressBucketsTest {
     var before = AddressBuckets.EMPTY.with(List.of("10.0.0.1", "10.0.0.2", "10.0.0.3"));
     // The texts at both ends differ, and the bucket of the middle one changes.
     var after = before.with(List.of("10.0.0.4", "10.0.0.2", "10.0.0.2", "10.0.0.5"));
-    int bucket = AddressBuckets.bucket("10.0.0.2");
+    int bucket = AddressBuckets.bucket(Member.parse("10.0.0.2"));
     var members = byNumber(after).get(bucket).members();
     assertEquals(2, members.size());
     assertSame(byNumber(before).get(bucket).members().get(0), members.get(1));
