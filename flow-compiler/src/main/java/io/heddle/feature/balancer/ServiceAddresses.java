@@ -37,7 +37,6 @@ import io.heddle.model.gateway.GatewayChoice;
 import io.heddle.model.net.Address;
 import io.heddle.v1.LoadBalancer;
 import io.heddle.v1.LogicalRouterPort;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -68,26 +67,24 @@ final class ServiceAddresses {
   private record Need(boolean replies, boolean routed) {}
 
   /** One of a gateway port's own addresses, with the length of its network's prefix. */
-  private record Place(UUID router, UUID port, Address own, int length) {
+  private record Place(UUID port, Address own, int length) {
     boolean contains(Address ip) {
       return Family.of(ip) == Family.of(own) && ip.network(length).equals(own.network(length));
     }
   }
 
-  /** The networks of the gateway ports of all routers with the services of a source. */
-  private record PlacesOf(Source source) implements Query<List<Place>> {
+  /** The networks of a router's gateway ports. */
+  private record PlacesOf(UUID router) implements Query<List<Place>> {
     @Override
     public List<Place> answer(Reads network) {
-      return network.related(BalancingRouters.ROUTERS, source).stream()
-          .sorted()
-          .flatMap(router -> network.ask(new GatesOf(router)).stream())
+      return network.ask(new GatesOf(router)).stream()
           .map(At::port)
           .distinct()
           .flatMap(port -> network.ask(new RouterPortOf(port)).stream())
           .flatMap(
               port ->
                   port.networks().stream()
-                      .map(n -> new Place(port.router(), port.uuid(), n.address(), n.length())))
+                      .map(n -> new Place(port.uuid(), n.address(), n.length())))
           .toList();
     }
   }
@@ -111,27 +108,37 @@ final class ServiceAddresses {
     var row = network.get(LoadBalancer.class, loadBalancer).orElseThrow();
     boolean template = Templates.is(row);
     var wanted = new Wanted(ServiceOptions.responder(row), isRouted(row));
+    if (wanted.mode().equals("none") && !wanted.routed()) {
+      return List.of();
+    }
     var pairs = new LinkedHashSet<Pair<Held, Need>>();
     for (var source : ServiceScopes.sources(loadBalancer, network)) {
       if (source instanceof Source.Own || !network.ask(new BalancingRouters.Have(source))) {
         continue;
       }
-      var places = network.ask(new PlacesOf(source));
-      var routers = network.related(BalancingRouters.ROUTERS, source);
-      if (!template) {
-        var scope = new Scope(loadBalancer, Optional.empty());
-        wanted.hold(addresses(Stream.of(scope), network), routers, places, pairs, network);
+      if (template) {
+        for (var router : network.related(BalancingRouters.ROUTERS, source)) {
+          var scopes =
+              Templates.gateways(router, network)
+                  .map(gateway -> new Scope(loadBalancer, Optional.of(gateway)));
+          addresses(scopes, network).forEach(ip -> wanted.hold(ip, router, pairs, network));
+        }
         continue;
       }
-      for (var router : routers) {
-        var scopes =
-            Templates.gateways(router, network)
-                .map(gateway -> new Scope(loadBalancer, Optional.of(gateway)));
-        var own = places.stream().filter(place -> place.router().equals(router)).toList();
-        wanted.hold(addresses(scopes, network), Set.of(router), own, pairs, network);
+      for (var ip : addresses(Stream.of(new Scope(loadBalancer, Optional.empty())), network)) {
+        var routers =
+            isAtAllRouters(row)
+                ? network.related(BalancingRouters.ROUTERS, source).stream()
+                : RouterSubnets.containing(ip, source, network);
+        routers.forEach(router -> wanted.hold(ip, router, pairs, network));
       }
     }
     return List.copyOf(pairs);
+  }
+
+  /** Whether its addresses have flows also in the routers whose subnets do not contain them. */
+  static boolean isAtAllRouters(LoadBalancer row) {
+    return ServiceOptions.responder(row).equals("all") || isRouted(row);
   }
 
   private static boolean isRouted(LoadBalancer row) {
@@ -149,59 +156,35 @@ final class ServiceAddresses {
 
   /** Where a load balancer's addresses are to be reachable: its two options. */
   private record Wanted(String mode, boolean routed) {
-    void hold(
-        List<Address> addresses,
-        Set<UUID> routers,
-        List<Place> places,
-        Set<Pair<Held, Need>> pairs,
-        Reads network) {
-      for (var ip : addresses) {
-        for (var place : at(ip, places, mode.equals("all"), routed)) {
-          boolean replies = mode.equals("all") || (!mode.equals("none") && place.contains(ip));
-          if (replies || routed) {
-            pairs.add(new Pair<>(new Held(place.port(), ip), new Need(replies, routed)));
-          }
+    void hold(Address ip, UUID router, Set<Pair<Held, Need>> pairs, Reads network) {
+      for (var place : at(ip, network.ask(new PlacesOf(router)), mode.equals("all"), routed)) {
+        boolean replies = mode.equals("all") || (!mode.equals("none") && place.contains(ip));
+        if (replies || routed) {
+          pairs.add(new Pair<>(new Held(place.port(), ip), new Need(replies, routed)));
         }
-        routers.stream()
-            .flatMap(router -> inner(router, ip, mode, network))
-            .map(port -> new Held(port, ip))
-            .forEach(held -> pairs.add(new Pair<>(held, new Need(true, false))));
       }
+      inner(router, ip, mode, network)
+          .forEach(port -> pairs.add(new Pair<>(new Held(port, ip), new Need(true, false))));
     }
   }
 
   /**
-   * The ports that have an address: in each router the one whose network contains it. The addresses
-   * of ports themselves need at most a route.
+   * The ports of a router that have an address: the one whose network contains it. The addresses of
+   * ports themselves need at most a route.
    *
    * @param anywhere all gateway ports, if no network contains it
    * @param everywhere all gateway ports in any case
    */
   private static List<Place> at(
       Address ip, List<Place> places, boolean anywhere, boolean everywhere) {
-    var found = new ArrayList<Place>();
-    int next = 0;
-    for (int i = 0; i < places.size(); i = next) {
-      var router = places.get(i).router();
-      while (next < places.size() && places.get(next).router().equals(router)) {
-        next++;
-      }
-      var ofRouter = places.subList(i, next);
-      if (ofRouter.stream().anyMatch(place -> place.own().equals(ip))) {
-        ofRouter.stream().filter(place -> everywhere && place.own().equals(ip)).forEach(found::add);
-        continue;
-      }
-      var nearest =
-          ofRouter.stream()
-              .filter(place -> place.contains(ip))
-              .max(Comparator.comparingInt(Place::length));
-      if (everywhere || (anywhere && nearest.isEmpty())) {
-        found.addAll(ofRouter);
-      } else {
-        nearest.ifPresent(found::add);
-      }
+    if (places.stream().anyMatch(place -> place.own().equals(ip))) {
+      return places.stream().filter(place -> everywhere && place.own().equals(ip)).toList();
     }
-    return found;
+    var nearest =
+        places.stream()
+            .filter(place -> place.contains(ip))
+            .max(Comparator.comparingInt(Place::length));
+    return everywhere || (anywhere && nearest.isEmpty()) ? places : nearest.stream().toList();
   }
 
   private static boolean isOwn(Held held, Reads network) {
@@ -237,7 +220,8 @@ final class ServiceAddresses {
         : List.of();
   }
 
-  static final List<Relation<?, ?>> RELATIONS = List.of(HELD, HOLDERS, ROUTES);
+  static final List<Relation<?, ?>> RELATIONS =
+      Relation.all(RouterSubnets.RELATIONS, List.of(HELD, HOLDERS, ROUTES));
 
   static final List<Rule<?>> RULES =
       List.of(

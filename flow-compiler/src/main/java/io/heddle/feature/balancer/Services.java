@@ -1,5 +1,6 @@
 package io.heddle.feature.balancer;
 
+import io.heddle.engine.Derivation;
 import io.heddle.engine.Domain;
 import io.heddle.engine.Facts;
 import io.heddle.engine.Query;
@@ -170,22 +171,30 @@ public final class Services {
     }
   }
 
-  /** A service of a load balancer, and the places where it is offered. */
-  private record Offered(Scope scope, Frontend frontend, List<Source> sources, Offering offering) {}
+  /** A service of a load balancer in one of its places. */
+  private record Offered(Scope scope, Frontend frontend, Source source, Offering offering) {}
 
-  private record OfferedBy(Offering.Key key) implements Query<Offered> {
+  private record OfferedBy(Offering.Key key, Source source) implements Query<Offered> {
     @Override
     public Offered answer(Reads network) {
-      return new Offered(
-          key.scope(),
-          key.frontend(),
-          List.copyOf(network.related(ServiceScopes.SCOPES, key.scope())),
-          Offering.of(key, network));
+      return new Offered(key.scope(), key.frontend(), source, Offering.of(key, network));
     }
   }
 
-  private static final Facts<Offering.Key, Offered> OFFERED =
-      new Facts<>(Domain.keys(Offering.ALL), OfferedBy::new);
+  /** A join, so that one more switch of a load balancer costs nothing for its other switches. */
+  private static final Relation<OfferedBy, Source> PLACED =
+      Relation.derived(
+          "PLACED_SERVICES",
+          Derivation.join(
+              Relation.derived(
+                  "SERVICES_OF_SCOPES",
+                  Derivation.each(
+                      Offering.ALL, (key, offering) -> List.of(new Pair<>(key.scope(), key)))),
+              ServiceScopes.SCOPES,
+              (key, source) -> new Pair<>(new OfferedBy(key, source), source)));
+
+  private static final Facts<OfferedBy, Offered> OFFERED =
+      new Facts<>(Domain.keys(PLACED), offered -> offered);
 
   /** The load balancers that have a service, normally one. */
   public static final Relation<Offer, UUID> OFFERS =
@@ -314,11 +323,7 @@ public final class Services {
   /** Derives pairs from each service in each place. */
   private static <K, V> Relation<K, V> ofServices(String name, PairsOf<K, V> pairs) {
     Function<Offered, Collection<Pair<K, V>>> all =
-        offered ->
-            offered.sources().stream()
-                .flatMap(source -> pairs.of(offered, source, offered.frontend()))
-                .distinct()
-                .toList();
+        offered -> pairs.of(offered, offered.source(), offered.frontend()).distinct().toList();
     return new Relation<>(name, OFFERED, all);
   }
 

@@ -186,7 +186,8 @@ public final class DnsQueries implements Feature {
   }
 
   private static void report(UUID uuid, Reads network, Emission.Sink out) {
-    DnsNames.of(network.get(Dns.class, uuid).orElseThrow())
+    network
+        .ask(new RecordFaults(uuid))
         .faults()
         .forEach(fault -> out.problem("Dns", uuid.toString(), fault + "; set one"));
   }
