@@ -4,6 +4,7 @@ import io.heddle.engine.Engine;
 import io.heddle.engine.Relation;
 import io.heddle.engine.RelationOrder;
 import io.heddle.engine.Roots;
+import io.heddle.framework.budget.Budget;
 import io.heddle.framework.pipeline.ProviderAddresses;
 import io.heddle.framework.pipeline.TunnelPeers;
 import io.heddle.framework.plan.EmissionQuery;
@@ -34,7 +35,9 @@ final class NetworkEngine {
 
   /** All relations, each after those that it reads. Features may share relations. */
   private static List<Relation<?, ?>> relations(List<Feature> features) {
-    var exported = new ArrayList<>(List.of(Relations.ALL, ProviderAddresses.RELATIONS));
+    var exported =
+        new ArrayList<>(
+            List.of(Relations.ALL, Budget.relations(features), ProviderAddresses.RELATIONS));
     features.forEach(feature -> exported.add(feature.exports()));
     Relations.UNIONS.forEach(union -> exported.add(List.of(union)));
     exported.add(Relation.all(Presence.RELATIONS, TunnelPeers.RELATIONS));

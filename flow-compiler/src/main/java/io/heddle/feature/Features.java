@@ -60,6 +60,7 @@ import io.heddle.feature.l3.RoutingDaemons;
 import io.heddle.feature.l3.SilentGateways;
 import io.heddle.feature.l3.StaticRoutes;
 import io.heddle.feature.l3.SymmetricReplies;
+import io.heddle.feature.limits.ExceededBudget;
 import io.heddle.feature.limits.ExceededLimits;
 import io.heddle.feature.limits.MeteredPackets;
 import io.heddle.feature.limits.PacketInMeters;
@@ -202,7 +203,8 @@ public final class Features {
           new MeteredPackets(),
           new PacketInMeters(),
           new ProtocolMeters(),
-          new ExceededLimits());
+          new ExceededLimits(),
+          new ExceededBudget());
 
   private Features() {}
 

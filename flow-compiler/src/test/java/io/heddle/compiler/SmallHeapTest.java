@@ -3,6 +3,7 @@ package io.heddle.compiler;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import com.google.common.net.InetAddresses;
 import io.heddle.feature.Features;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.Thorough;
@@ -14,6 +15,7 @@ import io.heddle.runtime.VirtualTime;
 import io.heddle.v1.Acl;
 import io.heddle.v1.AddressSet;
 import io.heddle.v1.LogicalSwitch;
+import io.heddle.v1.NbGlobal;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,13 +48,15 @@ class SmallHeapTest {
     public static void main(String[] arguments) {
       var set = AddressSet.newBuilder().setName("set");
       for (int i = 0; i < 10_000; i++) {
-        set.addAddresses("10.9." + i / 100 + "." + i % 100 * 2);
+        set.addAddresses(InetAddresses.fromInteger(i * 0x9e37_79b9).getHostAddress());
       }
       var rows = new ArrayList<>(List.of(TestNetwork.logicalSwitch("s"), Edit.put(set.build())));
-      // Rules with different priorities share no flows.
+      rows.add(Edit.put(NbGlobal.newBuilder().putOptions("flow_budget", "100000000").build()));
+      // Each of these rules lists the addresses.
+      var match = "ip4.src == $set && ip4.src != 10.0.0.1";
       var acl = Acl.newBuilder().addSwitches("s").setDirection("to-lport").setAction("drop");
-      for (int priority = 0; priority < 200; priority++) {
-        rows.add(Edit.put(acl.setPriority(priority).setMatch("ip4.src == $set").build()));
+      for (int priority = 0; priority < 50; priority++) {
+        rows.add(Edit.put(acl.setPriority(priority).setMatch(match).build()));
       }
       var store = new MemoryStore();
       var time = new VirtualTime(1);

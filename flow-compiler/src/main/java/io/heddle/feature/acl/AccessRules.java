@@ -46,12 +46,7 @@ public final class AccessRules implements Feature {
   public List<Relation<?, ?>> relations() {
     return Relation.all(
         List.of(
-            WideRules.GROUPS,
-            RuleScopes.BEYOND_VMS,
-            RuleClauses.SAME,
-            Cases.CASES,
-            Acls.STORED,
-            Functions.GROUPS),
+            RuleScopes.BEYOND_VMS, RuleClauses.SAME, Cases.CASES, Acls.STORED, Functions.GROUPS),
         SharedSets.RELATIONS,
         RuleClauses.CLAUSES.relations(),
         List.of(Acls.FAULTS, Rivals.BEFORE));
@@ -63,6 +58,11 @@ public final class AccessRules implements Feature {
         PacketIns.handled(
             Set.of(Punt.LOGGED_ENTERING, Punt.LOGGED_LEAVING),
             services -> new LogWriter(services.store())));
+  }
+
+  @Override
+  public List<Relation<?, ?>> bills() {
+    return AclBills.RELATIONS;
   }
 
   @Override

@@ -8,6 +8,7 @@ import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
+import io.heddle.framework.budget.Budget;
 import io.heddle.framework.expression.Product;
 import io.heddle.framework.expression.Superset;
 import io.heddle.framework.flow.EgressTables.StatelessBands;
@@ -149,8 +150,8 @@ public final class Acls {
   static List<Applied> applied(UUID acl, Scope scope, Reads network) {
     var meaning = network.ask(new MeaningOf(acl));
     var places =
-        WrittenMatch.places(
-            match(acl, network), meaning.restricts(), layer(scope, network), network);
+        Budget.places(
+            acl, match(acl, network), meaning.restricts(), layer(scope, network), network);
     return Lists.transform(places, chassis -> new Applied(acl, scope, chassis));
   }
 
@@ -232,7 +233,7 @@ public final class Acls {
     }
 
     private WrittenMatch written(Reads network) {
-      return WrittenMatch.of(match(applied.acl(), network), applied.chassis(), network);
+      return Budget.match(applied.acl(), match(applied.acl(), network), applied.chassis(), network);
     }
 
     private RulePackets expand(WrittenMatch written, Meaning meaning, boolean wide, Reads network) {
@@ -386,7 +387,8 @@ public final class Acls {
 
   /** Whether a rule without variables has no faults, for engines without {@link #FAULTS}. */
   public static boolean isFaultless(UUID acl, Reads network) {
-    return WrittenMatch.faults(match(acl, network), false, List.of(), network).isEmpty()
+    return Budget.admits(acl, network)
+        && WrittenMatch.faults(match(acl, network), false, List.of(), network).isEmpty()
         && RuleScopes.of(acl, network).stream()
             .flatMap(scope -> applied(acl, scope, network).stream())
             .allMatch(applied -> network.ask(new IsFaultless(applied)));

@@ -1,7 +1,6 @@
 package io.heddle.feature.acl;
 
 import io.heddle.engine.Domain;
-import io.heddle.engine.Relation;
 import io.heddle.framework.plan.Coverage;
 import io.heddle.framework.plan.Feature;
 import io.heddle.framework.rule.AddressSets;
@@ -14,11 +13,6 @@ import java.util.List;
  * problems of their own; see {@link io.heddle.framework.rule.RulePackets}.
  */
 public final class AddressSetMembers implements Feature {
-  @Override
-  public List<Relation<?, ?>> exports() {
-    return AddressSets.RELATIONS;
-  }
-
   @Override
   public Coverage coverage() {
     return Coverage.NO_WAY;

@@ -10,10 +10,11 @@ import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
 import io.heddle.feature.acl.Acls.Applied;
+import io.heddle.framework.budget.Budget;
 import io.heddle.framework.expression.Expression;
 import io.heddle.framework.expression.Value;
 import io.heddle.framework.rule.PortTerms;
-import io.heddle.framework.rule.WrittenMatch;
+import io.heddle.framework.rule.RuleSet;
 import io.heddle.framework.topology.PortGroups;
 import io.heddle.framework.topology.PortGroups.Scope;
 import io.heddle.framework.topology.Presence;
@@ -58,21 +59,11 @@ final class RuleScopes {
     public Owners answer(Reads network) {
       var row = network.get(Acl.class, acl).orElseThrow();
       var meaning = network.ask(new Acls.MeaningOf(acl));
-      var written = WrittenMatch.of(row.getMatch(), Optional.empty(), network);
+      var written = Budget.match(acl, row.getMatch(), Optional.empty(), network);
       var expression = written.packets(meaning.restricts());
       var switches = uuids(row.getSwitchesList());
       var groups = uuids(row.getPortGroupsList());
-      boolean confined =
-          switches.isEmpty()
-              && expression.isPresent()
-              && Iterables.all(
-                  groups,
-                  group ->
-                      PortTerms.confined(
-                          expression.get(),
-                          meaning.set(),
-                          network.get(PortGroup.class, group).orElseThrow().getName()))
-              && !needsSets(groups, expression.get(), network);
+      boolean confined = expression.filter(match -> isConfined(row, match, network)).isPresent();
       boolean ordinary = expression.filter(match -> match.residents().isEmpty()).isPresent();
       var demand = DEMANDS.shared(Filters.Demand.of(row));
       return new Owners(
@@ -141,6 +132,18 @@ final class RuleScopes {
                   .toList()));
 
   private RuleScopes() {}
+
+  /** See {@link Owners#confined}. */
+  static boolean isConfined(Acl row, Expression match, Reads network) {
+    return row.getSwitchesCount() == 0
+        && Iterables.all(
+            row.getPortGroupsList(),
+            group ->
+                PortTerms.confined(
+                    match, RuleSet.of(row), network.require(PortGroup.class, group).getName()))
+        && !OwnersOf.needsSets(
+            Lists.transform(row.getPortGroupsList(), UUID::fromString), match, network);
+  }
 
   /** The scopes of one rule, also in engines without {@link #APPLIED}. */
   static Set<Scope> of(UUID acl, Reads network) {

@@ -52,9 +52,7 @@ final class SharedSets {
   /** The clauses of a product without its shortest list. A conjunction has one priority. */
   private record Sets(Table table, Priority priority, List<Product.Clause> clauses) {
     static Sets of(Product product, Place place) {
-      var clauses = new ArrayList<>(product.clauses());
-      clauses.remove(shortest(product));
-      return new Sets(place.table(), place.priority(), List.copyOf(clauses));
+      return new Sets(place.table(), place.priority(), common(product));
     }
 
     int id() {
@@ -202,6 +200,13 @@ final class SharedSets {
     return !packets.wide()
         && packets.applied().chassis().isEmpty()
         && product.clauses().stream().anyMatch(Product.Members.class::isInstance);
+  }
+
+  /** The clauses that the rules with one shared conjunction have in common. */
+  static List<Product.Clause> common(Product product) {
+    var clauses = new ArrayList<>(product.clauses());
+    clauses.remove(shortest(product));
+    return List.copyOf(clauses);
   }
 
   /** Each product with clauses has a list, which contains its common match. */

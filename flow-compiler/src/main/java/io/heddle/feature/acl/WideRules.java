@@ -45,12 +45,15 @@ final class WideRules {
 
   /** The answer is the same in all scopes of a rule. If it is true, so are the rule's products. */
   static boolean include(Applied applied, Expression match, Reads network) {
-    if (applied.scope() instanceof Scope.Switch
-        || !match.hasValue(Value.AddressSet.class::isInstance)) {
-      return false;
-    }
-    var group = network.get(Acl.class, applied.acl()).orElseThrow().getPortGroups(0);
-    return !network.related(GROUPS, UUID.fromString(group)).isEmpty()
+    return !(applied.scope() instanceof Scope.Switch)
+        && include(network.get(Acl.class, applied.acl()).orElseThrow(), match, network);
+  }
+
+  /** The same for a rule that is confined to its groups. */
+  static boolean include(Acl row, Expression match, Reads network) {
+    return row.getPortGroupsCount() > 0
+        && match.hasValue(Value.AddressSet.class::isInstance)
+        && !network.related(GROUPS, UUID.fromString(row.getPortGroups(0))).isEmpty()
         && match.residents().isEmpty()
         && namesOneGroup(match);
   }
@@ -87,6 +90,11 @@ final class WideRules {
     @Override
     public boolean open(String addressSet) {
       return AddressSets.named(addressSet, network).isPresent();
+    }
+
+    @Override
+    public Optional<String> outside(String addressSet, int width) {
+      return AddressSets.outside(addressSet, width, network);
     }
   }
 

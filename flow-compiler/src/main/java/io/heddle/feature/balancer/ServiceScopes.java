@@ -1,5 +1,6 @@
 package io.heddle.feature.balancer;
 
+import com.google.common.base.CharMatcher;
 import io.heddle.engine.Domain;
 import io.heddle.engine.Facts;
 import io.heddle.engine.Query;
@@ -8,6 +9,9 @@ import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
 import io.heddle.feature.balancer.Services.Scope;
 import io.heddle.feature.balancer.Services.Source;
+import io.heddle.framework.budget.Bill;
+import io.heddle.framework.budget.Budget;
+import io.heddle.framework.budget.MatchCost;
 import io.heddle.framework.rule.Templates;
 import io.heddle.framework.topology.BoundPorts;
 import io.heddle.v1.LoadBalancer;
@@ -23,6 +27,14 @@ import java.util.stream.Stream;
 
 /** The switches, routers and groups that have load balancers, and the chassis that need these. */
 public final class ServiceScopes {
+  /** A service with one back end takes the memory of so many flows. A further back end adds one. */
+  private static final int FLOWS_OF_SERVICE = 8;
+
+  /** The same for the address of a service at a router's port. */
+  private static final int FLOWS_OF_ADDRESS = 3;
+
+  private static final CharMatcher COMMA = CharMatcher.is(',');
+
   private ServiceScopes() {}
 
   /** The load balancers and groups of a switch or router. */
@@ -101,8 +113,12 @@ public final class ServiceScopes {
         .toList();
   }
 
-  /** The places where a load balancer offers its services. */
+  /** The places where a load balancer offers its services; none if it is beyond the budget. */
   public static List<Source> sources(UUID loadBalancer, Reads network) {
+    return Budget.admits(loadBalancer, network) ? attached(loadBalancer, network) : List.of();
+  }
+
+  private static List<Source> attached(UUID loadBalancer, Reads network) {
     var sources = new LinkedHashSet<Source>(network.related(SOURCES_OF_SWITCHES, loadBalancer));
     sources.addAll(network.related(SOURCES_OF_ROUTERS, loadBalancer));
     sources.addAll(network.related(SOURCES_OF_GROUPS, loadBalancer));
@@ -161,12 +177,51 @@ public final class ServiceScopes {
         routers.stream().flatMap(uuid -> Templates.gateways(uuid, network)));
   }
 
-  static final List<Relation<?, ?>> RELATIONS =
+  /** One source costs no more than the row, so only further ones count. */
+  private static Optional<Bill> bill(UUID uuid, Reads network) {
+    var row = network.get(LoadBalancer.class, uuid).orElseThrow();
+    boolean differs = Templates.is(row) || LocalBackends.are(row);
+    long places = 0;
+    long routers = 0;
+    for (var source : attached(uuid, network)) {
+      places += differs ? Math.max(1, chassisCount(source, network)) : 1;
+      if (source instanceof Source.Group in && ServiceAddresses.isAtAllRouters(row)) {
+        routers += network.related(ROUTERS_OF_GROUPS, in.group()).size();
+      }
+    }
+    if (places <= 1 && routers <= 1) {
+      return Optional.empty();
+    }
+    long flows = (long) FLOWS_OF_SERVICE * row.getVipsCount();
+    if (!LocalBackends.are(row)) {
+      flows += row.getVipsMap().values().stream().mapToLong(COMMA::countIn).sum();
+    }
+    return Bill.of(
+        LoadBalancer.class,
+        uuid,
+        (places - 1) * flows + FLOWS_OF_ADDRESS * routers * row.getVipsCount());
+  }
+
+  private static long chassisCount(Source source, Reads network) {
+    return switch (source) {
+      case Source.Own own -> MatchCost.chassisOf(Stream.of(own.logicalSwitch()), network);
+      case Source.OfRouter _ -> 1;
+      case Source.Group in ->
+          Math.max(
+              network.related(ROUTERS_OF_GROUPS, in.group()).size(),
+              MatchCost.chassisOf(
+                  network.related(SWITCHES_OF_GROUPS, in.group()).stream(), network));
+    };
+  }
+
+  static final List<Relation<?, ?>> BILLS =
       List.of(
           SOURCES_OF_SWITCHES,
           SOURCES_OF_ROUTERS,
           SOURCES_OF_GROUPS,
           SWITCHES_OF_GROUPS,
           ROUTERS_OF_GROUPS,
-          SCOPES);
+          Budget.bills("SERVICE_BILLS", Domain.rows(LoadBalancer.class), ServiceScopes::bill));
+
+  static final List<Relation<?, ?>> RELATIONS = List.of(SCOPES);
 }

@@ -84,6 +84,11 @@ public final class SwitchServices implements Feature {
   }
 
   @Override
+  public List<Relation<?, ?>> bills() {
+    return ServiceScopes.BILLS;
+  }
+
+  @Override
   public Coverage coverage() {
     return Coverage.MODELLED;
   }

@@ -8,6 +8,7 @@ import io.heddle.engine.Relation.Pair;
 import io.heddle.feature.l3.Chains.Place;
 import io.heddle.feature.l3.Routes.Hop;
 import io.heddle.feature.l3.Routes.HopIpv6;
+import io.heddle.framework.budget.Budget;
 import io.heddle.framework.expression.BadExpression;
 import io.heddle.framework.expression.Expression;
 import io.heddle.framework.expression.Product;
@@ -17,7 +18,6 @@ import io.heddle.framework.plan.Conjunctions;
 import io.heddle.framework.rule.RouterNames;
 import io.heddle.framework.rule.RulePackets;
 import io.heddle.framework.rule.RulePlaces;
-import io.heddle.framework.rule.WrittenMatch;
 import io.heddle.framework.topology.ConnectedDatapaths.RouterDomain;
 import io.heddle.framework.topology.Presence;
 import io.heddle.framework.topology.Routing;
@@ -108,7 +108,7 @@ public final class Policies {
       var row = network.get(LogicalRouterPolicy.class, policy).orElseThrow();
       var unknown = new LinkedHashSet<String>();
       var written =
-          WrittenMatch.of(row.getMatch(), chassis, network)
+          Budget.match(policy, row.getMatch(), chassis, network)
               .dropping(row.getAction().equals("drop"), network);
       var names = new RouterNames(router, network, unknown, "policies", chassis);
       var packets =
@@ -146,7 +146,7 @@ public final class Policies {
     public List<Optional<UUID>> answer(Reads network) {
       var row = network.get(LogicalRouterPolicy.class, policy).orElseThrow();
       var layer = network.ask(new RouterDomain(UUID.fromString(row.getLogicalRouter())));
-      return WrittenMatch.places(row.getMatch(), restricts(row), layer, network);
+      return Budget.places(policy, row.getMatch(), restricts(row), layer, network);
     }
   }
 

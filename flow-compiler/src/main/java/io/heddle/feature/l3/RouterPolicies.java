@@ -6,6 +6,9 @@ import io.heddle.engine.Relation;
 import io.heddle.feature.l3.Policies.Policy;
 import io.heddle.feature.l3.Policies.PolicyOf;
 import io.heddle.feature.l3.Policies.Verdict;
+import io.heddle.framework.budget.Bill;
+import io.heddle.framework.budget.Budget;
+import io.heddle.framework.budget.MatchCost;
 import io.heddle.framework.flow.Action;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flow;
@@ -28,6 +31,7 @@ import io.heddle.framework.topology.ConnectedDatapaths.RouterDomain;
 import io.heddle.framework.topology.Presence;
 import io.heddle.framework.topology.Routing.RouterOf;
 import io.heddle.model.problem.Impact;
+import io.heddle.v1.Chassis;
 import io.heddle.v1.LogicalRouterPolicy;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -36,6 +40,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -54,6 +59,9 @@ public final class RouterPolicies implements Feature {
   private static final Conjunctions CLAUSES =
       new Conjunctions("POLICY", Domain.rows(LogicalRouterPolicy.class), RouterPolicies::clauses);
 
+  private static final Relation<?, ?> BILLS =
+      Budget.bills("POLICY_BILLS", Domain.rows(LogicalRouterPolicy.class), RouterPolicies::bill);
+
   @Override
   public List<Relation<?, ?>> relations() {
     return Stream.of(
@@ -62,6 +70,11 @@ public final class RouterPolicies implements Feature {
             CLAUSES.relations())
         .<Relation<?, ?>>flatMap(List::stream)
         .toList();
+  }
+
+  @Override
+  public List<Relation<?, ?>> bills() {
+    return List.of(BILLS);
   }
 
   @Override
@@ -104,6 +117,21 @@ public final class RouterPolicies implements Feature {
                 Conjunctions.clauses(policy.products().get(i), policy.numbers(), i, place, sets)
                     .stream())
         .toList();
+  }
+
+  /** The chassis of a router are not known yet, so all count. */
+  private static Optional<Bill> bill(UUID uuid, Reads network) {
+    var row = network.get(LogicalRouterPolicy.class, uuid).orElseThrow();
+    var match = MatchCost.meant(row.getMatch(), network);
+    var cost = new MatchCost(uuid, match, Policies.restricts(row), network);
+    LongSupplier all = () -> network.all(Chassis.class).size();
+    var chassis = cost.chassis(row.getMatch(), all);
+    int further = SharedRows.routers(row).size();
+    var charges =
+        chassis.isEmpty() && further == 0
+            ? cost.inEach(1)
+            : cost.combined(chassis.orElse(1) + further * all.getAsLong());
+    return Bill.of(LogicalRouterPolicy.class, uuid, charges);
   }
 
   private static boolean decides(UUID uuid, Policy policy, int product, Reads network) {

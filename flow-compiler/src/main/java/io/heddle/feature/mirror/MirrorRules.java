@@ -1,8 +1,13 @@
 package io.heddle.feature.mirror;
 
+import io.heddle.engine.Domain;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
+import io.heddle.engine.Relation;
 import io.heddle.feature.mirror.Mirroring.UseOf;
+import io.heddle.framework.budget.Bill;
+import io.heddle.framework.budget.Budget;
+import io.heddle.framework.budget.MatchCost;
 import io.heddle.framework.expression.BadExpression;
 import io.heddle.framework.expression.Member;
 import io.heddle.framework.expression.Names;
@@ -45,7 +50,26 @@ final class MirrorRules {
 
   private static final int SHOWN = 60;
 
+  static final List<Relation<?, ?>> BILLS =
+      List.of(
+          Mirroring.SWITCHES_OF_MIRROR,
+          Budget.bills("MIRROR_BILLS", Domain.rows(MirrorRule.class), MirrorRules::bill));
+
   private MirrorRules() {}
+
+  private static Optional<Bill> bill(UUID uuid, Reads network) {
+    var row = network.get(MirrorRule.class, uuid).orElseThrow();
+    var cost = new MatchCost(uuid, MatchCost.meant(row.getMatch(), network), false, network);
+    var switches =
+        row.getMirrorsList().stream()
+            .flatMap(
+                one -> network.related(Mirroring.SWITCHES_OF_MIRROR, UUID.fromString(one)).stream())
+            .toList();
+    var chassis =
+        cost.chassis(row.getMatch(), () -> MatchCost.chassisOf(switches.stream(), network));
+    return Bill.of(
+        MirrorRule.class, uuid, cost.combined(Math.max(switches.size(), chassis.orElse(0))));
+  }
 
   /** The packets of one switch that a rule matches. */
   private record Selected(List<Match> matches, List<String> faults) {}
@@ -55,7 +79,7 @@ final class MirrorRules {
     @Override
     public Selected answer(Reads network) {
       var row = network.get(MirrorRule.class, rule).orElseThrow();
-      var written = WrittenMatch.of(row.getMatch(), chassis, network);
+      var written = Budget.match(rule, row.getMatch(), chassis, network);
       if (written.expression().isEmpty()) {
         return new Selected(List.of(), written.faults());
       }
@@ -155,7 +179,7 @@ final class MirrorRules {
   }
 
   private static List<Optional<UUID>> places(Row rule, Layer layer, Reads network) {
-    return WrittenMatch.places(rule.as(MirrorRule.class).getMatch(), false, layer, network);
+    return Budget.places(rule.uuid(), rule.as(MirrorRule.class).getMatch(), false, layer, network);
   }
 
   private static Stream<Flow> flows(
@@ -176,7 +200,7 @@ final class MirrorRules {
       for (var logicalSwitch : network.related(Mirroring.SWITCHES_OF_MIRROR, mirror)) {
         var layer = network.ask(new DomainOf(logicalSwitch));
         faults.addAll(WrittenMatch.faults(row.getMatch(), false, List.of(layer), network));
-        for (var chassis : WrittenMatch.places(row.getMatch(), false, layer, network)) {
+        for (var chassis : Budget.places(uuid, row.getMatch(), false, layer, network)) {
           faults.addAll(network.ask(new SelectedBy(uuid, logicalSwitch, chassis)).faults());
         }
       }

@@ -78,6 +78,11 @@ public final class Mirrors implements Feature {
   }
 
   @Override
+  public List<Relation<?, ?>> bills() {
+    return MirrorRules.BILLS;
+  }
+
+  @Override
   public Coverage coverage() {
     return new Coverage.Doubted(new Bypasses());
   }

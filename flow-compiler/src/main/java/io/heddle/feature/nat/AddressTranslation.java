@@ -98,6 +98,11 @@ public final class AddressTranslation implements Feature {
   }
 
   @Override
+  public List<Relation<?, ?>> bills() {
+    return List.of(Selection.BILLS);
+  }
+
+  @Override
   public Coverage coverage() {
     return Coverage.MODELLED;
   }

@@ -1,10 +1,15 @@
 package io.heddle.feature.nat;
 
+import io.heddle.engine.Domain;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
+import io.heddle.engine.Relation;
 import io.heddle.feature.gateway.Gateways.PlaceOf;
 import io.heddle.feature.nat.Gate.At;
 import io.heddle.feature.nat.Nats.Rule;
+import io.heddle.framework.budget.Bill;
+import io.heddle.framework.budget.Budget;
+import io.heddle.framework.budget.MatchCost;
 import io.heddle.framework.expression.BadExpression;
 import io.heddle.framework.expression.Expression;
 import io.heddle.framework.flow.Bits;
@@ -67,6 +72,27 @@ public record Selection(Priority priority, Match packets, Effect effect) {
 
   /** Priorities for each prefix length. */
   private static final int STEP = 5;
+
+  /** A selected match takes the memory of so many flows, in both directions together. */
+  private static final int FLOWS_OF_MATCH = 3;
+
+  static final Relation<?, ?> BILLS =
+      Budget.bills("NAT_BILLS", Domain.rows(Nat.class, Selection::isConditional), Selection::bill);
+
+  private static Optional<Bill> bill(UUID nat, Reads network) {
+    var row = network.get(Nat.class, nat).orElseThrow();
+    var parts = new ArrayList<Expression>();
+    if (!row.getMatch().isBlank()) {
+      parts.add(MatchCost.meant(row.getMatch(), network));
+    }
+    var set = row.hasAllowedExtIps() ? row.getAllowedExtIps() : row.getExemptedExtIps();
+    if (!set.isEmpty()) {
+      var name = network.require(AddressSet.class, set).getName();
+      parts.add(MatchCost.meant("ip4.dst == $" + name, network));
+    }
+    var cost = new MatchCost(nat, new Expression.All(parts), false, network);
+    return Bill.of(Nat.class, nat, cost.combined((long) FLOWS_OF_MATCH * row.getRoutersCount()));
+  }
 
   /** Returns what a row selects at one gateway. */
   static All at(At gateway, UUID nat, boolean leaving, Reads network) {
@@ -133,6 +159,9 @@ public record Selection(Priority priority, Match packets, Effect effect) {
       if (!isConditional(row)) {
         var plain = new Selection(plain(rule.get()), own(rule.get()), effect(rule.get()));
         return new All(List.of(plain), List.of());
+      }
+      if (!Budget.admits(nat, network)) {
+        return new All(refused(rule.get(), "").selections(), List.of());
       }
       try {
         var all = conditional(row, rule.get(), at.get(), network);

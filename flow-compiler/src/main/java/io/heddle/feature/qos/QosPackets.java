@@ -4,6 +4,9 @@ import io.heddle.engine.Domain;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
+import io.heddle.framework.budget.Bill;
+import io.heddle.framework.budget.Budget;
+import io.heddle.framework.budget.MatchCost;
 import io.heddle.framework.expression.BadExpression;
 import io.heddle.framework.expression.Expression;
 import io.heddle.framework.expression.Product;
@@ -125,7 +128,8 @@ public final class QosPackets {
           .map(UUID::fromString)
           .flatMap(
               owner ->
-                  WrittenMatch.places(
+                  Budget.places(
+                          qos,
                           match(qos, network),
                           effect.limits(),
                           ConnectedDatapaths.ofFrames(owner, network),
@@ -147,7 +151,8 @@ public final class QosPackets {
     @Override
     public RulePackets answer(Reads network) {
       var effect = network.ask(new EffectOf(applied.qos()));
-      var written = WrittenMatch.of(match(applied.qos(), network), applied.chassis(), network);
+      var written =
+          Budget.match(applied.qos(), match(applied.qos(), network), applied.chassis(), network);
       var scope = new Scope.Switch(applied.logicalSwitch());
       var terms = new PortTerms(effect.set(), scope, network);
       var names = new SwitchNames(scope, effect.set(), applied.chassis(), network);
@@ -170,6 +175,23 @@ public final class QosPackets {
       }
       return List.copyOf(products);
     }
+  }
+
+  static final Relation<?, ?> BILLS =
+      Budget.bills("QOS_BILLS", Domain.rows(Qos.class), QosPackets::bill);
+
+  private static Optional<Bill> bill(UUID qos, Reads network) {
+    var row = network.get(Qos.class, qos).orElseThrow();
+    var effect = network.ask(new EffectOf(qos));
+    var cost =
+        new MatchCost(qos, MatchCost.meant(row.getMatch(), network), effect.limits(), network);
+    var switches = row.getSwitchesList().stream().map(UUID::fromString);
+    var chassis = cost.chassis(row.getMatch(), () -> MatchCost.chassisOf(switches, network));
+    var charges =
+        chassis.isPresent()
+            ? cost.combined(Math.max(row.getSwitchesCount(), chassis.getAsLong()))
+            : cost.inEach(row.getSwitchesCount());
+    return Bill.of(Qos.class, qos, cost.withGroups(charges, effect.set()));
   }
 
   /** Matches the frames of the rule's switch. */

@@ -56,6 +56,11 @@ public final class QosRules implements Feature {
   }
 
   @Override
+  public List<Relation<?, ?>> bills() {
+    return List.of(QosPackets.BILLS);
+  }
+
+  @Override
   public Coverage coverage() {
     return Coverage.MODELLED;
   }

@@ -7,6 +7,7 @@ import io.heddle.framework.expression.Expression.Constant;
 import io.heddle.framework.expression.Expression.Not;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -66,6 +67,31 @@ public final class Superset {
     }
   }
 
+  /**
+   * An expression with the flows that a rule has in any of its places. Conditions that the place
+   * decides, those about chassis and port groups, neither exclude nor include other packets.
+   */
+  public static Expression anywhere(Expression expression) {
+    return withoutPlaces(expression).orElse(new Constant(true));
+  }
+
+  private static Optional<Expression> withoutPlaces(Expression expression) {
+    return switch (expression) {
+      case Expression.Resident _ -> Optional.empty();
+      case Compare compare when compare.hasValue(Value.PortGroup.class::isInstance) ->
+          Optional.empty();
+      case Not not -> withoutPlaces(not.operand()).map(Not::new);
+      case All all -> withoutPlaces(all.parts()).map(All::new);
+      case Any any -> withoutPlaces(any.parts()).map(Any::new);
+      default -> Optional.of(expression);
+    };
+  }
+
+  private static Optional<List<Expression>> withoutPlaces(List<Expression> parts) {
+    var others = parts.stream().flatMap(part -> withoutPlaces(part).stream()).toList();
+    return others.isEmpty() ? Optional.empty() : Optional.of(others);
+  }
+
   private static Expression replaced(
       Expression expression,
       boolean negated,
@@ -110,7 +136,7 @@ public final class Superset {
     }
   }
 
-  private static Stream<Expression> conditions(Expression expression) {
+  static Stream<Expression> conditions(Expression expression) {
     return expression instanceof All all
         ? all.parts().stream().flatMap(Superset::conditions)
         : Stream.of(expression);

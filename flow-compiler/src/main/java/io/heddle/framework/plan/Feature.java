@@ -20,6 +20,15 @@ public interface Feature {
   Coverage coverage();
 
   /**
+   * Relations with the bills of rows whose flows can be the product of two inputs. They precede all
+   * {@link #exports}, and may read those of {@code topology}, address sets, and those before them
+   * in the list.
+   */
+  default List<Relation<?, ?>> bills() {
+    return List.of();
+  }
+
+  /**
    * Relations that other topics read, directly or as parts of a {@link Relation#union}. They may
    * read those of {@code topology}. Any other relation that one of them reads must precede it in
    * the list.

@@ -7,9 +7,10 @@ import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.engine.RelationOrder;
+import io.heddle.feature.Features;
 import io.heddle.feature.l3.StaticRoutes;
+import io.heddle.framework.budget.Budget;
 import io.heddle.framework.pipeline.ProviderAddresses;
-import io.heddle.framework.rule.AddressSets;
 import io.heddle.framework.topology.Relations;
 import io.heddle.model.state.Configuration;
 import io.heddle.model.state.Difference;
@@ -64,8 +65,8 @@ public final class AccessModel {
     var all =
         Relation.all(
             Relations.ALL,
+            Budget.relations(Features.ALL),
             ProviderAddresses.RELATIONS,
-            AddressSets.RELATIONS,
             new StaticRoutes().exports(),
             AclRules.RELATIONS,
             PortClass.RELATIONS,

@@ -8,6 +8,7 @@ import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
 import io.heddle.feature.acl.Acls;
+import io.heddle.framework.budget.Budget;
 import io.heddle.framework.expression.Expression;
 import io.heddle.framework.expression.Expression.Compare;
 import io.heddle.framework.expression.Symbol;
@@ -87,7 +88,7 @@ public final class AclRules {
     public Rule answer(Reads network) {
       var row = network.get(Acl.class, acl).orElseThrow();
       var set = RuleSet.of(row);
-      var written = WrittenMatch.of(row.getMatch(), Optional.empty(), network);
+      var written = Budget.match(acl, row.getMatch(), Optional.empty(), network);
       var expression = written.packets(!row.getAction().startsWith("allow"));
       var owners = new ArrayList<Owned>();
       row.getSwitchesList().forEach(uuid -> owners.add(new Owned(UUID.fromString(uuid), false)));

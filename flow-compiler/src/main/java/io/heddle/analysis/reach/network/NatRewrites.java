@@ -11,6 +11,7 @@ import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.feature.nat.Nats;
 import io.heddle.feature.nat.Translations;
+import io.heddle.framework.budget.Budget;
 import io.heddle.framework.expression.BadExpression;
 import io.heddle.framework.expression.Expression;
 import io.heddle.framework.expression.Symbol;
@@ -289,7 +290,8 @@ public final class NatRewrites {
             ? selected
             : selected(nat, leaving, remote(nat, leaving, set, network), network)
                 .flatMap(some -> selected.map(some::and));
-    if (nat.faulty() || selected.isEmpty() || listed.isEmpty()) {
+    boolean beyond = (matched || !set.isEmpty()) && !Budget.admits(nat.uuid(), network);
+    if (nat.faulty() || beyond || selected.isEmpty() || listed.isEmpty()) {
       var maybe = Estimate.atMost(own);
       entries.add(new Entry<>(priority + STEP - 1, maybe, outcome, row(nat)));
       entries.add(new Entry<>(priority + STEP - 1, maybe, Optional.empty(), row(nat)));

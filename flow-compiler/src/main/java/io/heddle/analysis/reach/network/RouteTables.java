@@ -9,6 +9,7 @@ import io.heddle.engine.Reads;
 import io.heddle.feature.l3.Policies;
 import io.heddle.feature.l3.Routes;
 import io.heddle.feature.l3.SharedRows;
+import io.heddle.framework.budget.Budget;
 import io.heddle.framework.expression.Expression;
 import io.heddle.framework.expression.Symbol;
 import io.heddle.framework.expression.Value;
@@ -230,12 +231,12 @@ final class RouteTables {
       BiConsumer<Estimate, Ruling> add =
           (packets, ruling) -> entries.add(new Entry<>(row.getPriority(), packets, ruling, id));
       var written =
-          WrittenMatch.of(row.getMatch(), Optional.empty(), network)
+          Budget.match(uuid, row.getMatch(), Optional.empty(), network)
               .dropping(row.getAction().equals("drop"), network)
               .expression();
       var sets = new MatchSets(network, direction, compare -> Optional.of(isAmong(compare)));
       var packets = written.map(sets::of).orElseGet(() -> Estimate.atMost(space.all()));
-      if (!network.ask(new IsExact(router, row.getMatch()))) {
+      if (!Budget.admits(uuid, network) || !network.ask(new IsExact(router, row.getMatch()))) {
         packets = packets.doubted();
         if (row.getAction().matches("drop|jump")) {
           add.accept(Estimate.atMost(space.all()), Ruling.DROP);

@@ -9,6 +9,7 @@ import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.feature.balancer.ServiceRow;
 import io.heddle.feature.balancer.Services.Frontend;
+import io.heddle.framework.budget.Budget;
 import io.heddle.framework.rule.Templates;
 import io.heddle.framework.topology.Endpoint;
 import io.heddle.model.schema.Row;
@@ -64,7 +65,7 @@ public record ServiceRewrites(Optional<RowIdentity> owner, List<String> groups)
     owner.flatMap(id -> network.row(id.kind(), id.uuid())).ifPresent(row -> all.addAll(own(row)));
     groups.forEach(
         group -> all.addAll(network.require(LoadBalancerGroup.class, group).getLoadBalancerList()));
-    return all.stream().map(UUID::fromString).toList();
+    return all.stream().map(UUID::fromString).filter(one -> Budget.admits(one, network)).toList();
   }
 
   @Override
