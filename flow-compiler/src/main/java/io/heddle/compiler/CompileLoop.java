@@ -232,6 +232,7 @@ public final class CompileLoop implements Plans, AutoCloseable {
     }
     isDiscarded = false;
     shortage = Optional.empty();
+    progress.compilerStopped(false);
     problems.replace(HeapShortage.SOURCE, List.of());
     announced = false;
     followers.restart(network);
@@ -250,6 +251,7 @@ public final class CompileLoop implements Plans, AutoCloseable {
   private void stop(long begun) {
     var found = HeapShortage.of(compiled, begun, scheduler.nanos());
     shortage = Optional.of(found);
+    progress.compilerStopped(true);
     LOG.error("Member {}: {}", heap.member(), found.message());
     problems.replace(HeapShortage.SOURCE, List.of(found.problem(heap.member())));
     thread.after(found.pause(), this::compile);

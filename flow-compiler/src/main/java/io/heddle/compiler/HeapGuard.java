@@ -36,7 +36,7 @@ public final class HeapGuard {
     this(member, HeapGuard::isFull);
   }
 
-  HeapGuard(String member, BooleanSupplier isFull) {
+  public HeapGuard(String member, BooleanSupplier isFull) {
     this.member = member;
     this.isFull = isFull;
   }

@@ -33,8 +33,8 @@ record HeapShortage(long rows, long configuration, long ended, Duration pause) {
   }
 
   String message() {
-    return ("the flows of revision %d do not fit into its heap of %d MB, so it leaves the flows of"
-            + " its hosts unchanged; undo the last changes (heddlectl history, heddlectl rollback),"
+    return ("the flows of revision %d do not fit into its heap of %d MB, so it gives its hosts to"
+            + " other members, or leaves their flows unchanged; undo the last changes (heddlectl history, heddlectl rollback),"
             + " or raise HEDDLE_HEAP (in the Helm chart: controller.heap)")
         .formatted(rows, Runtime.getRuntime().maxMemory() >> 20);
   }

@@ -42,6 +42,17 @@ public final class CompilerParts implements CompilerAnswers, AutoCloseable {
       Membership membership,
       MemberMessenger messenger,
       Scheduler scheduler) {
+    this(boards, store, membership, messenger, scheduler, new HeapGuard(membership.view().self()));
+  }
+
+  /** The same with another heap than that of the process. */
+  public CompilerParts(
+      Boards boards,
+      Store store,
+      Membership membership,
+      MemberMessenger messenger,
+      Scheduler scheduler,
+      HeapGuard heap) {
     var progress = boards.progress();
     var problems = boards.problems();
     var ownership = Ownership.of(membership);
@@ -55,7 +66,7 @@ public final class CompilerParts implements CompilerAnswers, AutoCloseable {
                   problems,
                   boards.announcements(),
                   scheduler,
-                  new HeapGuard(membership.view().self())));
+                  heap));
       reach = new Reach(loop);
       analyzer = parts.add(new Analyzer(scheduler));
       parts.add(new GuardWatch(store, analyzer, problems));

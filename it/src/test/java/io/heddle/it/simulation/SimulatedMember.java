@@ -1,6 +1,7 @@
 package io.heddle.it.simulation;
 
 import io.heddle.compiler.CompileLoop;
+import io.heddle.compiler.HeapGuard;
 import io.heddle.compiler.wiring.CompilerParts;
 import io.heddle.it.MemberBundles;
 import io.heddle.kubernetes.TestCluster;
@@ -28,6 +29,7 @@ import io.heddle.v1.Controller;
 import io.heddle.v1.MemberActivity;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * A machine that runs the parts of all bundles, in the order in which the container starts them.
@@ -43,6 +45,8 @@ final class SimulatedMember {
 
   /** Until when the handshakes of switches with it fail. */
   private Duration busyUntil = Duration.ZERO;
+
+  private Predicate<Snapshot> fillsHeap = _ -> false;
 
   /** The entries on its disk. */
   private int applied;
@@ -108,6 +112,11 @@ final class SimulatedMember {
   /** Lets the handshakes of switches fail for some time, as in a member that warms up. */
   void beBusy(Duration time) {
     busyUntil = cluster.time().elapsed().plus(time);
+  }
+
+  /** Lets the flows of some networks be too large for its heap, also after a restart. */
+  void limitHeap(Predicate<Snapshot> tooLarge) {
+    fillsHeap = tooLarge;
   }
 
   boolean isBusy() {
@@ -205,7 +214,14 @@ final class SimulatedMember {
     private void compiler() {
       var log = replica.replication();
       var compiler =
-          parts.add(new CompilerParts(boards, store, log.membership(), log.messenger(), scheduler));
+          parts.add(
+              new CompilerParts(
+                  boards,
+                  store,
+                  log.membership(),
+                  log.messenger(),
+                  scheduler,
+                  new HeapGuard(name, () -> fillsHeap.test(store.snapshot()))));
       compileLoop = compiler.loop();
       next(() -> begin(compiler));
     }

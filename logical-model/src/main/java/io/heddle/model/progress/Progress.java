@@ -50,6 +50,8 @@ public final class Progress {
   private final ConnectedHosts hosts = new ConnectedHosts();
   private final SwitchRevisions switches = new SwitchRevisions();
 
+  private volatile boolean compilerStopped;
+
   private final Set<UUID> missed = new HashSet<>();
   private final RevisionWaiters forCompiled = new RevisionWaiters(switches::compiled);
   private final RevisionWaiters forInstalled = new RevisionWaiters(this::installedByAll);
@@ -108,6 +110,15 @@ public final class Progress {
   /** Records a run of the compiler. Only the compiler may call this, on one thread. */
   public void ran(long nanoseconds) {
     compiling = new Compiling(compiling.runs + 1, compiling.nanoseconds + nanoseconds);
+  }
+
+  /** Records whether the compiler has stopped, so that the member's hosts get no further flows. */
+  public void compilerStopped(boolean stopped) {
+    compilerStopped = stopped;
+  }
+
+  public boolean hasCompilerStopped() {
+    return compilerStopped;
   }
 
   /** Returns how much the compiler has worked. */

@@ -114,7 +114,7 @@ final class ServingMembers implements AutoCloseable {
   private byte[] own(Snapshot network) {
     long compiled = progress.compiled();
     var missing = progress.hosts().missing(network);
-    if (compiled == 0 || missing.isEmpty()) {
+    if (compiled == 0 || progress.hasCompilerStopped() || missing.isEmpty()) {
       return new byte[0];
     }
     var message = ByteBuffer.allocate(Long.BYTES + missing.get().size() * UUID_BYTES);
