@@ -2,6 +2,7 @@ package io.heddle.compiler;
 
 import io.heddle.framework.plan.Plans;
 import io.heddle.model.progress.Progress;
+import io.heddle.model.state.Change;
 import io.heddle.model.store.Edit;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.Operation;
@@ -25,7 +26,12 @@ public final class FollowedNetwork {
   }
 
   public void commit(List<Operation> operations) {
-    var step = world.commit(Edit.observation(operations));
+    compile(world.commitOnly(Edit.observation(operations)));
+  }
+
+  /** Follows {@link TestNetwork#commitOnly}. */
+  public void compile(List<Change> changes) {
+    var step = world.network().update(world.snapshot(), changes);
     followers.compiled(world.network(), step, world.snapshot().revision());
   }
 }
