@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** The queries and flows that the routers of tenants cost their gateways. */
 class GatewayCostTest {
-  private static final int ROUTERS = 80;
+  private static final int ROUTERS = 100;
 
   private final TenantCloud cloud = new TenantCloud();
   private final TestNetwork world = cloud.world();
@@ -51,7 +51,7 @@ class GatewayCostTest {
       assertTrue(joining.size() <= 5 * ROUTERS, joining::toString);
       var connecting = cloud.queries(() -> world.observe(Tenants.connect(name)));
       assertTrue(connecting.setCount("PortAnnouncements/1", 0) <= 64 * (g + 1));
-      assertTrue(connecting.size() < ROUTERS, connecting::toString);
+      assertTrue(connecting.size() < 80, connecting::toString);
     }
     assertEquals(List.of(), world.network().problems());
   }

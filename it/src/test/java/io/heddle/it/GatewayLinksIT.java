@@ -9,6 +9,7 @@ import io.heddle.v1.Chassis;
 import io.heddle.v1.api.ProblemMessage;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -67,6 +68,36 @@ class GatewayLinksIT extends TwoGateways {
   private static boolean passes(Host host, String device, String filter) {
     var capture = "timeout 2 tcpdump -n -e -c 1 -i %s '%s' || true".formatted(device, filter);
     return host.run("sh", "-c", capture).contains("ethertype");
+  }
+
+  /** The gateways from which the switch gets frames of the router. */
+  private List<Host> speakers() {
+    var capture =
+        "timeout 2 tcpdump -n -e -c 1 -Q in -i to-%s 'ether src 02:00:00:00:01:02' || true";
+    return Stream.of(gw1, gw2)
+        .filter(one -> wires.run("sh", "-c", capture.formatted(one.name())).contains("ethertype"))
+        .toList();
+  }
+
+  @Test
+  void oneGatewaySpeaksWhenTheNetworkBeginsToDropTheirFrames() {
+    awaitHeard(2);
+    withoutController(
+        () -> {
+          for (var gateway : List.of(gw1, gw2)) {
+            wires.run("bridge", "link", "set", "dev", "to-" + gateway.name(), "isolated", "on");
+          }
+          Northbound.await("one speaker", PATIENCE, () -> speakers().equals(List.of(gw2)));
+          try (var traffic = inside.startPing(OUTSIDE, Duration.ofMillis(50))) {
+            Northbound.await("one uplink", PATIENCE, () -> speakers().equals(List.of(gw2)));
+            assertTrue(inside.pingAnswered(OUTSIDE, 20, Duration.ofMillis(20)).lossless());
+            assertEquals(List.of(), traffic.stop().missing());
+          }
+          gw1.unplug(Host.Cable.UNDERLAY);
+          inside.awaitReaches(OUTSIDE, PATIENCE);
+          Northbound.await("one speaker", PATIENCE, () -> speakers().equals(List.of(gw2)));
+          gw1.plug(Host.Cable.UNDERLAY);
+        });
   }
 
   @Test

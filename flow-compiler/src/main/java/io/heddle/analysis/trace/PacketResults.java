@@ -249,6 +249,7 @@ final class PacketResults {
   private static boolean searched(Table table) {
     return table.learned()
         || table == Table.METERED
+        || table == Table.LENDER
         || table.stage() == Stage.SERVICE_LOOKUP
         || table.stage() == Stage.TUNNEL_SESSIONS;
   }

@@ -105,7 +105,8 @@ public final class ActiveGateway {
     return keyOfPort(new Action.FirstLive(ports, Field.CHASSIS));
   }
 
-  private static List<Integer> sessions(List<UUID> gateways, Reads network) {
+  /** The ports of the sessions with these hosts by tunnel. */
+  static List<Integer> sessions(List<UUID> gateways, Reads network) {
     return gateways.stream()
         .map(chassis -> WatchPort.session(network.ask(new ChassisKey(chassis))))
         .toList();

@@ -24,6 +24,13 @@ final class Claims {
   /** RFC 5881 section 4. */
   private static final int BFD = 3784;
 
+  /**
+   * Addresses a frame to 224.0.0.254, which is for experiments (RFC 4727). A host may route all
+   * frames of its provider bridge, whatever their MAC address, but it forwards no packet to a
+   * link-local group.
+   */
+  static final Action UNROUTABLE = load(Field.IPV4_DST, 0xe000_00feL);
+
   private Claims() {}
 
   static long of(int port, int gateway) {

@@ -51,8 +51,7 @@ final class DirectAnnouncements {
         || network.ask(new LinkSessions.Reported(seat.chassis())).isEmpty()) {
       return;
     }
-    var actions = new ArrayList<Action>();
-    actions.add(SharedPorts.NOBODY);
+    var actions = new ArrayList<>(BorrowedUplinks.announcer(seat, network));
     actions.add(new FirstLive(seat.sessions(seat.later(), network), Field.GATEWAY_STATE));
     actions.add(new Action.Move(Field.GATEWAY_STATE, 0, Field.CHASSIS, HALF, HALF));
     actions.addAll(ReplacedGateways.unlessWaiting(Field.CHASSIS, CLAIMS, seat.uplink().key()));

@@ -6,17 +6,14 @@ import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.engine.Relation.Pair;
-import io.heddle.feature.gateway.Gateways.Watched;
 import io.heddle.feature.gateway.LinkSessions.Session;
 import io.heddle.feature.neighbour.SecondMac;
 import io.heddle.framework.flow.Action;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Match;
-import io.heddle.framework.flow.Stage;
 import io.heddle.framework.plan.Feature;
 import io.heddle.framework.plan.Layer;
 import io.heddle.framework.topology.BoundPorts.Site;
-import io.heddle.framework.topology.Remotes;
 import io.heddle.framework.topology.Topology.AbilitiesOf;
 import io.heddle.framework.topology.Topology.ChassisKey;
 import io.heddle.framework.topology.Topology.DatapathKey;
@@ -25,10 +22,8 @@ import io.heddle.framework.topology.Uplinks.Uplink;
 import io.heddle.model.gateway.GatewayLink.Path;
 import io.heddle.model.net.DatapathCapability;
 import io.heddle.model.net.WatchPort;
-import io.heddle.v1.Chassis;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -91,9 +86,9 @@ public final class GatewayPeers {
       return others.stream().map(other -> session(other, network).port()).toList();
     }
 
-    /** The other gateways whose links lead into the same physical network. */
+    /** The later gateways whose links lead into the same physical network. */
     List<UUID> lenders(Reads network) {
-      return partners().filter(other -> session(other, network).shared()).toList();
+      return later().stream().filter(other -> session(other, network).shared()).toList();
     }
 
     /** The gateways before this one. */
@@ -111,52 +106,34 @@ public final class GatewayPeers {
      * network.
      */
     public Action anyOverLink(Field to, Reads network) {
-      return first(sessions(partners().toList(), network), to);
+      return first(linkSessions(network), to);
     }
 
-    /**
-     * Sets the field to {@link Action.FirstLive#NONE} if no gateway before this one answers over
-     * the physical network; empty if this is the first gateway.
-     */
-    public Optional<Action> earlierOverLink(Field to, Reads network) {
-      return own == 0 ? Optional.empty() : Optional.of(first(sessions(earlier(), network), to));
+    /** The same if none answers there or by tunnel. */
+    Action anyOther(Field to, Reads network) {
+      var ports = new ArrayList<>(linkSessions(network));
+      ports.addAll(ActiveGateway.sessions(partners().toList(), network));
+      return first(ports, to);
+    }
+
+    /** The ports of the sessions with all other gateways over the physical network. */
+    List<Integer> linkSessions(Reads network) {
+      return sessions(partners().toList(), network);
+    }
+
+    /** Whether this gateway may have to {@linkplain ReplacedGateways wait}. */
+    boolean mayWait(Reads network) {
+      return !later().isEmpty() || network.ask(new CutOffGateways.Yields(chassis()));
     }
 
     /** The next of the {@link #lenders} that answers by tunnel, as the number of its port. */
     public Action next(Field to, Reads network) {
-      var keys = lenders(network).stream().map(other -> network.ask(new ChassisKey(other)));
-      return first(keys.map(WatchPort::session).toList(), to);
+      return first(ActiveGateway.sessions(lenders(network), network), to);
     }
   }
 
   private static Action first(List<Integer> ports, Field to) {
     return new Action.FirstLive(ports, to);
-  }
-
-  /**
-   * Sets the field to {@link Action.FirstLive#NONE} if neither a gateway that shares ports with
-   * this one nor the witness answers by tunnel. This gateway is then probably cut off.
-   */
-  public static List<Action> reached(UUID gateway, Field to, Reads network) {
-    return List.of(inSession(gateway, to, network), Action.resubmit(Stage.ANSWERED));
-  }
-
-  /**
-   * Sets the field like {@link #reached}, but needs a session that is up; a first answer does not
-   * count.
-   */
-  public static Action inSession(UUID gateway, Field to, Reads network) {
-    var ports =
-        new ArrayList<>(
-            network.related(PARTNERS, gateway).stream()
-                .map(partner -> network.ask(new ChassisKey(partner)))
-                .sorted()
-                .map(WatchPort::session)
-                .toList());
-    network
-        .first(WITNESSES, new Domain.Once())
-        .ifPresent(witness -> ports.add(WatchPort.session(witness.key())));
-    return first(ports, to);
   }
 
   /** The gateways of a list that can replace each other; none unless there are two. */
@@ -203,27 +180,6 @@ public final class GatewayPeers {
             network.ask(new SeatsOf(list)).forEach(seat -> emitter.emit(seat, network, out)));
   }
 
-  /** A chassis that is no gateway. */
-  public record Witness(int key) implements Comparable<Witness> {
-    @Override
-    public int compareTo(Witness other) {
-      return Integer.compare(key, other.key);
-    }
-  }
-
-  /** The chassis that are neither gateways nor remote. Gateways watch the first one. */
-  public static final Relation<Domain.Once, Witness> WITNESSES =
-      Relation.inOrder(
-          new Relation<Domain.Once, Witness>(
-              "WITNESSES",
-              Chassis.class,
-              (uuid, network) ->
-                  network.ask(new Watched(uuid)) || Remotes.isRemote(uuid, network)
-                      ? List.of()
-                      : List.of(
-                          new Pair<>(
-                              new Domain.Once(), new Witness(network.ask(new ChassisKey(uuid)))))));
-
   /** The switches in which a gateway shares ports with others, each with that gateway. */
   static final Relation<Site, UUID> SHARED_PORTS =
       ofSeats("SHARED_PORTS", seat -> Stream.of(new Pair<>(seat.site(), seat.chassis())));
@@ -260,5 +216,5 @@ public final class GatewayPeers {
   }
 
   static final List<Relation<?, ?>> RELATIONS =
-      List.of(WITNESSES, SEATS, SHARED_PORTS, PARTNERS, LINKS);
+      List.of(CutOffGateways.CANDIDATES, SEATS, SHARED_PORTS, PARTNERS, LINKS);
 }

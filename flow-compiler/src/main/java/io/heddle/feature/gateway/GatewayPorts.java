@@ -9,6 +9,7 @@ import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.feature.fabric.NextHopMacs;
+import io.heddle.feature.gateway.GatewayPeers.Seat;
 import io.heddle.feature.gateway.Gateways.PlaceOf;
 import io.heddle.feature.gateway.Passages.Exit;
 import io.heddle.feature.neighbour.NeighbourReply;
@@ -28,6 +29,7 @@ import io.heddle.framework.plan.Coverage;
 import io.heddle.framework.plan.Decision;
 import io.heddle.framework.plan.Emission;
 import io.heddle.framework.plan.Feature;
+import io.heddle.framework.plan.Feature.Rule;
 import io.heddle.framework.plan.Layer;
 import io.heddle.framework.topology.Addressing;
 import io.heddle.framework.topology.ConnectedDatapaths;
@@ -55,6 +57,11 @@ public final class GatewayPorts implements Feature {
   private static final int ON_GATEWAY = 30;
   private static final int IN_ROUTER = 11;
   private static final int IN_SWITCH = 10;
+
+  // Priorities of the flows for frames that enter a router on a gateway with a physical network.
+  private static final int FROM_OWN_LINK = 33;
+  private static final int FROM_OTHER_LINKS = 32;
+  private static final int FROM_OWN_PORTS = 31;
 
   /** Only gateways pass frames on that came by a tunnel. */
   private static final int FROM_TUNNELS = 20;
@@ -211,22 +218,56 @@ public final class GatewayPorts implements Feature {
     out.flow(
         Presence.aboutRouters(to, ConnectedDatapaths.ofFrames(to, network), network),
         entering(IN_SWITCH, packets, active));
-    var here = clear(Flag.FROM_TUNNEL);
-    out.flow(
-        new Layer.Host(gateways.get(0)),
-        Flow.of(Table.GATEWAY_ENTRANCE, ON_GATEWAY, packets, here).then(Stage.EGRESS));
     for (int own = 0; own < gateways.size(); own++) {
       var layer = new Layer.Host(gateways.get(own));
       out.flow(layer, leaving(ON_GATEWAY, packets, active(own, list, network)));
-      if (own > 0) {
-        // The frame may go back to the chassis that it came from.
-        var actions = new ArrayList<>(List.of(here, Action.mayReturn(), set(Flag.FROM_STANDBY)));
-        actions.addAll(ActiveGateway.at(own, gateways, network));
-        out.flow(
-            layer,
-            entering(ON_GATEWAY, packets, ActiveGateway.orFirst(actions, gateways, network)));
-      }
+      out.flow(layer, onGateway(ON_GATEWAY, packets, List.of(), own, gateways, network));
     }
+    if (!Remotes.among(gateways, network)) {
+      network
+          .ask(new GatewayPeers.SeatsOf(list))
+          .forEach(seat -> emitEntrance(seat, gateways, network, out));
+    }
+  }
+
+  /** Separates the frames that enter routers on a gateway by their origin. */
+  private static void emitEntrance(
+      Seat seat, List<UUID> gateways, Reads network, Emission.Sink out) {
+    int own = gateways.indexOf(seat.chassis());
+    var layer = seat.layer();
+    var local = passOn(own, gateways, network);
+    local.addAll(ReplacedGateways.elsewhereIfReplaced(seat, network));
+    out.flow(layer, entering(FROM_OWN_PORTS, seat.packets(), local));
+    var passed = seat.packets().and(Field.INPORT, seat.uplink().key());
+    var proof =
+        seat.lenders(network).isEmpty()
+            ? List.<Action>of()
+            : List.of(BorrowedUplinks.prove(seat, network));
+    out.flow(layer, onGateway(FROM_OTHER_LINKS, passed, proof, own, gateways, network));
+    var direct = seat.packets().and(Field.IN_PORT, seat.uplink().ofport());
+    out.flow(layer, onGateway(FROM_OWN_LINK, direct, List.of(), own, gateways, network));
+  }
+
+  private static Flow onGateway(
+      int priority, Match frames, List<Action> first, int own, List<UUID> gateways, Reads network) {
+    var actions = new ArrayList<>(first);
+    if (own == 0) {
+      actions.add(clear(Flag.FROM_TUNNEL));
+      return Flow.of(Table.GATEWAY_ENTRANCE, priority, frames, actions).then(Stage.EGRESS);
+    }
+    actions.addAll(passOn(own, gateways, network));
+    return entering(priority, frames, actions);
+  }
+
+  /** Chooses an earlier gateway that answers by tunnel, or else this one. */
+  private static List<Action> passOn(int own, List<UUID> gateways, Reads network) {
+    var actions = new ArrayList<>(List.of(clear(Flag.FROM_TUNNEL), set(Flag.FROM_STANDBY)));
+    if (own > 0) {
+      // The frame may go back to the chassis that it came from.
+      actions.add(Action.mayReturn());
+    }
+    actions.addAll(ActiveGateway.at(own, gateways, network));
+    return new ArrayList<>(own == 0 ? actions : ActiveGateway.orFirst(actions, gateways, network));
   }
 
   private static Flow leaving(int priority, Match packets, List<Action> active) {
@@ -241,14 +282,19 @@ public final class GatewayPorts implements Feature {
 
   private static List<Action> active(int own, GatewayList list, Reads network) {
     var gateways = list.chassis(network);
+    var place =
+        network.ask(new GatewayPeers.SeatsOf(list)).stream()
+            .filter(seat -> seat.chassis().equals(gateways.get(own)))
+            .findFirst();
     var actions =
         new ArrayList<>(
-            network.ask(new GatewayPeers.SeatsOf(list)).stream()
-                .filter(seat -> own > 0 && seat.chassis().equals(gateways.get(own)))
-                .findFirst()
+            place
+                .filter(seat -> own > 0)
                 .map(seat -> ActiveGateway.at(own, gateways, seat, network))
                 .orElseGet(() -> ActiveGateway.at(own, gateways, network)));
-    if (own < gateways.size() - 1 && !Remotes.among(gateways, network)) {
+    boolean mayWait =
+        own < gateways.size() - 1 || place.filter(seat -> seat.mayWait(network)).isPresent();
+    if (mayWait && !Remotes.among(gateways, network)) {
       actions.addAll(ReplacedGateways.nobodyWhileWaiting());
     }
     return ActiveGateway.orFirst(actions, gateways, network);

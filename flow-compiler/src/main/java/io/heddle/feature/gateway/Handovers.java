@@ -70,8 +70,9 @@ public final class Handovers implements Feature {
     var group = Bits.of(PortAddresses.GROUP);
     // The controller's announcements go to a group address, unlike replies to questions.
     for (var frames : List.of(Claims.by(seat.key()), Match.ALL.and(Field.ETH_DST, group, group))) {
-      var others = seat.anyOverLink(Field.CHASSIS, network);
-      out.flow(seat.layer(), SharedPorts.speaker(25, seat.packets().and(frames), others, seat));
+      var others = List.of(seat.anyOther(Field.CHASSIS, network));
+      out.flow(
+          seat.layer(), SharedPorts.speaker(25, seat.packets().and(frames), others, seat, network));
     }
   }
 }

@@ -25,6 +25,7 @@ import io.heddle.framework.pipeline.TunnelPeers;
 import io.heddle.framework.plan.Coverage;
 import io.heddle.framework.plan.Emission;
 import io.heddle.framework.plan.Feature;
+import io.heddle.framework.plan.Feature.Rule;
 import io.heddle.framework.plan.Layer;
 import io.heddle.framework.topology.Remotes;
 import io.heddle.framework.topology.Topology.ChassisKey;
@@ -125,32 +126,41 @@ public final class Heartbeats implements Feature {
   private static void emit(UUID chassis, Reads network, Emission.Sink out) {
     int key = network.ask(new ChassisKey(chassis));
     boolean gateway = network.ask(new Watched(chassis));
-    boolean witness =
-        network
-            .first(GatewayPeers.WITNESSES, new Domain.Once())
-            .filter(first -> first.key() == key && key <= WatchPort.MOST)
-            .isPresent();
-    if (!gateway && !witness && network.related(Passages.IN_GROUPS, chassis).isEmpty()) {
-      return;
+    if (gateway || isInGroup(chassis, network)) {
+      emitSession(chassis, new Layer.Pipeline(), network, out);
     }
+    if (gateway) {
+      var layer = new Layer.Host(chassis);
+      int port = WatchPort.packets(key);
+      var ticks = Match.of(Field.IN_PORT, port);
+      out.flow(layer, Flow.of(Table.PHYSICAL_IN, PhysicalInBands.TICKS, ticks, tick(key, port)));
+      for (var witness : network.ask(new CutOffGateways.WitnessesOf(chassis))) {
+        if (!isInGroup(witness, network)) {
+          emitSession(witness, layer, network, out);
+        }
+      }
+    }
+    if (gateway && !network.ask(new Remotes.SpeaksOvn(chassis))) {
+      emitOtherLink(chassis, key, network, out);
+    }
+  }
+
+  private static boolean isInGroup(UUID chassis, Reads network) {
+    return !network.related(Passages.IN_GROUPS, chassis).isEmpty();
+  }
+
+  /** The flows by which the hosts of a layer watch a chassis. */
+  private static void emitSession(UUID chassis, Layer layer, Reads network, Emission.Sink out) {
+    int key = network.ask(new ChassisKey(chassis));
     int port = WatchPort.packets(key);
     var sent = Match.of(Field.IN_PORT, port);
     boolean ovn = network.ask(new Remotes.SpeaksOvn(chassis));
-    out.flow(new Layer.Pipeline(), ovn ? answered(sent, chassis, network) : request(sent, key));
+    out.flow(layer, ovn ? answered(sent, chassis, network) : request(sent, key));
     if (network.ask(new Remotes.Any())) {
-      TunnelSessions.emit(chassis, network, out);
+      out.flow(layer, TunnelSessions.tried(chassis, network));
     }
     out.flow(
-        new Layer.Pipeline(),
-        Flow.of(Table.TUNNEL_IN, TunnelInBands.FOR_CHASSIS, returned(key), output(port)));
-    if (gateway) {
-      out.flow(
-          new Layer.Host(chassis),
-          Flow.of(Table.PHYSICAL_IN, PhysicalInBands.TICKS, sent, tick(key, port)));
-    }
-    if (gateway && !ovn) {
-      emitOtherLink(chassis, key, network, out);
-    }
+        layer, Flow.of(Table.TUNNEL_IN, TunnelInBands.FOR_CHASSIS, returned(key), output(port)));
   }
 
   private static Flow request(Match sent, int key) {
@@ -228,6 +238,7 @@ public final class Heartbeats implements Feature {
     actions.add(move(Field.DATAPATH, Field.TUNNEL_ID));
     actions.add(load(Field.TUNNEL_PORTS, 0));
     actions.add(new Action.Move(Field.OUTPORT, 0, Field.TUNNEL_PORTS, 0, OUTPORT_BITS));
+    actions.add(BorrowedUplinks.markOnlyCopy());
     actions.addAll(receiver);
     actions.add(output(port));
     var found = Action.FirstLive.found(Field.LINK, WatchPort.session(key));

@@ -9,6 +9,7 @@ import io.heddle.engine.Reads;
 import io.heddle.feature.gateway.GatewayPeers.Link;
 import io.heddle.framework.flow.Action;
 import io.heddle.framework.flow.ArrivalTables.PhysicalInBands;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flow;
 import io.heddle.framework.flow.Match;
@@ -24,6 +25,7 @@ import io.heddle.framework.topology.Remotes;
 import io.heddle.framework.topology.Topology.ChassisKey;
 import io.heddle.framework.topology.Uplinks;
 import io.heddle.framework.topology.Uplinks.Uplink;
+import io.heddle.model.gateway.GatewayLink;
 import io.heddle.model.gateway.GatewayLink.Path;
 import io.heddle.model.net.WatchPort;
 import java.util.ArrayList;
@@ -41,7 +43,9 @@ import java.util.stream.Stream;
  * reaches another host, the one with the lower key answers.
  *
  * <p>The source MAC address contains the key of the asking gateway and the number of its session
- * ({@link LinkSessions}), so that each network learns where each gateway is.
+ * ({@link LinkSessions}), so that each network learns where each gateway is. A question goes to the
+ * source address of the peer's own questions. So switches that flood no unknown unicast deliver it,
+ * also after they have forgotten their addresses.
  */
 public final class LinkHeartbeats implements Feature {
   static final long PREFIX = 0x0afe_8000_0000L;
@@ -125,14 +129,28 @@ public final class LinkHeartbeats implements Feature {
     var there = network.first(Uplinks.UPLINKS, new Site(to, link.to()));
     if (here.isPresent() && there.isPresent()) {
       int from = network.ask(new ChassisKey(link.from()));
-      emitQuestion(link, from, number, here.get().ofport(), network, out);
+      emitQuestion(
+          link, from, number, here.get().ofport(), asker(link, there.get(), network), network, out);
       emitAnswer(link, from, number, there.get(), network, out);
     }
   }
 
+  /** The address from which the watched gateway asks the other one by this uplink. */
+  private static long asker(Link link, Uplink there, Reads network) {
+    int from = network.ask(new ChassisKey(link.from()));
+    var path = network.ask(new LinkSessions.PathOf(there.port()));
+    int number =
+        network.ask(new LinkSessions.Reported(link.to())).stream()
+            .filter(back -> back.peer() == from && back.path().equals(path))
+            .mapToInt(GatewayLink::number)
+            .findFirst()
+            .orElse(from);
+    return Kind.QUESTION.mac(network.ask(new ChassisKey(link.to())), number);
+  }
+
   /** Flows of the gateway that watches the other one. */
   private static void emitQuestion(
-      Link link, int from, int to, int uplink, Reads network, Emission.Sink out) {
+      Link link, int from, int to, int uplink, long peer, Reads network, Emission.Sink out) {
     var layer = new Layer.Host(link.from());
     int port = WatchPort.linkPackets(to);
     var actions =
@@ -141,14 +159,15 @@ public final class LinkHeartbeats implements Feature {
                 Action.ctClear(),
                 load(Field.DATAPATH, 0),
                 load(Field.ETH_SRC, Kind.QUESTION.mac(from, to)),
-                load(Field.ETH_DST, Kind.ANSWER.mac(to, from))));
-    actions.addAll(GatewayPeers.reached(link.from(), Field.CHASSIS, network));
+                load(Field.ETH_DST, peer),
+                Claims.UNROUTABLE));
+    actions.addAll(CutOffGateways.reached(link.from(), Field.CHASSIS, network));
     out.flow(
         layer,
         Flow.of(
                 Table.PHYSICAL_IN,
                 PhysicalInBands.INTERFACES,
-                Match.of(Field.IN_PORT, port),
+                Family.IPV4.of(Match.of(Field.IN_PORT, port)),
                 actions)
             .then(Table.LINK_HEARTBEAT));
     var asks = Match.of(Field.ETH_SRC, Kind.QUESTION.mac(from, to));
@@ -199,7 +218,7 @@ public final class LinkHeartbeats implements Feature {
         actions.add(output(uplink));
       } else {
         actions.addAll(ReplacedGateways.markSilence(Field.ETH_SRC, SILENT));
-        actions.addAll(GatewayPeers.reached(link.to(), Field.CHASSIS, network));
+        actions.addAll(CutOffGateways.reached(link.to(), Field.CHASSIS, network));
       }
       var flow = Flow.of(Table.PHYSICAL_IN, PhysicalInBands.TAGS_AND_LINKS, asked, actions);
       out.flow(layer, always ? flow : flow.then(Table.LINK_HEARTBEAT));

@@ -26,6 +26,7 @@ import io.heddle.framework.flow.Table;
 import io.heddle.framework.plan.Coverage;
 import io.heddle.framework.plan.Emission;
 import io.heddle.framework.plan.Feature;
+import io.heddle.framework.plan.Feature.Rule;
 import io.heddle.framework.plan.Layer;
 import io.heddle.framework.topology.Topology.ChassisName;
 import io.heddle.model.problem.Impact;
@@ -159,7 +160,12 @@ public final class PortAnnouncements implements Feature {
       actions.add(new Action.Police(PACE));
       actions.add(Action.afterMeter());
     }
-    actions.addAll(GatewayPeers.reached(gateway, Field.CHASSIS, network));
+    actions.add(Claims.UNROUTABLE);
+    actions.addAll(CutOffGateways.reached(gateway, Field.CHASSIS, network));
+    if (network.ask(new CutOffGateways.Yields(gateway))) {
+      actions.add(ReplacedGateways.WAIT_IF_CUT_OFF);
+      out.flow(new Layer.Host(gateway), ReplacedGateways.cutOff());
+    }
     sizes.keySet().stream()
         .sorted()
         .map(

@@ -10,19 +10,24 @@ import io.heddle.feature.gateway.GatewayPeers.Seat;
 import io.heddle.framework.flow.Action;
 import io.heddle.framework.flow.Bits;
 import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.Flag;
 import io.heddle.framework.flow.Flow;
 import io.heddle.framework.flow.GroupActions.FirstLive;
+import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.Stage;
 import io.heddle.framework.flow.StatefulActions.Spec;
 import io.heddle.framework.flow.Table;
+import io.heddle.framework.flow.TransmissionTables.UplinkBands;
 import io.heddle.framework.plan.Coverage;
 import io.heddle.framework.plan.Emission;
 import io.heddle.framework.plan.Feature;
+import io.heddle.framework.plan.Feature.Rule;
 import io.heddle.framework.plan.Layer;
 import io.heddle.framework.topology.BoundPorts.Site;
 import io.heddle.framework.topology.Topology.ChassisKey;
 import io.heddle.framework.topology.Topology.DatapathKey;
 import io.heddle.framework.topology.Uplinks;
+import io.heddle.model.net.WatchPort;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -68,6 +73,13 @@ public final class ReplacedGateways implements Feature {
 
   private static final int FIRST_BYTE = 40;
 
+  /** Set in the port of a session over a physical network, but not in that of one by tunnel. */
+  private static final int OVER_LINK = 13;
+
+  /** For a tick after {@link CutOffGateways#reached}. A gateway that starts is not cut off. */
+  static final Action WAIT_IF_CUT_OFF =
+      Action.clone(resubmit(Stage.RETURNED), resubmit(Stage.RETURN));
+
   @Override
   public Coverage coverage() {
     return Coverage.NO_WAY;
@@ -95,6 +107,29 @@ public final class ReplacedGateways implements Feature {
    */
   static List<Action> nobodyWhileWaiting() {
     return markSilence(Field.CHASSIS, WAITS);
+  }
+
+  /**
+   * Sends frames for a router into the physical network if another gateway has the router there:
+   * while this gateway waits, or is cut off and hears another one.
+   */
+  static List<Action> elsewhereIfReplaced(Seat seat, Reads network) {
+    var ports = new ArrayList<>(CutOffGateways.sessions(seat.chassis(), network));
+    ports.addAll(seat.linkSessions(network));
+    ports.add(WatchPort.session(seat.key()));
+    return List.of(
+        Action.move(Field.OUTPORT, Field.GATEWAY_LIST),
+        new FirstLive(ports, Field.GATEWAY_STATE),
+        new Action.Move(Field.GATEWAY_STATE, OVER_LINK, Field.GATEWAY_STATE, SILENT, 1),
+        resubmit(Stage.REPLACED),
+        new Action.Move(Field.GATEWAY_STATE, SILENT, Field.CHASSIS, WAITS, 1),
+        Action.move(Field.GATEWAY_LIST, Field.OUTPORT));
+  }
+
+  /** The flow for {@link #WAIT_IF_CUT_OFF}. */
+  static Flow cutOff() {
+    var ticks = FirstLive.none(Field.CHASSIS).and(Field.DATAPATH, 0);
+    return Flow.of(Table.RETURN, 30, ticks, learn(2, WAITING_SECONDS, WAITING));
   }
 
   /** Changes {@link FirstLive#none} to another value if this gateway must not speak. */
@@ -126,7 +161,7 @@ public final class ReplacedGateways implements Feature {
   /** Receives the announcements of the gateways after this one. */
   private static void emit(Seat seat, Reads network, Emission.Sink out) {
     var actions = new ArrayList<>(List.of(Claims.adopt(seat.key())));
-    actions.add(GatewayPeers.inSession(seat.chassis(), Field.CHASSIS, network));
+    actions.add(CutOffGateways.inSession(seat.chassis(), Field.CHASSIS, network));
     actions.addAll(markSilence(Field.CHASSIS, WAITS));
     for (var other : seat.later()) {
       var announced = seat.packets().and(Claims.by(network.ask(new ChassisKey(other))));
@@ -144,6 +179,17 @@ public final class ReplacedGateways implements Feature {
     var replaced =
         Claims.by(network.ask(new ChassisKey(site.chassis())))
             .and(Field.DATAPATH, network.ask(new DatapathKey(site.logicalSwitch())));
+    var bit = Bits.of(1L << WAITS);
+    var forRouters =
+        Match.of(Field.DATAPATH, network.ask(new DatapathKey(site.logicalSwitch())))
+            .and(Field.CHASSIS, bit, bit)
+            .and(Flag.FROM_STANDBY, true);
+    var toNetwork =
+        List.of(Action.clear(Flag.FROM_STANDBY), load(Field.OUTPORT, uplink.get().key()));
+    out.flow(
+        layer,
+        Flow.of(Table.UPLINK, UplinkBands.REPLACED_GATEWAY, forRouters, toNetwork)
+            .then(Stage.EGRESS));
     boolean paced =
         network.related(GatewayPeers.PARTNERS, site.chassis()).stream()
             .anyMatch(other -> network.ask(new PortAnnouncements.Paced(other)));
@@ -159,7 +205,7 @@ public final class ReplacedGateways implements Feature {
     // Bridges on this host learn again that the router is here. No other host gets this frame.
     int send = uplink.get().ofport();
     var here = List.of(Action.move(Field.ETH_SRC, Field.ETH_DST), output(send));
-    var waits = replaced.and(Field.CHASSIS, Bits.of(1L << WAITS), Bits.of(1L << WAITS));
+    var waits = replaced.and(Field.CHASSIS, bit, bit);
     // Also learns what it does next, so that it never announces the port as usual in between.
     var wait = new ArrayList<>(List.of(claim, Action.mayReturn()));
     wait.addAll(here);

@@ -8,11 +8,9 @@ import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.feature.gateway.GatewayPeers.Seat;
 import io.heddle.feature.gateway.Gateways.PlaceOf;
-import io.heddle.feature.mirror.Mirroring;
 import io.heddle.feature.neighbour.ArpProxy;
 import io.heddle.feature.neighbour.SecondMac;
 import io.heddle.framework.flow.Action;
-import io.heddle.framework.flow.ArrivalTables.TunnelInBands;
 import io.heddle.framework.flow.Bits;
 import io.heddle.framework.flow.EgressTables.ExitBands;
 import io.heddle.framework.flow.Field;
@@ -43,17 +41,11 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * What gateways do in a physical network for the ports that they share.
- *
- * <ul>
- *   <li>One of them speaks for a port: it replies to questions about its addresses and announces
- *       its MAC address all the time ({@link PortAnnouncements}), so that the network learns
- *       quickly where to send packets. It is the first gateway that answers the others over the
- *       physical network.
- *   <li>If none of the others answers there, the link of this gateway may be broken, or theirs.
- *       Frames then leave by both links. So the connections that this gateway translates survive. A
- *       gateway that has never answered there gets no frames: its link may lead elsewhere.
- * </ul>
+ * Lets one gateway speak for a port in a physical network. It replies to questions about the port's
+ * addresses, and announces its MAC address all the time ({@link PortAnnouncements}), so that the
+ * network learns quickly where to send packets. The speaker is the first gateway that answers the
+ * others by tunnel or over the physical network, unless it may have lost its link ({@link
+ * BorrowedUplinks}).
  */
 public final class SharedPorts implements Feature {
   /** Destination of frames that only show where a router is: a local address that no port has. */
@@ -77,12 +69,11 @@ public final class SharedPorts implements Feature {
         Rule.forEach(Domain.keys(GatewayPeers.SHARED_PORTS), SharedPorts::emitSite));
   }
 
-  /** The flow that sends frames into a physical network; a gateway may use a second link too. */
+  /** The flow that sends frames into a physical network; a gateway first chooses the link. */
   public static Flow exit(Table table, Match frames, Action send, Site site, Reads network) {
     return network.related(GatewayPeers.SHARED_PORTS, site).isEmpty()
         ? Flow.of(table, ExitBands.PORTS, frames, send)
-        : Flow.of(table, ExitBands.PORTS, frames, send, GatewayList.OF_SENDER)
-            .then(Stage.OTHER_LINKS);
+        : Flow.of(table, ExitBands.PORTS, frames, GatewayList.OF_SENDER).then(Stage.OTHER_LINKS);
   }
 
   /** Receives other gateways' frames about a port, and gives them the port's MAC address. */
@@ -120,20 +111,7 @@ public final class SharedPorts implements Feature {
   private static void emit(Seat seat, Reads network, Emission.Sink out) {
     emitSpeaker(seat, network, out);
     DirectAnnouncements.emit(seat, network, out);
-    emitCopies(seat, network, out);
-    if (seat.lenders(network).isEmpty()) {
-      return;
-    }
-    var leaving = seat.packets();
-    out.flow(
-        seat.layer(),
-        Flow.of(Table.OTHER_LINK, 10, leaving, seat.anyOverLink(Field.LINK, network))
-            .then(Table.NO_LINK));
-    var alone = leaving.and(FirstLive.none(Field.LINK));
-    out.flow(
-        seat.layer(),
-        Flow.of(Table.NO_LINK, 10, alone, seat.next(Field.LINK, network))
-            .then(Table.TO_OTHER_LINK));
+    BorrowedUplinks.emit(seat, network, out);
   }
 
   /** Only the gateway that speaks for a router's port replies from the MAC address of its proxy. */
@@ -163,7 +141,7 @@ public final class SharedPorts implements Feature {
     // A question to the MAC address alone reaches one gateway only, whose reply is the only one.
     var replies = frames.and(Field.OUTPORT, uplink).and(Flag.ASKED_ALL, true);
     var actions = new ArrayList<>(List.of(findList));
-    actions.addAll(GatewayPeers.reached(site.chassis(), Field.CHASSIS, network));
+    actions.addAll(CutOffGateways.reached(site.chassis(), Field.CHASSIS, network));
     actions.addAll(StartingGateways.markReply(network.ask(new ChassisKey(site.chassis())), uplink));
     return Flow.of(Table.LOCATE, priority, replies, actions).then(Stage.SPEECH);
   }
@@ -181,43 +159,29 @@ public final class SharedPorts implements Feature {
       out.flow(layer, StartingGateways.dropReplies(leaving));
     }
     var cutOff = leaving.and(FirstLive.none(Field.CHASSIS));
-    out.flow(layer, speaker(20, cutOff, seat.anyOverLink(Field.CHASSIS, network), seat));
-    out.flow(
-        layer,
-        speaker(10, leaving, seat.earlierOverLink(Field.CHASSIS, network).orElse(NOBODY), seat));
+    var overLink = List.of(seat.anyOverLink(Field.CHASSIS, network));
+    var own = Claims.by(seat.key());
+    if (CutOffGateways.canBeOutvoted(seat.chassis(), network)) {
+      out.flow(layer, Flow.of(Table.SPEAKER, 22, cutOff.and(own)));
+    }
+    out.flow(layer, speaker(20, cutOff, overLink, seat, network));
+    var announcer = BorrowedUplinks.announcer(seat, network);
+    var replier = BorrowedUplinks.replier(seat, network);
+    if (!announcer.equals(replier)) {
+      out.flow(layer, speaker(12, leaving.and(own), announcer, seat, network));
+    }
+    out.flow(layer, speaker(10, leaving, replier, seat, network));
   }
 
-  static Flow speaker(int priority, Match frames, Action found, Seat seat) {
-    var actions = new ArrayList<>(List.of(found));
+  static Flow speaker(int priority, Match frames, List<Action> found, Seat seat, Reads network) {
+    var actions = new ArrayList<>(found);
     if (!seat.earlier().isEmpty()) {
       actions.add(resubmit(Stage.RETURNED));
     }
-    if (!seat.later().isEmpty()) {
+    if (seat.mayWait(network)) {
       actions.addAll(ReplacedGateways.unlessWaiting(Field.CHASSIS, seat.uplink().key()));
     }
     return Flow.of(Table.SPEAKER, priority, frames, actions).then(Table.SPEAK);
-  }
-
-  /**
-   * Frames from another gateway, which may have lost its own link. That gateway also sends them
-   * while its session over the link is only starting. So they are dropped if this gateway hears an
-   * earlier one there.
-   */
-  private static void emitCopies(Seat seat, Reads network, Emission.Sink out) {
-    var send = Mirroring.output(seat.uplink(), network);
-    if (seat.earlier().isEmpty()) {
-      out.flow(seat.layer(), Flow.of(Table.GATEWAY_COPY, 10, seat.packets(), send));
-      return;
-    }
-    int silent = seat.session(seat.earlier().get(0), network).packets();
-    var ports =
-        Stream.concat(seat.sessions(seat.earlier(), network).stream(), Stream.of(silent)).toList();
-    var heard = List.of(new FirstLive(ports, Field.CHASSIS), resubmit(Stage.RETURNED));
-    out.flow(
-        seat.layer(),
-        Flow.of(Table.GATEWAY_COPY, 10, seat.packets(), heard).then(Stage.HEARTBEATS));
-    var needed = seat.packets().and(FirstLive.found(Field.CHASSIS, silent));
-    out.flow(seat.layer(), Flow.of(Table.LINK_HEARTBEAT, 10, needed, send));
   }
 
   private static void emitSite(Site site, Reads network, Emission.Sink out) {
@@ -226,11 +190,7 @@ public final class SharedPorts implements Feature {
     var uplink = network.first(Uplinks.UPLINKS, site).orElseThrow();
     out.flow(
         layer, replies(LocateBands.GATEWAY_REPLIES, here, GatewayList.OF_SENDER, site, network));
-    var copies = here.and(Field.INPORT, 0).and(Field.OUTPORT, uplink.key());
-    out.flow(
-        layer,
-        Flow.of(Table.TUNNEL_IN, TunnelInBands.FOR_GATEWAYS, copies, GatewayList.OF_SENDER)
-            .then(Table.GATEWAY_COPY));
+    BorrowedUplinks.emit(site, network, out);
     var own = here.and(Claims.by(network.ask(new ChassisKey(site.chassis()))));
     var announce = ReplacedGateways.announce(uplink.ofport());
     var ofSecondMac = Stream.concat(Stream.of(load(Field.ETH_DST, UNUSED)), announce.stream());

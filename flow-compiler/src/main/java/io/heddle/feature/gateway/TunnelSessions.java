@@ -82,14 +82,14 @@ public final class TunnelSessions {
     out.flow(layer, Flow.of(Table.LIVE_GATEWAY, 10, Match.ALL, choose, reset));
   }
 
-  /** Emits how hosts try one chassis. */
-  static void emit(UUID chassis, Reads network, Emission.Sink out) {
+  /** The flow by which hosts try one chassis. */
+  static Flow tried(UUID chassis, Reads network) {
     int key = network.ask(new ChassisKey(chassis));
     int port =
         network.ask(new Remotes.SpeaksOvn(chassis))
             ? TunnelPort.ofport(key, TunnelType.GENEVE)
             : WatchPort.session(key);
-    out.flow(new Layer.Pipeline(), watching(key, port, SHARED));
+    return watching(key, port, SHARED);
   }
 
   /** The flow by which the chassis with this key counts as live while an OpenFlow port is. */

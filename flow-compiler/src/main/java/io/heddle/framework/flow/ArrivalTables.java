@@ -324,7 +324,7 @@ public sealed interface ArrivalTables permits Table {
   /** Finds frames that another gateway could not send into the physical network. */
   Table GATEWAY_COPY =
       Table.at(Stage.TUNNEL_ARRIVAL, 1)
-          .matching(Field.GATEWAY_LIST)
+          .matching(Field.GATEWAY_LIST, Field.MARKS)
           .branch()
           .otherwise(Stage.DELIVERY)
           .dropping(DropCause.NONE);

@@ -383,17 +383,33 @@ public sealed interface EgressTables permits Table {
   Table VTEP_OUT =
       Table.at(Stage.EGRESS, 29).matching(DATAPATH, ETH_DST).dropping(DropCause.NO_FOREIGN_TUNNEL);
 
-  /** Finds another gateway for frames whose own link to the physical network may be broken. */
+  /** Looks at the gateway's own link for frames of shared ports, and sends other frames there. */
   Table OTHER_LINK =
-      Table.at(Stage.OTHER_LINKS, 0).matching(Field.GATEWAY_LIST).dropping(DropCause.NONE);
+      Table.at(Stage.OTHER_LINKS, 0)
+          .matching(DATAPATH, INPORT, Field.GATEWAY_LIST)
+          .dropping(DropCause.NONE);
+
+  /**
+   * Has a flow while frames of a switch arrive by the link of another gateway. The switch learns it
+   * by itself; the controller writes none here.
+   */
+  Table PROVEN_LINK =
+      Table.at(Stage.OTHER_LINKS, 1).matching(DATAPATH, Field.LINK).filledBySwitch();
 
   /** Finds the next gateway if none answers over the physical network. */
   Table NO_LINK =
       Table.at(Stage.OTHER_LINKS, 2)
           .matching(Field.GATEWAY_LIST, Field.LINK)
+          .otherwiseNext()
           .dropping(DropCause.NONE);
 
-  /** Sends a copy there. */
+  /** Sends frames by this gateway's own link, unless that of the other gateway is proven. */
+  Table OWN_LINK =
+      Table.at(Stage.OTHER_LINKS, 3)
+          .matching(Field.GATEWAY_LIST, Field.LINK)
+          .dropping(DropCause.NONE);
+
+  /** Sends a copy to the other gateway. */
   Table TO_OTHER_LINK = Table.at(Stage.OTHER_LINKS, 4).matching(LINK).dropping(DropCause.NONE);
 
   /** Sends DNS answers to the controller if it is there, and otherwise out of their port. */

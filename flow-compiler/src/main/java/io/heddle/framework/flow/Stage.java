@@ -112,7 +112,7 @@ public enum Stage {
   /** Frames leave by one logical port, if the rules for frames to this port accept them. */
   EGRESS(30),
 
-  /** Frames take the link of another gateway into the physical network too. */
+  /** Frames take the link of this gateway into the physical network, or that of another one. */
   OTHER_LINKS(5),
 
   /** DNS answers go to the controller before they leave by their port. */

@@ -86,7 +86,11 @@ public sealed interface TransmissionTables permits Table {
           .otherwise(Stage.EGRESS)
           .dropping(DropCause.NONE);
 
-  /** Lets frames pass if none does. */
+  /** Finds out whether the gateway that answers is no reason for this one to be silent. */
+  Table LENDER =
+      Table.at(Stage.SPEECH, 1).matching(Field.GATEWAY_LIST, CHASSIS).dropping(DropCause.NONE);
+
+  /** Lets frames pass if no other gateway speaks. */
   Table SPEAK =
       Table.at(Stage.SPEECH, 2)
           .matching(DATAPATH, ETH_SRC, ETH_DST, CHASSIS, FLAGS)
@@ -101,7 +105,7 @@ public sealed interface TransmissionTables permits Table {
   /** Chooses the gateway on which a frame enters a router. */
   Table GATEWAY_ENTRANCE =
       Table.at(Stage.GATEWAY_ENTRANCES, 0)
-          .matching(Field.GATEWAY_LIST, FLAGS)
+          .matching(Field.GATEWAY_LIST, FLAGS, Field.IN_PORT, INPORT)
           .dropping(DropCause.PORT_DOWN);
 
   /** Sends frames out of a link's port, into the switch at its other end. */
@@ -137,6 +141,9 @@ public sealed interface TransmissionTables permits Table {
      * chassis so far.
      */
     Band FIRST_GATEWAY = Band.at(130);
+
+    /** Frames for a router that another gateway has taken over; above those that take a tunnel. */
+    Band REPLACED_GATEWAY = Band.at(129);
 
     /**
      * Frames from a gateway to an earlier one, which may lose their mark as replies; above all

@@ -2,9 +2,17 @@ package io.heddle.feature.gateway;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.heddle.analysis.trace.LearnedState;
+import io.heddle.analysis.trace.Trace;
+import io.heddle.analysis.trace.Tracer;
+import io.heddle.framework.packet.Packet;
 import io.heddle.model.MemoryStore;
+import io.heddle.model.host.GatewayWitnesses;
+import io.heddle.model.net.WatchPort;
 import io.heddle.packets.TestScene;
+import io.heddle.v1.Chassis;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -101,10 +109,107 @@ class LinkSessionsTest {
   @Test
   void gatewaysThatHaveNeverHeardEachOtherSendEachFrameOnce() {
     report(false, false);
+    assertEquals(FIRST, speakers(1));
     assertEquals(FIRST, senders(1));
     assertEquals(FIRST, senders(2));
     scene.perform("fail gw1 switch");
     assertEquals(List.of("gw2"), senders(1));
+    assertEquals(List.of("gw2"), speakers(1).stream().filter("gw2"::equals).toList());
+  }
+
+  /** The hosts that send frames into the first network when their clocks tick. */
+  private List<String> announcers() {
+    return BOTH.stream()
+        .filter(
+            host ->
+                tick(host).deliveries().stream()
+                    .map(TestScene::text)
+                    .anyMatch(text -> text.contains(" ln1: ")))
+        .toList();
+  }
+
+  private Trace tick(String host) {
+    var row = scene.snapshot().rowByName(Chassis.class, host).orElseThrow();
+    int clock = WatchPort.packets(row.as(Chassis.class).getChassisKey());
+    var heartbeat = Packet.parse("eth 02:01 > 02:02 ip 192.0.2.1 > 192.0.2.2 udp 3784 > 3784");
+    return Tracer.trace(scene.fabric(), LearnedState.NOTHING, row.uuid(), clock, heartbeat);
+  }
+
+  @Test
+  void oneGatewayAnnouncesWhateverTheNetworkDoesWithTheirFrames() {
+    report(false, false);
+    assertEquals(FIRST, announcers());
+    report(true, true);
+    assertEquals(FIRST, announcers());
+    scene.perform("fail gw1 link");
+    assertEquals(List.of("gw2"), announcers(), "the lender");
+    scene.perform("fail gw1 tunnels");
+    assertEquals(List.of("gw2"), announcers(), "the first gateway is cut off");
+  }
+
+  @Test
+  void framesLeaveOnlyByTheLenderOnceItsLinkIsProven() {
+    report(true, true);
+    var reply = "send ln1 at gw2 eth 0c:09 > 0e:01 ip 10.0.1.9 > 10.0.0.10 udp 2 > 1";
+    scene.perform(reply);
+    assertEquals(FIRST, senders(1));
+    scene.perform("fail gw1 link");
+    assertEquals(BOTH, senders(1), "an earlier frame proves nothing");
+    scene.perform(reply.replace("gw2", "gw1"));
+    assertEquals(BOTH, senders(1), "nor does a frame from the gateway's own link");
+    scene.perform(reply);
+    assertEquals(List.of("gw2"), senders(1));
+    assertEquals(BOTH, senders(2));
+    var back = "send ln1 at gw1 eth 0e:01 > broadcast arp request who-has 10.0.1.7 tell 10.0.1.1";
+    assertEquals(List.of(), exits(1, back), "the network returns a broadcast of the router");
+    scene.perform("mend gw1");
+    assertEquals(FIRST, senders(1));
+  }
+
+  @Test
+  void aCutOffGatewayWaitsIfTheNetworkHasNeverCarriedItsFrames() {
+    report(false, false);
+    assertEquals(LearnedState.NOTHING, tick("gw2").learned());
+    scene.perform("fail gw2 tunnels");
+    var waiting = tick("gw2").learned();
+    var gw2 = scene.snapshot().rowByName(Chassis.class, "gw2").orElseThrow().uuid();
+    var question = Packet.parse("eth 0c:09 > broadcast arp request who-has 10.0.1.1 tell 10.0.1.9");
+    var packet = Packet.parse("eth 0a:0b > 0e:09 ip 10.0.0.11 > 10.0.1.9 udp 1 > 2");
+    for (var sent : Map.of(1, packet, 2, question).entrySet()) {
+      var before =
+          Tracer.trace(scene.fabric(), LearnedState.NOTHING, gw2, sent.getKey(), sent.getValue());
+      assertEquals(1, before.deliveries().size());
+      var after = Tracer.trace(scene.fabric(), waiting, gw2, sent.getKey(), sent.getValue());
+      assertEquals(List.of(), after.deliveries());
+    }
+  }
+
+  @Test
+  void theGatewayOfAnotherRouterShowsThatTheStandbyIsNotCutOff() {
+    report(true, true);
+    scene.perform("row GatewayChassis name=other router_ports=r-s chassis_name=hv1");
+    scene.perform("host hv2 geneve 192.0.2.2");
+    scene.perform("fail hv2 switch");
+    scene.perform("fail gw1 tunnels");
+    assertEquals(List.of("gw2"), announcers());
+  }
+
+  @Test
+  void anyWitnessShowsThatTheStandbyIsNotCutOff() {
+    report(true, true);
+    for (int host = 2; host <= GatewayWitnesses.WORKING + 1; host++) {
+      scene.perform("host hv" + host + " geneve 192.0.2." + (10 + host));
+    }
+    scene.perform("fail gw1 tunnels");
+    for (int host = 1; host <= GatewayWitnesses.WORKING; host++) {
+      assertEquals(List.of("gw2"), announcers());
+      scene.perform("fail hv" + host + " switch");
+    }
+    assertEquals(List.of(), announcers());
+    scene.perform("row LostGateway chassis=gw2 gateway=hv1");
+    assertEquals(List.of(), announcers(), "gw2 may be cut off itself");
+    scene.perform("row LostGateway chassis=gw1 gateway=hv1");
+    assertEquals(List.of("gw2"), announcers(), "the next host replaces a lost witness");
   }
 
   @Test

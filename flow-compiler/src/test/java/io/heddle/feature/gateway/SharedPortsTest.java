@@ -260,6 +260,25 @@ class SharedPortsTest {
     assertEquals(1, tick("gw2").size());
   }
 
+  /** Hosts may route whatever their provider bridge gets. */
+  @Test
+  void noRouterForwardsTheFramesOfGateways() {
+    ports(1);
+    var gw1 = scene.snapshot().index(Chassis.class, "name", "gw1").iterator().next();
+    var heartbeat = Packet.parse("eth 02:01 > 02:02 ip 169.254.1.1 > 169.254.1.0 udp 3784 > 3784");
+    var asked =
+        Tracer.trace(
+            scene.fabric(), LearnedState.NOTHING, gw1, WatchPort.linkPackets(3), heartbeat);
+    var question = TestScene.text(asked.deliveries().getFirst());
+    assertTrue(question.contains(" > 224.0.0.254 "), question);
+    assertTrue(tick("gw1").getFirst().contains(" > 224.0.0.254 "));
+    var back =
+        Tracer.trace(
+            scene.fabric(), LearnedState.NOTHING, gw2(), WatchPort.linkPackets(2), heartbeat);
+    var source = TestScene.text(back.deliveries().getFirst()).split(" ", -1)[3];
+    assertTrue(question.contains(" > " + source), "switches know where it goes: " + question);
+  }
+
   /** Hosts outside send there after a gateway on the kernel's datapath has replied to a probe. */
   @Test
   void theSecondMacAddressOfAPortIsAnnouncedIfItIsUsed() {
@@ -302,9 +321,12 @@ class SharedPortsTest {
     var claiming = Tracer.trace(scene.fabric(), LearnedState.NOTHING, gw1, 1, ofStandby).learned();
     assertTrue(tick("gw1", claiming).get(0).contains("eth ca:00 > 0a:fe:40:"), "a claim");
 
-    scene.perform("fail gw2 link");
+    scene.perform("fail gw2 switch");
     assertTrue(tick("gw1").get(0).contains("eth 0e:00 > 0a:fe:40:"), "no standby answers");
-    assertEquals(2, replies("gw2", LearnedState.NOTHING), "by both uplinks");
+    scene.perform("mend gw2");
+    scene.perform("fail gw2 link");
+    assertEquals(2, replies("gw1", LearnedState.NOTHING), "by both uplinks");
+    assertEquals(1, replies("gw2", LearnedState.NOTHING), "as the lender");
     var direct = Packet.parse("eth 0e:00 > " + standby + rest);
     var heard = Tracer.trace(scene.fabric(), LearnedState.NOTHING, gw2(), 1, direct).learned();
     assertEquals(0, replies("gw2", heard), "it gives way before its session is up");

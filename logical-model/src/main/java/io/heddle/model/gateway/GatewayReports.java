@@ -56,8 +56,8 @@ final class GatewayReports {
   }
 
   /**
-   * The gateways and their witness. The failure of other hosts leaves no rows, so a verdict that
-   * waited for them might never come.
+   * The gateways and their first witness. The failure of other hosts may leave no rows, so a
+   * verdict that waited for them might never come.
    */
   private static Stream<Row> watched(AllRows rows) {
     var hosts = RemoteChassis.others(rows);

@@ -18,7 +18,8 @@ import java.util.function.UnaryOperator;
  * The other gateways that do not answer a gateway over provider networks. The faults leave out
  * peers that do not answer by tunnel either, and are worded for operators.
  *
- * @param names those that are silent in one of their common networks, or have none
+ * @param names those that cannot take over: they have fallen silent in a common network, have none,
+ *     or answer nowhere
  * @param lost faults of sessions that have been up
  * @param apart faults of the other sessions
  */
@@ -40,10 +41,13 @@ public record SilentPeers(List<String> names, List<String> lost, List<String> ap
       var own = links.stream().filter(link -> link.peer() == key).toList();
       var down =
           own.stream().filter(link -> !up.contains(WatchPort.linkSession(link.number()))).toList();
-      if (own.isEmpty() ? !up.contains(WatchPort.linkSession(key)) : !down.isEmpty()) {
+      boolean byTunnel = up.contains(WatchPort.session(key));
+      if (own.isEmpty()
+          ? !up.contains(WatchPort.linkSession(key))
+          : down.stream().anyMatch(link -> link.heard() || !byTunnel)) {
         names.add(peer.name());
       }
-      if (up.contains(WatchPort.session(key))) {
+      if (byTunnel) {
         for (var link : down) {
           var peers = link.heard() ? lost : apart;
           peers.computeIfAbsent(link.path(), first -> new ArrayList<>()).add(peer.name());
@@ -75,12 +79,13 @@ public record SilentPeers(List<String> names, List<String> lost, List<String> ap
 
   private static String loss(String peers) {
     return ("has lost " + peers)
-        + ", so frames may leave by two uplinks; check the cables and switch ports of these hosts";
+        + ", so routers may use the standby's uplink; check the cables and switch ports of these"
+        + " hosts, and whether a switch now drops the frames between gateways";
   }
 
   private static String absence(String peers) {
     return ("has never heard " + peers)
-        + ", so they cannot use each other's uplinks; check their cables and ovn-bridge-mappings,"
-        + " unless each host has an uplink of its own";
+        + ", so a dead uplink goes unnoticed; check their cables and ovn-bridge-mappings, unless"
+        + " each host has its own uplink or the network drops the frames between gateways";
   }
 }

@@ -15,8 +15,8 @@ import java.util.stream.Stream;
 /**
  * The hosts that a host watches in its {@link TransportZones}. All watch the gateways, which may
  * have to replace each other. So that a gateway can tell whether it or the others are cut off, it
- * also watches one host that is none, the witness, and the other gateways over their physical
- * network.
+ * also watches some hosts that are none ({@link GatewayWitnesses}), and the other gateways over
+ * their physical network.
  *
  * @param byTunnel chassis rows
  * @param overLinks chassis rows
@@ -39,10 +39,7 @@ public record WatchedHosts(List<Row> byTunnel, List<Row> overLinks) {
       return gateways.isEmpty() ? NONE : new WatchedHosts(gateways, List.of());
     }
     var byTunnel = new ArrayList<>(gateways);
-    witnesses(snapshot)
-        .filter(row -> zones.reach(zones(row)))
-        .min(Comparator.comparingInt(WatchedHosts::key))
-        .ifPresent(byTunnel::add);
+    byTunnel.addAll(witnesses(zones, snapshot));
     var others =
         gateways.stream()
             .filter(row -> !row.equals(chassis) && key(row) <= WatchPort.MOST_OVER_LINK)
@@ -57,11 +54,39 @@ public record WatchedHosts(List<Row> byTunnel, List<Row> overLinks) {
         || !snapshot.index(HaChassis.class, "chassis_name", chassis).isEmpty();
   }
 
-  /** Whether any host watches the chassis, or will when there are gateways. */
+  /** Whether any host watches the chassis. */
   public static boolean includes(Row chassis, Snapshot snapshot) {
     return isGateway(chassis.name(), snapshot)
-        || witnesses(snapshot)
-            .noneMatch(other -> key(other) < key(chassis) && zones(other).equals(zones(chassis)));
+        || (candidates(snapshot)
+                    .filter(
+                        other -> key(other) < key(chassis) && zones(other).equals(zones(chassis)))
+                    .filter(other -> !GatewayWitnesses.isLost(other.uuid(), snapshot))
+                    .limit(GatewayWitnesses.WORKING)
+                    .count()
+                < GatewayWitnesses.WORKING
+            && !allGateways(snapshot).isEmpty());
+  }
+
+  /** Whether a chassis is the first witness of a gateway. */
+  public static boolean isFirstWitness(Row chassis, Row gateway, Snapshot snapshot) {
+    return isGateway(gateway.name(), snapshot)
+        && witnesses(zones(gateway), snapshot).indexOf(chassis) == 0;
+  }
+
+  /** The chassis that are named as gateways and that hosts can watch, ordered by key. */
+  public static List<Row> allGateways(Snapshot snapshot) {
+    return snapshot.derived(GATEWAYS);
+  }
+
+  private static List<Row> witnesses(TransportZones zones, Snapshot snapshot) {
+    var hosts =
+        candidates(snapshot)
+            .filter(row -> zones.reach(zones(row)))
+            .sorted(Comparator.comparingInt(WatchedHosts::key))
+            .map(Row::uuid);
+    return GatewayWitnesses.among(hosts, snapshot).stream()
+        .map(snapshot.rows(Chassis.class)::get)
+        .toList();
   }
 
   /** The gateways, ordered by key. */
@@ -90,8 +115,8 @@ public record WatchedHosts(List<Row> byTunnel, List<Row> overLinks) {
         .map(all::get);
   }
 
-  /** The chassis of which the one with the least key is the witness. */
-  private static Stream<Row> witnesses(Snapshot snapshot) {
+  /** The chassis that can be witnesses. */
+  private static Stream<Row> candidates(Snapshot snapshot) {
     return snapshot.rows(Chassis.class).values().stream()
         .filter(row -> key(row) <= WatchPort.MOST && !RemoteChassis.is(row))
         .filter(row -> !isGateway(row.name(), snapshot));

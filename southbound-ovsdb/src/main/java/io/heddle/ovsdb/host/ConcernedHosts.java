@@ -113,10 +113,21 @@ public record ConcernedHosts(Map<UUID, Outdated> parts, boolean all) {
       change
           .sides()
           .forEach(row -> of(UUID.fromString(chassis.text(row.value()))).addInfrastructure());
+      if (type == LostGateway.class && !isAboutGateway(change, after)) {
+        // Another host may become a witness.
+        WatchedHosts.allGateways(after).forEach(row -> of(row.uuid()).addInfrastructure());
+      }
     } else if (ZoneLimits.changesSwitch(change)) {
       ports("logical_switch", change.uuid().toString(), after)
           .forEach(port -> addPort(port, after));
     }
+  }
+
+  private static boolean isAboutGateway(Change report, Snapshot after) {
+    return report
+        .sides(LostGateway.class)
+        .flatMap(row -> after.row(Chassis.class, UUID.fromString(row.getGateway())).stream())
+        .allMatch(row -> WatchedHosts.isGateway(row.name(), after));
   }
 
   /** Adds the hosts that watch each other because of a router port, before or after a commit. */

@@ -53,7 +53,8 @@ final class LostGateways {
 
   /**
    * A session between designated hosts counts only once it has been up, because nothing else keeps
-   * the ports in place while it starts. After a restart, the stored report stands until then.
+   * the ports in place while it starts. So does one with a further witness, which would otherwise
+   * make room for the next host at once. After a restart, the stored report stands until then.
    */
   private static Set<UUID> lost(
       Row chassis, Set<UUID> stored, HostState host, Bridge bridge, Snapshot snapshot) {
@@ -73,7 +74,8 @@ final class LostGateways {
     for (var other : Set.copyOf(Sets.symmetricDifference(lost, stored))) {
       var row = snapshot.row(Chassis.class, other).orElseThrow();
       if (unproven.contains(WatchPort.session(row.as(Chassis.class).getChassisKey()))
-          && !WatchedHosts.of(chassis, snapshot).byTunnel().contains(row)) {
+          && !WatchedHosts.isGateway(row.name(), snapshot)
+          && !WatchedHosts.isFirstWitness(row, chassis, snapshot)) {
         if (stored.contains(other)) {
           lost.add(other);
         } else {

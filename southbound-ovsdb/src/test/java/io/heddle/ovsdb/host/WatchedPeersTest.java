@@ -1,6 +1,7 @@
 package io.heddle.ovsdb.host;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.collect.Lists;
@@ -117,6 +118,25 @@ class WatchedPeersTest {
   }
 
   @Test
+  void theNextHostJoinsWhenTwoGatewaysHaveLostAWitness() {
+    for (int key = 3; key <= 7; key++) {
+      followed.commit(Edit.put(Chassis.newBuilder().setName("hv" + key).build()));
+    }
+    vlan(10, "hv1", "hv2");
+    List.of("heddle-gw1", "heddle-gw2", "heddle-gw3").forEach(name -> state(name, true, 1));
+    state("heddle-gw4", false, 2);
+    state("heddle-gw5", false, 0);
+    assertEquals(1, followed.snapshot().rows(LostGateway.class).size(), "hv5 may be starting");
+    assertFalse(sessions().containsKey("heddle-gw6"));
+    followed.commit(Edit.put(LostGateway.newBuilder().setChassis("hv2").setGateway("hv4").build()));
+    followed.settle();
+    assertTrue(sessions().keySet().containsAll(Set.of("heddle-gw4", "heddle-gw6")));
+    assertFalse(sessions().containsKey("heddle-gw7"));
+    state("heddle-gw4", true, 3);
+    assertFalse(sessions().containsKey("heddle-gw6"));
+  }
+
+  @Test
   void aSessionThatHasBeenUpIsRememberedAndItsLossIsReported() {
     vlan(10, "hv1", "hv2");
     vlan(20, "hv1", "hv2");
@@ -125,6 +145,7 @@ class WatchedPeersTest {
     assertEquals(List.of(), silent().apart(), "the host may be off");
     state("heddle-gw2", true, 1);
     assertTrue(silent().apart().get(0).startsWith("has never heard gateway \"hv2\" in VLAN 20"));
+    assertEquals(List.of(), silent().names(), "the network may drop the frames of gateways");
     state("heddle-link4094", true, 1);
     assertEquals(SilentPeers.NONE, silent());
 
