@@ -2,7 +2,7 @@
 
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
-.PHONY: help demo demo-down run build package image lint format check test search repeat coverage test-hosts kernel kubernetes kubernetes-down migration simulate storm upgrade fabric oracle compare judge neutron openstack incus bench soak fuzz setup production
+.PHONY: help demo demo-down run build package image lint format check test search repeat coverage test-hosts kernel kubernetes kubernetes-down migration simulate storm upgrade fabric oracle compare events judge neutron openstack incus bench soak fuzz setup production
 
 # Java's optimising compiler pays off in long runs.
 optimised = -XX:TieredStopAtLevel=4
@@ -151,6 +151,11 @@ compare: ## random networks in Heddle and in OVN; NETWORKS=500 sets their number
 	@seed=$(or $(SEED),$$((RANDOM * 32768 + RANDOM))); echo "The first seed is $$seed."; \
 	  it/tools/test --only CompareIT $(optimised) -Dcompare.shrinks=true \
 	  -Dheddle.random.seed="$$seed" -Dheddle.random.seeds=$(or $(NETWORKS),100) $(ARGS)
+
+events: ## random clouds under Heddle and under OVN while hosts and cables fail; NETWORKS=30 sets their number, SEED the first one
+	@it/setup test
+	@seed=$(or $(SEED),$$((RANDOM * 32768 + RANDOM))); echo "The first seed is $$seed."; \
+	  it/tools/test --only EventsIT -Dheddle.random.seed="$$seed" -Dheddle.random.seeds=$(or $(NETWORKS),8) $(ARGS)
 
 judge: ## guards, traces and plans against real Linux machines in random networks; NETWORKS=200 sets their number, SEED the first one
 	@it/setup test

@@ -26,7 +26,7 @@ topics_of_class() { # CLASS → its topics. A class that is not listed is about 
   case $1 in
     KernelPacketsIT | PacketsSoak) echo flows ;;
     KernelNodesIT) echo kubernetes,services ;;
-    KernelTrafficIT | KernelOffloadIT | GatewayTrafficSoak | ManyRoutersSoak) echo gateways,services ;;
+    KernelTrafficIT | KernelOffloadIT | EventsIT | GatewayTrafficSoak | ManyRoutersSoak) echo gateways,services ;;
     KernelEvpnIT | LeafSpineIT | FullTableIT | GoBgpIT) echo bgp ;;
     KernelEncryptionIT | KernelGuestOnDpdkIT | RestartSoak | CrowdIT | LabIT) echo hosts ;;
     FirewallSoak) echo services ;;

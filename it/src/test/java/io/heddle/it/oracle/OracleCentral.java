@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Map;
 
 /** The databases and the ovn-northd of the oracle. */
-final class OracleCentral implements AutoCloseable {
+public final class OracleCentral implements AutoCloseable {
   static final String NORTHBOUND = "OVN_Northbound";
   static final String SOUTHBOUND = "OVN_Southbound";
 
@@ -39,7 +39,7 @@ final class OracleCentral implements AutoCloseable {
   /**
    * @param folder an empty one with a path that is short enough for Unix sockets
    */
-  OracleCentral(Path folder) {
+  public OracleCentral(Path folder) {
     this.folder = folder;
     for (var name : List.of("nb", "sb")) {
       var schema = OracleFiles.schema("ovn-" + name);
@@ -74,7 +74,7 @@ final class OracleCentral implements AutoCloseable {
   }
 
   /** The address of both databases. */
-  String address() {
+  public String address() {
     return "unix:" + path("db.sock");
   }
 
