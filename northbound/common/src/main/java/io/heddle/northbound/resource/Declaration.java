@@ -12,8 +12,16 @@ import io.heddle.model.state.Outcome;
 import io.heddle.model.store.Edit;
 import io.heddle.northbound.command.CommandFailure;
 import io.heddle.northbound.command.CommandFailure.Reason;
+import io.heddle.northbound.resource.draft.Draft;
+import io.heddle.northbound.resource.draft.Phase;
+import io.heddle.northbound.resource.draft.WholeChange;
+import io.heddle.northbound.resource.network.UplinkBarrier;
+import io.heddle.northbound.resource.rule.Openings;
+import io.heddle.northbound.resource.stored.Rows;
+import io.heddle.northbound.resource.stored.Stored;
 import io.heddle.northbound.resource.value.Claims;
 import io.heddle.v1.Operation;
+import io.heddle.v1.ResourceChange;
 import io.heddle.v1.ResourceChange.Action;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -35,13 +43,13 @@ import java.util.stream.Stream;
  * Carries out a change of resources on a copy of the rows, one {@link Phase} after the other. The
  * transaction is the difference between the first and the last state.
  */
-final class Declaration {
+final class Declaration implements WholeChange {
   private final Request request;
   private final Rows base;
   private final Rows rows;
   private final Supplier<UUID> uuids;
   private final Claims claims = new Claims();
-  private final Map<String, RouterPlan> routers = new HashMap<>();
+  private final Map<List<?>, Object> once = new HashMap<>();
   private final Set<String> followed = new HashSet<>();
   private final Set<String> notes = new LinkedHashSet<>();
   private final TreeMap<Phase, Deque<Step>> steps = new TreeMap<>();
@@ -76,7 +84,8 @@ final class Declaration {
     request.written().forEach(entry -> write(entry, entry.resource()));
   }
 
-  void implyRule(String name) {
+  @Override
+  public void implyRule(String name) {
     implied.addRule(name);
   }
 
@@ -86,10 +95,11 @@ final class Declaration {
     committed.stream()
         .flatMap(change -> ImpliedRows.networks(change, rows))
         .distinct()
-        .forEach(this::implyBarrier);
+        .forEach(this::implyNetwork);
   }
 
-  void implyBarrier(String network) {
+  @Override
+  public void implyNetwork(String network) {
     shared.later(Phase.IMPLIED, () -> UplinkBarrier.write(network, shared));
   }
 
@@ -140,7 +150,12 @@ final class Declaration {
         });
   }
 
-  <R extends Message> void follow(Draft cause, Resources.Typed<R> resource) {
+  @Override
+  public void follow(Draft cause, Message dependent) {
+    follow(cause, Resources.typed(dependent));
+  }
+
+  private <R extends Message> void follow(Draft cause, Resources.Typed<R> resource) {
     if (request.writes(resource.subject()) || !followed.add(resource.subject())) {
       return;
     }
@@ -161,7 +176,8 @@ final class Declaration {
         });
   }
 
-  void checkOwner(String subject, String former, String owner) {
+  @Override
+  public void checkOwner(String subject, String former, String owner) {
     if (!former.isEmpty() && !former.equals(owner) && !request.change().getTakeOver()) {
       throw owned(subject, former);
     }
@@ -174,7 +190,8 @@ final class Declaration {
             .formatted(subject, owner));
   }
 
-  void schedule(Phase phase, Draft draft, Runnable work) {
+  @Override
+  public void schedule(Phase phase, Draft draft, Runnable work) {
     steps.computeIfAbsent(phase, any -> new ArrayDeque<>()).add(new Step(draft, work));
   }
 
@@ -225,7 +242,8 @@ final class Declaration {
     }
   }
 
-  String put(Stored<?> old, Message row) {
+  @Override
+  public String put(Stored<?> old, Message row) {
     var uuid = old.exists() ? UUID.fromString(old.uuid()) : uuids.get();
     touched.put(uuid, Schema.rows().kind(row));
     if (!old.exists()) {
@@ -236,7 +254,8 @@ final class Declaration {
     return uuid.toString();
   }
 
-  void delete(Stored<?> old) {
+  @Override
+  public void delete(Stored<?> old) {
     var uuid = UUID.fromString(old.uuid());
     touched.put(uuid, Schema.rows().kind(old.row()));
     pending.add(Edit.delete(old.row().getClass(), uuid));
@@ -282,7 +301,8 @@ final class Declaration {
     return column.allocated().isPresent() || kind.unwritten().contains(column);
   }
 
-  boolean creates(String uuid) {
+  @Override
+  public boolean creates(String uuid) {
     return created.contains(uuid);
   }
 
@@ -294,23 +314,48 @@ final class Declaration {
     return request;
   }
 
-  Rows base() {
+  @Override
+  public Rows base() {
     return base;
   }
 
-  Rows rows() {
+  @Override
+  public Rows rows() {
     return rows;
   }
 
-  Claims claims() {
+  @Override
+  public Claims claims() {
     return claims;
   }
 
-  RouterPlan router(String name) {
-    return routers.computeIfAbsent(name, RouterPlan::new);
+  @Override
+  public <T> T once(Class<T> type, String name, Supplier<T> first) {
+    return type.cast(once.computeIfAbsent(List.of(type, name), any -> first.get()));
   }
 
-  void note(String line) {
+  @Override
+  public ResourceChange change() {
+    return request.change();
+  }
+
+  @Override
+  public boolean writes(String subject) {
+    return request.writes(subject);
+  }
+
+  @Override
+  public boolean names(String subject) {
+    return request.names(subject);
+  }
+
+  @Override
+  public Optional<Message> wanted(String subject) {
+    return request.wanted(subject);
+  }
+
+  @Override
+  public void note(String line) {
     notes.add(line);
   }
 

@@ -1,10 +1,19 @@
 package io.heddle.northbound.resource;
 
 import com.google.protobuf.Message;
-import io.heddle.model.schema.ExternalIds;
-import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Change;
+import io.heddle.northbound.resource.draft.Draft;
+import io.heddle.northbound.resource.draft.Phase;
+import io.heddle.northbound.resource.network.UplinkBarrier;
+import io.heddle.northbound.resource.rule.DefaultDeny;
+import io.heddle.northbound.resource.rule.Groups;
+import io.heddle.northbound.resource.rule.NameAcls;
+import io.heddle.northbound.resource.rule.Rules;
+import io.heddle.northbound.resource.stored.Implied;
+import io.heddle.northbound.resource.stored.Mark;
+import io.heddle.northbound.resource.stored.Rows;
+import io.heddle.northbound.resource.topology.ReleasedAddresses;
 import io.heddle.v1.Acl;
 import io.heddle.v1.LoadBalancer;
 import io.heddle.v1.LogicalRouterPort;
@@ -23,12 +32,6 @@ import java.util.stream.Stream;
  * of an earlier release the same ones.
  */
 final class ImpliedRows {
-  /** The key of external_ids that marks such a row. Its value is the row's purpose. */
-  static final String KEY = "heddle-implied";
-
-  /** The key of external_ids on the ACLs of a rule whose implied rows exist. */
-  static final String COMPLETE = "heddle-complete";
-
   private final Draft draft;
   private final Rows rows;
   private final Set<String> rules = new TreeSet<>();
@@ -42,19 +45,10 @@ final class ImpliedRows {
     this.rows = draft.rows();
   }
 
-  static boolean has(Message row) {
-    return ExternalIds.of(row).containsKey(KEY);
-  }
-
-  /** Members of the last release would take these rows for those of rules. */
-  static boolean areWritten(Rows rows) {
-    return FormatVersion.of(rows.snapshot()) >= FormatVersion.VERSION;
-  }
-
   /** Whether implied rows may depend on a row. */
   static boolean dependOn(Message row) {
     return switch (row) {
-      case Acl acl -> has(acl) || !Mark.RULE.in(acl).isEmpty();
+      case Acl acl -> Implied.has(acl) || !Mark.RULE.in(acl).isEmpty();
       case Nat nat -> !Mark.PORT.in(nat).isEmpty();
       case LogicalSwitchPort port -> port.containsExternalIds(Mark.PORT.key());
       case LogicalRouterPort port -> !Mark.ROUTER.in(port).isEmpty();
@@ -91,7 +85,7 @@ final class ImpliedRows {
   }
 
   void write(List<Change> changes) {
-    if (!areWritten(rows)) {
+    if (!Implied.areWritten(rows)) {
       return;
     }
     changes.forEach(this::add);
@@ -117,7 +111,7 @@ final class ImpliedRows {
       switch (row) {
         case Acl acl when !Mark.RULE.in(acl).isEmpty() -> {
           rules.add(Mark.RULE.in(acl));
-          if (!has(acl)) {
+          if (!Implied.has(acl)) {
             targets.add(DefaultDeny.of(acl));
           }
         }

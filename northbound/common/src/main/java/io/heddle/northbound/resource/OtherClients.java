@@ -5,6 +5,13 @@ import io.heddle.model.schema.ExternalIds;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
+import io.heddle.northbound.resource.draft.Dependents;
+import io.heddle.northbound.resource.network.Networks;
+import io.heddle.northbound.resource.network.RouterPlan;
+import io.heddle.northbound.resource.stored.Implied;
+import io.heddle.northbound.resource.stored.Mark;
+import io.heddle.northbound.resource.stored.Rows;
+import io.heddle.northbound.resource.topology.Router;
 import io.heddle.v1.Difference;
 import io.heddle.v1.HaChassis;
 import io.heddle.v1.HaChassisGroup;
@@ -80,7 +87,7 @@ final class OtherClients {
           && RouterPlan.ledThrough(route, Router.outside(ports).id(Mark.UPLINK), rows);
     }
     var ids = ids(row);
-    return ids.containsKey(ImpliedRows.KEY)
+    return ids.containsKey(Implied.KEY)
         || (ids.containsKey(Mark.ROUTER.key())
             && !ids.containsKey(Mark.SERVICE.key())
             && !ids.containsKey(Mark.NETWORK.key()));

@@ -5,6 +5,14 @@ import io.heddle.model.problem.Problem;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
+import io.heddle.northbound.resource.network.UplinkBarrier;
+import io.heddle.northbound.resource.rule.DefaultDeny;
+import io.heddle.northbound.resource.rule.Party;
+import io.heddle.northbound.resource.rule.Rule;
+import io.heddle.northbound.resource.rule.Rules;
+import io.heddle.northbound.resource.stored.Implied;
+import io.heddle.northbound.resource.stored.Mark;
+import io.heddle.northbound.resource.stored.Rows;
 import io.heddle.v1.Acl;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
@@ -27,7 +35,7 @@ public final class ResourceUpgrade {
   private ResourceUpgrade() {}
 
   public static boolean isDue(Acl acl) {
-    return Rules.isOwn(acl) && !acl.containsExternalIds(ImpliedRows.COMPLETE);
+    return Rules.isOwn(acl) && !acl.containsExternalIds(Implied.COMPLETE);
   }
 
   public static boolean isDue(LogicalSwitch row) {
@@ -41,7 +49,7 @@ public final class ResourceUpgrade {
         snapshot,
         declaration -> {
           acls.forEach(acl -> declaration.implyRule(Mark.RULE.in(acl)));
-          switches.forEach(row -> declaration.implyBarrier(Mark.NETWORK.in(row)));
+          switches.forEach(row -> declaration.implyNetwork(Mark.NETWORK.in(row)));
         });
   }
 
@@ -82,7 +90,7 @@ public final class ResourceUpgrade {
 
   /** Whether an upgrade has added this ACL, so that a target with allow rules stays open. */
   public static boolean leavesOpen(Acl acl) {
-    return acl.containsExternalIds(DefaultDeny.LEFT_OPEN);
+    return DefaultDeny.leavesOpen(acl);
   }
 
   /** The problem of such an ACL. */

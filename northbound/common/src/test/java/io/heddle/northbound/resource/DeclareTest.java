@@ -12,6 +12,7 @@ import io.heddle.model.SourceTree;
 import io.heddle.model.schema.ExternalIds;
 import io.heddle.model.store.Edit;
 import io.heddle.northbound.command.CommandFailure;
+import io.heddle.northbound.resource.stored.Implied;
 import io.heddle.northbound.rowfile.ResourceFile;
 import io.heddle.v1.Acl;
 import io.heddle.v1.Chassis;
@@ -66,7 +67,7 @@ class DeclareTest {
 
   private List<String> matches(String rule) {
     return cluster.all(Acl.class).stream()
-        .filter(acl -> acl.getName().equals(rule) && !ImpliedRows.has(acl))
+        .filter(acl -> acl.getName().equals(rule) && !Implied.has(acl))
         .map(Acl::getMatch)
         .sorted()
         .toList();
@@ -385,7 +386,7 @@ class DeclareTest {
           Acl.class,
           cluster.rows().rows(Acl.class).values().stream()
               .filter(row -> row.as(Acl.class).getName().equals("sql"))
-              .filter(row -> !ImpliedRows.has(row.value()))
+              .filter(row -> !Implied.has(row.value()))
               .findFirst()
               .orElseThrow(),
           acl -> acl.toBuilder().setMatch(narrow).build());

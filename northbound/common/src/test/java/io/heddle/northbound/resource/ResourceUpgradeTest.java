@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.heddle.model.Seeds;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.store.Edit;
+import io.heddle.northbound.resource.stored.Implied;
 import io.heddle.northbound.resource.value.Addresses;
 import io.heddle.v1.Acl;
 import io.heddle.v1.AddressSet;
@@ -49,7 +50,7 @@ class ResourceUpgradeTest {
     var file = new RandomFile(new Random(seed * 0x9e3779b97f4a7c15L));
     setFormat(FormatVersion.OLDEST);
     cluster.declare(file.text());
-    assertEquals(List.of(), names(ImpliedRows::has));
+    assertEquals(List.of(), names(Implied::has));
     var before = new StoredAccess(cluster.rows());
     upgrade();
     var after = new StoredAccess(cluster.rows());
@@ -79,7 +80,7 @@ class ResourceUpgradeTest {
     assertEquals(List.of("a-left-open"), names(ResourceUpgrade::leavesOpen));
     assertEquals(
         List.of("a-default-deny", "apart", "b-default-deny", "open-is-private"),
-        names(ImpliedRows::has));
+        names(Implied::has));
     assertEquals(1, cluster.all(AddressSet.class).size());
     var probe =
         new RandomFile.Probe(

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.heddle.model.gateway.RouterClaims;
 import io.heddle.model.store.Edit;
 import io.heddle.northbound.command.CommandFailure;
+import io.heddle.northbound.resource.stored.Mark;
 import io.heddle.northbound.resource.value.Addresses;
 import io.heddle.northbound.rowfile.RowFile;
 import io.heddle.v1.ChangePlan;

@@ -1,7 +1,7 @@
 package io.heddle.northbound.client.everyday;
 
 import io.heddle.northbound.client.connection.ResourceClient;
-import io.heddle.northbound.resource.Uplinks;
+import io.heddle.northbound.resource.network.Uplinks;
 import io.heddle.v1.Resource;
 import io.heddle.v1.ResourceChange;
 import io.heddle.v1.UplinkResource;

@@ -1,0 +1,34 @@
+package io.heddle.northbound.resource.stored;
+
+import com.google.protobuf.Message;
+import io.heddle.model.schema.ExternalIds;
+import java.util.List;
+
+/**
+ * A row with its UUID.
+ *
+ * @param uuid empty if the row does not exist yet
+ */
+public record Stored<T extends Message>(String uuid, T row) {
+  /** Returns the first of the rows, or a blank one that a draft creates. */
+  public static <T extends Message> Stored<T> first(List<Stored<T>> rows, T blank) {
+    return rows.isEmpty() ? new Stored<>("", blank) : rows.get(0);
+  }
+
+  public boolean exists() {
+    return !uuid.isEmpty();
+  }
+
+  /** Returns a value of external_ids, or an empty text. */
+  public String id(String key) {
+    return ExternalIds.of(row).getOrDefault(key, "");
+  }
+
+  public String id(Mark mark) {
+    return id(mark.key());
+  }
+
+  public String owner() {
+    return id(ExternalIds.OWNER);
+  }
+}
