@@ -613,7 +613,7 @@ class EverydayCommandsTest {
         2 | port delete vm1 | remove
         1 | port xml vm1 | add it with --libvirt
         2 | rule add web allow icmp 8 | have port numbers
-        2 | rule add web allow 80 | PROTOCOL: expected one of
+        2 | rule add web allow 80 | protocol: "80" is none of
         2 | rule add web allow tcp 90-80 | lower number first
         2 | rule add web allow tcp 65536 | from 1 to 65535
         2 | rule add web deny --from 10.0.0.0/33 | no address or subnet

@@ -28,7 +28,7 @@ import java.util.stream.Stream;
 /** Indexes whose values are computed from a row, so that no search reads all rows for a setting. */
 public final class DerivedIndexes {
   /** The index of switch ports that have a type, by "SWITCH,TYPE". */
-  static final String TYPE_IN_SWITCH = "type in switch";
+  public static final String TYPE_IN_SWITCH = "type in switch";
 
   /** The index of switch ports of type "router", by this option. */
   static final String ROUTER_PORT = "router-port";

@@ -1,5 +1,6 @@
 package io.heddle.northbound.resource;
 
+import io.heddle.model.state.Configuration;
 import com.google.protobuf.Message;
 import io.heddle.model.apply.StateMachine;
 import io.heddle.model.change.ForeignRows;
@@ -100,8 +101,9 @@ final class Declaration implements WholeChange {
 
   @Override
   public void implyNetwork(String network) {
-    shared.later(Phase.IMPLIED, () -> UplinkBarrier.write(network, shared));
-  }
+    implied.addNetwork(network); }
+
+ @Override public void implyPorts(String network) { implied.addPorts(network); }
 
   private <R extends Message> void remove(Request.Entry entry, Resources.Typed<R> resource) {
     var former = resource.owner(base);
@@ -288,7 +290,7 @@ final class Declaration implements WholeChange {
     }
     var fields =
         kind.columns().stream()
-            .filter(column -> !column.same(before.get(), row) && !isDerived(kind, column))
+            .filter(column -> !Configuration.same(column, before.get(), row) && !isDerived(kind, column))
             .map(Column::name)
             .toArray(String[]::new);
     return fields.length == 0
@@ -306,7 +308,10 @@ final class Declaration implements WholeChange {
     return created.contains(uuid);
   }
 
-  boolean touches(UUID row) {
+  /** The existing rows that the change writes or deletes. */
+ Stream<Row> touchedRows() { return touched.entrySet().stream().flatMap(one -> base.snapshot().row(one.getValue(), one.getKey()).stream()); }
+
+ boolean touches(UUID row) {
     return touched.containsKey(row);
   }
 

@@ -1,5 +1,10 @@
 package io.heddle.northbound.resource;
 
+import io.heddle.northbound.resource.network.DnsNames;
+import io.heddle.northbound.resource.network.Peerings;
+import io.heddle.northbound.resource.stored.Port;
+import io.heddle.northbound.resource.port.PortRows;
+import io.heddle.northbound.resource.stored.Stored;
 import com.google.protobuf.Message;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Change;
@@ -40,7 +45,12 @@ final class ImpliedRows {
   /** The ports, groups and networks whose further addresses may have changed. */
   private final Set<String> names = new TreeSet<>();
 
-  ImpliedRows(Draft draft) {
+  private final Set<String> networks = new TreeSet<>();
+
+ /** The networks whose {@link PortRows} may have changed. */
+ private final Set<String> portsOf = new TreeSet<>();
+
+ ImpliedRows(Draft draft) {
     this.draft = draft;
     this.rows = draft.rows();
   }
@@ -84,7 +94,11 @@ final class ImpliedRows {
     rules.add(name);
   }
 
-  void write(List<Change> changes) {
+  void addNetwork(String name) { networks.add(name); addPorts(name); }
+
+ void addPorts(String network) { portsOf.add(network); }
+
+ void write(List<Change> changes) {
     if (!Implied.areWritten(rows)) {
       return;
     }
@@ -99,6 +113,12 @@ final class ImpliedRows {
     }
     targets.forEach(target -> later(() -> target.write(draft)));
     later(addresses::deleteUnusedSets);
+ portsOf.forEach(network -> later(() -> PortRows.write(network, draft)));
+ if (!networks.isEmpty()) {
+   networks.forEach(network -> later(() -> UplinkBarrier.write(network, draft)));
+   new Peerings(draft).write(networks);
+   draft.later(Phase.NAMES, () -> DnsNames.publish(networks, draft));
+ }
     later(() -> ReleasedAddresses.record(changes, draft));
   }
 
@@ -123,7 +143,8 @@ final class ImpliedRows {
         }
         case LogicalSwitchPort port when !Mark.PORT.in(port).isEmpty() -> {
           addGroups(port);
-          // A change may add thousands of ports, and only a lost one can have rules already.
+ if (PortRows.dependOn(new Port(new Stored<>("", port)), rows)) { addPorts(Mark.NETWORK.in(port)); }
+ // A change may add thousands of ports, and only a lost one can have rules already.
           Rules.about(Mark.PORT.in(port), change.before().isEmpty() ? rows.unrecorded() : rows)
               .forEach(rules::add);
         }

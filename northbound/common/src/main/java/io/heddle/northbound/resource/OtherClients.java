@@ -81,7 +81,7 @@ final class OtherClients {
       return host.getGroupsList().stream()
           .flatMap(group -> snapshot.get(HaChassisGroup.class, UUID.fromString(group)).stream())
           .anyMatch(group -> group.containsExternalIds(Mark.UPLINK.key()));
-    } else if (row.value() instanceof StaticRoute route) {
+    } else if (row.value() instanceof StaticRoute route && !Implied.has(route)) {
       var ports = rows.where(LogicalRouterPort.class, "logical_router", route.getLogicalRouter());
       return route.getIpPrefix().endsWith("/0")
           && RouterPlan.ledThrough(route, Router.outside(ports).id(Mark.UPLINK), rows);

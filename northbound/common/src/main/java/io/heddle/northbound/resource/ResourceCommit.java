@@ -1,5 +1,10 @@
 package io.heddle.northbound.resource;
 
+import io.heddle.v1.Dns;
+import io.heddle.model.store.Edit;
+import io.heddle.northbound.resource.stored.Implied;
+import io.heddle.v1.LogicalSwitchPort;
+import io.heddle.model.schema.Row;
 import io.heddle.model.schema.ModelLimits;
 import io.heddle.model.schema.SelectedRows;
 import io.heddle.model.state.Outcome;
@@ -145,7 +150,8 @@ public record ResourceCommit(Transaction transaction, ResourceResult result, Sna
         declaration.base().read().stream()
             .filter(some -> !declaration.creates(some.getValue()))
             .toList();
-    if (read.size() > ModelLimits.PRECONDITIONS_PER_LARGE_TRANSACTION) {
+    var unselected = declaration.touchedRows().filter(ResourceCommit::hasNoIndex).toList();
+ if (read.size() + unselected.size() > ModelLimits.PRECONDITIONS_PER_LARGE_TRANSACTION) {
       return List.of(
           Precondition.newBuilder().setConfigurationRevision(base.history.newest()).build());
     }
@@ -166,6 +172,11 @@ public record ResourceCommit(Transaction transaction, ResourceResult result, Sna
       }
       preconditions.add(Precondition.newBuilder().setRows(unchanged).build());
     }
-    return preconditions;
-  }
+    unselected.forEach(row -> preconditions.add(Edit.unchanged(row.kind().type(), row.uuid(), row.version())));
+ return preconditions; }
+
+ /** Whether a change finds the row without a selection that a precondition could name. */
+ private static boolean hasNoIndex(Row row) {
+   return row.value() instanceof Dns || (row.value() instanceof LogicalSwitchPort port && Implied.has(port));
+ }
 }

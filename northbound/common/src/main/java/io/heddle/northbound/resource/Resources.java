@@ -1,5 +1,7 @@
 package io.heddle.northbound.resource;
 
+import io.heddle.v1.GuardResource;
+import io.heddle.northbound.resource.rule.Guards;
 import com.google.protobuf.Message;
 import io.heddle.model.state.Snapshot;
 import io.heddle.northbound.command.CommandFailure;
@@ -121,9 +123,8 @@ public final class Resources {
       return new Typed<>("floating", new FloatingIps(), floating);
     } else if (one instanceof ServiceResource service) {
       return new Typed<>("service", new Services(), service);
-    }
-    throw CommandFailure.invalid(
-        "a resource is one of uplink, network, port, group, rule, floating and service");
+    } else if (one instanceof GuardResource guard) { return new Typed<>("guard", new Guards(), guard); }
+ throw CommandFailure.invalid("a resource is one of uplink, network, port, group, rule, floating, service and guard");
   }
 
   /** The rule or floating IP of a row. These are removed together with their port or target. */

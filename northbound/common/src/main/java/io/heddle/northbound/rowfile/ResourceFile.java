@@ -25,8 +25,8 @@ import java.util.stream.Stream;
 public final class ResourceFile {
   private static final Set<String> OF_FILE = Set.of("owner", "prune", "resources", "absent");
 
-  /** Fields of a rule that take a list, and whose messages have commas instead. */
-  private static final Set<String> LISTS = Set.of("target", "ports", "from", "to");
+  /** Fields that take a list, and whose messages have commas instead. */
+  private static final Set<String> LISTS = Set.of("rule.target", "rule.ports", "rule.from", "rule.to", "guard.ports");
 
   /** Lists that {@code []} empties. */
   private static final Set<String> EMPTIED =
@@ -37,7 +37,7 @@ public final class ResourceFile {
           "service.backends",
           "network.sharedwith",
           "port.sharedwith",
-          "group.sharedwith");
+          "group.sharedwith", "uplink.sharedwith", "network.pool", "network.peers", "port.furtheraddresses", "port.virtualips", "group.addresses");
 
   /** Fields that must not be empty, because leaving them out can widen access. */
   private static final Set<String> WIDENING =
@@ -47,12 +47,11 @@ public final class ResourceFile {
           "rule.ports",
           "rule.from",
           "rule.to",
-          "group.ports",
-          "service.address");
+          "group.ports", "group.addresses", "floating.port", "network.vlan", "network.withrouter", "guard.protocol", "guard.ports", "guard.via", "service.address");
 
   /** The same with an owner: pruning would reset them to the untagged network, TCP or IPv4. */
   private static final Set<String> RESET =
-      Set.of("uplink.vlan", "service.protocol", "service.ipv6", "floating.ipv6");
+      Set.of("uplink.vlan", "service.protocol", "service.ipv6", "floating.ipv6", "network.dhcp", "port.egresskbps", "port.ingresskbps", "rule.log");
 
   private final String called;
   private final List<FileValue> resources = new ArrayList<>();
@@ -229,9 +228,9 @@ public final class ResourceFile {
       var field = kind + "." + name;
       var path = kind + "." + entry.getKey();
       var value = entry.getValue();
-      if (kind.equals("rule") && LISTS.contains(name) && value instanceof Sequence list) {
-        value = joined(path, list);
-      } else if (EMPTIED.contains(field) && value instanceof Sequence && isEmpty(value)) {
+      if (LISTS.contains(field) && value instanceof Sequence list) { value = joined(path, list); }
+ else if (field.equals("network.records") && value instanceof Mapping records) { value = records(path, records); }
+ else if (field.equals("network.routes") && value instanceof Sequence && isEmpty(value)) { value = new Sequence(List.of(new Mapping(value.line())), value.line()); } else if (EMPTIED.contains(field) && value instanceof Sequence && isEmpty(value)) {
         value = none(value.line());
       } else if (WIDENING.contains(field)
           || (owned && RESET.contains(field))
@@ -247,6 +246,18 @@ public final class ResourceFile {
       }
     }
     return fields;
+  }
+
+  /** A name may have a list of addresses. In messages, an empty name removes all records. */
+  private static Mapping records(String path, Mapping given) throws FaultException {
+    var records = new Mapping(given.line());
+    for (var entry : given.fields().entrySet()) {
+      var place = path + ":" + entry.getKey();
+      refuseEmpty(place, entry.getValue());
+      records.fields().put(entry.getKey(), entry.getValue() instanceof Sequence list ? joined(place, list) : entry.getValue());
+    }
+    if (records.fields().isEmpty()) { records.fields().put("", new Scalar("", Style.QUOTED, given.line())); }
+    return records;
   }
 
   /** In messages, one empty text empties a list. */

@@ -1,5 +1,11 @@
 package io.heddle.northbound.resource;
 
+import io.heddle.v1.AddressSet;
+import io.heddle.v1.Guard;
+import io.heddle.v1.LogicalRouterPolicy;
+import java.util.Optional;
+import io.heddle.v1.Qos;
+import io.heddle.v1.Dns;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -62,8 +68,8 @@ public class RandomFilesTest {
   @Seeds(value = 40, quick = 3, kept = 632775595)
   void theSecondFileIsTheTruth(long seed) {
     var random = new Random(seed * 0x9e3779b97f4a7c15L);
-    var first = new RandomFile(random);
-    var second = new RandomFile(random);
+    var newer = Optional.of(new Random(~seed * 0x9e3779b97f4a7c15L));
+ var first = new RandomFile(random, newer); var second = new RandomFile(random, newer);
     cluster.declare(OTHER);
     var theirs = cluster.portable(RandomFilesTest::isTheirs);
     cluster.declare(first.text());
@@ -83,7 +89,8 @@ public class RandomFilesTest {
     alone.declare(second.text());
     assertEquals(withoutChoices(alone), withoutChoices(cluster), second.text());
     // The export has all choices, so it gives the same rows, without leftovers or drift.
-    var rebuilt = new TestCluster();
+    cluster.assertUnchanged(cluster.exportedFile());
+ var rebuilt = new TestCluster();
     rebuilt.declare(cluster.exportedFile());
     assertEquals(List.of(), only(cluster, rebuilt), "left over");
     assertEquals(List.of(), only(rebuilt, cluster), "missing");
@@ -108,7 +115,8 @@ public class RandomFilesTest {
     for (var probe : file.probes(cluster.rows())) {
       assertEquals(file.expected(probe), stored.verdict(probe), () -> probe + "\n" + file.text());
     }
-    judge.accept(file, cluster.log());
+    assertEquals(file.facts(), StoredFacts.of(cluster.rows()), file::text);
+ judge.accept(file, cluster.log());
   }
 
   /** Ports with odd numbers leave their addresses to Heddle. */
@@ -120,9 +128,7 @@ public class RandomFilesTest {
         if (port.getName().matches("p[135]") && port.getName().equals(old.getPort().getName())) {
           assertEquals(old.getPort().getMac(), port.getMac());
           var subnets =
-              cluster
-                  .named(LogicalRouterPort.class, port.getNetwork() + "-gateway")
-                  .getNetworksList();
+              after.stream().map(Resource::getNetwork).filter(own -> own.getName().equals(port.getNetwork())).findFirst().orElseThrow().getSubnetsList();
           for (var address : old.getPort().getAddressesList()) {
             boolean fits =
                 Addresses.subnets(subnets).anyMatch(own -> own.contains(Addresses.parse(address)));
@@ -171,7 +177,7 @@ public class RandomFilesTest {
                 .clearAddresses()
                 .addAddresses("" + one.getPort().getAddressesCount());
         case RULE -> plain.getRuleBuilder().clearAcls();
-        case FLOATING -> plain.getFloatingBuilder().clearAddress().clearInside();
+        case FLOATING -> { if (!one.getFloating().getPort().isEmpty()) { plain.getFloatingBuilder().clearAddress().clearInside(); } }
         case SERVICE ->
             plain
                 .getServiceBuilder()
@@ -198,8 +204,7 @@ public class RandomFilesTest {
             Nat.class,
             StaticRoute.class,
             DhcpOptions.class,
-            PortGroup.class,
-            LoadBalancer.class,
+            PortGroup.class, Dns.class, Qos.class, AddressSet.class, Guard.class, LogicalRouterPolicy.class, LoadBalancer.class,
             LoadBalancerHealthCheck.class)
         .flatMap(type -> cluster.rows().rows(type).values().stream())
         .filter(one -> !isTheirs(one) && !one.name().startsWith("theirs"))

@@ -1,5 +1,6 @@
 package io.heddle.northbound.resource;
 
+import java.util.Optional;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.heddle.model.Seeds;
@@ -47,7 +48,7 @@ class ResourceUpgradeTest {
   @ParameterizedTest
   @Seeds(value = 30, quick = 3)
   void noConnectionBetweenPortsChanges(long seed) {
-    var file = new RandomFile(new Random(seed * 0x9e3779b97f4a7c15L));
+    var file = new RandomFile(new Random(seed * 0x9e3779b97f4a7c15L), Optional.empty());
     setFormat(FormatVersion.OLDEST);
     cluster.declare(file.text());
     assertEquals(List.of(), names(Implied::has));

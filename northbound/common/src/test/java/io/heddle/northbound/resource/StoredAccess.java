@@ -1,5 +1,7 @@
 package io.heddle.northbound.resource;
 
+import io.heddle.v1.LogicalRouterPolicy;
+import io.heddle.v1.StaticRoute;
 import com.google.common.base.Splitter;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.Prefix;
@@ -35,7 +37,7 @@ record StoredAccess(Snapshot rows, Map<String, LogicalSwitchPort> ports) {
   String verdict(RandomFile.Probe probe) {
     var from = ports.get(probe.from());
     var to = ports.get(probe.to());
-    if (!router(from).equals(router(to))) {
+    if (!router(from).equals(router(to)) && !(crosses(from, to, probe.destination()) && crosses(to, from, probe.source()))) {
       return "apart";
     }
     var leaving = decide(from, "from-lport", probe);
@@ -47,8 +49,21 @@ record StoredAccess(Snapshot rows, Map<String, LogicalSwitchPort> ports) {
         .filter(link -> link.getType().equals("router"))
         .map(link -> rows.byName(LogicalRouterPort.class, link.getOptionsOrThrow("router-port")))
         .map(gateway -> gateway.orElseThrow().getLogicalRouter())
-        .findFirst()
-        .orElseThrow();
+        .findFirst().orElse(port.getLogicalSwitch()); }
+
+  /** Whether a route leads to the other port's router, and the deciding policy allows that. */
+  private boolean crosses(LogicalSwitchPort from, LogicalSwitchPort to, Address destination) {
+    var inport = "inport == \"" + from.getExternalIdsOrThrow("heddle-network") + "-gateway\"";
+    return rows.values(StaticRoute.class, "logical_router", router(from))
+            .filter(route -> route.hasOutputPort() && Prefix.of(route.getIpPrefix()).contains(destination))
+            .flatMap(route -> rows.byName(LogicalRouterPort.class, route.getOutputPort()).stream())
+            .flatMap(link -> rows.byName(LogicalRouterPort.class, link.getPeer()).stream())
+            .anyMatch(far -> far.getLogicalRouter().equals(router(to)))
+        && rows.values(LogicalRouterPolicy.class, "logical_router", router(from))
+            .filter(policy -> !policy.getMatch().startsWith("inport") || policy.getMatch().startsWith(inport))
+            .filter(policy -> Prefix.of(policy.getMatch().replaceFirst(".* ", "")).contains(destination))
+            .max(Comparator.comparing(LogicalRouterPolicy::getPriority))
+            .filter(policy -> policy.getAction().equals("drop")).isEmpty();
   }
 
   private String decide(LogicalSwitchPort port, String direction, RandomFile.Probe probe) {
@@ -87,7 +102,9 @@ record StoredAccess(Snapshot rows, Map<String, LogicalSwitchPort> ports) {
       return value.startsWith("@")
           ? members(value.substring(1)).anyMatch(port::equals)
           : value.equals('"' + port.getName() + '"');
-    } else if (!field.startsWith("ip")) {
+    } else if (field.equals("ip.proto")) { return value.equals("47") && probe.protocol().equals("gre");
+ } else if (field.endsWith(".type")) { return probe.protocol().equals("icmp") && term.equals(probe.source().isIpv6() ? "icmp6.type == 128" : "icmp4.type == 8");
+ } else if (!field.startsWith("ip")) {
       return field.equals(probe.protocol() + ".dst") && value.equals("" + probe.number());
     }
     var address = field.endsWith("src") ? probe.source() : probe.destination();
@@ -96,14 +113,14 @@ record StoredAccess(Snapshot rows, Map<String, LogicalSwitchPort> ports) {
     }
     var set = rows.byName(AddressSet.class, value.substring(1));
     if (set.isPresent()) {
-      return set.get().getAddressesList().contains(address.toString());
+      return set.get().getAddressesList().stream().anyMatch(text -> Prefix.of(text).contains(address));
     }
     return value.startsWith("$")
         ? value.endsWith(field.substring(0, 3))
             && members(value.substring(1, value.length() - 4))
                 .flatMap(SelectedRows::addresses)
                 .anyMatch(address::equals)
-        : Prefix.parseNetwork(value).orElseThrow().contains(address);
+        : Stream.of(value.replaceAll("[{}]", "").split(",", -1)).anyMatch(text -> Prefix.of(text).contains(address));
   }
 
   private Stream<LogicalSwitchPort> members(String group) {

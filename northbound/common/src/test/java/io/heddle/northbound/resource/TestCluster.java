@@ -1,5 +1,6 @@
 package io.heddle.northbound.resource;
 
+import io.heddle.v1.Dns;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
@@ -52,8 +53,9 @@ final class TestCluster {
     return rows;
   }
 
-  void commit(Transaction transaction) {
-    var result = StateMachine.apply(rows, transaction);
+  /** Does not check guards. */
+ void commit(Transaction transaction) {
+    var result = StateMachine.preview(rows, transaction);
     assertInstanceOf(Outcome.Committed.class, result.outcome(), () -> result.outcome().toString());
     rows = result.snapshot();
     log.add(transaction);
@@ -159,6 +161,6 @@ final class TestCluster {
 
   private String name(String kind, String uuid) {
     var row = rows.row(Schema.rows().kind(kind).orElseThrow(), UUID.fromString(uuid)).orElseThrow();
-    return row.value() instanceof DhcpOptions options ? options.getCidr() : row.name();
+    return row.value() instanceof DhcpOptions options ? options.getCidr() : row.value() instanceof Dns names ? new TreeMap<>(names.getExternalIdsMap()).toString() : row.name();
   }
 }

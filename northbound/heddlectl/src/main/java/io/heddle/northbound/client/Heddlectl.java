@@ -1,5 +1,6 @@
 package io.heddle.northbound.client;
 
+import io.heddle.northbound.client.everyday.GuardCommand;
 import io.grpc.StatusRuntimeException;
 import io.heddle.northbound.client.argument.ArgumentOrder;
 import io.heddle.northbound.client.argument.Connector;
@@ -89,7 +90,8 @@ public final class Heddlectl implements Connector {
     COMMANDS.put("rule", RuleCommand.class);
     COMMANDS.put("floating", FloatingCommand.class);
     COMMANDS.put("service", ServiceCommand.class);
-    COMMANDS.put("declare", DeclareCommand.class);
+    COMMANDS.put("guard", GuardCommand.class);
+ COMMANDS.put("declare", DeclareCommand.class);
     COMMANDS.put("resources", ResourcesCommand.class);
     COMMANDS.put("uplink", UplinkCommand.class);
     COMMANDS.put("history", HistoryCommand.class);

@@ -1,5 +1,10 @@
 package io.heddle.northbound.resource.draft;
 
+import com.google.common.collect.ArrayListMultimap;
+import java.util.Collection;
+import java.util.function.Function;
+import io.heddle.northbound.resource.stored.Implied;
+import java.util.List;
 import com.google.protobuf.Message;
 import io.heddle.model.schema.ExternalIds;
 import io.heddle.model.schema.Schema;
@@ -142,5 +147,28 @@ public final class Draft {
   /** Adds a line to the plan, and to the output after the commit. */
   public void note(String line) {
     whole.note(line);
+  }
+
+
+  /** Refuses a feature that members of the last release would misread. */
+  public void requireUpgrade() {
+    if (!Implied.areWritten(rows())) {
+      throw CommandFailure.refused("it has a field that members of the last release do not know; finish the upgrade first");
+    }
+  }
+
+  /**
+   * Makes some rows without an owner equal to the wanted ones.
+   *
+   * @param key equal for a stored row and the wanted row that replaces it
+   */
+  public <T extends Message> void replaceShared(List<Stored<T>> stored, Collection<T> wanted, Function<T, ?> key) {
+    var byKey = ArrayListMultimap.<Object, Stored<T>>create();
+    stored.forEach(old -> byKey.put(key.apply(old.row()), old));
+    for (var row : wanted) {
+      var same = byKey.get(key.apply(row));
+      write(same.isEmpty() ? new Stored<>("", row.getDefaultInstanceForType()) : same.removeFirst(), row);
+    }
+    byKey.values().forEach(this::delete);
   }
 }

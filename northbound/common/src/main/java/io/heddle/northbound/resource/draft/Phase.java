@@ -1,5 +1,9 @@
 package io.heddle.northbound.resource.draft;
 
+
+
+
+
 /** The order in which a change works. Each phase needs the rows of earlier ones. */
 public enum Phase {
   /** Comes first, because it frees names and addresses. */
@@ -18,6 +22,8 @@ public enum Phase {
   LEFTOVERS,
   /** The rows that follow from several resources. */
   IMPLIED,
-  /** Judges the result, so that two resources can swap addresses. */
+  /** Tells the switches which DNS names they see. */
+ NAMES,
+ /** Judges the result, so that two resources can swap addresses. */
   CHECKS
 }

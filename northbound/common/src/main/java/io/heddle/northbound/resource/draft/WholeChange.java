@@ -46,7 +46,10 @@ public interface WholeChange {
   /** The same for a network. */
   void implyNetwork(String name);
 
-  void schedule(Phase phase, Draft draft, Runnable work);
+  /** The same for the ports of a network. */
+ void implyPorts(String network);
+
+ void schedule(Phase phase, Draft draft, Runnable work);
 
   void follow(Draft cause, Message dependent);
 

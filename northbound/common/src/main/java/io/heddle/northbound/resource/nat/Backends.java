@@ -56,7 +56,7 @@ record Backends(String router, List<Backend> all, List<String> others) {
         all.stream()
             .map(backend -> backend.port.network())
             .distinct()
-            .map(name -> Network.read(rows, name).router())
+            .map(name -> Network.read(rows, name).neededRouter())
             .distinct()
             .toList();
     if (routers.size() > 1) {

@@ -193,7 +193,7 @@ public final class RouterPlan {
   private static List<Stored<StaticRoute>> defaultRoutes(Rows rows, String router) {
     return rows.where(StaticRoute.class, "logical_router", router).stream()
         .filter(route -> route.row().getIpPrefix().endsWith("/0"))
-        .filter(route -> route.row().getRouteTable().isEmpty())
+        .filter(route -> route.row().getRouteTable().isEmpty() && route.id(Mark.NETWORK).isEmpty())
         .filter(route -> !route.row().getPolicy().equals("src-ip"))
         .toList();
   }

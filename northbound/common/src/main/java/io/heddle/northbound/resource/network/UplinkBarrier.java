@@ -51,8 +51,7 @@ public final class UplinkBarrier {
     var stored = new ArrayList<>(rows.marked(Acl.class, Mark.NETWORK, name));
     stored.removeIf(acl -> !is(acl.row()));
     var old = Stored.first(stored, Acl.getDefaultInstance());
-    new Networks()
-        .find(NetworkResource.newBuilder().setName(name).build(), rows)
+    StoredNetworks.find(name, rows).filter(network -> !network.getRouter().isEmpty())
         .flatMap(network -> acl(network, rows))
         .ifPresent(
             acl -> {

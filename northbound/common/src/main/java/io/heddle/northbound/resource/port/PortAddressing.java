@@ -1,5 +1,6 @@
 package io.heddle.northbound.resource.port;
 
+import io.heddle.northbound.resource.stored.Implied;
 import com.google.common.base.Splitter;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
@@ -90,10 +91,7 @@ record PortAddressing(String name, Port present, Network network, String recorde
   }
 
   private boolean wasInNetwork(Address address) {
-    var gateway =
-        draft.base().first(LogicalRouterPort.getDefaultInstance(), Mark.NETWORK, present.network());
-    return Addresses.subnets(gateway.row().getNetworksList())
-        .anyMatch(own -> own.contains(address));
+return Network.gateways(draft.base(), present.network()).stream().anyMatch(own -> own.subnet().contains(address));
   }
 
   private Address mac(String asked) {
@@ -177,7 +175,7 @@ record PortAddressing(String name, Port present, Network network, String recorde
         .rows()
         .ports(network.uuid(), address)
         .map(port -> port.stored().row())
-        .filter(port -> port.getType().equals("virtual"))
+        .filter(port -> port.getType().equals("virtual") && !Implied.has(port))
         .flatMap(
             port ->
                 Splitter.on(',')

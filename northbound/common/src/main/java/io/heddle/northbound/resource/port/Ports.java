@@ -1,5 +1,9 @@
 package io.heddle.northbound.resource.port;
 
+import io.heddle.v1.Chassis;
+import io.heddle.v1.PortBinding;
+import io.heddle.northbound.resource.network.Routes;
+import io.heddle.northbound.resource.draft.Settings;
 import io.heddle.model.net.Address;
 import io.heddle.northbound.command.CommandFailure;
 import io.heddle.northbound.resource.draft.Dependents;
@@ -68,14 +72,14 @@ public final class Ports implements ResourceKind<PortResource> {
         .orElseGet(() -> rows.all(LogicalSwitchPort.class))
         .stream()
         .filter(one -> one.row().containsExternalIds(Mark.PORT.key()))
-        .map(Ports::describe);
+        .map(one -> describe(one, rows));
   }
 
   @Override
   public Optional<PortResource> find(PortResource wanted, Rows rows) {
     return rows.marked(LogicalSwitchPort.class, Mark.PORT, wanted.getName()).stream()
         .findFirst()
-        .map(Ports::describe);
+        .map(one -> describe(one, rows));
   }
 
   @Override
@@ -83,19 +87,22 @@ public final class Ports implements ResourceKind<PortResource> {
     return rows.absent(LogicalSwitchPort.class, Mark.PORT, wanted.getName());
   }
 
-  private static PortResource describe(Stored<LogicalSwitchPort> stored) {
-    var port = new Port(stored);
-    return PortResource.newBuilder()
+  private static PortResource describe(Stored<LogicalSwitchPort> stored, Rows rows) { var port = new Port(stored); var described = PortResource.newBuilder()
         .setName(port.name())
         .setNetwork(port.network())
-        .addAllAddresses(Addresses.texts(port.addresses()))
+        .addAllAddresses(Addresses.texts(port.mainAddresses())).addAllFurtherAddresses(stored.words(Port.FURTHER)).addAllVirtualIps(stored.words(Port.VIRTUAL))
         .setMac(port.mac().map(Address::toString).orElse(""))
         .setLibvirt(!port.ifaceId().equals(port.name()))
         .setPortSecurity(stored.row().getPortSecurityCount() > 0)
         .setIfaceId(port.ifaceId())
         .addAllSharedWith(Consent.sharedWith(stored.row()))
-        .setUp(stored.row().getUp())
-        .build();
+        .setUp(stored.row().getUp());
+ Optional.of(stored.number(Port.EGRESS)).filter(rate -> rate != 0).ifPresent(described::setEgressKbps);
+ Optional.of(stored.number(Port.INGRESS)).filter(rate -> rate != 0).ifPresent(described::setIngressKbps);
+ rows.snapshot().values(PortBinding.class, "logical_port", port.ifaceId())
+   .flatMap(binding -> rows.snapshot().get(Chassis.class, UUID.fromString(binding.getChassis())).stream())
+   .map(Chassis::getName).distinct().sorted().forEach(described::addHosts);
+ return described.build();
   }
 
   @Override
@@ -110,7 +117,8 @@ public final class Ports implements ResourceKind<PortResource> {
 
   @Override
   public void claim(PortResource wanted, Rows rows, Claims claims) {
-    claims.add(wanted.getNetwork(), wanted.getAddressesList());
+    var network = Fields.given(wanted.getNetwork()).orElse(Claims.ANYWHERE);
+ Stream.of(wanted.getAddressesList(), wanted.getFurtherAddressesList(), wanted.getVirtualIpsList()).forEach(addresses -> claims.add(network, addresses));
     for (var old : mainRows(wanted, rows)) {
       if (!old.row().getAddressesList().contains(old.id(ADDRESSES))) {
         claims.add(old.id(Mark.NETWORK), List.of(old.id(ADDRESSES).split(" ", -1)));
@@ -141,7 +149,9 @@ public final class Ports implements ResourceKind<PortResource> {
       return;
     }
     var network = Network.read(rows, networkName);
-    var leased = new PortAddressing(name, present, network, old.id(ADDRESSES), draft);
+    var plain = FurtherAddresses.without(present);
+ var security = plain.stored().row().getPortSecurityList();
+ var leased = new PortAddressing(name, plain, network, old.id(ADDRESSES), draft);
     var lease = leased.choose(wanted);
     var port =
         old.row().toBuilder()
@@ -149,7 +159,7 @@ public final class Ports implements ResourceKind<PortResource> {
             .putExternalIds(Mark.PORT.key(), name)
             .putExternalIds(Mark.NETWORK.key(), networkName)
             .clearAddresses()
-            .addAllAddresses(leased.entries(old.row().getAddressesList(), lease))
+            .addAllAddresses(leased.entries(plain.stored().row().getAddressesList(), lease))
             .clearPortSecurity();
     boolean secure =
         wanted.hasPortSecurity()
@@ -160,15 +170,18 @@ public final class Ports implements ResourceKind<PortResource> {
                 || old.row().getPortSecurityCount() > 0;
     if (secure) {
       port.addAllPortSecurity(
-          old.row().getPortSecurityCount() == 0
-              ? port.getAddressesList()
-              : leased.entries(old.row().getPortSecurityList(), lease));
+          security.isEmpty() ? port.getAddressesList() : leased.entries(security, lease));
       leased
           .forVirtualIps()
           .filter(entry -> !port.getPortSecurityList().contains(entry))
           .forEach(port::addPortSecurity);
     }
-    if (draft.records(old, ADDRESSES)) {
+    var settings = new Settings(old, draft);
+ FurtherAddresses.take(wanted, present, network, lease, settings, draft).addTo(port, lease.getFirst());
+ settings.number(Port.EGRESS, wanted.hasEgressKbps(), wanted.getEgressKbps());
+ settings.number(Port.INGRESS, wanted.hasIngressKbps(), wanted.getIngressKbps());
+ settings.writeTo(port::putExternalIds, port::removeExternalIds);
+ if (draft.records(old, ADDRESSES)) {
       port.putExternalIds(ADDRESSES, Addresses.text(lease)).putExternalIds(SECURITY, "" + secure);
     }
     if (exact) {
@@ -182,7 +195,7 @@ public final class Ports implements ResourceKind<PortResource> {
     Consent.write(wanted.getSharedWithList(), port::putExternalIds, port::removeExternalIds, draft);
     setIfaceId(wanted, present, network, port, draft);
     join(network, present, port, draft);
-    draft.save(old, port);
+    if (new Port(new Stored<>(draft.save(old, port), port.build())).impliesRows()) { draft.whole().implyPorts(networkName); }
     boolean readdressed = !port.getAddressesList().equals(old.row().getAddressesList());
     if (readdressed) {
       draft.note("port " + name + " has " + Addresses.text(lease));
@@ -192,6 +205,7 @@ public final class Ports implements ResourceKind<PortResource> {
         || !port.getLogicalSwitch().equals(old.row().getLogicalSwitch())
         || !Network.router(draft.base(), networkName).equals(network.router())) {
       followDependents(name, present, draft);
+ Routes.follow(name, old.exists() ? present.network() : networkName, draft);
     }
   }
 
@@ -291,7 +305,7 @@ public final class Ports implements ResourceKind<PortResource> {
     var rows = draft.rows();
     var name = wanted.getName();
     var port = Port.read(rows, name);
-    Rules.refuseNaming(draft, Mark.PORT, name);
+    Rules.refuseNaming(draft, Mark.PORT, name); Routes.follow(name, port.network(), draft);
     var request = draft.whole();
     var services =
         Services.using(port, draft.base()).stream()

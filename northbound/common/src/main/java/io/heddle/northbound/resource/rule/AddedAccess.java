@@ -1,5 +1,6 @@
 package io.heddle.northbound.resource.rule;
 
+import io.heddle.northbound.resource.topology.Network;
 import com.google.protobuf.Message;
 import io.heddle.model.change.ChangeLimits;
 import io.heddle.model.change.ForeignRows;
@@ -53,7 +54,7 @@ public final class AddedAccess {
     var added = new AddedAccess(rows, owner);
     return Stream.of(
             added.others(Acl.class, added::opens),
-            added.others(Nat.class, added::translates),
+            added.others(Nat.class, added::translates), added.others(LogicalSwitch.class, added::peers),
             added.others(LoadBalancer.class, added::balances))
         .flatMap(names -> names)
         .distinct()
@@ -69,7 +70,7 @@ public final class AddedAccess {
   }
 
   private String called(Class<? extends Message> type, Stored<?> row) {
-    if (!row.id(Mark.RULE).isEmpty()) {
+    if (row.row() instanceof LogicalSwitch) { return "peering of network " + row.id(Mark.NETWORK); } else if (!row.id(Mark.RULE).isEmpty()) {
       return "rule " + row.id(Mark.RULE);
     } else if (!row.id(Mark.SERVICE).isEmpty()) {
       return "service " + row.id(Mark.SERVICE);
@@ -107,6 +108,10 @@ public final class AddedAccess {
         .map(
             uuid ->
                 new Stored<>(uuid, rows.snapshot().get(type, UUID.fromString(uuid)).orElseThrow()));
+  }
+
+  private boolean peers(Stored<LogicalSwitch> network) {
+    return network.words(Network.PEERS).stream().anyMatch(peer -> lacksConsent(rows.first(LogicalSwitch.getDefaultInstance(), Mark.NETWORK, peer), network));
   }
 
   private boolean translates(Stored<Nat> nat) {

@@ -1,5 +1,7 @@
 package io.heddle.northbound.resource.rule;
 
+import java.util.stream.Stream;
+import java.util.function.Supplier;
 import com.google.common.base.Splitter;
 import com.google.protobuf.Message;
 import io.heddle.model.schema.ExternalIds;
@@ -82,6 +84,11 @@ public final class Consent {
             names.stream()
                 .flatMap(name -> Party.ports(Mark.PORT, name, draft.rows()).stream())
                 .forEach(port -> checkPort(port, draft)));
+  }
+
+  /** Checks a change that concerns these uplinks or networks as a whole. */
+  public static void checkSwitches(Mark sort, Supplier<Stream<String>> names, Draft draft) {
+    later(draft, () -> names.get().flatMap(name -> draft.rows().marked(LogicalSwitch.class, sort, name).stream()).forEach(row -> check(sort, row.id(sort), row, draft)));
   }
 
   /** Checks ports that join a group. A group without rules of its own changes nothing for them. */

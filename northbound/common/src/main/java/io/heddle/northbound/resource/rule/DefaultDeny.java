@@ -146,7 +146,7 @@ public record DefaultDeny(Mark sort, String name, boolean outgoing) {
   }
 
   private Acl.Builder all(Rule.Verdict verdict, Party target) {
-    var rule = new Rule(verdict, Rule.Protocol.ALL, Optional.empty(), outgoing);
+    var rule = new Rule(verdict, Protocol.ALL, Optional.empty(), outgoing);
     return target.attach(rule.acl(target.selector(), sort == Mark.NETWORK, Optional.empty()));
   }
 

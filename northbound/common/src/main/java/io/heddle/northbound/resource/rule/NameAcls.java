@@ -28,7 +28,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Extends a rule whose other end is a name to the floating IPs and link-local addresses of that
+ * Extends a rule whose other end is a name to the floating IPs, virtual IPs and link-local addresses of that
  * name. Each further ACL is a copy of one of the rule's own with other addresses, so it keeps the
  * edits of other clients.
  */
@@ -42,7 +42,8 @@ public final class NameAcls {
           "(?<target>\\w+port == \\S+) && (?<ip>ip[46])(?<side>\\.\\w+) == \\S+(?<rest> && .*)");
 
   private static final String FLOATING = "_public";
-  private static final String LOCAL = "_link_local";
+  private static final String VIRTUAL = "_virtual";
+ private static final String LOCAL = "_link_local";
 
   private final Draft draft;
   private final Rows rows;
@@ -95,7 +96,7 @@ public final class NameAcls {
     }
     var peer = Party.find(rows, name);
     var target = Party.find(rows, Party.target(acl));
-    return peer.isPresent() && target.isPresent()
+    return peer.isPresent() && !peer.get().isList(rows) && target.isPresent()
         ? copies(acl, match, target.get(), peer.get())
         : List.of();
   }
@@ -108,7 +109,8 @@ public final class NameAcls {
     var copies = new ArrayList<Acl.Builder>();
     floating(peer, ipv6)
         .ifPresent(addresses -> copies.add(acl.toBuilder().setMatch(start + addresses + rest)));
-    if (ipv6 && target.mayShareLink(peer)) {
+    virtual(peer, ipv6).ifPresent(addresses -> copies.add(acl.toBuilder().setMatch(start + addresses + rest)));
+ if (ipv6 && target.mayShareLink(peer)) {
       if (peer.sort() == Mark.NETWORK) {
         copies.add(peer.hold(acl.toBuilder()).setMatch(start + "fe80::/10" + rest));
       } else {
@@ -152,6 +154,12 @@ public final class NameAcls {
     return rules.filter(nat -> !nat.id(Mark.PORT).isEmpty()).map(nat -> nat.row().getExternalIp());
   }
 
+  /** A network's subnets include its virtual IPs. */
+  private Optional<String> virtual(Party party, boolean ipv6) {
+    return party.sort() == Mark.NETWORK ? Optional.empty() : text(party, VIRTUAL + (ipv6 ? 6 : 4),
+        () -> Party.ports(party.sort(), party.name(), rows).stream().flatMap(port -> port.virtualIps().stream()).filter(own -> own.isIpv6() == ipv6));
+  }
+
   /** Port security permits only the address that follows from the MAC address. */
   private Optional<String> linkLocal(Party party) {
     return text(
@@ -171,7 +179,7 @@ public final class NameAcls {
         any -> {
           var addresses = source.get().map(Address::toString).distinct().sorted().toList();
           if (addresses.isEmpty() || party.sort() == Mark.PORT) {
-            return addresses.stream().findFirst();
+            return addresses.size() > 1 ? Optional.of("{" + String.join(",", addresses) + "}") : addresses.stream().findFirst();
           }
           var name = party.selector().substring(1) + suffix;
           var old = Stored.first(sets(name), AddressSet.getDefaultInstance());
@@ -200,7 +208,7 @@ public final class NameAcls {
   }
 
   private void deleteUnusedSets(String group) {
-    Stream.of(FLOATING + 4, FLOATING + 6, LOCAL)
+    Stream.of(FLOATING + 4, FLOATING + 6, VIRTUAL + 4, VIRTUAL + 6, LOCAL)
         .map(group::concat)
         .filter(set -> !rows.unrecorded().where(AddressSet.class, "name", set).isEmpty())
         .filter(set -> !isUsed(set, group))

@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  * @param selector its ports in a match
  * @param parent the UUID of the switch or port group that holds its ACLs
  * @param network empty for a group
- * @param router its name; empty for a group without ports
+ * @param router its {@link Network#scope}; empty for a group without ports
  * @param ends its addresses
  */
 public record Party(
@@ -36,6 +36,15 @@ public record Party(
   static Party read(Rows rows, String name) {
     return rows.cached(Party.class, name, () -> lookUp(rows, name));
   }
+
+  /** Like {@link #read}, but refuses a list of addresses. */
+  static Party withPorts(Rows rows, String name) {
+    var party = read(rows, name);
+    if (party.isList(rows)) { throw CommandFailure.refused("group " + name + " has addresses and no ports, so it can only be the other end of a rule"); }
+    return party;
+  }
+
+  boolean isList(Rows rows) { return sort == Mark.GROUP && Groups.row(rows, name).filter(AddressLists::isList).isPresent(); }
 
   /** Empty if there is none, or if other clients have deleted some of its rows. */
   static Optional<Party> find(Rows rows, String name) {
@@ -62,14 +71,12 @@ public record Party(
     if (!rows.where(LogicalSwitch.class, "name", name).isEmpty()) {
       var network = Network.read(rows, name);
       var selector = "@" + network.group(rows).row().getName();
-      return in(
-          network, Mark.NETWORK, name, selector, network.gateways().stream().map(Gateway::subnet));
+      return in(rows, network, Mark.NETWORK, name, selector, network.gateways().stream().map(Gateway::subnet));
     }
     if (!rows.marked(LogicalSwitchPort.class, Mark.PORT, name).isEmpty()) {
       var port = Port.read(rows, name);
       var network = Network.read(rows, port.network());
-      return in(
-          network,
+      return in(rows, network,
           Mark.PORT,
           name,
           '"' + port.ifaceId() + '"',
@@ -87,14 +94,14 @@ public record Party(
     var row = group.row().getName();
     var router = Groups.routers(Groups.members(group, rows), rows).stream().findFirst().orElse("");
     var ends = List.of(Rule.Peer.ofGroup(row, false), Rule.Peer.ofGroup(row, true));
-    return new Party(Mark.GROUP, name, "@" + row, group.uuid(), Optional.empty(), router, ends);
+    return new Party(Mark.GROUP, name, "@" + row, group.uuid(), Optional.empty(), router, AddressLists.ends(group, ends));
   }
 
-  private static Party in(
-      Network network, Mark sort, String name, String selector, Stream<Prefix> subnets) {
+  private static Party in(Rows rows, Network network, Mark sort, String name, String selector, Stream<Prefix> subnets) {
     var ends = subnets.map(Rule.Peer::of).toList();
+ var scope = network.router().isEmpty() ? Network.scope(rows, network.name()) : network.router();
     return new Party(
-        sort, name, selector, network.uuid(), Optional.of(network), network.router(), ends);
+        sort, name, selector, network.uuid(), Optional.of(network), scope, ends);
   }
 
   /** Whether its ports can have addresses of this IP version. */
@@ -130,7 +137,7 @@ public record Party(
         .toList();
   }
 
-  static List<Port> ports(Mark sort, String name, Rows rows) {
+  public static List<Port> ports(Mark sort, String name, Rows rows) {
     return sort == Mark.GROUP
         ? Groups.row(rows, name).stream().flatMap(group -> Groups.members(group, rows)).toList()
         : rows.marked(LogicalSwitchPort.class, sort, name).stream().map(Port::new).toList();

@@ -49,19 +49,6 @@ public record Rule(Verdict verdict, Protocol protocol, Optional<String> ports, b
     }
   }
 
-  public enum Protocol {
-    ALL,
-    TCP,
-    UDP,
-    SCTP,
-    ICMP;
-
-    @Override
-    public String toString() {
-      return name().toLowerCase(Locale.ROOT);
-    }
-  }
-
   /**
    * Returns the ACL that keeps DHCP working under any rule. It also makes the switch track
    * connections, so that a rule that denies does not drop replies.
@@ -143,12 +130,10 @@ public record Rule(Verdict verdict, Protocol protocol, Optional<String> ports, b
             match.add(
                 (end.ipv6 ? "ip6" : "ip4") + (outgoing ? ".dst == " : ".src == ") + end.addresses));
     match.add(
-        ports
-            .map(this::destinations)
-            .orElse(protocol == Protocol.ALL ? "ip" : protocol.toString()));
+        protocol.match(ports));
     // The digits of a number, the most significant first.
     int rank = peer.map(Peer::length).orElse(0);
-    rank = 3 * rank + (ports.isPresent() ? 2 : protocol == Protocol.ALL ? 0 : 1);
+    rank = 3 * rank + (ports.isPresent() ? 2 : protocol.rank());
     rank = 2 * rank + (network ? 0 : 1);
     rank = 3 * rank + verdict.rank;
     return direction(outgoing)
@@ -166,10 +151,7 @@ public record Rule(Verdict verdict, Protocol protocol, Optional<String> ports, b
             .replaceAll("\\w+.dst == |[()]", "")
             .replace(" || ", ",");
     var ports = Optional.of(numbers).filter(text -> text.matches("[\\d,-]+"));
-    var protocol =
-        Stream.of(Protocol.values())
-            .filter(one -> one == Protocol.ALL ? last.equals("ip") : last.contains(one.toString()))
-            .findFirst();
+    var protocol = Protocol.of(last);
     return Stream.of(Verdict.values())
         .filter(one -> one.action.equals(action))
         .findFirst()
@@ -181,25 +163,5 @@ public record Rule(Verdict verdict, Protocol protocol, Optional<String> ports, b
     return outgoing
         ? Acl.newBuilder().setDirection("from-lport").putOptions("apply-after-lb", "true")
         : Acl.newBuilder().setDirection("to-lport");
-  }
-
-  private String destinations(String list) {
-    if (protocol == Protocol.ALL || protocol == Protocol.ICMP) {
-      throw CommandFailure.invalid("only tcp, udp and sctp have port numbers");
-    }
-    var terms = new ArrayList<String>();
-    for (var range : Splitter.on(',').trimResults().split(list)) {
-      var ends = range.split("-", 2);
-      int first = Addresses.portNumber(ends[0]);
-      int last = Addresses.portNumber(ends[ends.length - 1]);
-      if (first > last) {
-        throw CommandFailure.invalid(range + " is no range; write the lower number first");
-      }
-      terms.add(
-          first == last
-              ? protocol + ".dst == " + first
-              : first + " <= " + protocol + ".dst <= " + last);
-    }
-    return terms.size() == 1 ? terms.get(0) : "(" + String.join(" || ", terms) + ")";
   }
 }

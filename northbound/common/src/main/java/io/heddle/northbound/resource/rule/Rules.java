@@ -38,7 +38,10 @@ import java.util.stream.Stream;
 /** Rules that allow or deny connections. */
 public final class Rules implements ResourceKind<RuleResource> {
   static final String ANY = "any";
-  private static final int NAME_LENGTH = 63;
+  /** The key of external_ids on an ACL whose rule asks for the log. Other clients may turn it on too. */
+ private static final String LOG = "heddle-log";
+
+ private static final int NAME_LENGTH = 63;
 
   /** Maximum product of the numbers of a rule's targets, other ends and port ranges. */
   private static final int COMBINATIONS = 1_000_000;
@@ -107,7 +110,8 @@ public final class Rules implements ResourceKind<RuleResource> {
                     .orElse(found)
                     .setVerdict("" + rule.verdict())
                     .setProtocol("" + rule.protocol()));
-    var peer = joined(acls, acl -> acl.getExternalIdsOrDefault(Rule.PEER, ANY));
+    if (acls.stream().anyMatch(acl -> acl.containsExternalIds(LOG))) { found.setLog(true); }
+ var peer = joined(acls, acl -> acl.getExternalIdsOrDefault(Rule.PEER, ANY));
     return Optional.of(
         (Rule.isOutgoing(acls.get(0)) ? found.setTo(peer) : found.setFrom(peer)).build());
   }
@@ -170,7 +174,8 @@ public final class Rules implements ResourceKind<RuleResource> {
     if (draft.rights().follows() && (present.isEmpty() || !mustFollow(wanted, draft))) {
       return;
     }
-    var acls = acls(wanted, rows, draft);
+    if (!rule(wanted).protocol().isOld()) { draft.requireUpgrade(); }
+ var acls = acls(wanted, rows, draft);
     present.ifPresent(old -> checkMove(old, wanted, draft));
     var stored = new LinkedHashMap<String, Stored<Acl>>();
     var spare = new ArrayDeque<Stored<Acl>>();
@@ -190,7 +195,10 @@ public final class Rules implements ResourceKind<RuleResource> {
           acl.putExternalIds(Implied.COMPLETE, "true");
         }
       }
-      draft.save(old, Rule.onto(old.row(), acl));
+      var row = Rule.onto(old.row(), acl);
+ if (wanted.getLog()) { draft.requireUpgrade(); row.setLog(true).putExternalIds(LOG, "true"); }
+ else if (wanted.hasLog() || row.containsExternalIds(LOG)) { row.clearLog().removeExternalIds(LOG); }
+ draft.save(old, row);
     }
     spare.forEach(draft::delete);
     if (present.isEmpty()) {
@@ -312,8 +320,7 @@ public final class Rules implements ResourceKind<RuleResource> {
   private static Rule rule(RuleResource wanted) {
     return new Rule(
         Fields.choice(Rule.Verdict.class, "verdict", wanted.getVerdict()),
-        Fields.choice(
-            Rule.Protocol.class, "protocol", Fields.given(wanted.getProtocol()).orElse("all")),
+        Protocol.parse(wanted.getProtocol()),
         Fields.given(wanted.hasPorts(), wanted.getPorts()),
         wanted.hasTo());
   }
@@ -333,7 +340,7 @@ public final class Rules implements ResourceKind<RuleResource> {
     checkSize((long) targets.size() * peers.size(), rule);
     var acls = new ArrayList<Acl.Builder>();
     for (var text : targets) {
-      var target = Party.read(rows, text);
+      var target = Party.withPorts(rows, text);
       for (var peer : peers) {
         var ends =
             peer.equals(ANY)
@@ -393,7 +400,7 @@ public final class Rules implements ResourceKind<RuleResource> {
 
   private static List<Rule.Peer> ends(Party target, String peer, Rows rows, Draft draft) {
     var subnet = Prefix.parseNetwork(peer);
-    subnet.ifPresent(own -> checkHostBits(peer, own, draft));
+    if (subnet.isPresent() && !draft.rights().follows()) { Addresses.subnet(peer); }
     var ends =
         subnet
             .map(own -> List.of(Rule.Peer.of(own)))
@@ -411,16 +418,6 @@ public final class Rules implements ResourceKind<RuleResource> {
     return ends;
   }
 
-  /** A lost digit turns 10.1.0.5/32 into a quarter of all addresses. */
-  private static void checkHostBits(String peer, Prefix subnet, Draft draft) {
-    if (!Addresses.in(List.of(peer)).equals(List.of(subnet.network()))
-        && !draft.rights().follows()) {
-      throw CommandFailure.invalid(
-          "%s has host bits, and means all of %s; write that subnet, or the address alone"
-              .formatted(peer, subnet));
-    }
-  }
-
   private static List<Rule.Peer> named(Rows rows, Party target, String peer) {
     if (peer.matches(".*[:/].*")) {
       throw CommandFailure.invalid("\"" + peer + "\" is no address or subnet");
@@ -430,7 +427,7 @@ public final class Rules implements ResourceKind<RuleResource> {
         && !target.router().isEmpty()
         && !other.router().equals(target.router())) {
       throw CommandFailure.refused(
-          peer + " is behind another router; give the address that it has outside");
+          peer + " is behind another router; give the address that it has outside, or its own if the networks are peers");
     }
     return other.ends();
   }

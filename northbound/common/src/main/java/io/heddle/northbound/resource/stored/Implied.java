@@ -1,5 +1,6 @@
 package io.heddle.northbound.resource.stored;
 
+import java.util.List;
 import com.google.protobuf.Message;
 import io.heddle.model.schema.ExternalIds;
 import io.heddle.model.schema.FormatVersion;
@@ -21,5 +22,11 @@ public final class Implied {
   /** Members of the last release would take these rows for those of rules. */
   public static boolean areWritten(Rows rows) {
     return FormatVersion.of(rows.snapshot()) >= FormatVersion.VERSION;
+  }
+
+
+  /** The rows with this purpose. */
+  public static <T extends Message> List<Stored<T>> among(List<Stored<T>> rows, String purpose) {
+    return rows.stream().filter(row -> row.id(KEY).equals(purpose)).toList();
   }
 }

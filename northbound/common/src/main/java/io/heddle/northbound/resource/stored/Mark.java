@@ -19,7 +19,9 @@ public enum Mark {
   PORT,
   GROUP,
   RULE,
-  SERVICE;
+  SERVICE,
+  /** No index has the last two. */
+  GUARD, RESERVATION;
 
   /**
    * Short enough for the names of ACLs, and free of characters that matches would have to quote.

@@ -1,5 +1,6 @@
 package io.heddle.northbound.resource.stored;
 
+import java.util.stream.Stream;
 import io.heddle.model.net.Address;
 import io.heddle.model.schema.SelectedRows;
 import io.heddle.northbound.command.CommandFailure;
@@ -10,6 +11,13 @@ import java.util.Optional;
 
 /** The port of a VM. */
 public record Port(Stored<LogicalSwitchPort> stored) {
+  /** Keys of external_ids. */
+  public static final String FURTHER = "heddle-further-addresses";
+
+  public static final String VIRTUAL = "heddle-virtual-ips";
+  public static final String EGRESS = "heddle-egress-kbps";
+  public static final String INGRESS = "heddle-ingress-kbps";
+
   public static Port read(Rows rows, String name) {
     return new Port(rows.named(LogicalSwitchPort.class, Mark.PORT, name));
   }
@@ -50,5 +58,21 @@ public record Port(Stored<LogicalSwitchPort> stored) {
 
   public boolean lacksIpv4() {
     return Addresses.ofVersion(addresses(), false).isEmpty();
+  }
+
+
+  public List<Address> furtherAddresses() { return Addresses.in(stored.words(FURTHER)); }
+
+  public List<Address> virtualIps() { return Addresses.in(stored.words(VIRTUAL)); }
+
+  /** Its addresses without the further ones. */
+  public List<Address> mainAddresses() {
+    var further = furtherAddresses();
+    return addresses().stream().filter(own -> !further.contains(own)).toList();
+  }
+
+  /** Whether it has a virtual IP or a rate limit, which need rows of their own. */
+  public boolean impliesRows() {
+    return Stream.of(VIRTUAL, EGRESS, INGRESS).anyMatch(key -> !stored.id(key).isEmpty());
   }
 }

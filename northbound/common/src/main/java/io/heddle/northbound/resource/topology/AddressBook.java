@@ -1,5 +1,6 @@
 package io.heddle.northbound.resource.topology;
 
+import java.util.function.Predicate;
 import com.google.common.collect.Iterators;
 import io.heddle.model.net.Address;
 import io.heddle.northbound.command.CommandFailure;
@@ -31,6 +32,7 @@ public final class AddressBook {
   private final String place;
   private final String name;
   private final List<Range> ranges;
+ private final List<Range> choices;
   private final List<Gateway> gateways;
   private final Function<Address, Stream<User>> users;
   private final Consumer<Address> taken;
@@ -47,8 +49,12 @@ public final class AddressBook {
    *
    * @param holder equal for rows that may share the address
    * @param text its name in messages
+ * @param yields whether it leaves the address to a resource that asks for it
    */
-  public record User(String holder, String text) {
+  public record User(String holder, String text, Predicate<Draft> yields) {
+ User(String holder, String text) { this(holder, text, draft -> false); }
+
+
     public static User of(Port port) {
       return new User("port " + port.name(), "port " + port.name());
     }
@@ -69,21 +75,21 @@ public final class AddressBook {
   }
 
   /**
+   * @param choices the part of the ranges that {@link #free} takes from
    * @param taken gets each address that is given out
    * @param released is higher for a later release of an address, and 0 if it can be reused at once
    */
   AddressBook(
       Mark sort,
       String name,
-      List<Range> ranges,
-      List<Gateway> gateways,
+      List<Range> ranges, List<Range> choices, List<Gateway> gateways,
       Function<Address, Stream<User>> users,
       Consumer<Address> taken,
       ToLongBiFunction<Address, Draft> released) {
     this.released = released;
     this.place = sort + " " + name;
     this.name = name;
-    this.ranges = ranges;
+    this.ranges = ranges; this.choices = choices;
     this.gateways = gateways;
     this.users = users;
     this.taken = taken;
@@ -98,8 +104,7 @@ public final class AddressBook {
         candidates.computeIfAbsent(
             ipv6,
             any ->
-                Iterators.concat(
-                    ranges.stream()
+                Iterators.concat( choices.stream()
                         .filter(range -> range.first().isIpv6() == ipv6)
                         .map(range -> range.addresses().iterator())
                         .iterator()));
@@ -125,19 +130,19 @@ public final class AddressBook {
     }
     throw CommandFailure.refused(
         "%s has no free %s address in %s"
-            .formatted(place, Addresses.version(ipv6), Addresses.text(ranges)));
+            .formatted(place, Addresses.version(ipv6), Addresses.text(choices)));
   }
 
   /** Gives out an address. It must be free when the change ends. */
   public void take(Address address, String holder, Draft draft) {
     taken.accept(address);
     if (!offers(address) && users.apply(address).noneMatch(user -> user.holder.equals(holder))) {
-      refuseRival(address, holder);
+      refuseRival(address, holder, draft);
       throw CommandFailure.refused(
           "%s is not among the addresses of %s: %s"
               .formatted(address, place, Addresses.text(ranges)));
     }
-    draft.later(Phase.CHECKS, () -> refuseRival(address, holder));
+    draft.later(Phase.CHECKS, () -> refuseRival(address, holder, draft));
   }
 
   public boolean isFree(Address address, String holder) {
@@ -158,18 +163,19 @@ public final class AddressBook {
     return gateways.stream().anyMatch(gateway -> gateway.address().equals(address));
   }
 
-  private Optional<String> rival(Address address, String holder) {
+  private Optional<String> rival(Address address, String holder) { return rival(address, user -> user.holder.equals(holder)); }
+
+ private Optional<String> rival(Address address, Predicate<User> ignored) {
     return isGateway(address)
         ? Optional.of("the router")
         : users
             .apply(address)
-            .filter(user -> !user.holder.equals(holder))
+            .filter(ignored.negate())
             .findFirst()
             .map(User::text);
   }
 
-  private void refuseRival(Address address, String holder) {
-    var rival = rival(address, holder);
+  private void refuseRival(Address address, String holder, Draft draft) { var rival = rival(address, user -> user.holder.equals(holder) || user.yields.test(draft));
     if (rival.isPresent()) {
       throw CommandFailure.refused(
           Reason.EXISTS, "%s already belongs to %s in %s".formatted(address, rival.get(), place));

@@ -1,5 +1,6 @@
 package io.heddle.northbound.resource.topology;
 
+import io.heddle.v1.AddressSet;
 import com.google.common.collect.LinkedHashMultimap;
 import com.google.common.collect.Multimap;
 import com.google.common.primitives.Longs;
@@ -59,7 +60,8 @@ public final class ReleasedAddresses {
       case LoadBalancer service ->
           concerned.putAll(
               uplink(Mark.ROUTER.in(service), rows), Addresses.in(service.getVipsMap().keySet()));
-      default -> {}
+      case AddressSet set when !Mark.RESERVATION.in(set).isEmpty() -> concerned.putAll(Mark.RESERVATION.in(set), Addresses.in(set.getAddressesList()));
+ default -> {}
     }
   }
 

@@ -1,5 +1,6 @@
 package io.heddle.northbound.client.everyday;
 
+import picocli.CommandLine.Mixin;
 import io.heddle.northbound.client.connection.ResourceClient;
 import io.heddle.northbound.resource.value.IpVersion;
 import io.heddle.v1.ResourceChange;
@@ -54,18 +55,13 @@ final class AddNetwork extends Change.Adding {
   @Option(names = "--reachable", negatable = true, description = REACHABLE)
   private Optional<Boolean> reachable;
 
-  @Option(
-      names = "--dns",
-      split = ",",
-      paramLabel = "ADDRESS",
-      description = "the name servers of VMs (default: none)")
-  private List<String> dns = new ArrayList<>();
+@Option(names = "--vlan", paramLabel = "TAG", description = "put the VMs directly into this VLAN of the uplink; SUBNET has the address of the physical router")
+  private Optional<Integer> vlan;
 
-  @Option(
-      names = "--mtu",
-      paramLabel = "BYTES",
-      description = "the MTU of VMs (default: what the tunnels carry, up to 1500)")
-  private Optional<Integer> mtu;
+  @Option(names = "--no-router", description = "let its VMs reach only each other")
+  private boolean isolated;
+
+  @Mixin private NetworkOptions options = new NetworkOptions();
 
   @Override
   void describe(ResourceChange.Builder change, ResourceClient present) {
@@ -77,8 +73,7 @@ final class AddNetwork extends Change.Adding {
             .addAllSubnets(subnets)
             .setUplink(given(uplink))
             .setRouter(given(shared))
-            .addAllDns(dns);
-    mtu.ifPresent(network::setMtu);
+            ; options.addTo(network); vlan.ifPresent(network::setVlan); if (isolated) { network.setWithRouter(false); }
     reachable.ifPresent(network::setReachable);
     routed.forEach(version -> network.addRouted(version.name()));
   }

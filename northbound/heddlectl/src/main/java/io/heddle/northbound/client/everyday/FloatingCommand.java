@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
     mixinStandardHelpOptions = true,
     addMethodSubcommands = false,
     subcommands = {
-      FloatingCommand.Add.class,
+      FloatingCommand.Add.class, FloatingCommand.Reserve.class,
       FloatingCommand.Show.class,
       FloatingCommand.Remove.class
     })
@@ -54,6 +54,16 @@ public final class FloatingCommand {
     }
   }
 
+  @Command(name = "reserve", description = "Keeps Heddle from choosing an address, also while no port has it.")
+  static final class Reserve extends Change.Adding {
+    @Parameters(paramLabel = "ADDRESS", description = "an address of an uplink's pool")
+    private String address;
+
+    @Override void describe(ResourceChange.Builder change, ResourceClient present) {
+      change.addResourcesBuilder().getFloatingBuilder().setAddress(address);
+    }
+  }
+
   @Command(name = "list", description = "Lists the floating IPs.")
   static final class Show extends Listing {
     Show() {
@@ -72,7 +82,7 @@ public final class FloatingCommand {
 
   @Command(name = "remove", description = "Removes floating IPs.")
   static final class Remove extends Change.Removing {
-    @Parameters(paramLabel = "ADDRESS", description = "a floating IP, or a port for all of its own")
+    @Parameters(paramLabel = "ADDRESS", description = "a floating IP with its reservation, or a port for all of its own")
     private String name;
 
     @Override

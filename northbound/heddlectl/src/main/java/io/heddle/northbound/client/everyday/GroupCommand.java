@@ -1,5 +1,6 @@
 package io.heddle.northbound.client.everyday;
 
+import io.heddle.model.net.AddressText;
 import io.heddle.northbound.client.connection.ResourceClient;
 import io.heddle.v1.GroupResource;
 import io.heddle.v1.Resource;
@@ -14,7 +15,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "group",
     description = {
-      "Adds, lists and removes groups of ports, which rules can name.",
+      "Adds, lists and removes groups of ports or addresses, which rules can name.",
       "\"heddlectl group COMMAND --help\" explains each command."
     },
     mixinStandardHelpOptions = true,
@@ -27,11 +28,13 @@ import picocli.CommandLine.Parameters;
     })
 public final class GroupCommand {
   private static final String NAME = "the name of the group";
-  private static final String PORT = "a port; all must be behind one router";
+  private static final String PORT = "ports behind one router, or else addresses and subnets";
 
   private static void add(ResourceChange.Builder change, String name, List<String> ports) {
     var group = change.addResourcesBuilder().getGroupBuilder().setName(name);
-    ports.forEach(port -> group.addPorts(Change.given(Optional.of(port))));
+    for (var member : ports) {
+ // No name is an address, or has a colon or a slash.
+ if (member.matches(".*[:/].*") || AddressText.address(member).isPresent()) { group.addAddresses(member); } else { group.addPorts(Change.given(Optional.of(member))); } }
   }
 
   @Command(name = "add", description = "Adds a group.")
@@ -39,7 +42,7 @@ public final class GroupCommand {
     @Parameters(index = "0", paramLabel = "NAME", description = NAME)
     private String name;
 
-    @Parameters(index = "1..*", arity = "1..*", paramLabel = "PORT", description = PORT)
+    @Parameters(index = "1..*", arity = "1..*", paramLabel = "MEMBER", description = PORT)
     private List<String> ports;
 
     @Override
@@ -48,12 +51,12 @@ public final class GroupCommand {
     }
   }
 
-  @Command(name = "set", description = "Replaces the ports of a group.")
+  @Command(name = "set", description = "Replaces the members of a group.")
   static final class Replace extends Change {
     @Parameters(index = "0", paramLabel = "NAME", description = NAME)
     private String name;
 
-    @Parameters(index = "1..*", arity = "1..*", paramLabel = "PORT", description = PORT)
+    @Parameters(index = "1..*", arity = "1..*", paramLabel = "MEMBER", description = PORT)
     private List<String> ports;
 
     @Override

@@ -1,5 +1,6 @@
 package io.heddle.northbound.client.everyday;
 
+import picocli.CommandLine.Mixin;
 import io.heddle.northbound.client.connection.ResourceClient;
 import io.heddle.northbound.command.CommandFailure;
 import io.heddle.northbound.resource.value.IpVersion;
@@ -26,11 +27,23 @@ import picocli.CommandLine.Parameters;
     addMethodSubcommands = false,
     subcommands = {
       AddNetwork.class,
-      NetworkCommand.Connect.class,
+      NetworkCommand.Edit.class, NetworkCommand.Connect.class,
       NetworkCommand.Show.class,
       NetworkCommand.Remove.class
     })
 public final class NetworkCommand {
+  @Command(name = "set", description = "Changes the given settings of a network. A list replaces the former one, and \"\" empties it.")
+  static final class Edit extends Change {
+    @Parameters(paramLabel = "NAME", description = "the name of the network")
+    private String name;
+
+    @Mixin private NetworkOptions options = new NetworkOptions();
+
+    @Override void describe(ResourceChange.Builder change, ResourceClient present) {
+      options.addTo(change.addResourcesBuilder().getNetworkBuilder().setName(name));
+    }
+  }
+
   @Command(
       name = "connect",
       description = "Gives a network, and all others of its router, a way out.")

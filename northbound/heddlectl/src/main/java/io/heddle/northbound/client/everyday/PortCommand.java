@@ -1,5 +1,6 @@
 package io.heddle.northbound.client.everyday;
 
+import picocli.CommandLine.Mixin;
 import io.heddle.northbound.client.argument.Subcommand;
 import io.heddle.northbound.client.connection.ResourceClient;
 import io.heddle.northbound.command.CommandFailure;
@@ -25,7 +26,7 @@ import picocli.CommandLine.Parameters;
     mixinStandardHelpOptions = true,
     addMethodSubcommands = false,
     subcommands = {
-      PortCommand.Add.class,
+      PortCommand.Add.class, PortCommand.Edit.class,
       PortCommand.Show.class,
       PortCommand.Xml.class,
       PortCommand.Remove.class
@@ -63,6 +64,8 @@ public final class PortCommand {
     @Option(names = "--no-port-security", description = "let the VM send from any address")
     private boolean open;
 
+ @Mixin private PortOptions options = new PortOptions();
+
     @Override
     void describe(ResourceChange.Builder change, ResourceClient present) {
       var port =
@@ -73,12 +76,24 @@ public final class PortCommand {
               .setNetwork(networkName)
               .addAllAddresses(wanted)
               .setMac(given(wantedMac));
-      if (open) {
+      options.addTo(port); if (open) {
         port.setPortSecurity(false);
       }
       if (libvirt) {
         port.setLibvirt(true);
       }
+    }
+  }
+
+  @Command(name = "set", description = "Changes the given settings of a port. A list replaces the former one, and \"\" empties it.")
+  static final class Edit extends Change {
+    @Parameters(paramLabel = "NAME", description = "the name of the port")
+    private String name;
+
+    @Mixin private PortOptions options = new PortOptions();
+
+    @Override void describe(ResourceChange.Builder change, ResourceClient present) {
+      options.addTo(change.addResourcesBuilder().getPortBuilder().setName(name));
     }
   }
 

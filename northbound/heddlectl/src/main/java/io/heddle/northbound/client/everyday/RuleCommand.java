@@ -34,6 +34,8 @@ import picocli.CommandLine.Parameters;
       RuleCommand.Suggest.class
     })
 public final class RuleCommand {
+ static final String PROTOCOLS = "tcp, udp, sctp, icmp, gre, esp, ah, ospf, vrrp, ip/NUMBER, icmp4/TYPE, icmp6/TYPE or, by default, all";
+
   @Command(
       name = "add",
       description = {
@@ -59,8 +61,7 @@ public final class RuleCommand {
         arity = "0..1",
         defaultValue = "all",
         paramLabel = "PROTOCOL",
-        description = "one of ${COMPLETION-CANDIDATES} (default: all)")
-    private Rule.Protocol protocol;
+        description = PROTOCOLS) private String protocol;
 
     @Parameters(
         index = "3",
@@ -88,6 +89,8 @@ public final class RuleCommand {
         description = "the name of the rule (default: its words)")
     private Optional<String> wantedName;
 
+ @Option(names = "--log", description = "write a line to the controller's log for each of its packets") private boolean log;
+
     @Override
     void describe(ResourceChange.Builder change, ResourceClient present) {
       var rule =
@@ -97,7 +100,7 @@ public final class RuleCommand {
               .setName(given(wantedName))
               .setTarget(target)
               .setVerdict(verdict.name())
-              .setProtocol(protocol.name());
+              .setProtocol(given(Optional.of(protocol))); if (log) { rule.setLog(true); }
       ports.ifPresent(rule::setPorts);
       from.ifPresent(rule::setFrom);
       to.ifPresent(rule::setTo);
