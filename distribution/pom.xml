@@ -260,7 +260,7 @@
                   </filterchain>
                 </copy>
                 <copy todir="${project.build.directory}/assembly">
-                  <fileset dir="${project.basedir}/.." includes="docs/*.png,docs/*.svg"/>
+                  <fileset dir="${project.basedir}/.." includes="docs/*.png,docs/*.svg,docs/*.json,docs/examples/**"/>
                 </copy>
                 <!-- The start that writes the cache of classes needs a configuration that users have not changed. -->
                 <copy todir="${project.build.directory}/assembly/lib/class-cache/etc">

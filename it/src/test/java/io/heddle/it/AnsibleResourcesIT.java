@@ -52,7 +52,7 @@ class AnsibleResourcesIT {
       var renamed =
           SITE.replace("closed", "rest") + "heddle_absent_resources: [port: {name: old}]\n";
       var plan = play(0, renamed, "Plan for owner site", "--check");
-      for (var line : List.of("+ Acl rest", "- Acl closed", "- LogicalSwitchPort old")) {
+      for (var line : List.of("+ rule rest", "- rule closed", "- port old")) {
         assertTrue(plan.contains(line), plan);
       }
       play(2, renamed.replace("target: web", "target: wbe"), "line 3 (rule rest): there is no");

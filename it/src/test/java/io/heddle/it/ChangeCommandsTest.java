@@ -152,20 +152,19 @@ class ChangeCommandsTest {
 
   @Test
   void filesKeepTheirOwnRows() throws IOException {
-    assertContains(
-        "--prune needs --owner NAME", run(2, "apply", "--prune", file("a/net.yaml", BLUE + VM1)));
+    assertContains("give --owner NAME", run(2, "apply", "--prune", file("a/net.yaml", BLUE + VM1)));
     apply("--prune", "--owner", "a", file("a/net.yaml", BLUE + VM1));
     apply("--prune", "--owner", "b", file("b/net.yaml", "{kind: LogicalSwitch, name: green}"));
     var shorter = file("a/net.yaml", BLUE);
     assertContains("for owner a", run(7, "plan", "--prune", "--owner", "a", shorter));
     assertContains(
-        ": 1 row, 1 pruned\n- LogicalSwitchPort vm1\n",
+        ": 1 removed\nremoves LogicalSwitchPort vm1\n",
         run(0, "apply", "--prune", "--owner", "a", shorter));
     assertContains(
         "green", run(0, "list", "LogicalSwitch", "--where", "external_ids:heddle-owner=b"));
     assertContains(
         "belongs to the owner \"a\"", run(1, "apply", "--prune", "--owner", "c", shorter));
-    assertContains("--owner needs --prune", run(2, "apply", "--owner", "c", shorter));
+    assertContains("belongs to the owner \"a\"", run(1, "apply", "--owner", "c", shorter));
     apply("--prune", "--owner", "a", file("a/net.yaml", "{\"operations\": []}"));
     run(4, "get", "LogicalSwitch", "blue");
   }
@@ -215,7 +214,7 @@ class ChangeCommandsTest {
     apply("--prune", "--owner", "net", net);
     assertContains(": no changes.", run(0, "plan", "--prune", "--owner", "net", net));
     apply(file("acl.yaml", SSH));
-    var plan = run(0, "plan", "--prune", "--owner", "net", net);
+    var plan = run(8, "plan", "--prune", "--owner", "net", net);
     assertContains("tcp.dst == 22 allow\n", plan);
     assertContains("other clients have added to them.", plan);
   }
@@ -294,5 +293,89 @@ class ChangeCommandsTest {
     run(7, "plan", blue);
     apply("--prune", "--owner", "blue", blue);
     run(0, "apply", "--keep-observed", "--prune", "--owner", "blue", blue);
+  }
+
+  @Test
+  void aFileOfResourcesAndRowsHasOneShortPlanThatCanBeSaved() throws IOException {
+    var text =
+        """
+        owner: shop
+        prune: true
+        resources:
+        - network: {name: blue, subnets: [10.0.0.0/24]}
+        - port: {name: vm1, network: blue, mac: "52:54:00:00:00:01"}
+        - rule: {name: closed, target: vm1, verdict: deny}
+        - guard: {name: apart, rule: never-reaches, from: blue, to: vm1}
+        - port: {name: vm2, network: blue}
+        - {kind: StaticRoute, logical_router: blue, ip_prefix: 10.9.0.0/16, nexthop: discard}
+        """
+            .replace("from: blue", "from: vm2");
+    var shop = file("shop.yaml", text);
+    var saved = folder.resolve("shop.plan").toString();
+    var plan = run(7, "plan", shop, "--out", saved);
+    assertContains(
+        """
+          + port vm1
+              + network: blue
+              + addresses: 10.0.0.2
+              + mac: 52:54:00:00:00:01
+          + port vm2
+        """,
+        plan);
+    assertContains("+ ip_prefix: 10.9.0.0/16", plan);
+    assertContains("6 to add, 0 to change, 0 to delete", plan);
+    assertFalse(plan.contains("tunnel_key"), plan);
+    assertContains("+ LogicalSwitchPort vm1", run(7, "declare", "--plan", "--rows", shop));
+    apply(saved);
+    assertContains("the plan is stale", run(1, "declare", saved));
+    assertContains(": no changes", run(0, "declare", shop));
+
+    file(
+        "shop.yaml",
+        text.replace("name: vm2,", "name: vm2, egress_kbps: 500,")
+            .replaceAll(".*StaticRoute.*", ""));
+    assertContains("~ port vm2\n      + egress_kbps: 500\n", run(7, "plan", shop));
+    assertContains(
+        ": 1 changed, 1 removed\nchanges port vm2: egress_kbps\nremoves StaticRoute 10.9.0.0/16",
+        run(0, "apply", shop));
+
+    file("shop.yaml", text.replaceAll(".*(closed|apart).*", ""));
+    assertContains("delete it by name first", run(1, "apply", shop));
+    apply(
+        file(
+            "shop.yaml",
+            text.replaceAll(".*(closed|apart).*", "") + "absent: [guard: {name: apart}]"));
+  }
+
+  @Test
+  void oneRunReportsTheMistakesOfAllFiles() throws IOException {
+    file("all/a.yaml", "{owner: a, purne: true}");
+    file("all/b.yml", "- port: {name: p, netwrok: n, libvirt: perhaps}\n- {kind: Acl, prio: 1}");
+    file("all/c.json", "");
+    file("all/.hidden.yaml", "{");
+    var all = folder.resolve("all").toString();
+    var output = run(2, "plan", all);
+    assertEquals(5, output.lines().count(), output);
+    List.of(
+            "similar names: prune",
+            "similar names: network",
+            "neither true nor false",
+            "prio",
+            "c.json: is empty")
+        .forEach(part -> assertContains(part, output));
+
+    file(
+        "all/a.yaml",
+        "- network: {name: n, subnets: [10.0.0.0/33]}\n- port: {name: lost, network: n}");
+    file(
+        "all/b.yml",
+        "- network: {name: m, subnets: [10.0.1.0/24]}\n- port: {name: p, network: m, addresses: [10.9.9.9]}");
+    file("all/c.json", "{\"rule\": {\"name\": \"r\", \"target\": \"m\", \"verdict\": \"permit\"}}");
+    assertEquals(
+        List.of("(network n)", "(port p)", "(rule r)"),
+        run(2, "apply", all)
+            .lines()
+            .map(line -> line.replaceFirst(".*?(\\(.*?\\)).*", "$1"))
+            .toList());
   }
 }

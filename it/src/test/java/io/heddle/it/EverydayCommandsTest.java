@@ -22,12 +22,14 @@ import io.heddle.northbound.rowfile.ResourceFile;
 import io.heddle.v1.Acl;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.Encap;
+import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.PortBinding;
 import io.heddle.v1.PortResource;
 import io.heddle.v1.Resource;
 import io.heddle.v1.ResourceChange;
+import io.heddle.v1.ServiceMonitor;
 import io.heddle.v1.StaticRoute;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -130,6 +132,91 @@ class EverydayCommandsTest {
     passes("vm3 198.51.100.12 tcp 80", "vm1", "198.51.100.11");
     passes("vm3 2001:db8::12 tcp 80", "vm1", "2001:db8::11");
     assertFalse(heddlectl.run(0, "list Nat").contains("fd00:2::"), "it is routed");
+  }
+
+  @Test
+  void aPeeringAdmitsOnlyItsTwoNetworks() {
+    run(
+        "network add far 10.0.3.0/24 fd00:3::/64",
+        "network add out 10.0.4.0/24 --uplink public --routed ipv4");
+    plug("out", "vm4");
+    plug("far", "vm3");
+    var route =
+        StaticRoute.newBuilder()
+            .setLogicalRouter("out")
+            .setIpPrefix("10.0.3.0/24")
+            .setNexthop("198.51.100.10");
+    controller.store().commit(Edit.transaction(Edit.put(route.build()))).join();
+    run(
+        "network set far --peers web",
+        "guard add apart my-db isolated far",
+        "guard add open vm3 always-reaches vm1 tcp 80");
+    passes("vm3 10.0.1.2 tcp 80");
+    passes("vm1 fd00:3::2 tcp 80");
+    heddlectl.prints(1, "trace db1 10.0.3.2 udp 53", "policy");
+
+    heddlectl.prints(1, "trace vm4 10.0.3.2 udp 53", "policy");
+    heddlectl.prints(1, "network set my-db --peers far", "guard apart is broken");
+    run("guard remove open", "network set far --peers=");
+    heddlectl.prints(1, "trace vm3 10.0.1.2 tcp 80", "no route");
+  }
+
+  @Test
+  void listsAndAPortShowWhatAppliesNow() {
+    run(
+        "group add front vm1",
+        "group add offices 192.0.2.0/24 192.0.2.9",
+        "rule add front allow tcp 22 --from offices --name ssh",
+        "rule add web deny gre --log",
+        "rule add vm2 deny",
+        "floating add vm1 198.51.100.12",
+        "floating reserve 198.51.100.13",
+        "port set vm1 --virtual-ips 10.0.1.99 --egress-kbps 500",
+        "network set web --domain web.internal --routes 172.16.0.0/16=vm1",
+        "service add www 80 vm1 --health-check");
+    observe(
+        ServiceMonitor.newBuilder()
+            .setLogicalPort("vm1")
+            .setIp("10.0.1.2")
+            .setPort(80)
+            .setProtocol("tcp")
+            .setStatus("offline")
+            .build());
+    var gateway =
+        controller
+            .store()
+            .snapshot()
+            .rowByName(LogicalRouterPort.class, "web-public")
+            .orElseThrow();
+    controller
+        .store()
+        .commit(
+            Edit.observation(
+                Edit.update(
+                    gateway.uuid(),
+                    LogicalRouterPort.newBuilder().putStatus("hosting-chassis", "hv1").build(),
+                    "status")))
+        .join();
+    heddlectl.prints(0, "port list --json", "\"host\":\"hv2\"");
+    heddlectl.prints(0, "service list", "vm1=offline");
+    heddlectl.prints(0, "uplink list --json", "\"active\":\"hv1\"");
+    heddlectl.prints(0, "floating list", "(reserved)");
+    heddlectl.prints(
+        0,
+        "port show vm1",
+        " on hv2\n",
+        "vm1.web.internal",
+        """
+        sends at most  500 kbit/s
+        next hop for   172.16.0.0/16
+        groups         front
+        floating IPs   198.51.100.12
+        backend of     www at 198.51.100.11:80, offline
+        incoming       allow tcp 22 from offices (rule ssh)
+                       deny gre from any (rule web-deny-gre, logged)
+                       deny the rest
+        outgoing       allow all
+        """);
   }
 
   @Test
@@ -286,7 +373,7 @@ class EverydayCommandsTest {
     passes("vm1 db1 tcp 5432");
     stops("vm2 db1 tcp 5432", "db1-deny-all");
     run("group set front vm2");
-    heddlectl.prints(0, "group list --json", "{\"group\":\"front\",\"ports\":\"vm2\"}");
+    heddlectl.prints(0, "group list --json", "{\"group\":\"front\",\"ports\":\"vm2\",");
     passes("vm2 db1 tcp 5432");
     stops("vm1 db1 tcp 5432", "db1-deny-all");
     heddlectl.prints(1, "group remove front", "rules name group front");
@@ -351,7 +438,7 @@ class EverydayCommandsTest {
         """;
     for (var change : changes.lines().toList()) {
       long before = commits();
-      heddlectl.prints(7, change + " --plan", "Rows:");
+      heddlectl.prints(7, change + " --plan", "Resources:");
       assertEquals(before, commits(), change);
       run(change);
       assertEquals(before + 1, commits(), change);
@@ -451,7 +538,7 @@ class EverydayCommandsTest {
     - service: {name: inner, port: 80, backends: [c], address: 10.0.5.80}
     """);
     long before = commits();
-    heddlectl.prints(7, "declare --plan " + file, "+ LoadBalancer");
+    heddlectl.prints(7, "declare --plan " + file, "+ service shop");
     run("declare " + file, "declare " + file);
     assertEquals(before + 1, commits());
     heddlectl.prints(0, "service list", "198.51.100.13:80", "10.0.6.2:80", "10.0.6.3:8080");

@@ -1,16 +1,16 @@
 package io.heddle.it;
 
-import io.heddle.northbound.resource.RandomFile;
-import io.heddle.northbound.resource.RandomFilesTest;
-import io.heddle.model.apply.GuardAdmission;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import io.heddle.model.MemoryStore;
 import io.heddle.model.Seeds;
+import io.heddle.model.apply.GuardAdmission;
 import io.heddle.model.state.Outcome;
+import io.heddle.northbound.resource.RandomFile;
 import io.heddle.northbound.resource.RandomFile.Probe;
+import io.heddle.northbound.resource.RandomFilesTest;
 import io.heddle.packets.TestScene;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitchPort;
@@ -61,7 +61,10 @@ class TracedFilesTest {
     scene.perform("host hv2 geneve 192.0.2.2");
     for (var transaction : log) {
       var checked = GuardAdmission.checkedIn(store.snapshot(), transaction);
- var outcome = store.commit(transaction.toBuilder().clearPreconditions().setChecked(checked).build()).join();
+      var outcome =
+          store
+              .commit(transaction.toBuilder().clearPreconditions().setChecked(checked).build())
+              .join();
       assertInstanceOf(Outcome.Committed.class, outcome);
     }
     scene.perform("bind public-localnet at hv1");
@@ -74,8 +77,14 @@ class TracedFilesTest {
     int bound = 0;
     for (var port : ports.entrySet()) {
       // Between hosts, the frames of a VLAN would leave for the physical network.
- boolean inVlan = scene.snapshot().values(LogicalSwitchPort.class, "logical_switch", port.getValue().getLogicalSwitch()).anyMatch(LogicalSwitchPort::hasTag);
- scene.perform("bind %s at hv%d as %s".formatted(port.getValue().getName(), inVlan ? 1 : 1 + bound++ % 2, port.getKey()));
+      boolean inVlan =
+          scene
+              .snapshot()
+              .values(LogicalSwitchPort.class, "logical_switch", port.getValue().getLogicalSwitch())
+              .anyMatch(LogicalSwitchPort::hasTag);
+      scene.perform(
+          "bind %s at hv%d as %s"
+              .formatted(port.getValue().getName(), inVlan ? 1 : 1 + bound++ % 2, port.getKey()));
     }
   }
 
@@ -89,12 +98,19 @@ class TracedFilesTest {
             mac(from),
             from.getLogicalSwitch().equals(to.getLogicalSwitch())
                 ? mac(to)
-                : scene.snapshot().byName(LogicalRouterPort.class, gateway).map(LogicalRouterPort::getMac).orElse(mac(to)),
+                : scene
+                    .snapshot()
+                    .byName(LogicalRouterPort.class, gateway)
+                    .map(LogicalRouterPort::getMac)
+                    .orElse(mac(to)),
             probe.source().isIpv6() ? "ip6" : "ip",
             probe.source(),
             probe.destination(),
             probe.protocol().equals("icmp")
-                ? "icmp echo" : probe.protocol().equals("gre") ? "proto 47 data 00" : probe.protocol() + " " + sourcePort++ + " > " + probe.number());
+                ? "icmp echo"
+                : probe.protocol().equals("gre")
+                    ? "proto 47 data 00"
+                    : probe.protocol() + " " + sourcePort++ + " > " + probe.number());
   }
 
   private static String mac(LogicalSwitchPort port) {

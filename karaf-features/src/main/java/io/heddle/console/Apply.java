@@ -5,6 +5,7 @@ import io.heddle.model.problem.Problems;
 import io.heddle.model.problem.WrittenRows;
 import io.heddle.model.progress.Progress;
 import io.heddle.model.store.Store;
+import io.heddle.northbound.rowfile.ResourceFile;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -22,14 +23,14 @@ import org.apache.karaf.shell.support.completers.FileCompleter;
 @Command(
     scope = "heddle",
     name = "apply",
-    description = "Writes the rows of a file in one transaction",
+    description = "Writes the resources and rows of a file in one transaction",
     detailedDescription = "classpath:apply.txt")
 public final class Apply extends HeddleCommand {
   private static final long PATIENCE_MILLIS = 500;
 
   @Argument(
       name = "file",
-      description = "A JSON or YAML file on the controller's machine",
+      description = "A JSON or YAML file, or a directory of them, on the controller's machine",
       required = true)
   @Completion(FileCompleter.class)
   private String file;
@@ -41,13 +42,10 @@ public final class Apply extends HeddleCommand {
       multiValued = true)
   private List<String> trailing = List.of();
 
-  @Option(
-      name = "--prune",
-      description =
-          "Also delete the rows that an earlier --prune wrote from this file and that it no longer has")
+  @Option(name = "--prune", description = "Also remove the owner's other resources and rows")
   private boolean prune;
 
-  @Option(name = "--owner", description = "Needed for --prune: the name that marks the file's rows")
+  @Option(name = "--owner", description = "The name that marks the file's resources and rows")
   private String owner = "";
 
   @Option(
@@ -62,6 +60,15 @@ public final class Apply extends HeddleCommand {
           "Refuse the change if an observed connection would fail, or if samples are lacking")
   private boolean keepObserved;
 
+  @Option(name = "--take-over", description = "Also accept resources and rows of other owners")
+  private boolean takeOver;
+
+  @Option(
+      name = "--force",
+      description =
+          "Also if that opens ports, prunes ports that are up, or deletes rows of other clients")
+  private boolean force;
+
   @Override
   List<String> trailing() {
     return trailing;
@@ -69,7 +76,11 @@ public final class Apply extends HeddleCommand {
 
   @Override
   void run(Session session) throws Exception {
-    var rows = ConsoleChanges.read(file, prune, owner);
+    var rows =
+        ConsoleChanges.read(
+            file,
+            new ResourceFile.Options(ConsoleChanges.given(owner), prune, false, takeOver),
+            force);
     var receipt =
         changes()
             .keepingObserved(keepObserved)

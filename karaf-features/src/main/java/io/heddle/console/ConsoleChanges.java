@@ -8,7 +8,8 @@ import io.heddle.model.observation.ConnectionReader;
 import io.heddle.model.store.Store;
 import io.heddle.northbound.command.ChangeCommands;
 import io.heddle.northbound.command.CommandFiles;
-import io.heddle.northbound.rowfile.RowFile;
+import io.heddle.northbound.rowfile.FileChange;
+import io.heddle.northbound.rowfile.ResourceFile;
 import io.heddle.v1.Transaction;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,17 +30,13 @@ final class ConsoleChanges {
 
   private ConsoleChanges() {}
 
-  /**
-   * Reads the rows of a file.
-   *
-   * @param owner empty for the file's own
-   */
-  static RowFile read(String file, boolean prune, String owner) {
-    var rows = CommandFiles.rows(Optional.of(Path.of(file)), prune, given(owner));
-    if (rows.transaction().getObservation()) {
+  /** Reads a file or directory. */
+  static FileChange read(String file, ResourceFile.Options options, boolean force) {
+    var change = CommandFiles.change(Optional.of(Path.of(file)), options, force);
+    if (change instanceof FileChange.Plain(var rows) && rows.transaction().getObservation()) {
       throw new IllegalArgumentException(file + ": only Heddle itself can write observations");
     }
-    return rows;
+    return change;
   }
 
   /** Karaf leaves an option empty if it is not given. */

@@ -1,8 +1,6 @@
 package io.heddle.console;
 
-import io.heddle.northbound.command.CommandFiles;
 import io.heddle.northbound.rowfile.ResourceFile;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.apache.karaf.shell.api.action.Argument;
@@ -22,7 +20,7 @@ import org.apache.karaf.shell.support.completers.FileCompleter;
 public final class DeclareCommand extends HeddleCommand {
   @Argument(
       name = "file",
-      description = "A JSON or YAML file on the controller's machine",
+      description = "A JSON or YAML file, or a directory of them, on the controller's machine",
       required = true)
   @Completion(FileCompleter.class)
   private String file;
@@ -61,21 +59,24 @@ public final class DeclareCommand extends HeddleCommand {
           "Refuse the change if an observed connection would fail, or if samples are lacking")
   private boolean keepObserved;
 
+  @Option(name = "--rows", description = "Also list the rows of resources in the plan")
+  private boolean withRows;
+
   @Override
   List<String> trailing() {
     return trailing;
   }
 
   @Override
-  void run(Session session) {
+  void run(Session session) throws Exception {
     var options = new ResourceFile.Options(ConsoleChanges.given(owner), prune, absent, takeOver);
-    var change =
-        CommandFiles.resources(Optional.of(Path.of(file)), options).toBuilder()
-            .setForce(force)
-            .build();
+    var change = ConsoleChanges.read(file, options, force);
     if (!plan) {
-      changes().keepingObserved(keepObserved).change(change, Optional.empty());
-    } else if (changes().keepingObserved(keepObserved).planChange(change).isRefused()) {
+      changes().keepingObserved(keepObserved).apply(change, Optional.empty());
+    } else if (changes()
+        .keepingObserved(keepObserved)
+        .plan(change, Optional.empty(), withRows)
+        .isRefused()) {
       throw new IllegalArgumentException(
           keepObserved ? "The commit would be refused." : "A guard would refuse the commit.");
     }

@@ -19,7 +19,6 @@ import io.heddle.northbound.view.Terminal;
 import io.heddle.v1.AccessReport;
 import io.heddle.v1.ChangePlan;
 import io.heddle.v1.Chassis;
-import io.heddle.v1.Difference;
 import io.heddle.v1.HistoryEntry;
 import io.heddle.v1.Origin;
 import io.heddle.v1.Receipt;
@@ -98,12 +97,6 @@ record LocalController(HeddleCommand command, Session session) implements Contro
   @Override
   public Optional<HistoryEntry> newest() {
     return new PastChanges(command.service(Store.class).snapshot()).list(0, 1).stream().findFirst();
-  }
-
-  @Override
-  public Optional<Difference> difference(long revision) {
-    var past = ConsoleChanges.past(command);
-    return past.snapshot().history.commit(revision).map(known -> past.of(revision));
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.heddle.console;
 
+import io.heddle.northbound.rowfile.ResourceFile;
 import java.nio.file.Path;
 import java.util.List;
 import org.apache.karaf.shell.api.action.Argument;
@@ -20,7 +21,7 @@ import org.apache.karaf.shell.support.completers.FileCompleter;
 public final class PlanCommand extends HeddleCommand {
   @Argument(
       name = "file",
-      description = "A JSON or YAML file on the controller's machine",
+      description = "A JSON or YAML file, or a directory of them, on the controller's machine",
       required = true)
   @Completion(FileCompleter.class)
   private String file;
@@ -35,7 +36,7 @@ public final class PlanCommand extends HeddleCommand {
   @Option(name = "--prune", description = "Plan heddle:apply --prune")
   private boolean prune;
 
-  @Option(name = "--owner", description = "Needed for --prune: the name that marks the file's rows")
+  @Option(name = "--owner", description = "The name that marks the file's resources and rows")
   private String owner = "";
 
   @Option(
@@ -53,6 +54,18 @@ public final class PlanCommand extends HeddleCommand {
           "Refuse the change if an observed connection would fail, or if samples are lacking")
   private boolean keepObserved;
 
+  @Option(name = "--take-over", description = "Also accept resources and rows of other owners")
+  private boolean takeOver;
+
+  @Option(
+      name = "--force",
+      description =
+          "Also if that opens ports, prunes ports that are up, or deletes rows of other clients")
+  private boolean force;
+
+  @Option(name = "--rows", description = "Also list the rows of resources in the plan")
+  private boolean withRows;
+
   @Override
   List<String> trailing() {
     return trailing;
@@ -60,9 +73,13 @@ public final class PlanCommand extends HeddleCommand {
 
   @Override
   void run(Session session) {
-    var rows = ConsoleChanges.read(file, prune, owner);
+    var rows =
+        ConsoleChanges.read(
+            file,
+            new ResourceFile.Options(ConsoleChanges.given(owner), prune, false, takeOver),
+            force);
     var commands = new LocalController(this, session).commands(json).keepingObserved(keepObserved);
-    if (commands.plan(rows, ConsoleChanges.given(out).map(Path::of)).isRefused()) {
+    if (commands.plan(rows, ConsoleChanges.given(out).map(Path::of), withRows).isRefused()) {
       throw new IllegalArgumentException(
           keepObserved ? "The commit would be refused." : "A guard would refuse the commit.");
     }

@@ -77,7 +77,7 @@ class DeclareBench {
       hosts.forEach(host -> host.ports().forEach(port -> assertTrue(client.up(port), port)));
       assertEquals(List.of(), client.problems());
       var again = measure("a repetition", 0, "declare %s %s", whole, ALL);
-      assertTrue(again.contains(": 0 rows"), again);
+      assertTrue(again.contains(": no changes"), again);
       var ruled = folder.resolve("rule.yaml");
       Files.writeString(
           ruled, Files.readString(whole) + "- rule: {name: closed, target: n1, verdict: deny}\n");

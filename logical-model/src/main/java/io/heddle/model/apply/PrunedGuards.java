@@ -62,7 +62,7 @@ public final class PrunedGuards {
 
   /** Leaves out the limits of deletions, which outlast every kind of deletion. */
   private static List<Row> pruned(Snapshot before, Transaction transaction, Snapshot after) {
-    if (transaction.getOwner().isEmpty()) {
+    if (transaction.getOwner().isEmpty() && transaction.getPrunedGuardsCount() == 0) {
       return List.of();
     }
     var kind = Schema.rows().kind(Guard.class);
@@ -72,7 +72,8 @@ public final class PrunedGuards {
                 transaction.getOperationsList().stream()
                     .map(Operation::getDelete)
                     .filter(ref -> ref.getKind().equals(kind.name()))
-                    .flatMap(ref -> before.find(kind, ref).stream()))
+                    .flatMap(ref -> before.find(kind, ref).stream())
+                    .filter(row -> !transaction.getPrunedGuardsList().contains(row.name())))
             .map(Row::name)
             .collect(Collectors.toSet());
     return before.rows(Guard.class).values().stream()

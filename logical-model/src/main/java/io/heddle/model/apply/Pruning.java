@@ -30,6 +30,8 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.ObjIntConsumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -38,9 +40,11 @@ import java.util.stream.Stream;
  * rows, finds the existing rows that puts without a name mean, and deletes the owner's other rows.
  * No index has the marks, because every commit would pay for it, so this reads all rows.
  */
-final class Pruning {
+public final class Pruning {
   private final Snapshot before;
   private final String owner;
+  private final Predicate<Row> eligible;
+  private final ObjIntConsumer<Row> claims;
   private final Consumer<Violation> faults;
 
   /** Existing rows that the transaction writes or deletes. */
@@ -51,11 +55,24 @@ final class Pruning {
 
   private final List<Operation> operations;
 
-  private Pruning(Snapshot before, Transaction transaction, Consumer<Violation> faults) {
+  /**
+   * @param owner empty to leave the rows unmarked, and to delete none
+   * @param eligible the rows that a put without a name can mean, and that can be deleted
+   * @param claims gets each existing row that a put names, with the index of the put
+   */
+  public Pruning(
+      Snapshot before,
+      String owner,
+      List<Operation> operations,
+      Predicate<Row> eligible,
+      ObjIntConsumer<Row> claims,
+      Consumer<Violation> faults) {
     this.before = before;
-    this.owner = transaction.getOwner();
+    this.owner = owner;
+    this.operations = new ArrayList<>(operations);
+    this.eligible = eligible;
+    this.claims = claims;
     this.faults = faults;
-    this.operations = new ArrayList<>(transaction.getOperationsList());
   }
 
   /** Returns the transaction's operations in their order, followed by the deletions. */
@@ -67,14 +84,26 @@ final class Pruning {
               -1, "", "owner", "has more than " + ModelLimits.OWNER_LENGTH + " characters"));
       return List.of();
     }
-    return new Pruning(before, transaction, faults).expand();
+    var owner = transaction.getOwner();
+    return new Pruning(
+            before,
+            owner,
+            transaction.getOperationsList(),
+            row -> true,
+            (row, index) -> refuseOtherOwner(row, index, owner, faults),
+            faults)
+        .expand();
   }
 
-  private List<Operation> expand() {
+  /** Returns the operations in their order, followed by the deletions. */
+  public List<Operation> expand() {
     for (int i = 0; i < operations.size(); i++) {
       read(i, operations.get(i));
     }
-    var owned = rows(Schema.rows().kinds().stream().filter(Pruning::canBeOwned), owner);
+    var owned =
+        rows(
+            Schema.rows().kinds().stream().filter(kind -> canBeOwned(kind) && !owner.isEmpty()),
+            owner);
     match(owned, row -> Optional.of(content(row)));
     var unowned = rows(anonymous.values().stream().map(Schema.rows()::kind).distinct(), "");
     match(unowned, row -> Optional.of(content(row)));
@@ -123,7 +152,7 @@ final class Pruning {
   }
 
   private void mark(int index, Put put, Kind kind, Message value) {
-    var marked = ExternalIds.with(value, ExternalIds.OWNER, owner);
+    var marked = owner.isEmpty() ? value : ExternalIds.with(value, ExternalIds.OWNER, owner);
     operations.set(
         index, Operation.newBuilder().setPut(put.toBuilder().setRow(Any.pack(marked))).build());
     var ref =
@@ -137,6 +166,11 @@ final class Pruning {
 
   private void claim(int index, Row row) {
     mentioned.add(place(row));
+    claims.accept(row, index);
+  }
+
+  private static void refuseOtherOwner(
+      Row row, int index, String owner, Consumer<Violation> faults) {
     var present = ownerOf(row);
     if (!present.isEmpty() && !present.equals(owner)) {
       var why =
@@ -156,7 +190,7 @@ final class Pruning {
         .flatMap(
             kind ->
                 before.rows(kind).values().stream()
-                    .filter(row -> ownerOf(row).equals(of))
+                    .filter(row -> ownerOf(row).equals(of) && eligible.test(row))
                     .sorted(Row.OLDEST_FIRST))
         .toList();
   }

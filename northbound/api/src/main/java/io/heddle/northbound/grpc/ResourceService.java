@@ -1,18 +1,23 @@
 package io.heddle.northbound.grpc;
 
+import com.google.common.collect.Iterables;
 import com.google.rpc.Code;
 import io.grpc.Context;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import io.heddle.model.observation.ConnectionReader;
+import io.heddle.model.schema.Secrets;
 import io.heddle.model.state.Snapshot;
+import io.heddle.model.store.Edit;
 import io.heddle.model.store.Store;
+import io.heddle.northbound.access.Role;
 import io.heddle.northbound.command.CommandFailure;
 import io.heddle.northbound.resource.ResourceCommit;
 import io.heddle.northbound.resource.Resources;
 import io.heddle.northbound.suggestion.Suggestion;
 import io.heddle.runtime.BackgroundTasks;
 import io.heddle.v1.ChangePlan;
+import io.heddle.v1.Operation;
 import io.heddle.v1.Resource;
 import io.heddle.v1.ResourceChange;
 import io.heddle.v1.ResourceList;
@@ -104,7 +109,11 @@ final class ResourceService extends ResourcesGrpc.ResourcesImplBase {
         client,
         Code.FAILED_PRECONDITION,
         () ->
-            read(rows -> ResourceCommit.of(change, rows, UUID::randomUUID))
+            read(rows ->
+                    ResourceCommit.of(
+                        caller.hasRole(Role.WRITE) ? change : withRandomSecrets(change),
+                        rows,
+                        UUID::randomUUID))
                 .thenCompose(
                     commit ->
                         changes
@@ -113,6 +122,25 @@ final class ResourceService extends ResourcesGrpc.ResourcesImplBase {
                                 caller,
                                 call::isCancelled)
                             .thenApply(response -> commit.explained(response.getPlan(), change))));
+  }
+
+  /** Each secret then counts as changed, so that a reader's plans cannot try passwords. */
+  private static ResourceChange withRandomSecrets(ResourceChange change) {
+    var blind = change.toBuilder();
+    for (var one :
+        Iterables.concat(blind.getResourcesBuilderList(), blind.getAbsentBuilderList())) {
+      if (one.hasRow()) {
+        one.setRow(
+            Secrets.randomIn(Edit.transaction(Operation.newBuilder().setPut(one.getRow()).build()))
+                .getOperations(0)
+                .getPut());
+      }
+    }
+    var built = blind.build();
+    if (change.getSavePlan() && !built.equals(change)) {
+      throw CommandFailure.refused("only the role write can save a plan with passwords");
+    }
+    return built;
   }
 
   @Override

@@ -26,10 +26,8 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /** Generates openapi.json from the protos. {@code -Dpages.rewrite=true} writes it. */
@@ -38,21 +36,13 @@ class OpenApiPageTest {
       SourceTree.path(
           "northbound/api/src/main/resources/io/heddle/northbound/grpc/json/openapi.json");
   private static final String SCHEMAS = "#/components/schemas/";
-  private static final Pattern DECLARATION =
-      Pattern.compile("^(?:(?:message|enum|service|rpc) (\\w+)|[\\w.<>, ]+ (\\w+) = \\d)");
 
   private final Map<String, Object> schemas = new TreeMap<>();
   private final Map<String, String> comments = new HashMap<>();
 
   @Test
   void theFileIsUpToDate() throws IOException {
-    for (var module : List.of("logical-model", "northbound/common")) {
-      try (var files = Files.list(SourceTree.path(module + "/src/main/proto/heddle/v1"))) {
-        for (var file : files.toList()) {
-          readComments(file);
-        }
-      }
-    }
+    comments.putAll(ProtoComments.read());
     var paths = new TreeMap<String, Object>();
     for (var service :
         List.of(
@@ -105,29 +95,6 @@ class OpenApiPageTest {
     assertTrue(
         text.equals(Files.readString(FILE)),
         FILE + " is outdated; run this test with -Dpages.rewrite=true");
-  }
-
-  /**
-   * Compiled descriptors have no comments. This finds those of top-level declarations and their
-   * members.
-   */
-  private void readComments(Path file) throws IOException {
-    var top = "";
-    var comment = new StringBuilder();
-    for (var line : Files.readAllLines(file)) {
-      if (line.strip().startsWith("//")) {
-        comment.append(line.replaceFirst(" *// ?", "")).append('\n');
-        continue;
-      }
-      var declaration = DECLARATION.matcher(line.strip());
-      if (declaration.find()) {
-        var name = Objects.requireNonNullElse(declaration.group(1), declaration.group(2));
-        boolean member = line.startsWith(" ");
-        top = member ? top : "heddle.v1." + name;
-        comments.put(member ? top + "." + name : top, comment.toString().strip());
-      }
-      comment.setLength(0);
-    }
   }
 
   private Map<String, Object> operation(MethodDescriptor method) {

@@ -1,6 +1,7 @@
 package io.heddle.northbound.command;
 
 import com.google.protobuf.Message;
+import io.heddle.northbound.rowfile.FileChange;
 import io.heddle.northbound.rowfile.RowFile;
 import io.heddle.northbound.view.PlanView;
 import io.heddle.northbound.view.ReceiptView;
@@ -20,7 +21,6 @@ import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
 /**
  * The commands of {@code heddlectl} and of the console that change rows or plan a change.
@@ -62,42 +62,49 @@ public record ChangeCommands(
   /**
    * @param within seconds after which the commit is rolled back unless it is confirmed
    */
-  public Receipt apply(RowFile rows, Optional<Integer> within) throws Exception {
-    return commit(rows, within, view -> view.applied(rows.transaction(), controller::difference));
+  public Receipt apply(FileChange file, Optional<Integer> within) throws Exception {
+    return switch (file) {
+      case FileChange.Plain(var rows) -> commit(rows, within, ReceiptView::written);
+      case FileChange.Declared(var change) -> change(change, within);
+    };
+  }
+
+  private Receipt change(ResourceChange change, Optional<Integer> within) {
+    var result =
+        controller.changeResources(
+            kept(change).toBuilder().setConfirmWithinSeconds(within.orElse(0)).build());
+    print(
+        result.getReceipt(), () -> new ReceiptView(result.getReceipt(), terminal).declared(result));
+    return result.getReceipt();
   }
 
   /**
    * @param save the file for a later {@link #apply} of exactly this plan
+   * @param withRows whether a plan of resources also lists their rows
    */
-  public PlanView plan(RowFile rows, Optional<Path> save) {
+  public PlanView plan(FileChange file, Optional<Path> save, boolean withRows) {
+    Optional<Consumer<Transaction>> saver =
+        save.map(path -> saved -> CommandFiles.write(path, RowJson.file(saved)));
     return shown(
-        controller.plan(
-            kept(rows), save.map(file -> saved -> CommandFiles.write(file, RowJson.file(saved)))));
+        switch (file) {
+          case FileChange.Plain(var rows) -> controller.plan(kept(rows), saver);
+          case FileChange.Declared(var change) -> {
+            var plan =
+                controller.planResources(
+                    kept(change).toBuilder().setSavePlan(save.isPresent()).build());
+            if (save.isPresent() && !plan.hasSaved()) {
+              throw CommandFailure.refused(
+                  "this member cannot save the plan; finish the upgrade first");
+            }
+            saver.ifPresent(own -> own.accept(plan.getSaved()));
+            yield plan.toBuilder().clearSaved().build();
+          }
+        },
+        withRows);
   }
 
-  /**
-   * @param within as for {@link #apply}
-   */
-  public Receipt change(ResourceChange change, Optional<Integer> within) {
-    var result =
-        controller.changeResources(
-            kept(change).toBuilder().setConfirmWithinSeconds(within.orElse(0)).build());
-    var notes =
-        result.getNotesList().stream()
-            .map(note -> terminal.safe(note) + "\n")
-            .collect(Collectors.joining());
-    print(
-        result.getReceipt(),
-        () -> new ReceiptView(result.getReceipt(), terminal).written() + notes);
-    return result.getReceipt();
-  }
-
-  public PlanView planChange(ResourceChange change) {
-    return shown(controller.planResources(kept(change)));
-  }
-
-  private PlanView shown(ChangePlan plan) {
-    var view = new PlanView(plan);
+  private PlanView shown(ChangePlan plan, boolean withRows) {
+    var view = new PlanView(plan, withRows);
     print(plan, () -> view.text(terminal));
     return view;
   }
@@ -112,7 +119,8 @@ public record ChangeCommands(
   }
 
   public PlanView planRollback(OptionalLong commit) {
-    return plan(undoing(commit.orElseGet(this::latest)), Optional.empty());
+    return plan(
+        new FileChange.Plain(undoing(commit.orElseGet(this::latest))), Optional.empty(), true);
   }
 
   /**
@@ -136,7 +144,7 @@ public record ChangeCommands(
   }
 
   public PlanView planRestore(BackupFile backup) {
-    return shown(controller.planRestore(backup.rows().toByteArray()));
+    return shown(controller.planRestore(backup.rows().toByteArray()), true);
   }
 
   private Receipt commit(

@@ -59,6 +59,13 @@ public final class CommandFailure extends IllegalArgumentException {
     return new CommandFailure(Reason.OTHER, reasons);
   }
 
+  /** Reports several failures at once, with the reason of the first. */
+  public static CommandFailure all(List<CommandFailure> failures) {
+    return new CommandFailure(
+        failures.getFirst().reason,
+        failures.stream().flatMap(one -> one.lines.stream()).distinct().toList());
+  }
+
   static CommandFailure invalid(List<String> faults) {
     return new CommandFailure(Reason.INVALID, faults);
   }

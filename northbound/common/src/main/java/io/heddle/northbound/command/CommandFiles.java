@@ -1,10 +1,10 @@
 package io.heddle.northbound.command;
 
+import io.heddle.northbound.rowfile.FileChange;
 import io.heddle.northbound.rowfile.PrivateFile;
 import io.heddle.northbound.rowfile.ResourceFile;
 import io.heddle.northbound.rowfile.RowFile;
 import io.heddle.northbound.rowfile.UnusableFile;
-import io.heddle.v1.ResourceChange;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -16,30 +16,14 @@ public final class CommandFiles {
   private CommandFiles() {}
 
   /**
-   * Reads the file of {@code apply} or {@code plan}.
+   * Reads the file or directory of {@code apply}, {@code plan} or {@code declare}.
    *
-   * @param file empty for standard input
-   * @param owner empty for the file's own
+   * @param path empty for standard input
    */
-  public static RowFile rows(Optional<Path> file, boolean prune, Optional<String> owner) {
-    if (owner.isPresent() && !prune) {
-      throw CommandFailure.invalid("--owner needs --prune");
-    }
+  public static FileChange change(
+      Optional<Path> path, ResourceFile.Options options, boolean force) {
     try {
-      var rows =
-          file.isEmpty() ? RowFile.read("standard input", System.in) : RowFile.read(file.get());
-      return prune ? rows.pruning(owner) : rows;
-    } catch (RowFile.MalformedException e) {
-      throw CommandFailure.invalid(e.faults());
-    }
-  }
-
-  /**
-   * @param file empty for standard input
-   */
-  public static ResourceChange resources(Optional<Path> file, ResourceFile.Options options) {
-    try {
-      return ResourceFile.read(file, options);
+      return FileChange.read(path, options).forcing(force);
     } catch (RowFile.MalformedException e) {
       throw CommandFailure.invalid(e.faults());
     }

@@ -3,7 +3,6 @@ package io.heddle.northbound.command;
 import io.heddle.model.schema.Row;
 import io.heddle.northbound.rowfile.RowFile;
 import io.heddle.v1.ChangePlan;
-import io.heddle.v1.Difference;
 import io.heddle.v1.HistoryEntry;
 import io.heddle.v1.Receipt;
 import io.heddle.v1.ResourceChange;
@@ -35,9 +34,6 @@ public interface Controller {
 
   /** Returns the newest commit of the history, if it has one. */
   Optional<HistoryEntry> newest();
-
-  /** Returns the changes of a commit, if the history has it. */
-  Optional<Difference> difference(long revision);
 
   /** Returns the rows of kind UnconfirmedCommit. */
   Stream<Row> unconfirmed();

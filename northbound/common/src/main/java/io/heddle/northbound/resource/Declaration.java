@@ -1,27 +1,17 @@
 package io.heddle.northbound.resource;
 
-import io.heddle.model.state.Configuration;
 import com.google.protobuf.Message;
-import io.heddle.model.apply.StateMachine;
 import io.heddle.model.change.ForeignRows;
-import io.heddle.model.schema.Column;
-import io.heddle.model.schema.Kind;
-import io.heddle.model.schema.Row;
-import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Change;
-import io.heddle.model.state.Outcome;
-import io.heddle.model.store.Edit;
 import io.heddle.northbound.command.CommandFailure;
 import io.heddle.northbound.command.CommandFailure.Reason;
 import io.heddle.northbound.resource.draft.Draft;
 import io.heddle.northbound.resource.draft.Phase;
 import io.heddle.northbound.resource.draft.WholeChange;
-import io.heddle.northbound.resource.network.UplinkBarrier;
 import io.heddle.northbound.resource.rule.Openings;
 import io.heddle.northbound.resource.stored.Rows;
 import io.heddle.northbound.resource.stored.Stored;
 import io.heddle.northbound.resource.value.Claims;
-import io.heddle.v1.Operation;
 import io.heddle.v1.ResourceChange;
 import io.heddle.v1.ResourceChange.Action;
 import java.util.ArrayDeque;
@@ -48,22 +38,13 @@ final class Declaration implements WholeChange {
   private final Request request;
   private final Rows base;
   private final Rows rows;
-  private final Supplier<UUID> uuids;
   private final Claims claims = new Claims();
   private final Map<List<?>, Object> once = new HashMap<>();
   private final Set<String> followed = new HashSet<>();
   private final Set<String> notes = new LinkedHashSet<>();
   private final TreeMap<Phase, Deque<Step>> steps = new TreeMap<>();
 
-  /** The operations of the running step. */
-  private final List<Operation> pending = new ArrayList<>();
-
-  private final Map<UUID, Kind> touched = new LinkedHashMap<>();
-
-  private final Set<String> created = new HashSet<>();
-
-  /** With the store's cascades. */
-  private final List<Change> changes = new ArrayList<>();
+  private final Edits edits;
 
   /** For the rows and checks that belong to no single resource. */
   private final Draft shared;
@@ -71,18 +52,24 @@ final class Declaration implements WholeChange {
   private final ImpliedRows implied;
   private final List<Change> earlier = new ArrayList<>();
 
+  private final Mistakes mistakes = new Mistakes();
+
+  /** The resources that the change writes, removes or follows. */
+  private final Map<Draft, Resources.Typed<?>> resources = new LinkedHashMap<>();
+
   private record Step(Draft draft, Runnable work) {}
 
   Declaration(Request request, Rows base, Supplier<UUID> uuids) {
     this.request = request;
     this.base = base;
     this.rows = base.copy();
-    this.uuids = uuids;
+    this.edits = new Edits(base, rows, uuids);
     this.shared =
         new Draft(this, "", new Draft.Rights("", "", false, false, true, Optional.empty()));
     this.implied = new ImpliedRows(shared);
     request.removed().forEach(entry -> remove(entry, entry.resource()));
     request.written().forEach(entry -> write(entry, entry.resource()));
+    shared.later(Phase.ROWS, new RawRows(this, mistakes)::write);
   }
 
   @Override
@@ -101,14 +88,18 @@ final class Declaration implements WholeChange {
 
   @Override
   public void implyNetwork(String network) {
-    implied.addNetwork(network); }
+    implied.addNetwork(network);
+  }
 
- @Override public void implyPorts(String network) { implied.addPorts(network); }
+  @Override
+  public void implyPorts(String network) {
+    implied.addPorts(network);
+  }
 
   private <R extends Message> void remove(Request.Entry entry, Resources.Typed<R> resource) {
     var former = resource.owner(base);
     var rights = new Draft.Rights(entry.owner(), former, false, false, false, Optional.empty());
-    var draft = new Draft(this, entry.label(), rights);
+    var draft = draft(resource, entry.label(), rights);
     draft.later(
         Phase.REMOVAL,
         () -> {
@@ -135,8 +126,9 @@ final class Declaration implements WholeChange {
     boolean rebuilds =
         entry.replaces() || (!owner.isEmpty() && (owner.equals(former) || takesOver));
     var rights =
-        new Draft.Rights(owner, former, request.change().getPrune(), rebuilds, false, frozen);
-    var draft = new Draft(this, entry.label(), rights);
+        new Draft.Rights(
+            owner, former, request.prunedOwners().contains(owner), rebuilds, false, frozen);
+    var draft = draft(resource, entry.label(), rights);
     kind.claim(wanted, base, claims);
     draft.later(
         kind.phase(),
@@ -168,7 +160,7 @@ final class Declaration implements WholeChange {
         new Draft.Rights("", former, false, own && from.rebuilds(), true, Optional.empty());
     var label =
         (cause.label().isEmpty() ? "" : cause.label() + ": ") + "it affects " + resource.subject();
-    var draft = new Draft(this, label, rights);
+    var draft = draft(resource, label, rights);
     draft.later(
         resource.kind().phase(),
         () -> {
@@ -183,6 +175,12 @@ final class Declaration implements WholeChange {
     if (!former.isEmpty() && !former.equals(owner) && !request.change().getTakeOver()) {
       throw owned(subject, former);
     }
+  }
+
+  private Draft draft(Resources.Typed<?> resource, String label, Draft.Rights rights) {
+    var draft = new Draft(this, label, rights);
+    resources.put(draft, resource);
+    return draft;
   }
 
   private static CommandFailure owned(String subject, String owner) {
@@ -201,18 +199,26 @@ final class Declaration implements WholeChange {
   void run() {
     shared.later(
         Phase.IMPLIED,
-        () -> implied.write(Stream.concat(earlier.stream(), changes.stream()).toList()));
+        () -> implied.write(Stream.concat(earlier.stream(), edits.changes().stream()).toList()));
     runSteps();
     rows.forget();
     boolean force = request.change().getForce();
     if (!force) {
-      Openings.check(changes, shared);
+      Openings.check(edits.changes(), shared);
     }
-    notes.addAll(OtherClients.check(changes, base.unrecorded(), rows.snapshot(), force));
+    var owners = Request.owners(request.change());
+    notes.addAll(
+        OtherClients.check(
+            edits.changes(),
+            base.unrecorded(),
+            rows.snapshot(),
+            row -> edits.isRaw(row.uuid()) || owners.contains(OtherClients.owner(row)),
+            force));
   }
 
   private void runSteps() {
     var previous = Phase.REMOVAL;
+    var failed = new HashSet<Draft>();
     while (!steps.isEmpty()) {
       var first = steps.firstEntry();
       var step = first.getValue().remove();
@@ -222,97 +228,47 @@ final class Declaration implements WholeChange {
       if (first.getKey() != previous) {
         rows.forget();
         previous = first.getKey();
+        if (previous.compareTo(Phase.ROWS) >= 0) {
+          // From here on, steps need the rows of all resources.
+          mistakes.report();
+        }
       }
-      try {
-        step.work.run();
-        flush();
-      } catch (CommandFailure failure) {
-        throw failure.at(step.draft.label());
+      if (!failed.contains(step.draft) && !succeeds(step)) {
+        failed.add(step.draft);
       }
     }
+    mistakes.report();
   }
 
-  private void flush() {
-    if (!pending.isEmpty()) {
-      var result = StateMachine.preview(rows.snapshot(), Edit.transaction(pending));
-      if (result.outcome() instanceof Outcome.Refused refused) {
-        throw CommandFailure.refused(refused.violations().get(0).toString());
+  private boolean succeeds(Step step) {
+    try {
+      step.work.run();
+      edits.flush();
+      return true;
+    } catch (CommandFailure failure) {
+      edits.discard();
+      var placed = failure.at(step.draft.label());
+      if (!step.draft.rights().follows()) {
+        mistakes.add(placed, resources.get(step.draft));
+      } else if (!mistakes.any()) {
+        mistakes.add(placed);
       }
-      pending.clear();
-      changes.addAll(result.changes());
-      rows.advance(result.snapshot(), result.changes());
+      return false;
     }
   }
 
-  @Override
-  public String put(Stored<?> old, Message row) {
-    var uuid = old.exists() ? UUID.fromString(old.uuid()) : uuids.get();
-    touched.put(uuid, Schema.rows().kind(row));
-    if (!old.exists()) {
-      created.add(uuid.toString());
-    }
-    difference(uuid, Optional.<Message>of(old.row()).filter(any -> old.exists()), row)
-        .ifPresent(pending::add);
-    return uuid.toString();
+  Map<Draft, Resources.Typed<?>> resources() {
+    return resources;
   }
 
-  @Override
-  public void delete(Stored<?> old) {
-    var uuid = UUID.fromString(old.uuid());
-    touched.put(uuid, Schema.rows().kind(old.row()));
-    pending.add(Edit.delete(old.row().getClass(), uuid));
-  }
-
-  /** One operation for each row that differs in the end. Cascades are left to the store. */
-  List<Operation> operations() {
-    var operations = new ArrayList<Operation>();
-    touched.forEach(
-        (uuid, kind) -> {
-          var before = base.snapshot().row(kind, uuid).map(Row::value);
-          var after = rows.snapshot().row(kind, uuid).map(Row::value);
-          if (after.isPresent()) {
-            difference(uuid, before, after.get()).ifPresent(operations::add);
-          } else if (before.isPresent()) {
-            operations.add(Edit.delete(kind.type(), uuid));
-          }
-        });
-    return operations;
-  }
-
-  private static Optional<Operation> difference(UUID uuid, Optional<Message> before, Message row) {
-    var kind = Schema.rows().kind(row);
-    var written = row.toBuilder();
-    kind.columns().stream()
-        .filter(column -> isDerived(kind, column))
-        .forEach(column -> written.clearField(column.field()));
-    if (before.isEmpty()) {
-      return Optional.of(Edit.put(uuid, written.build()));
-    }
-    var fields =
-        kind.columns().stream()
-            .filter(column -> !Configuration.same(column, before.get(), row) && !isDerived(kind, column))
-            .map(Column::name)
-            .toArray(String[]::new);
-    return fields.length == 0
-        ? Optional.empty()
-        : Optional.of(Edit.update(uuid, written.build(), fields));
-  }
-
-  /** The store gives out keys again, because other commits may take those of the copy. */
-  static boolean isDerived(Kind kind, Column column) {
-    return column.allocated().isPresent() || kind.unwritten().contains(column);
-  }
-
-  @Override
-  public boolean creates(String uuid) {
-    return created.contains(uuid);
-  }
-
-  /** The existing rows that the change writes or deletes. */
- Stream<Row> touchedRows() { return touched.entrySet().stream().flatMap(one -> base.snapshot().row(one.getValue(), one.getKey()).stream()); }
-
- boolean touches(UUID row) {
-    return touched.containsKey(row);
+  /**
+   * The rules and floating IPs whose rows have changed, although the request does not name them.
+   */
+  Stream<Resources.Typed<?>> dependents() {
+    return ForeignRows.changedBy(edits.changes(), base.snapshot())
+        .filter(row -> !edits.isRaw(row.uuid()))
+        .flatMap(row -> Resources.dependent(row.value()).stream())
+        .filter(resource -> !request.names(resource.subject()));
   }
 
   Request request() {
@@ -370,15 +326,35 @@ final class Declaration implements WholeChange {
         request.removed().stream()
             .filter(any -> request.change().getAction() == Action.DECLARE)
             .<Resources.Typed<?>>map(Request.Entry::resource);
-    var dependents =
-        ForeignRows.changedBy(changes, base.snapshot())
-            .flatMap(row -> Resources.dependent(row.value()).stream())
-            .filter(resource -> !request.names(resource.subject()));
+    var deleted =
+        edits
+            .rawChanges()
+            .filter(change -> change.after().isEmpty())
+            .map(change -> "removes " + ForeignRows.called(change.before().orElseThrow()));
     var removals =
-        Stream.concat(named, dependents)
+        Stream.concat(named, dependents())
             .filter(resource -> !resource.exists(rows.unrecorded()))
             .map(resource -> "removes " + resource.subject())
             .distinct();
-    return Stream.concat(removals, notes.stream()).toList();
+    return Stream.of(removals, deleted, notes.stream()).flatMap(lines -> lines).toList();
+  }
+
+  @Override
+  public String put(Stored<?> old, Message row) {
+    return edits.put(old, row);
+  }
+
+  @Override
+  public void delete(Stored<?> old) {
+    edits.delete(old);
+  }
+
+  @Override
+  public boolean creates(String uuid) {
+    return edits.creates(uuid);
+  }
+
+  Edits edits() {
+    return edits;
   }
 }

@@ -1,23 +1,23 @@
 package io.heddle.northbound.resource;
 
-import io.heddle.northbound.resource.network.DnsNames;
-import io.heddle.northbound.resource.network.Peerings;
-import io.heddle.northbound.resource.stored.Port;
-import io.heddle.northbound.resource.port.PortRows;
-import io.heddle.northbound.resource.stored.Stored;
 import com.google.protobuf.Message;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Change;
 import io.heddle.northbound.resource.draft.Draft;
 import io.heddle.northbound.resource.draft.Phase;
+import io.heddle.northbound.resource.network.DnsNames;
+import io.heddle.northbound.resource.network.Peerings;
 import io.heddle.northbound.resource.network.UplinkBarrier;
+import io.heddle.northbound.resource.port.PortRows;
 import io.heddle.northbound.resource.rule.DefaultDeny;
 import io.heddle.northbound.resource.rule.Groups;
 import io.heddle.northbound.resource.rule.NameAcls;
 import io.heddle.northbound.resource.rule.Rules;
 import io.heddle.northbound.resource.stored.Implied;
 import io.heddle.northbound.resource.stored.Mark;
+import io.heddle.northbound.resource.stored.Port;
 import io.heddle.northbound.resource.stored.Rows;
+import io.heddle.northbound.resource.stored.Stored;
 import io.heddle.northbound.resource.topology.ReleasedAddresses;
 import io.heddle.v1.Acl;
 import io.heddle.v1.LoadBalancer;
@@ -47,10 +47,10 @@ final class ImpliedRows {
 
   private final Set<String> networks = new TreeSet<>();
 
- /** The networks whose {@link PortRows} may have changed. */
- private final Set<String> portsOf = new TreeSet<>();
+  /** The networks whose {@link PortRows} may have changed. */
+  private final Set<String> portsOf = new TreeSet<>();
 
- ImpliedRows(Draft draft) {
+  ImpliedRows(Draft draft) {
     this.draft = draft;
     this.rows = draft.rows();
   }
@@ -94,11 +94,16 @@ final class ImpliedRows {
     rules.add(name);
   }
 
-  void addNetwork(String name) { networks.add(name); addPorts(name); }
+  void addNetwork(String name) {
+    networks.add(name);
+    addPorts(name);
+  }
 
- void addPorts(String network) { portsOf.add(network); }
+  void addPorts(String network) {
+    portsOf.add(network);
+  }
 
- void write(List<Change> changes) {
+  void write(List<Change> changes) {
     if (!Implied.areWritten(rows)) {
       return;
     }
@@ -113,12 +118,12 @@ final class ImpliedRows {
     }
     targets.forEach(target -> later(() -> target.write(draft)));
     later(addresses::deleteUnusedSets);
- portsOf.forEach(network -> later(() -> PortRows.write(network, draft)));
- if (!networks.isEmpty()) {
-   networks.forEach(network -> later(() -> UplinkBarrier.write(network, draft)));
-   new Peerings(draft).write(networks);
-   draft.later(Phase.NAMES, () -> DnsNames.publish(networks, draft));
- }
+    portsOf.forEach(network -> later(() -> PortRows.write(network, draft)));
+    if (!networks.isEmpty()) {
+      networks.forEach(network -> later(() -> UplinkBarrier.write(network, draft)));
+      new Peerings(draft).write(networks);
+      draft.later(Phase.NAMES, () -> DnsNames.publish(networks, draft));
+    }
     later(() -> ReleasedAddresses.record(changes, draft));
   }
 
@@ -143,8 +148,10 @@ final class ImpliedRows {
         }
         case LogicalSwitchPort port when !Mark.PORT.in(port).isEmpty() -> {
           addGroups(port);
- if (PortRows.dependOn(new Port(new Stored<>("", port)), rows)) { addPorts(Mark.NETWORK.in(port)); }
- // A change may add thousands of ports, and only a lost one can have rules already.
+          if (PortRows.dependOn(new Port(new Stored<>("", port)), rows)) {
+            addPorts(Mark.NETWORK.in(port));
+          }
+          // A change may add thousands of ports, and only a lost one can have rules already.
           Rules.about(Mark.PORT.in(port), change.before().isEmpty() ? rows.unrecorded() : rows)
               .forEach(rules::add);
         }

@@ -1,8 +1,10 @@
 package io.heddle.northbound.resource;
 
+import com.google.protobuf.Message;
 import io.heddle.model.change.ForeignRows;
 import io.heddle.model.schema.ExternalIds;
 import io.heddle.model.schema.Row;
+import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
 import io.heddle.northbound.resource.draft.Dependents;
@@ -16,6 +18,7 @@ import io.heddle.v1.Difference;
 import io.heddle.v1.HaChassis;
 import io.heddle.v1.HaChassisGroup;
 import io.heddle.v1.LogicalRouterPort;
+import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.StaticRoute;
 import java.util.Collection;
@@ -23,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -33,17 +37,17 @@ final class OtherClients {
   private OtherClients() {}
 
   /** The rows that refer to those of an owner or to its routers. They survive pruning. */
-  static Difference staying(Rows rows, String owner) {
+  static Difference staying(Rows rows, List<String> owners) {
     Set<String> routers =
         rows.snapshot()
             .values(LogicalRouterPort.class)
-            .filter(port -> owner.equals(port.getExternalIdsMap().get(ExternalIds.OWNER)))
+            .filter(port -> owners.contains(port.getExternalIdsOrDefault(ExternalIds.OWNER, "")))
             .map(LogicalRouterPort::getLogicalRouter)
             .collect(Collectors.toSet());
     return ForeignRows.of(
         rows.snapshot(),
-        row -> owner(row).equals(owner) || routers.contains(row.uuid().toString()),
-        row -> !owner(row).equals(owner) && !isShared(row, rows));
+        row -> owners.contains(owner(row)) || routers.contains(row.uuid().toString()),
+        row -> !owners.contains(owner(row)) && !isShared(row, rows));
   }
 
   /**
@@ -51,12 +55,13 @@ final class OtherClients {
    * deletes or edits.
    *
    * @param changes may have a row several times
+   * @param own the rows of the request itself
    */
   static List<String> check(
-      Collection<Change> changes, Rows before, Snapshot after, boolean force) {
+      Collection<Change> changes, Rows before, Snapshot after, Predicate<Row> own, boolean force) {
     var affected =
         ForeignRows.changedBy(changes, before.snapshot())
-            .filter(row -> !isMarked(row) && !isShared(row, before))
+            .filter(row -> !own.test(row) && !belongsToResource(row, before))
             .collect(Collectors.partitioningBy(row -> after.row(row.kind(), row.uuid()).isEmpty()));
     Dependents.refuse(
         "the change would delete rows of other clients",
@@ -93,13 +98,27 @@ final class OtherClients {
             && !ids.containsKey(Mark.NETWORK.key()));
   }
 
-  private static boolean isMarked(Row row) {
-    var ids = ids(row);
-    return Stream.of(Mark.values()).anyMatch(mark -> ids.containsKey(mark.key()))
-        || (row.value() instanceof LogicalSwitchPort port && Networks.isLink(port));
+  static boolean belongsToResource(Row row, Rows rows) {
+    return hasMark(row.value())
+        || isShared(row, rows)
+        || (row.value() instanceof LogicalSwitchPort port && isLink(port, rows));
   }
 
-  private static String owner(Row row) {
+  /** The switch of a deleted network loses its mark together with this port. */
+  private static boolean isLink(LogicalSwitchPort port, Rows rows) {
+    return Networks.isLink(port)
+        && rows.snapshot()
+            .get(LogicalSwitch.class, UUID.fromString(port.getLogicalSwitch()))
+            .filter(OtherClients::hasMark)
+            .isPresent();
+  }
+
+  static boolean hasMark(Message row) {
+    return ExternalIds.existIn(Schema.rows().kind(row))
+        && Stream.of(Mark.values()).anyMatch(mark -> ExternalIds.of(row).containsKey(mark.key()));
+  }
+
+  static String owner(Row row) {
     return ids(row).getOrDefault(ExternalIds.OWNER, "");
   }
 

@@ -9,6 +9,7 @@ import io.heddle.northbound.resource.network.Networks;
 import io.heddle.northbound.resource.rule.Rules;
 import io.heddle.northbound.resource.stored.Rows;
 import io.heddle.northbound.resource.value.Fields;
+import io.heddle.v1.GuardResource;
 import io.heddle.v1.NetworkResource;
 import io.heddle.v1.PortResource;
 import io.heddle.v1.Resource;
@@ -21,6 +22,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /** The resources that a change writes and removes: each once, and in the order of the work. */
@@ -29,6 +32,10 @@ final class Request {
   private final Rows base;
   private final Map<String, Entry> written = new LinkedHashMap<>();
   private final Map<String, Entry> removed = new LinkedHashMap<>();
+
+  private final List<RawRows.Entry> rows = new ArrayList<>();
+  private final Set<String> prunedGuards = new TreeSet<>();
+  private final Mistakes mistakes = new Mistakes();
 
   /** The names of the pruned ports that are up. */
   private final List<String> pruned = new ArrayList<>();
@@ -50,7 +57,8 @@ final class Request {
       read("resources", FloatingIps.withVersions(change.getResourcesList(), base), this::write);
     }
     read("absent", change.getAbsentList(), one -> remove(one, false));
-    if (change.getPrune()) {
+    mistakes.report();
+    if (!prunedOwners().isEmpty() && !RawRows.copyResources(rows)) {
       Resources.kinds().flatMap(kind -> kind.remains(base)).forEach(this::prune);
     }
     Dependents.refuse(
@@ -71,11 +79,13 @@ final class Request {
       throw CommandFailure.invalid(
           "one change has at most " + ResourceCommit.RESOURCES + " resources; divide it");
     }
-    if (change.getPrune() && change.getOwner().isEmpty()) {
+    if (prunedOwners().contains("")) {
       throw CommandFailure.invalid("prune needs an owner");
     }
     if (change.getAction() != Action.DECLARE
-        && (!change.getOwner().isEmpty() || change.getAbsentCount() > 0)) {
+        && (!change.getOwner().isEmpty()
+            || change.getAbsentCount() > 0
+            || change.getPrunedOwnersCount() > 0)) {
       throw CommandFailure.invalid("owner, prune and absent need the action DECLARE");
     }
   }
@@ -86,11 +96,15 @@ final class Request {
       var one = resources.get(i);
       var label = Fields.given(one.getSource()).orElse(alone ? "" : field + "[" + i + "]");
       try {
+        if (one.hasRow() && change.getAction() == Action.DECLARE) {
+          rows.add(new RawRows.Entry(one.getRow(), label, owner(one), field.equals("absent")));
+          continue;
+        }
         var typed = Resources.typed(one);
         label = label.isEmpty() ? "" : label + " (" + typed.called() + ")";
         reader.accept(new Entry(typed, label, owner(one), false));
       } catch (CommandFailure failure) {
-        throw failure.at(label);
+        mistakes.add(failure.at(label));
       }
     }
   }
@@ -110,7 +124,7 @@ final class Request {
 
   private void write(Entry entry) {
     if (change.getAction() == Action.DECLARE
-        && !change.getPrune()
+        && !prunedOwners().contains(entry.owner)
         && entry.resource.wanted() instanceof RuleResource rule
         && rule.getName().isEmpty()) {
       throw CommandFailure.invalid(
@@ -164,14 +178,33 @@ final class Request {
 
   private void prune(Resources.Typed<?> present) {
     var subject = present.subject();
-    if (!writes(subject) && present.owner(base.unrecorded()).equals(change.getOwner())) {
-      var entry = new Entry(present, "pruning " + subject, change.getOwner(), false);
-      if (removed.putIfAbsent(subject, entry) == null
-          && present.wanted() instanceof PortResource port
-          && port.getUp()) {
+    var owner = names(subject) ? "" : present.owner(base.unrecorded());
+    if (prunedOwners().contains(owner)) {
+      removed.put(subject, new Entry(present, "pruning " + subject, owner, false));
+      if (present.wanted() instanceof PortResource port && port.getUp()) {
         pruned.add(port.getName());
+      } else if (present.wanted() instanceof GuardResource guard) {
+        prunedGuards.add(guard.getName());
       }
     }
+  }
+
+  List<String> prunedOwners() {
+    return change.getPrune() ? List.of(change.getOwner()) : change.getPrunedOwnersList();
+  }
+
+  /** The guards that pruning removes. They still check the change. */
+  Set<String> prunedGuards() {
+    return prunedGuards;
+  }
+
+  List<RawRows.Entry> rows() {
+    return rows;
+  }
+
+  /** The owners whose files the change comes from. */
+  static List<String> owners(ResourceChange change) {
+    return change.getOwner().isEmpty() ? change.getPrunedOwnersList() : List.of(change.getOwner());
   }
 
   ResourceChange change() {

@@ -1,30 +1,33 @@
 package io.heddle.northbound.resource;
 
-import io.heddle.v1.Dns;
-import io.heddle.model.store.Edit;
-import io.heddle.northbound.resource.stored.Implied;
-import io.heddle.v1.LogicalSwitchPort;
-import io.heddle.model.schema.Row;
+import com.google.common.collect.Maps;
 import io.heddle.model.schema.ModelLimits;
+import io.heddle.model.schema.Row;
 import io.heddle.model.schema.SelectedRows;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
+import io.heddle.model.store.Edit;
 import io.heddle.northbound.command.CommandFailure;
 import io.heddle.northbound.resource.rule.AddedAccess;
+import io.heddle.northbound.resource.stored.Implied;
 import io.heddle.northbound.resource.stored.Mark;
 import io.heddle.northbound.resource.stored.Rows;
-import io.heddle.northbound.resource.value.Fields;
 import io.heddle.v1.ChangePlan;
+import io.heddle.v1.Dns;
+import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Precondition;
 import io.heddle.v1.Receipt;
 import io.heddle.v1.ResourceChange;
 import io.heddle.v1.ResourceResult;
+import io.heddle.v1.RowDifference;
 import io.heddle.v1.Transaction;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * The transaction for a change of resources. Its preconditions name only the rows and addresses
@@ -32,8 +35,15 @@ import java.util.function.Supplier;
  *
  * @param result without the receipt
  * @param after the rows with the change
+ * @param differences the resources, and the request's own rows, that differ
+ * @param basis the last revision that changed the configuration before it
  */
-public record ResourceCommit(Transaction transaction, ResourceResult result, Snapshot after) {
+public record ResourceCommit(
+    Transaction transaction,
+    ResourceResult result,
+    Snapshot after,
+    List<RowDifference> differences,
+    long basis) {
   /** Maximum number of attempts while other clients change the same rows. */
   public static final int ATTEMPTS = 50;
 
@@ -79,10 +89,20 @@ public record ResourceCommit(Transaction transaction, ResourceResult result, Sna
     var rows = new Rows(base);
     var declaration = new Declaration(new Request(change, rows), rows, uuids);
     declaration.run();
+    var transaction = transaction(declaration);
+    var after = declaration.rows().snapshot();
+    var differences =
+        transaction.getOperationsCount() == 0
+            ? List.<RowDifference>of()
+            : ResourceDifferences.of(declaration);
+    var result =
+        result(change, after)
+            .addAllNotes(declaration.notes())
+            .setDifference(
+                ResourceDifferences.listed(
+                    differences.stream().map(ResourceDifferences::withoutValues).toList()));
     return new ResourceCommit(
-        transaction(declaration),
-        result(change, declaration.rows().snapshot()).addAllNotes(declaration.notes()).build(),
-        declaration.rows().snapshot());
+        transaction, result.build(), after, differences, base.history.newest());
   }
 
   static Transaction transaction(Declaration declaration) {
@@ -92,7 +112,8 @@ public record ResourceCommit(Transaction transaction, ResourceResult result, Sna
             .setRequestId(change.getRequestId())
             .setConfirmWithinSeconds(change.getConfirmWithinSeconds())
             .setKeepObserved(change.getKeepObserved())
-            .addAllOperations(declaration.operations());
+            .addAllPrunedGuards(declaration.request().prunedGuards())
+            .addAllOperations(declaration.edits().operations());
     int operations = transaction.getOperationsCount();
     int most = ModelLimits.OPERATIONS_PER_LARGE_TRANSACTION;
     if (operations > most) {
@@ -113,22 +134,44 @@ public record ResourceCommit(Transaction transaction, ResourceResult result, Sna
   public Transaction planned() {
     return Transaction.newBuilder()
         .addAllOperations(transaction.getOperationsList())
+        .addAllPrunedGuards(transaction.getPrunedGuardsList())
         .setLarge(transaction.getLarge())
         .setKeepObserved(transaction.getKeepObserved())
         .build();
   }
 
-  /** Adds the owner, the notes and the rows of other clients to the plan of {@link #planned}. */
+  /**
+   * Adds the resources, the notes and the rows of other clients to the plan of {@link #planned}.
+   */
   public ChangePlan explained(ChangePlan plan, ResourceChange change) {
-    var owner = change.getOwner();
-    var explained = plan.toBuilder().setOwner(owner).addAllNotes(result.getNotesList());
-    Fields.given(owner)
-        .map(own -> OtherClients.staying(new Rows(after).unrecorded(), own))
-        .filter(foreign -> foreign.getAdded() > 0)
-        .ifPresent(explained::setForeignRows);
-    Fields.given(owner)
-        .map(own -> AddedAccess.of(new Rows(after).unrecorded(), own))
-        .ifPresent(explained::addAllAddedAccess);
+    var owners = Request.owners(change);
+    var rows = new Rows(after).unrecorded();
+    var explained =
+        plan.toBuilder().setOwner(String.join(", ", owners)).addAllNotes(result.getNotesList());
+    if (!owners.isEmpty()) {
+      Optional.of(OtherClients.staying(rows, owners))
+          .filter(foreign -> foreign.getAdded() > 0)
+          .ifPresent(explained::setForeignRows);
+      owners.stream()
+          .flatMap(owner -> AddedAccess.of(rows, owner).stream())
+          .distinct()
+          .forEach(explained::addAddedAccess);
+    }
+    if (differences.stream().anyMatch(one -> one.getUuid().isEmpty())) {
+      var withFields =
+          Maps.uniqueIndex(
+              plan.getDifference().getRowsList(), row -> row.getKind() + row.getUuid());
+      explained.setResources(
+          ResourceDifferences.listed(
+              differences.stream()
+                  .map(one -> withFields.getOrDefault(one.getKind() + one.getUuid(), one))
+                  .toList()));
+    }
+    if (change.getSavePlan()) {
+      explained.setSaved(
+          planned().toBuilder()
+              .addPreconditions(Precondition.newBuilder().setConfigurationRevision(basis)));
+    }
     return explained.build();
   }
 
@@ -136,8 +179,8 @@ public record ResourceCommit(Transaction transaction, ResourceResult result, Sna
     var result = ResourceResult.newBuilder();
     var rows = new Rows(after).unrecorded();
     if (!Request.deletes(change)) {
-      change
-          .getResourcesList()
+      change.getResourcesList().stream()
+          .filter(one -> !one.hasRow())
           .forEach(one -> Resources.typed(one).find(rows).ifPresent(result::addResources));
     }
     return result;
@@ -150,8 +193,12 @@ public record ResourceCommit(Transaction transaction, ResourceResult result, Sna
         declaration.base().read().stream()
             .filter(some -> !declaration.creates(some.getValue()))
             .toList();
-    var unselected = declaration.touchedRows().filter(ResourceCommit::hasNoIndex).toList();
- if (read.size() + unselected.size() > ModelLimits.PRECONDITIONS_PER_LARGE_TRANSACTION) {
+    var unselected =
+        Stream.concat(
+                declaration.edits().touchedRows().filter(ResourceCommit::hasNoIndex),
+                declaration.edits().rawChanges().flatMap(change -> change.before().stream()))
+            .toList();
+    if (read.size() + unselected.size() > ModelLimits.PRECONDITIONS_PER_LARGE_TRANSACTION) {
       return List.of(
           Precondition.newBuilder().setConfigurationRevision(base.history.newest()).build());
     }
@@ -167,16 +214,19 @@ public record ResourceCommit(Transaction transaction, ResourceResult result, Sna
           some.getKind().equals("LogicalSwitch")
               ? !some.getField().endsWith(Mark.UPLINK.key())
               : many && some.getKind().equals("LogicalSwitchPort");
-      if (!counted || rows.stream().anyMatch(row -> declaration.touches(row.uuid()))) {
+      if (!counted || rows.stream().anyMatch(row -> declaration.edits().touches(row.uuid()))) {
         unchanged.setRevision(base.revision());
       }
       preconditions.add(Precondition.newBuilder().setRows(unchanged).build());
     }
-    unselected.forEach(row -> preconditions.add(Edit.unchanged(row.kind().type(), row.uuid(), row.version())));
- return preconditions; }
+    unselected.forEach(
+        row -> preconditions.add(Edit.unchanged(row.kind().type(), row.uuid(), row.version())));
+    return preconditions;
+  }
 
- /** Whether a change finds the row without a selection that a precondition could name. */
- private static boolean hasNoIndex(Row row) {
-   return row.value() instanceof Dns || (row.value() instanceof LogicalSwitchPort port && Implied.has(port));
- }
+  /** Whether a change finds the row without a selection that a precondition could name. */
+  private static boolean hasNoIndex(Row row) {
+    return row.value() instanceof Dns
+        || (row.value() instanceof LogicalSwitchPort port && Implied.has(port));
+  }
 }

@@ -60,7 +60,8 @@ public final class ResourceUpgrade {
     if (before.orElse(null) instanceof LogicalSwitchPort old
         && after.orElse(null) instanceof LogicalSwitchPort now
         && old.getAddressesList().equals(now.getAddressesList())
-        && old.getPortSecurityList().equals(now.getPortSecurityList()) && old.getPortGroupsList().equals(now.getPortGroupsList())) {
+        && old.getPortSecurityList().equals(now.getPortSecurityList())
+        && old.getPortGroupsList().equals(now.getPortGroupsList())) {
       return false;
     }
     return before.filter(ImpliedRows::dependOn).isPresent()

@@ -1,7 +1,5 @@
 package io.heddle.northbound.resource;
 
-import io.heddle.v1.GuardResource;
-import io.heddle.northbound.resource.rule.Guards;
 import com.google.protobuf.Message;
 import io.heddle.model.state.Snapshot;
 import io.heddle.northbound.command.CommandFailure;
@@ -12,6 +10,7 @@ import io.heddle.northbound.resource.network.Networks;
 import io.heddle.northbound.resource.network.Uplinks;
 import io.heddle.northbound.resource.port.Ports;
 import io.heddle.northbound.resource.rule.Groups;
+import io.heddle.northbound.resource.rule.Guards;
 import io.heddle.northbound.resource.rule.Rules;
 import io.heddle.northbound.resource.stored.Mark;
 import io.heddle.northbound.resource.stored.Rows;
@@ -20,6 +19,7 @@ import io.heddle.northbound.resource.value.Fields;
 import io.heddle.v1.Acl;
 import io.heddle.v1.FloatingResource;
 import io.heddle.v1.GroupResource;
+import io.heddle.v1.GuardResource;
 import io.heddle.v1.Nat;
 import io.heddle.v1.NetworkResource;
 import io.heddle.v1.PortResource;
@@ -123,8 +123,11 @@ public final class Resources {
       return new Typed<>("floating", new FloatingIps(), floating);
     } else if (one instanceof ServiceResource service) {
       return new Typed<>("service", new Services(), service);
-    } else if (one instanceof GuardResource guard) { return new Typed<>("guard", new Guards(), guard); }
- throw CommandFailure.invalid("a resource is one of uplink, network, port, group, rule, floating, service and guard");
+    } else if (one instanceof GuardResource guard) {
+      return new Typed<>("guard", new Guards(), guard);
+    }
+    throw CommandFailure.invalid(
+        "a resource is one of uplink, network, port, group, rule, floating, service and guard");
   }
 
   /** The rule or floating IP of a row. These are removed together with their port or target. */
@@ -141,6 +144,7 @@ public final class Resources {
   /** An empty resource of each kind. */
   static Stream<Typed<?>> kinds() {
     return Resource.getDescriptor().getRealOneofs().get(0).getFields().stream()
+        .filter(field -> field.getNumber() != Resource.ROW_FIELD_NUMBER)
         .map(field -> typed((Message) Resource.getDefaultInstance().getField(field)));
   }
 

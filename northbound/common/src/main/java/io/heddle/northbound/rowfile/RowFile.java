@@ -70,7 +70,10 @@ public record RowFile(List<String> labels, Transaction transaction) {
    * @param file the file's name in messages
    */
   public static RowFile parse(String file, String text) throws MalformedException {
-    var values = values(file, text);
+    return of(file, values(file, text));
+  }
+
+  static RowFile of(String file, List<FileValue> values) throws MalformedException {
     var parsed =
         values.size() == 1 && isTransaction(values.get(0))
             ? transaction(file, (Mapping) values.get(0))
@@ -85,25 +88,7 @@ public record RowFile(List<String> labels, Transaction transaction) {
     return parsed;
   }
 
-  /**
-   * Makes the rows the whole truth for their owner.
-   *
-   * @param given the owner that the user has named
-   * @throws MalformedException if there is no owner
-   */
-  public RowFile pruning(Optional<String> given) throws MalformedException {
-    var owner =
-        given
-            .or(() -> Optional.of(transaction.getOwner()).filter(own -> !own.isEmpty()))
-            .filter(name -> !name.isEmpty())
-            .orElseThrow(
-                () ->
-                    new MalformedException(
-                        "--prune needs --owner NAME, with a name that no other file uses"));
-    return new RowFile(labels, transaction.toBuilder().setOwner(owner).build());
-  }
-
-  private static boolean isTransaction(FileValue value) {
+  static boolean isTransaction(FileValue value) {
     return value instanceof Mapping mapping && mapping.fields().containsKey("operations");
   }
 
@@ -121,10 +106,11 @@ public record RowFile(List<String> labels, Transaction transaction) {
     return new RowFile(labels, transaction.build());
   }
 
-  private static List<FileValue> values(String file, String text) throws MalformedException {
+  static List<FileValue> values(String file, String text) throws MalformedException {
     try {
       var values = Documents.read(text);
-      if (!values.isEmpty() && values.stream().noneMatch(RowFile::isRow)) {
+      if (!values.isEmpty()
+          && values.stream().noneMatch(value -> isRow(value) || ResourceFile.isEntry(value))) {
         refuseKnownMistakes(file, text);
       }
       return values;
@@ -148,7 +134,7 @@ public record RowFile(List<String> labels, Transaction transaction) {
     }
   }
 
-  private static boolean isRow(FileValue value) {
+  static boolean isRow(FileValue value) {
     return isTransaction(value)
         || (value instanceof Mapping mapping
             && (RowFields.text(mapping, "kind").isPresent()

@@ -25,6 +25,11 @@ public record DifferenceView(Difference difference) {
     var lines = new ArrayList<String>();
     for (var row : difference.getRowsList()) {
       lines.add(heading(row) + (row.getDependent() ? " (dependent)" : ""));
+      if (row.getUuid().isEmpty()
+          && row.getType() == RowDifference.Type.CHANGED
+          && row.getFieldsCount() == 0) {
+        lines.add("    its settings stay, but its rows change");
+      }
       row.getFieldsList().stream()
           .filter(
               field ->

@@ -10,8 +10,12 @@ import io.heddle.v1.PlannedProblem;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The command {@code plan}. */
-public record PlanView(ChangePlan plan) {
+/**
+ * The command {@code plan}.
+ *
+ * @param withRows whether a plan of resources also lists their rows
+ */
+public record PlanView(ChangePlan plan, boolean withRows) {
   public boolean changesRows() {
     return !new DifferenceView(plan.getDifference()).isEmpty();
   }
@@ -33,7 +37,10 @@ public record PlanView(ChangePlan plan) {
   public String text(Terminal terminal) {
     var lines = new ArrayList<String>();
     if (changesRows()) {
-      section("Rows", new DifferenceView(plan.getDifference()).lines(), lines);
+      section("Resources", new DifferenceView(plan.getResources()).lines(), lines);
+      if (withRows || !plan.hasResources()) {
+        section("Rows", new DifferenceView(plan.getDifference()).lines(), lines);
+      }
       section("New problems", problems(plan.getNewProblemsList()), lines);
       section("Resolved problems", problems(plan.getResolvedProblemsList()), lines);
       section("Flows", plan.getHostsList().stream().map(PlanView::flows).toList(), lines);
@@ -48,7 +55,10 @@ public record PlanView(ChangePlan plan) {
         "Access that others have added without consent, and that stays",
         plan.getAddedAccessList(),
         lines);
-    section("Notes", plan.getNotesList(), lines);
+    section(
+        "Notes",
+        plan.getNotesList().stream().filter(note -> !note.startsWith("removes ")).toList(),
+        lines);
     lines.add(summary());
     return DifferenceView.join(lines, terminal);
   }
@@ -129,7 +139,7 @@ public record PlanView(ChangePlan plan) {
               ? "its own rows stay as they are, but other clients have added to them."
               : "no changes.");
     }
-    var rows = plan.getDifference();
+    var rows = plan.hasResources() ? plan.getResources() : plan.getDifference();
     int hosts = plan.getHostsCount();
     return start
         + "%d to add, %d to change, %d to delete; other flows on %d %s."

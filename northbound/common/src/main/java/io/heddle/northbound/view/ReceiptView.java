@@ -1,35 +1,50 @@
 package io.heddle.northbound.view;
 
-import io.heddle.v1.Difference;
+import io.heddle.v1.FieldDifference;
 import io.heddle.v1.Receipt;
+import io.heddle.v1.ResourceResult;
 import io.heddle.v1.RowDifference;
-import io.heddle.v1.Transaction;
-import java.util.Optional;
-import java.util.function.LongFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The lines that report a commit. */
 public record ReceiptView(Receipt receipt, Terminal terminal) {
   /**
-   * @param history returns the changes of a revision, which name the pruned rows
+   * Counts the resources, and names those that have changed. The notes name the new and the removed
+   * ones.
    */
-  public String applied(Transaction transaction, LongFunction<Optional<Difference>> history) {
-    int all = receipt.getRowsCount();
-    int written = Math.min(transaction.getOperationsCount(), all);
-    int pruned = all - written;
-    var wrote = "Wrote " + written + " rows";
-    return transaction.getOwner().isEmpty()
-        ? text(wrote, ": " + rows(all))
-        : text(wrote + ", pruned " + pruned, ": " + rows(written) + ", " + pruned + " pruned")
-            + (pruned == 0 ? "" : deletions(history));
+  public String declared(ResourceResult result) {
+    var difference = result.getDifference();
+    var counts =
+        Stream.of(
+                difference.getAdded() + " added",
+                difference.getChanged() + " changed",
+                difference.getDeleted() + " removed")
+            .filter(count -> !count.startsWith("0"))
+            .collect(Collectors.joining(", "));
+    var summary =
+        !counts.isEmpty()
+            ? counts
+            : receipt.getRowsCount() == 0 ? "no changes" : rows(receipt.getRowsCount());
+    var changed =
+        difference.getRowsList().stream()
+            .filter(one -> one.getType() == RowDifference.Type.CHANGED)
+            .map(ReceiptView::changed);
+    return text(Character.toUpperCase(summary.charAt(0)) + summary.substring(1), ": " + summary)
+        + DifferenceView.join(
+            Stream.concat(changed, result.getNotesList().stream()).toList(), terminal);
   }
 
-  private String deletions(LongFunction<Optional<Difference>> history) {
-    var lines =
-        history.apply(receipt.getRevision()).stream()
-            .flatMap(difference -> difference.getRowsList().stream())
-            .filter(row -> row.getType() == RowDifference.Type.DELETED)
-            .map(DifferenceView::brief);
-    return DifferenceView.join(lines.toList(), terminal);
+  private static String changed(RowDifference one) {
+    var fields =
+        one.getFieldsList().stream()
+            .map(FieldDifference::getName)
+            .collect(Collectors.joining(", "));
+    return "changes "
+        + one.getKind()
+        + " "
+        + one.getName()
+        + (fields.isEmpty() ? "" : ": " + fields);
   }
 
   public String written() {

@@ -1,17 +1,17 @@
 package io.heddle.northbound.resource;
 
-import io.heddle.northbound.resource.value.Addresses;
-import java.util.HashSet;
-import java.util.Optional;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.Prefix;
 import io.heddle.model.state.Snapshot;
+import io.heddle.northbound.resource.value.Addresses;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
@@ -40,9 +40,9 @@ public final class RandomFile {
   private final Map<String, List<String>> lists = new TreeMap<>();
 
   /** Files exchange their VLANs. */
- private final int firstTag;
+  private final int firstTag;
 
- private final List<String> lines = new ArrayList<>();
+  private final List<String> lines = new ArrayList<>();
 
   /** The router of each network. */
   private final Map<String, String> routers = new TreeMap<>();
@@ -68,7 +68,10 @@ public final class RandomFile {
   public record Probe(
       String from, String to, Address source, Address destination, String protocol, int number) {}
 
-  RandomFile(Random random, Optional<Random> newer) { this.random = random; this.newer = newer; this.firstTag = pick(NAMES.size());
+  RandomFile(Random random, Optional<Random> newer) {
+    this.random = random;
+    this.newer = newer;
+    this.firstTag = pick(NAMES.size());
     boolean dual = random.nextBoolean();
     lines.add(
         "uplink: {name: public, next_hops: [198.51.100.254/24%s], pool: [198.51.100.10-198.51.100.99%s]}"
@@ -90,11 +93,20 @@ public final class RandomFile {
         groups.put("g" + i, random.nextInt(6) == 0 ? List.of() : some(near));
         lines.add("group: {name: g%d, ports: %s}".formatted(i, groups.get("g" + i)));
       }
-      if (random.nextBoolean() && hasRouter(ports.get(near.get(0)))) { service(i, some(near)); }
- if (rarely(2)) { list("l" + i); }
- if (rarely(3)) { guard("w" + i); }
- if (rarely(3)) { reserve("198.51.100." + (50 + pick(6))); } }
- routers.keySet().forEach(this::extendNetwork);
+      if (random.nextBoolean() && hasRouter(ports.get(near.get(0)))) {
+        service(i, some(near));
+      }
+      if (rarely(2)) {
+        list("l" + i);
+      }
+      if (rarely(3)) {
+        guard("w" + i);
+      }
+      if (rarely(3)) {
+        reserve("198.51.100." + (50 + pick(6)));
+      }
+    }
+    routers.keySet().forEach(this::extendNetwork);
     for (int i = 0; i < 8; i++) {
       if (random.nextInt(4) > 0) {
         rule("r" + i);
@@ -105,39 +117,57 @@ public final class RandomFile {
 
   private void network(String name) {
     int n = NAMES.indexOf(name);
-    var router = routers.isEmpty() || random.nextInt(3) == 0 ? name : any(routers.values().stream().filter(routers::containsKey).toList());
+    var router =
+        routers.isEmpty() || random.nextInt(3) == 0
+            ? name
+            : any(routers.values().stream().filter(routers::containsKey).toList());
     var own =
         new ArrayList<>(List.of("10." + n + (random.nextInt(3) == 0 ? ".0.0/23" : ".1.0/24")));
     if (random.nextBoolean()) {
       own.add("fd00:" + (n + 1) + "::/64");
     }
     boolean alone = !routers.isEmpty() && rarely(5);
- routers.put(name, alone ? "none for " + name : router);
+    routers.put(name, alone ? "none for " + name : router);
     subnets.put(name, own);
     var fields = "name: %s, subnets: [\"%s\"]".formatted(name, String.join("\", \"", own));
     if (alone && rarely(2)) {
- int tag = 30 + (n + firstTag) % NAMES.size();
- facts.add(name + " is in VLAN " + tag);
- fields += ", uplink: public, vlan: " + tag;
- } else if (alone) { fields += ", with_router: false"; } else if (!router.equals(name)) {
+      int tag = 30 + (n + firstTag) % NAMES.size();
+      facts.add(name + " is in VLAN " + tag);
+      fields += ", uplink: public, vlan: " + tag;
+    } else if (alone) {
+      fields += ", with_router: false";
+    } else if (!router.equals(name)) {
       fields += ", router: " + router;
     } else if (random.nextInt(3) > 0) {
       connected.add(router);
       fields += ", uplink: public";
     }
-    fields += connected.contains(routers.get(name)) ? perhaps(", routed: [" + any(List.of("ipv4", "ipv6")) + "]")
+    fields +=
+        connected.contains(routers.get(name))
+            ? perhaps(", routed: [" + any(List.of("ipv4", "ipv6")) + "]")
             : "";
     var dns = perhaps(", dns: [192.0.2.53]");
-    if (rarely(5)) { withoutDhcp.add(name); }
-    lines.add("network: {" + fields + (withoutDhcp.contains(name) ? ", dhcp: false" : dns) + "}"); }
+    if (rarely(5)) {
+      withoutDhcp.add(name);
+    }
+    lines.add("network: {" + fields + (withoutDhcp.contains(name) ? ", dhcp: false" : dns) + "}");
+  }
 
-  private boolean hasRouter(String network) { return routers.containsKey(routers.get(network)); }
+  private boolean hasRouter(String network) {
+    return routers.containsKey(routers.get(network));
+  }
 
-  private boolean rarely(int oneIn) { return newer.isPresent() && pick(oneIn) == 0; }
+  private boolean rarely(int oneIn) {
+    return newer.isPresent() && pick(oneIn) == 0;
+  }
 
-  private int pick(int bound) { return newer.map(own -> own.nextInt(bound)).orElse(0); }
+  private int pick(int bound) {
+    return newer.map(own -> own.nextInt(bound)).orElse(0);
+  }
 
-  private String pick(Collection<String> values) { return List.copyOf(values).get(pick(values.size())); }
+  private String pick(Collection<String> values) {
+    return List.copyOf(values).get(pick(values.size()));
+  }
 
   /** A second mention of the network, with the fields that name ports and other networks. */
   private void extendNetwork(String name) {
@@ -162,7 +192,9 @@ public final class RandomFile {
       facts.add("router %s sends %s to %s".formatted(routers.get(name), to, hop));
       fields += ", routes: [{to: %s, via: %s}]".formatted(to, hop);
     }
-    if (!fields.isEmpty()) { lines.add("network: {name: " + name + fields + "}"); }
+    if (!fields.isEmpty()) {
+      lines.add("network: {name: " + name + fields + "}");
+    }
   }
 
   private String furtherFields(String port, int n, int number) {
@@ -188,16 +220,22 @@ public final class RandomFile {
   }
 
   private void list(String name) {
-    var all = List.of("10.0.0.0/8", "10.0.0.0/15", "10.1.1.0/24", "10.0.1.100", "10.1.1.102", "fd00::/16");
+    var all =
+        List.of(
+            "10.0.0.0/8", "10.0.0.0/15", "10.1.1.0/24", "10.0.1.100", "10.1.1.102", "fd00::/16");
     lists.put(name, Stream.generate(() -> pick(all)).limit(1L + pick(3)).distinct().toList());
-    lines.add("group: {name: %s, addresses: [\"%s\"]}".formatted(name, String.join("\", \"", lists.get(name))));
+    lines.add(
+        "group: {name: %s, addresses: [\"%s\"]}"
+            .formatted(name, String.join("\", \"", lists.get(name))));
   }
 
   private void guard(String name) {
     var port = pick(ports.keySet());
     var network = pick(routers.keySet());
     facts.add("guard %s keeps tcp.dst == 22 of switch:%s from %s".formatted(name, network, port));
-    lines.add("guard: {name: %s, rule: never-reaches, from: %s, to: %s, protocol: tcp, ports: [22], action: warn}".formatted(name, network, port));
+    lines.add(
+        "guard: {name: %s, rule: never-reaches, from: %s, to: %s, protocol: tcp, ports: [22], action: warn}"
+            .formatted(name, network, port));
   }
 
   private void reserve(String address) {
@@ -207,12 +245,24 @@ public final class RandomFile {
 
   Set<String> facts() {
     var all = new TreeSet<>(facts);
-    ports.forEach((port, network) -> { if (!withoutDhcp.contains(network)) { all.add(port + " has DHCP"); } });
+    ports.forEach(
+        (port, network) -> {
+          if (!withoutDhcp.contains(network)) {
+            all.add(port + " has DHCP");
+          }
+        });
     for (var asking : routers.keySet()) {
       for (var network : behind(routers.get(asking), routers.keySet())) {
-        if (records.containsKey(network)) { all.add("%s resolves %s to 192.0.2.80".formatted(asking, records.get(network))); }
-        ports.keySet().stream().filter(port -> ports.get(port).equals(network) && domains.containsKey(network))
-            .forEach(port -> all.add("%s resolves %s.%s to %s".formatted(asking, port, domains.get(network), port)));
+        if (records.containsKey(network)) {
+          all.add("%s resolves %s to 192.0.2.80".formatted(asking, records.get(network)));
+        }
+        ports.keySet().stream()
+            .filter(port -> ports.get(port).equals(network) && domains.containsKey(network))
+            .forEach(
+                port ->
+                    all.add(
+                        "%s resolves %s.%s to %s"
+                            .formatted(asking, port, domains.get(network), port)));
       }
     }
     return all;
@@ -235,7 +285,8 @@ public final class RandomFile {
                 network,
                 (i % 2 == 0 ? asked : "")
                     + perhaps(", port_security: false")
-                    + perhaps(", libvirt: true") + furtherFields(name, NAMES.indexOf(network), number)));
+                    + perhaps(", libvirt: true")
+                    + furtherFields(name, NAMES.indexOf(network), number)));
     if (connected.contains(routers.get(network)) && random.nextBoolean()) {
       lines.add(
           "floating: {port: %s%s}"
@@ -264,10 +315,15 @@ public final class RandomFile {
     var peers = new ArrayList<>(near);
     peers.addAll(List.of("any", "any", "10.0.0.0/8", "10.0.0.0/15"));
     peers.addAll(lists.keySet());
- var usual = any(List.of("all", "all", "tcp", "tcp", "udp", "icmp"));
- var protocol = rarely(5) ? pick(List.of("gre", "ip/47", "esp", "icmp4/8", "icmp4/13", "icmp6/128")) : usual;
- boolean log = rarely(5);
- if (log) { facts.add("rule " + name + " logs"); }
+    var usual = any(List.of("all", "all", "tcp", "tcp", "udp", "icmp"));
+    var protocol =
+        rarely(5)
+            ? pick(List.of("gre", "ip/47", "esp", "icmp4/8", "icmp4/13", "icmp6/128"))
+            : usual;
+    boolean log = rarely(5);
+    if (log) {
+      facts.add("rule " + name + " logs");
+    }
     var numbers = protocol.equals("tcp") ? any(List.of("", "22", "80,8000-8099")) : "";
     var line =
         new Line(
@@ -285,7 +341,8 @@ public final class RandomFile {
                 line.targets,
                 line.verdict,
                 protocol,
-                (numbers.isEmpty() ? "" : ", ports: [" + numbers + "]") + (log ? ", log: true" : ""),
+                (numbers.isEmpty() ? "" : ", ports: [" + numbers + "]")
+                    + (log ? ", log: true" : ""),
                 line.out ? "to" : "from",
                 line.peers));
   }
@@ -330,13 +387,17 @@ public final class RandomFile {
     for (var from : ports()) {
       for (var to : ports()) {
         var sources = new ArrayList<>(stored.addresses(from));
- Stream.ofNullable(virtualIps.get(from)).map(Addresses::parse).forEach(sources::add);
- for (var source : sources) {
+        Stream.ofNullable(virtualIps.get(from)).map(Addresses::parse).forEach(sources::add);
+        for (var source : sources) {
           for (var destination : stored.addresses(to)) {
             if (from.equals(to) || source.bits() != destination.bits()) {
               continue;
             }
             for (var protocol : PROTOCOLS) {
+              // Without port numbers, the packet in the other direction would be a reply.
+              if (protocol.equals("gre") && from.compareTo(to) > 0) {
+                continue;
+              }
               var words = (protocol + " 0").split(" ", -1);
               probes.add(
                   new Probe(from, to, source, destination, words[0], Integer.parseInt(words[1])));
@@ -350,7 +411,8 @@ public final class RandomFile {
 
   /** Returns "allow", "deny", "reject" or "apart". */
   public String expected(Probe probe) {
-    if (!router(probe.from).equals(router(probe.to)) && !peerings.contains(Set.of(ports.get(probe.from), ports.get(probe.to)))) {
+    if (!router(probe.from).equals(router(probe.to))
+        && !peerings.contains(Set.of(ports.get(probe.from), ports.get(probe.to)))) {
       return "apart";
     }
     var leaving = decide(probe, true);
@@ -370,7 +432,9 @@ public final class RandomFile {
         for (var peer : rule.peers) {
           int[] rank = {
             prefix(peer, out ? probe.to : probe.from, out ? probe.destination : probe.source),
-            rule.numbers.isEmpty() && !rule.protocol.matches("icmp./.*") ? (rule.protocol.equals("all") ? 0 : 1) : 2,
+            rule.numbers.isEmpty() && !rule.protocol.matches("icmp./.*")
+                ? (rule.protocol.equals("all") ? 0 : 1)
+                : 2,
             routers.containsKey(target) ? 0 : 1,
             List.of("allow", "reject", "deny").indexOf(rule.verdict)
           };
@@ -395,7 +459,8 @@ public final class RandomFile {
   private static boolean covers(Line rule, Probe probe) {
     var numbers = Map.of("22", Set.of(22), "80,8000-8099", Set.of(80, 8050));
     var aliases = Map.of("ip/47", "gre", probe.source.isIpv6() ? "icmp6/128" : "icmp4/8", "icmp");
- return (rule.protocol.equals("all") || aliases.getOrDefault(rule.protocol, rule.protocol).equals(probe.protocol))
+    return (rule.protocol.equals("all")
+            || aliases.getOrDefault(rule.protocol, rule.protocol).equals(probe.protocol))
         && (rule.numbers.isEmpty() || numbers.get(rule.numbers).contains(probe.number));
   }
 
@@ -403,10 +468,15 @@ public final class RandomFile {
   private int prefix(String peer, String port, Address address) {
     if (peer.equals("any")) {
       return 0;
-    } else if (groups.getOrDefault(peer, List.of(peer)).stream().anyMatch(one -> one.equals(port) || address.toString().equals(virtualIps.get(one)))) { return address.bits(); } return subnets.getOrDefault(peer, lists.getOrDefault(peer, List.of(peer))).stream()
+    } else if (groups.getOrDefault(peer, List.of(peer)).stream()
+        .anyMatch(one -> one.equals(port) || address.toString().equals(virtualIps.get(one)))) {
+      return address.bits();
+    }
+    return subnets.getOrDefault(peer, lists.getOrDefault(peer, List.of(peer))).stream()
         .flatMap(text -> Prefix.parseNetwork(text).stream())
         .filter(subnet -> subnet.contains(address))
         .mapToInt(Prefix::length)
-        .max().orElse(-1);
+        .max()
+        .orElse(-1);
   }
 }

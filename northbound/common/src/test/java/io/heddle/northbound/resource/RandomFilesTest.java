@@ -1,11 +1,5 @@
 package io.heddle.northbound.resource;
 
-import io.heddle.v1.AddressSet;
-import io.heddle.v1.Guard;
-import io.heddle.v1.LogicalRouterPolicy;
-import java.util.Optional;
-import io.heddle.v1.Qos;
-import io.heddle.v1.Dns;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -17,13 +11,17 @@ import io.heddle.model.schema.Row;
 import io.heddle.model.store.Edit;
 import io.heddle.northbound.resource.value.Addresses;
 import io.heddle.v1.Acl;
+import io.heddle.v1.AddressSet;
 import io.heddle.v1.DhcpOptions;
+import io.heddle.v1.Dns;
+import io.heddle.v1.Guard;
 import io.heddle.v1.LoadBalancer;
 import io.heddle.v1.LoadBalancerHealthCheck;
-import io.heddle.v1.LogicalRouterPort;
+import io.heddle.v1.LogicalRouterPolicy;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Nat;
 import io.heddle.v1.PortGroup;
+import io.heddle.v1.Qos;
 import io.heddle.v1.Resource;
 import io.heddle.v1.StaticRoute;
 import io.heddle.v1.Transaction;
@@ -31,6 +29,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
@@ -69,7 +68,8 @@ public class RandomFilesTest {
   void theSecondFileIsTheTruth(long seed) {
     var random = new Random(seed * 0x9e3779b97f4a7c15L);
     var newer = Optional.of(new Random(~seed * 0x9e3779b97f4a7c15L));
- var first = new RandomFile(random, newer); var second = new RandomFile(random, newer);
+    var first = new RandomFile(random, newer);
+    var second = new RandomFile(random, newer);
     cluster.declare(OTHER);
     var theirs = cluster.portable(RandomFilesTest::isTheirs);
     cluster.declare(first.text());
@@ -90,7 +90,7 @@ public class RandomFilesTest {
     assertEquals(withoutChoices(alone), withoutChoices(cluster), second.text());
     // The export has all choices, so it gives the same rows, without leftovers or drift.
     cluster.assertUnchanged(cluster.exportedFile());
- var rebuilt = new TestCluster();
+    var rebuilt = new TestCluster();
     rebuilt.declare(cluster.exportedFile());
     assertEquals(List.of(), only(cluster, rebuilt), "left over");
     assertEquals(List.of(), only(rebuilt, cluster), "missing");
@@ -116,7 +116,7 @@ public class RandomFilesTest {
       assertEquals(file.expected(probe), stored.verdict(probe), () -> probe + "\n" + file.text());
     }
     assertEquals(file.facts(), StoredFacts.of(cluster.rows()), file::text);
- judge.accept(file, cluster.log());
+    judge.accept(file, cluster.log());
   }
 
   /** Ports with odd numbers leave their addresses to Heddle. */
@@ -128,7 +128,12 @@ public class RandomFilesTest {
         if (port.getName().matches("p[135]") && port.getName().equals(old.getPort().getName())) {
           assertEquals(old.getPort().getMac(), port.getMac());
           var subnets =
-              after.stream().map(Resource::getNetwork).filter(own -> own.getName().equals(port.getNetwork())).findFirst().orElseThrow().getSubnetsList();
+              after.stream()
+                  .map(Resource::getNetwork)
+                  .filter(own -> own.getName().equals(port.getNetwork()))
+                  .findFirst()
+                  .orElseThrow()
+                  .getSubnetsList();
           for (var address : old.getPort().getAddressesList()) {
             boolean fits =
                 Addresses.subnets(subnets).anyMatch(own -> own.contains(Addresses.parse(address)));
@@ -177,7 +182,11 @@ public class RandomFilesTest {
                 .clearAddresses()
                 .addAddresses("" + one.getPort().getAddressesCount());
         case RULE -> plain.getRuleBuilder().clearAcls();
-        case FLOATING -> { if (!one.getFloating().getPort().isEmpty()) { plain.getFloatingBuilder().clearAddress().clearInside(); } }
+        case FLOATING -> {
+          if (!one.getFloating().getPort().isEmpty()) {
+            plain.getFloatingBuilder().clearAddress().clearInside();
+          }
+        }
         case SERVICE ->
             plain
                 .getServiceBuilder()
@@ -204,7 +213,13 @@ public class RandomFilesTest {
             Nat.class,
             StaticRoute.class,
             DhcpOptions.class,
-            PortGroup.class, Dns.class, Qos.class, AddressSet.class, Guard.class, LogicalRouterPolicy.class, LoadBalancer.class,
+            PortGroup.class,
+            Dns.class,
+            Qos.class,
+            AddressSet.class,
+            Guard.class,
+            LogicalRouterPolicy.class,
+            LoadBalancer.class,
             LoadBalancerHealthCheck.class)
         .flatMap(type -> cluster.rows().rows(type).values().stream())
         .filter(one -> !isTheirs(one) && !one.name().startsWith("theirs"))

@@ -1,6 +1,5 @@
 package io.heddle.northbound.resource;
 
-import java.util.Optional;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.heddle.model.Seeds;
@@ -13,6 +12,7 @@ import io.heddle.v1.AddressSet;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.LogicalSwitch;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;

@@ -1,7 +1,5 @@
 package io.heddle.northbound.resource;
 
-import io.heddle.v1.LogicalRouterPolicy;
-import io.heddle.v1.StaticRoute;
 import com.google.common.base.Splitter;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.Prefix;
@@ -9,9 +7,11 @@ import io.heddle.model.schema.SelectedRows;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.Acl;
 import io.heddle.v1.AddressSet;
+import io.heddle.v1.LogicalRouterPolicy;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.PortGroup;
+import io.heddle.v1.StaticRoute;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +37,8 @@ record StoredAccess(Snapshot rows, Map<String, LogicalSwitchPort> ports) {
   String verdict(RandomFile.Probe probe) {
     var from = ports.get(probe.from());
     var to = ports.get(probe.to());
-    if (!router(from).equals(router(to)) && !(crosses(from, to, probe.destination()) && crosses(to, from, probe.source()))) {
+    if (!router(from).equals(router(to))
+        && !(crosses(from, to, probe.destination()) && crosses(to, from, probe.source()))) {
       return "apart";
     }
     var leaving = decide(from, "from-lport", probe);
@@ -49,21 +50,30 @@ record StoredAccess(Snapshot rows, Map<String, LogicalSwitchPort> ports) {
         .filter(link -> link.getType().equals("router"))
         .map(link -> rows.byName(LogicalRouterPort.class, link.getOptionsOrThrow("router-port")))
         .map(gateway -> gateway.orElseThrow().getLogicalRouter())
-        .findFirst().orElse(port.getLogicalSwitch()); }
+        .findFirst()
+        .orElse(port.getLogicalSwitch());
+  }
 
   /** Whether a route leads to the other port's router, and the deciding policy allows that. */
   private boolean crosses(LogicalSwitchPort from, LogicalSwitchPort to, Address destination) {
     var inport = "inport == \"" + from.getExternalIdsOrThrow("heddle-network") + "-gateway\"";
     return rows.values(StaticRoute.class, "logical_router", router(from))
-            .filter(route -> route.hasOutputPort() && Prefix.of(route.getIpPrefix()).contains(destination))
+            .filter(
+                route ->
+                    route.hasOutputPort() && Prefix.of(route.getIpPrefix()).contains(destination))
             .flatMap(route -> rows.byName(LogicalRouterPort.class, route.getOutputPort()).stream())
             .flatMap(link -> rows.byName(LogicalRouterPort.class, link.getPeer()).stream())
             .anyMatch(far -> far.getLogicalRouter().equals(router(to)))
         && rows.values(LogicalRouterPolicy.class, "logical_router", router(from))
-            .filter(policy -> !policy.getMatch().startsWith("inport") || policy.getMatch().startsWith(inport))
-            .filter(policy -> Prefix.of(policy.getMatch().replaceFirst(".* ", "")).contains(destination))
+            .filter(
+                policy ->
+                    !policy.getMatch().startsWith("inport") || policy.getMatch().startsWith(inport))
+            .filter(
+                policy ->
+                    Prefix.of(policy.getMatch().replaceFirst(".* ", "")).contains(destination))
             .max(Comparator.comparing(LogicalRouterPolicy::getPriority))
-            .filter(policy -> policy.getAction().equals("drop")).isEmpty();
+            .filter(policy -> policy.getAction().equals("drop"))
+            .isEmpty();
   }
 
   private String decide(LogicalSwitchPort port, String direction, RandomFile.Probe probe) {
@@ -102,9 +112,12 @@ record StoredAccess(Snapshot rows, Map<String, LogicalSwitchPort> ports) {
       return value.startsWith("@")
           ? members(value.substring(1)).anyMatch(port::equals)
           : value.equals('"' + port.getName() + '"');
-    } else if (field.equals("ip.proto")) { return value.equals("47") && probe.protocol().equals("gre");
- } else if (field.endsWith(".type")) { return probe.protocol().equals("icmp") && term.equals(probe.source().isIpv6() ? "icmp6.type == 128" : "icmp4.type == 8");
- } else if (!field.startsWith("ip")) {
+    } else if (field.equals("ip.proto")) {
+      return value.equals("47") && probe.protocol().equals("gre");
+    } else if (field.endsWith(".type")) {
+      return probe.protocol().equals("icmp")
+          && term.equals(probe.source().isIpv6() ? "icmp6.type == 128" : "icmp4.type == 8");
+    } else if (!field.startsWith("ip")) {
       return field.equals(probe.protocol() + ".dst") && value.equals("" + probe.number());
     }
     var address = field.endsWith("src") ? probe.source() : probe.destination();
@@ -113,14 +126,16 @@ record StoredAccess(Snapshot rows, Map<String, LogicalSwitchPort> ports) {
     }
     var set = rows.byName(AddressSet.class, value.substring(1));
     if (set.isPresent()) {
-      return set.get().getAddressesList().stream().anyMatch(text -> Prefix.of(text).contains(address));
+      return set.get().getAddressesList().stream()
+          .anyMatch(text -> Prefix.of(text).contains(address));
     }
     return value.startsWith("$")
         ? value.endsWith(field.substring(0, 3))
             && members(value.substring(1, value.length() - 4))
                 .flatMap(SelectedRows::addresses)
                 .anyMatch(address::equals)
-        : Stream.of(value.replaceAll("[{}]", "").split(",", -1)).anyMatch(text -> Prefix.of(text).contains(address));
+        : Stream.of(value.replaceAll("[{}]", "").split(",", -1))
+            .anyMatch(text -> Prefix.of(text).contains(address));
   }
 
   private Stream<LogicalSwitchPort> members(String group) {

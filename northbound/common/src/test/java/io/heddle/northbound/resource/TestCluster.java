@@ -1,6 +1,5 @@
 package io.heddle.northbound.resource;
 
-import io.heddle.v1.Dns;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
@@ -19,6 +18,7 @@ import io.heddle.northbound.rowfile.RowFile;
 import io.heddle.northbound.view.RowJson;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.DhcpOptions;
+import io.heddle.v1.Dns;
 import io.heddle.v1.Resource;
 import io.heddle.v1.ResourceChange;
 import io.heddle.v1.Transaction;
@@ -54,7 +54,7 @@ final class TestCluster {
   }
 
   /** Does not check guards. */
- void commit(Transaction transaction) {
+  void commit(Transaction transaction) {
     var result = StateMachine.preview(rows, transaction);
     assertInstanceOf(Outcome.Committed.class, result.outcome(), () -> result.outcome().toString());
     rows = result.snapshot();
@@ -134,7 +134,7 @@ final class TestCluster {
     var fields = new TreeMap<String, Object>();
     for (var column : row.kind().columns()) {
       if (column.isDefault(row.value())
-          || Declaration.isDerived(row.kind(), column)
+          || Edits.isDerived(row.kind(), column)
           || column.name().equals("mac")) {
         continue;
       }
@@ -161,6 +161,10 @@ final class TestCluster {
 
   private String name(String kind, String uuid) {
     var row = rows.row(Schema.rows().kind(kind).orElseThrow(), UUID.fromString(uuid)).orElseThrow();
-    return row.value() instanceof DhcpOptions options ? options.getCidr() : row.value() instanceof Dns names ? new TreeMap<>(names.getExternalIdsMap()).toString() : row.name();
+    return row.value() instanceof DhcpOptions options
+        ? options.getCidr()
+        : row.value() instanceof Dns names
+            ? new TreeMap<>(names.getExternalIdsMap()).toString()
+            : row.name();
   }
 }

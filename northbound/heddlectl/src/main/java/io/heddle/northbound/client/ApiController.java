@@ -11,13 +11,11 @@ import io.heddle.northbound.command.Controller;
 import io.heddle.northbound.rowfile.RowFile;
 import io.heddle.northbound.view.Terminal;
 import io.heddle.v1.ChangePlan;
-import io.heddle.v1.Difference;
 import io.heddle.v1.HistoryEntry;
 import io.heddle.v1.Receipt;
 import io.heddle.v1.ResourceChange;
 import io.heddle.v1.ResourceResult;
 import io.heddle.v1.Transaction;
-import io.heddle.v1.api.DiffRequest;
 import io.heddle.v1.api.ListHistoryRequest;
 import io.heddle.v1.api.PlanRequest;
 import java.util.List;
@@ -61,16 +59,6 @@ record ApiController(Connector connector, HeddleClient client) implements Contro
   public Optional<HistoryEntry> newest() {
     var request = ListHistoryRequest.newBuilder().setLimit(1).build();
     return client.history(request).getCommitsList().stream().findFirst();
-  }
-
-  @Override
-  public Optional<Difference> difference(long revision) {
-    try {
-      return Optional.of(client.diff(DiffRequest.newBuilder().setRevision(revision).build()));
-    } catch (StatusRuntimeException e) {
-      // The commit has succeeded, so the command must not fail.
-      return Optional.empty();
-    }
   }
 
   @Override

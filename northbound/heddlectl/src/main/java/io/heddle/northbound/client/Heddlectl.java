@@ -1,6 +1,5 @@
 package io.heddle.northbound.client;
 
-import io.heddle.northbound.client.everyday.GuardCommand;
 import io.grpc.StatusRuntimeException;
 import io.heddle.northbound.client.argument.ArgumentOrder;
 import io.heddle.northbound.client.argument.Connector;
@@ -19,6 +18,7 @@ import io.heddle.northbound.client.enrolment.WebCommand;
 import io.heddle.northbound.client.everyday.DeclareCommand;
 import io.heddle.northbound.client.everyday.FloatingCommand;
 import io.heddle.northbound.client.everyday.GroupCommand;
+import io.heddle.northbound.client.everyday.GuardCommand;
 import io.heddle.northbound.client.everyday.NetworkCommand;
 import io.heddle.northbound.client.everyday.PortCommand;
 import io.heddle.northbound.client.everyday.ResourcesCommand;
@@ -91,7 +91,7 @@ public final class Heddlectl implements Connector {
     COMMANDS.put("floating", FloatingCommand.class);
     COMMANDS.put("service", ServiceCommand.class);
     COMMANDS.put("guard", GuardCommand.class);
- COMMANDS.put("declare", DeclareCommand.class);
+    COMMANDS.put("declare", DeclareCommand.class);
     COMMANDS.put("resources", ResourcesCommand.class);
     COMMANDS.put("uplink", UplinkCommand.class);
     COMMANDS.put("history", HistoryCommand.class);

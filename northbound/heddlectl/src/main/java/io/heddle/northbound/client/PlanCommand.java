@@ -1,5 +1,6 @@
 package io.heddle.northbound.client;
 
+import io.heddle.northbound.client.argument.FileOptions;
 import io.heddle.northbound.client.argument.KeepObserved;
 import io.heddle.northbound.client.argument.Subcommand;
 import io.heddle.northbound.client.text.ErrorMessages;
@@ -29,11 +30,18 @@ final class PlanCommand extends Subcommand {
   @Option(names = "--json", description = "print the plan as JSON")
   private boolean json;
 
+  @Option(names = "--force", description = FileOptions.FORCE)
+  private boolean force;
+
+  @Option(names = "--rows", description = "also list the rows of resources")
+  private boolean withRows;
+
   @Override
   public Integer call() {
-    var rows = file.rows();
+    var rows = file.read(false, force);
     try (var client = connect()) {
-      return ErrorMessages.exitCode(keep.appliedTo(changes(client, json)).plan(rows, out));
+      return ErrorMessages.exitCode(
+          keep.appliedTo(changes(client, json)).plan(rows, out, withRows));
     }
   }
 }

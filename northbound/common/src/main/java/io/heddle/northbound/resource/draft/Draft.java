@@ -1,17 +1,17 @@
 package io.heddle.northbound.resource.draft;
 
 import com.google.common.collect.ArrayListMultimap;
-import java.util.Collection;
-import java.util.function.Function;
-import io.heddle.northbound.resource.stored.Implied;
-import java.util.List;
 import com.google.protobuf.Message;
 import io.heddle.model.schema.ExternalIds;
 import io.heddle.model.schema.Schema;
 import io.heddle.northbound.command.CommandFailure;
+import io.heddle.northbound.resource.stored.Implied;
 import io.heddle.northbound.resource.stored.Rows;
 import io.heddle.northbound.resource.stored.Stored;
+import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** The part of a change that belongs to one resource. */
 public final class Draft {
@@ -149,11 +149,11 @@ public final class Draft {
     whole.note(line);
   }
 
-
   /** Refuses a feature that members of the last release would misread. */
   public void requireUpgrade() {
     if (!Implied.areWritten(rows())) {
-      throw CommandFailure.refused("it has a field that members of the last release do not know; finish the upgrade first");
+      throw CommandFailure.refused(
+          "it has a field that members of the last release do not know; finish the upgrade first");
     }
   }
 
@@ -162,12 +162,15 @@ public final class Draft {
    *
    * @param key equal for a stored row and the wanted row that replaces it
    */
-  public <T extends Message> void replaceShared(List<Stored<T>> stored, Collection<T> wanted, Function<T, ?> key) {
+  public <T extends Message> void replaceShared(
+      List<Stored<T>> stored, Collection<T> wanted, Function<T, ?> key) {
     var byKey = ArrayListMultimap.<Object, Stored<T>>create();
     stored.forEach(old -> byKey.put(key.apply(old.row()), old));
     for (var row : wanted) {
       var same = byKey.get(key.apply(row));
-      write(same.isEmpty() ? new Stored<>("", row.getDefaultInstanceForType()) : same.removeFirst(), row);
+      write(
+          same.isEmpty() ? new Stored<>("", row.getDefaultInstanceForType()) : same.removeFirst(),
+          row);
     }
     byKey.values().forEach(this::delete);
   }

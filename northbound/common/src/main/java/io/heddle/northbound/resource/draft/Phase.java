@@ -1,9 +1,5 @@
 package io.heddle.northbound.resource.draft;
 
-
-
-
-
 /** The order in which a change works. Each phase needs the rows of earlier ones. */
 public enum Phase {
   /** Comes first, because it frees names and addresses. */
@@ -18,12 +14,14 @@ public enum Phase {
   /** Floating IPs and services. */
   ADDRESSES,
   RULES,
+  /** The rows that the request has beside its resources. */
+  ROWS,
   /** Deletes switches and routers, once all that stays has moved away from them. */
   LEFTOVERS,
   /** The rows that follow from several resources. */
   IMPLIED,
   /** Tells the switches which DNS names they see. */
- NAMES,
- /** Judges the result, so that two resources can swap addresses. */
+  NAMES,
+  /** Judges the result, so that two resources can swap addresses. */
   CHECKS
 }

@@ -47,9 +47,9 @@ public interface WholeChange {
   void implyNetwork(String name);
 
   /** The same for the ports of a network. */
- void implyPorts(String network);
+  void implyPorts(String network);
 
- void schedule(Phase phase, Draft draft, Runnable work);
+  void schedule(Phase phase, Draft draft, Runnable work);
 
   void follow(Draft cause, Message dependent);
 

@@ -47,7 +47,8 @@ public final class FloatingIps implements ResourceKind<FloatingResource> {
     boolean ipv6 =
         wanted.getAddress().isEmpty() ? wanted.getIpv6() : wanted.getAddress().contains(":");
     return wanted.getPort().isEmpty()
-        ? AddressText.canonical(wanted.getAddress()).orElse(wanted.getAddress()) : wanted.getPort() + (ipv6 ? " for IPv6" : "");
+        ? AddressText.canonical(wanted.getAddress()).orElse(wanted.getAddress())
+        : wanted.getPort() + (ipv6 ? " for IPv6" : "");
   }
 
   /** Asks for IPv6 where a port will have nothing else, so that {@link #name} needs no rows. */
@@ -97,7 +98,9 @@ public final class FloatingIps implements ResourceKind<FloatingResource> {
 
   @Override
   public Stream<FloatingResource> all(FloatingResource selection, Rows rows) {
-    return Stream.concat(rows.withKey(Nat.class, Mark.PORT.key()).stream().map(FloatingIps::describe), Reservations.all(rows))
+    return Stream.concat(
+            rows.withKey(Nat.class, Mark.PORT.key()).stream().map(FloatingIps::describe),
+            Reservations.all(rows))
         .sorted(Comparator.comparing(FloatingResource::getAddress));
   }
 
@@ -110,7 +113,8 @@ public final class FloatingIps implements ResourceKind<FloatingResource> {
                 .clearAddress()
                 .setIpv6(isIpv6(wanted, Port.read(rows, wanted.getPort())))
                 .build();
-    return Reservations.find(wanted, rows).or(() -> matching(place, rows).findFirst().map(FloatingIps::describe));
+    return Reservations.find(wanted, rows)
+        .or(() -> matching(place, rows).findFirst().map(FloatingIps::describe));
   }
 
   private static boolean isIpv6(FloatingResource wanted, Port port) {
@@ -153,9 +157,12 @@ public final class FloatingIps implements ResourceKind<FloatingResource> {
 
   @Override
   public List<? extends Stored<?>> mainRows(FloatingResource wanted, Rows rows) {
- return wanted.getPort().isEmpty() ? Reservations.row(wanted, rows).stream().toList() : translations(wanted, rows); }
+    return wanted.getPort().isEmpty()
+        ? Reservations.row(wanted, rows).stream().toList()
+        : translations(wanted, rows);
+  }
 
- private List<Stored<Nat>> translations(FloatingResource wanted, Rows rows) {
+  private List<Stored<Nat>> translations(FloatingResource wanted, Rows rows) {
     return rows.marked(Nat.class, Mark.PORT, wanted.getPort()).stream()
         .filter(nat -> name(key(nat)).equals(name(wanted)))
         .toList();
@@ -164,7 +171,10 @@ public final class FloatingIps implements ResourceKind<FloatingResource> {
   @Override
   public CommandFailure taken(FloatingResource wanted) {
     return CommandFailure.refused(
-        Reason.EXISTS, wanted.getPort().isEmpty() ? wanted.getAddress() + " is reserved already" : "port " + wanted.getPort() + " has a floating IP already; remove it first");
+        Reason.EXISTS,
+        wanted.getPort().isEmpty()
+            ? wanted.getAddress() + " is reserved already"
+            : "port " + wanted.getPort() + " has a floating IP already; remove it first");
   }
 
   @Override
@@ -174,8 +184,12 @@ public final class FloatingIps implements ResourceKind<FloatingResource> {
 
   @Override
   public void write(FloatingResource wanted, Draft draft) {
-    if (wanted.getPort().isEmpty()) { Reservations.write(wanted, draft); return; }
- var rows = draft.rows(); var name = wanted.getPort();
+    if (wanted.getPort().isEmpty()) {
+      Reservations.write(wanted, draft);
+      return;
+    }
+    var rows = draft.rows();
+    var name = wanted.getPort();
     var port = Port.read(rows, name);
     var router = Router.read(rows, Network.read(rows, port.network()).neededRouter());
     var book = router.uplink(rows).book(rows);
@@ -264,7 +278,9 @@ public final class FloatingIps implements ResourceKind<FloatingResource> {
 
   @Override
   public List<FloatingResource> selected(FloatingResource wanted, Rows rows) {
-    return Stream.concat(matching(wanted, rows).map(FloatingIps::key), Reservations.find(wanted, rows).stream()).toList();
+    return Stream.concat(
+            matching(wanted, rows).map(FloatingIps::key), Reservations.find(wanted, rows).stream())
+        .toList();
   }
 
   @Override

@@ -1,6 +1,5 @@
 package io.heddle.northbound.resource.nat;
 
-import io.heddle.v1.ServiceMonitor;
 import com.google.common.base.Splitter;
 import com.google.common.collect.HashMultimap;
 import com.google.common.collect.SetMultimap;
@@ -29,6 +28,7 @@ import io.heddle.v1.LoadBalancerGroup;
 import io.heddle.v1.LoadBalancerHealthCheck;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitchPort;
+import io.heddle.v1.ServiceMonitor;
 import io.heddle.v1.ServiceResource;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -122,19 +122,31 @@ public final class Services implements ResourceKind<ServiceResource> {
               .map(names::get)
               .map(name -> name + suffix)
               .orElse(backend));
- health(stored, backend, rows).ifPresent(state -> service.putHealth(service.getBackends(service.getBackendsCount() - 1), state)); }
+      health(stored, backend, rows)
+          .ifPresent(
+              state ->
+                  service.putHealth(service.getBackends(service.getBackendsCount() - 1), state));
+    }
     return service.build();
   }
 
   /** Empty unless probes check the backend. */
   private static Optional<String> health(Stored<LoadBalancer> service, String backend, Rows rows) {
     var mapping = service.row().getIpPortMappingsOrDefault(backend.replaceFirst(":\\d+$", ""), "");
-    if (mapping.isEmpty() || checks(service, rows).findAny().isEmpty()) { return Optional.empty(); }
+    if (mapping.isEmpty() || checks(service, rows).findAny().isEmpty()) {
+      return Optional.empty();
+    }
     var address = AddressText.address(AddressText.withoutPort(backend));
-    return rows.snapshot().values(ServiceMonitor.class, "logical_port", mapping.split(":", 2)[0])
-        .filter(probe -> probe.getPort() == number(backend) && probe.getProtocol().equals(service.row().getProtocol()) && AddressText.address(probe.getIp()).equals(address))
+    return rows.snapshot()
+        .values(ServiceMonitor.class, "logical_port", mapping.split(":", 2)[0])
+        .filter(
+            probe ->
+                probe.getPort() == number(backend)
+                    && probe.getProtocol().equals(service.row().getProtocol())
+                    && AddressText.address(probe.getIp()).equals(address))
         .flatMap(probe -> Fields.given(probe.getStatus()).stream())
-        .findFirst().or(() -> Optional.of("unknown"));
+        .findFirst()
+        .or(() -> Optional.of("unknown"));
   }
 
   private static int number(String endpoint) {

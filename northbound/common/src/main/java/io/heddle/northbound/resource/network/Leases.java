@@ -1,19 +1,19 @@
 package io.heddle.northbound.resource.network;
 
-import io.heddle.northbound.resource.draft.Draft;
-import io.heddle.northbound.resource.value.Fields;
-import io.heddle.v1.LogicalRouterPort;
-import io.heddle.northbound.resource.stored.Mark;
-import io.heddle.northbound.resource.topology.Network;
-import io.heddle.v1.NetworkResource;
-import io.heddle.northbound.resource.stored.Stored;
 import io.heddle.model.host.Mtu;
 import io.heddle.model.net.Address;
 import io.heddle.northbound.command.CommandFailure;
+import io.heddle.northbound.resource.draft.Draft;
+import io.heddle.northbound.resource.stored.Mark;
 import io.heddle.northbound.resource.stored.Rows;
+import io.heddle.northbound.resource.stored.Stored;
+import io.heddle.northbound.resource.topology.Network;
 import io.heddle.northbound.resource.value.Addresses;
+import io.heddle.northbound.resource.value.Fields;
 import io.heddle.northbound.resource.value.Gateway;
 import io.heddle.v1.DhcpOptions;
+import io.heddle.v1.LogicalRouterPort;
+import io.heddle.v1.NetworkResource;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -27,7 +27,10 @@ record Leases(List<Address> servers, int mtu, Attachment attachment) {
   /** The key of the external_ids of a switch without DHCP. */
   static final String OFF = "heddle-no-dhcp";
 
-  /** The key on DHCP options whose name server is the router's address, at which Heddle answers for its own names. */
+  /**
+   * The key on DHCP options whose name server is the router's address, at which Heddle answers for
+   * its own names.
+   */
   static final String OWN_SERVER = "heddle-own-dns";
 
   /** That of Geneve over IPv4 and Ethernet, until hosts report theirs. */
@@ -35,23 +38,40 @@ record Leases(List<Address> servers, int mtu, Attachment attachment) {
 
   private static final Duration LEASE = Duration.ofDays(1);
 
-  /** @param any whether the network has DNS names */
+  /**
+   * @param any whether the network has DNS names
+   */
   record Names(boolean any, String domain, String formerDomain) {}
 
-  static Leases of(NetworkResource wanted, Network network, Stored<LogicalRouterPort> oldPort, List<Gateway> former, Attachment attachment, Draft draft) {
+  static Leases of(
+      NetworkResource wanted,
+      Network network,
+      Stored<LogicalRouterPort> oldPort,
+      List<Gateway> former,
+      Attachment attachment,
+      Draft draft) {
     var rows = draft.rows();
     var gateways = network.gateways();
-    var kept = StoredNetworks.mtu(oldPort.row(), network.name(), rows).filter(any -> !attachment.changesMedium());
+    var kept =
+        StoredNetworks.mtu(oldPort.row(), network.name(), rows)
+            .filter(any -> !attachment.changesMedium());
     var mtu = wanted.hasMtu() ? Optional.of(wanted.getMtu()) : kept;
     boolean checked = mtu.isPresent() && mtu.equals(kept) && gateways.size() == former.size();
-    var dns = wanted.getDnsCount() > 0 || draft.rights().exact() ? wanted.getDnsList() : StoredNetworks.dns(network.name(), rows);
-    return new Leases(servers(dns, gateways), checked ? mtu.get() : size(mtu, rows, gateways, attachment.vlan() != 0), attachment);
+    var dns =
+        wanted.getDnsCount() > 0 || draft.rights().exact()
+            ? wanted.getDnsList()
+            : StoredNetworks.dns(network.name(), rows);
+    return new Leases(
+        servers(dns, gateways),
+        checked ? mtu.get() : size(mtu, rows, gateways, attachment.vlan() != 0),
+        attachment);
   }
 
   /** Deletes the options of a network without DHCP. */
   static Optional<Leases> none(NetworkResource wanted, Draft draft) {
     if (wanted.hasMtu() || !Fields.nonEmpty("dns", wanted.getDnsList()).isEmpty()) {
-      throw CommandFailure.invalid("VMs learn dns and mtu by DHCP, which the network does not have");
+      throw CommandFailure.invalid(
+          "VMs learn dns and mtu by DHCP, which the network does not have");
     }
     draft.rows().marked(DhcpOptions.class, Mark.NETWORK, wanted.getName()).forEach(draft::delete);
     return Optional.empty();
@@ -62,9 +82,14 @@ record Leases(List<Address> servers, int mtu, Attachment attachment) {
     for (boolean ipv6 : List.of(false, true)) {
       var own = options.stream().filter(one -> one.row().getCidr().contains(":") == ipv6).toList();
       var old = Stored.first(own, DhcpOptions.getDefaultInstance());
-      Gateway.ofVersion(network.gateways(), ipv6).ifPresentOrElse(
-          gateway -> draft.save(old, row(old.row(), gateway, mac, names).putExternalIds(Mark.NETWORK.key(), network.name())),
-          () -> own.forEach(draft::delete));
+      Gateway.ofVersion(network.gateways(), ipv6)
+          .ifPresentOrElse(
+              gateway ->
+                  draft.save(
+                      old,
+                      row(old.row(), gateway, mac, names)
+                          .putExternalIds(Mark.NETWORK.key(), network.name())),
+              () -> own.forEach(draft::delete));
     }
   }
 
@@ -79,14 +104,22 @@ record Leases(List<Address> servers, int mtu, Attachment attachment) {
     return servers;
   }
 
-  /** @param physical whether frames take a VLAN instead of tunnels */
- private static int size(Optional<Integer> mtu, Rows rows, List<Gateway> gateways, boolean physical) { int carried = physical ? Mtu.LARGEST : rows.cached(Integer.class, "mtu", () -> Mtu.carried(rows.snapshot()).orElse(0));
+  /**
+   * @param physical whether frames take a VLAN instead of tunnels
+   */
+  private static int size(
+      Optional<Integer> mtu, Rows rows, List<Gateway> gateways, boolean physical) {
+    int carried =
+        physical
+            ? Mtu.LARGEST
+            : rows.cached(Integer.class, "mtu", () -> Mtu.carried(rows.snapshot()).orElse(0));
     int size = mtu.orElse(carried == 0 ? USUAL_MTU : Math.min(carried, Mtu.USUAL_UNDERLAY));
     int least = gateways.stream().anyMatch(Gateway::isIpv6) ? Mtu.LEAST_IPV6 : Mtu.LEAST_IPV4;
     int most = carried == 0 ? Mtu.LARGEST : carried;
     if (size < least || size > most) {
       throw CommandFailure.refused(
-          "the MTU %d does not fit: the network needs at least %d bytes, and %s carry at most %d".formatted(size, least, physical ? "VLANs" : "tunnels", most));
+          "the MTU %d does not fit: the network needs at least %d bytes, and %s carry at most %d"
+              .formatted(size, least, physical ? "VLANs" : "tunnels", most));
     }
     return size;
   }
@@ -101,14 +134,27 @@ record Leases(List<Address> servers, int mtu, Attachment attachment) {
     } else {
       row.putOptions("server_id", address)
           .putOptions("server_mac", mac)
-          
           .putOptions("mtu", String.valueOf(mtu))
           .putOptions("lease_time", old.getOptionsOrDefault("lease_time", "" + LEASE.toSeconds()));
- if (attachment.hasGateway()) { row.putOptions("router", address); } else { row.removeOptions("router"); } }
- var search = ipv6 ? "domain_search" : "domain_name";
- if (!names.domain.isEmpty()) { row.putOptions(search, '"' + names.domain + '"'); } else if (!names.formerDomain.isEmpty()) { row.removeOptions(search); }
- var own = servers.stream().filter(server -> server.isIpv6() == ipv6).toList();
- if (servers.isEmpty() && names.any && attachment.hasRouter()) { own = List.of(gateway.address()); row.putExternalIds(OWN_SERVER, "true"); } else { row.removeExternalIds(OWN_SERVER); }
+      if (attachment.hasGateway()) {
+        row.putOptions("router", address);
+      } else {
+        row.removeOptions("router");
+      }
+    }
+    var search = ipv6 ? "domain_search" : "domain_name";
+    if (!names.domain.isEmpty()) {
+      row.putOptions(search, '"' + names.domain + '"');
+    } else if (!names.formerDomain.isEmpty()) {
+      row.removeOptions(search);
+    }
+    var own = servers.stream().filter(server -> server.isIpv6() == ipv6).toList();
+    if (servers.isEmpty() && names.any && attachment.hasRouter()) {
+      own = List.of(gateway.address());
+      row.putExternalIds(OWN_SERVER, "true");
+    } else {
+      row.removeExternalIds(OWN_SERVER);
+    }
     if (own.isEmpty()) {
       return row.removeOptions("dns_server");
     }

@@ -1,17 +1,11 @@
 package io.heddle.northbound.resource.network;
 
-import io.heddle.northbound.resource.value.Range;
-import io.heddle.northbound.resource.draft.Settings;
-import com.google.common.base.Splitter;
-import com.google.common.collect.Sets;
-import com.google.common.primitives.Ints;
-import io.heddle.model.net.Address;
 import io.heddle.northbound.command.CommandFailure;
 import io.heddle.northbound.resource.draft.Dependents;
 import io.heddle.northbound.resource.draft.Draft;
 import io.heddle.northbound.resource.draft.Phase;
 import io.heddle.northbound.resource.draft.ResourceKind;
-import io.heddle.northbound.resource.nat.FloatingIps;
+import io.heddle.northbound.resource.draft.Settings;
 import io.heddle.northbound.resource.rule.Consent;
 import io.heddle.northbound.resource.rule.Groups;
 import io.heddle.northbound.resource.rule.LostAcls;
@@ -29,7 +23,7 @@ import io.heddle.northbound.resource.value.Addresses;
 import io.heddle.northbound.resource.value.Claims;
 import io.heddle.northbound.resource.value.Fields;
 import io.heddle.northbound.resource.value.Gateway;
-import io.heddle.northbound.resource.value.IpVersion;
+import io.heddle.northbound.resource.value.Range;
 import io.heddle.v1.Acl;
 import io.heddle.v1.DhcpOptions;
 import io.heddle.v1.LoadBalancerGroup;
@@ -37,15 +31,11 @@ import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
-import io.heddle.v1.Nat;
 import io.heddle.v1.NetworkResource;
-import io.heddle.v1.NetworkResourceOrBuilder;
 import io.heddle.v1.PortGroup;
 import io.heddle.v1.PortResource;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -73,12 +63,12 @@ public final class Networks implements ResourceKind<NetworkResource> {
 
   @Override
   public Stream<NetworkResource> all(NetworkResource selection, Rows rows) {
-return StoredNetworks.all(rows);
+    return StoredNetworks.all(rows);
   }
 
   @Override
   public Optional<NetworkResource> find(NetworkResource wanted, Rows rows) {
-return StoredNetworks.find(wanted.getName(), rows);
+    return StoredNetworks.find(wanted.getName(), rows);
   }
 
   @Override
@@ -127,9 +117,18 @@ return StoredNetworks.find(wanted.getName(), rows);
     var formerGateways = Network.gateways(rows, name);
     var settings = new Settings(old, draft);
     var attachment = Attachment.of(wanted, old, settings, draft);
-    var router = Optional.of(wanted).filter(any -> attachment.hasRouter()).map(any -> router(wanted, formerRouter, draft));
-    boolean dhcp = settings.text(Leases.OFF, Fields.given(wanted.hasDhcp(), wanted.getDhcp() ? "" : "true")).isEmpty();
-    var domain = settings.text(DnsNames.DOMAIN, Fields.given(wanted.hasDomain(), wanted.getDomain()).map(DnsNames::domain));
+    var router =
+        Optional.of(wanted)
+            .filter(any -> attachment.hasRouter())
+            .map(any -> router(wanted, formerRouter, draft));
+    boolean dhcp =
+        settings
+            .text(Leases.OFF, Fields.given(wanted.hasDhcp(), wanted.getDhcp() ? "" : "true"))
+            .isEmpty();
+    var domain =
+        settings.text(
+            DnsNames.DOMAIN,
+            Fields.given(wanted.hasDomain(), wanted.getDomain()).map(DnsNames::domain));
     checkPool(settings.list(Network.POOL, "pool", wanted.getPoolList(), Range::parse), gateways);
     var peers = settings.list(Network.PEERS, "peers", wanted.getPeersList(), peer -> peer);
     var row = old.row().toBuilder().setName(name).putExternalIds(Mark.NETWORK.key(), name);
@@ -143,29 +142,57 @@ return StoredNetworks.find(wanted.getName(), rows);
       row.putExternalIds(UplinkBarrier.REACHABLE, "" + wanted.getReachable());
     }
     Consent.write(wanted.getSharedWithList(), row::putExternalIds, row::removeExternalIds, draft);
-    if (router.isEmpty()) { row.removeExternalIds(Snat.ROUTED); }
- settings.writeTo(row::putExternalIds, row::removeExternalIds);
-    var network = new Network(name, draft.save(old, row), router.map(RouterPlan::name).orElse(""), gateways);
+    if (router.isEmpty()) {
+      row.removeExternalIds(Snat.ROUTED);
+    }
+    settings.writeTo(row::putExternalIds, row::removeExternalIds);
+    var network =
+        new Network(name, draft.save(old, row), router.map(RouterPlan::name).orElse(""), gateways);
     boolean named = DnsNames.writeRecords(wanted, draft) || !domain.isEmpty();
-    var leases = dhcp ? Optional.of(Leases.of(wanted, network, oldPort, formerGateways, attachment, draft)) : Leases.none(wanted, draft);
-    var mac = router.isPresent() && oldPort.exists() ? oldPort.row().getMac() : Addresses.mac(name + gateways);
-    if (router.isPresent()) { writeGateway(network, oldPort, mac, router.get(), leases, draft); }
-    else { removeGateway(name, network.uuid(), draft); }
-    leases.ifPresent(own -> own.write(network, mac, new Leases.Names(named, domain, old.id(DnsNames.DOMAIN)), draft));
+    var leases =
+        dhcp
+            ? Optional.of(Leases.of(wanted, network, oldPort, formerGateways, attachment, draft))
+            : Leases.none(wanted, draft);
+    var mac =
+        router.isPresent() && oldPort.exists()
+            ? oldPort.row().getMac()
+            : Addresses.mac(name + gateways);
+    if (router.isPresent()) {
+      writeGateway(network, oldPort, mac, router.get(), leases, draft);
+    } else {
+      removeGateway(name, network.uuid(), draft);
+    }
+    leases.ifPresent(
+        own ->
+            own.write(
+                network, mac, new Leases.Names(named, domain, old.id(DnsNames.DOMAIN)), draft));
     attachment.write(network, draft);
     var oldGroup = rows.first(PortGroup.getDefaultInstance(), Mark.NETWORK, name);
     var groupRow = Groups.rowFor(oldGroup, Mark.NETWORK, name, rows);
     var group = draft.save(oldGroup, groupRow);
     var acls = rows.marked(Acl.class, Mark.NETWORK, name);
-    var forDhcp = Stored.first(acls.stream().filter(acl -> acl.id(Mark.RULE).isEmpty() && !Implied.has(acl.row())).toList(), Acl.getDefaultInstance());
-    draft.save(forDhcp, Rule.onto(forDhcp.row(), Rule.forDhcp(name, gateways).addSwitches(network.uuid())));
+    var forDhcp =
+        Stored.first(
+            acls.stream()
+                .filter(acl -> acl.id(Mark.RULE).isEmpty() && !Implied.has(acl.row()))
+                .toList(),
+            Acl.getDefaultInstance());
+    draft.save(
+        forDhcp,
+        Rule.onto(forDhcp.row(), Rule.forDhcp(name, gateways).addSwitches(network.uuid())));
     boolean moved = !network.router().equals(formerRouter);
     boolean reshaped = moved || !gateways.equals(formerGateways);
     if (reshaped) {
-      router.ifPresent(own -> draft.note("network %s has the router %s at %s".formatted(name, own.name(), Addresses.text(gateways))));
+      router.ifPresent(
+          own ->
+              draft.note(
+                  "network %s has the router %s at %s"
+                      .formatted(name, own.name(), Addresses.text(gateways))));
       Routers.followServices(draft, formerRouter);
     }
-    if (moved && oldPort.exists()) { Routers.release(draft, formerRouter); }
+    if (moved && oldPort.exists()) {
+      Routers.release(draft, formerRouter);
+    }
     if (reshaped || !groupRow.getName().equals(oldGroup.row().getName())) {
       Rules.follow(draft, name, acls);
     }
@@ -173,33 +200,44 @@ return StoredNetworks.find(wanted.getName(), rows);
     draft.later(Phase.RULES, () -> Routes.write(wanted, network, draft));
     draft.later(Phase.RULES, () -> Peerings.check(network, peers, old.words(Network.PEERS), draft));
     draft.whole().implyNetwork(name);
-    router.ifPresent(own -> {
-      draft.later(Phase.SNAT, () -> Snat.write(wanted, network, own, draft));
-      draft.later(Phase.CHECKS, () -> {
-        if (draft.changed() || draft.rights().follows()) {
-          var stored = Router.read(rows, own.name());
-          stored.checkApart(rows, name + "-gateway", gateways);
-          Routes.check(stored, rows);
-        }
-      });
-    });
+    router.ifPresent(
+        own -> {
+          draft.later(Phase.SNAT, () -> Snat.write(wanted, network, own, draft));
+          draft.later(
+              Phase.CHECKS,
+              () -> {
+                if (draft.changed() || draft.rights().follows()) {
+                  var stored = Router.read(rows, own.name());
+                  stored.checkApart(rows, name + "-gateway", gateways);
+                  Routes.check(stored, rows);
+                }
+              });
+        });
   }
 
   /** The rules of the network protect only the ports in its group. */
-  private static void followPorts(Stored<LogicalSwitch> old, String group, boolean all, Draft draft) {
-    for (var port : (all ? draft.rows() : draft.rows().unrecorded()).where(LogicalSwitchPort.class, "logical_switch", old.uuid())) {
-      if (!port.id(Mark.PORT).isEmpty() && (all || !port.row().getPortGroupsList().contains(group))) {
+  private static void followPorts(
+      Stored<LogicalSwitch> old, String group, boolean all, Draft draft) {
+    for (var port :
+        (all ? draft.rows() : draft.rows().unrecorded())
+            .where(LogicalSwitchPort.class, "logical_switch", old.uuid())) {
+      if (!port.id(Mark.PORT).isEmpty()
+          && (all || !port.row().getPortGroupsList().contains(group))) {
         draft.follow(PortResource.newBuilder().setName(port.id(Mark.PORT)).build());
       }
     }
   }
 
   /** Gives the switch the services of its router, instead of those of the former one. */
-  private static void setServices(LogicalSwitch.Builder row, String formerRouter, Optional<RouterPlan> router, Rows rows) {
+  private static void setServices(
+      LogicalSwitch.Builder row, String formerRouter, Optional<RouterPlan> router, Rows rows) {
     var former = rows.first(LoadBalancerGroup.getDefaultInstance(), Mark.ROUTER, formerRouter);
     var own = router.map(RouterPlan::services);
     if (own.filter(row.getLoadBalancerGroupList()::contains).isEmpty()) {
-      var others = row.getLoadBalancerGroupList().stream().filter(one -> !one.equals(former.uuid())).toList();
+      var others =
+          row.getLoadBalancerGroupList().stream()
+              .filter(one -> !one.equals(former.uuid()))
+              .toList();
       row.clearLoadBalancerGroup().addAllLoadBalancerGroup(others);
       own.ifPresent(row::addLoadBalancerGroup);
     }
@@ -207,7 +245,9 @@ return StoredNetworks.find(wanted.getName(), rows);
 
   private static void checkPool(List<Range> pool, List<Gateway> gateways) {
     for (var range : pool) {
-      if (gateways.stream().map(own -> Range.hosts(own.subnet())).noneMatch(hosts -> hosts.contains(range.first()) && hosts.contains(range.last()))) {
+      if (gateways.stream()
+          .map(own -> Range.hosts(own.subnet()))
+          .noneMatch(hosts -> hosts.contains(range.first()) && hosts.contains(range.last()))) {
         throw CommandFailure.invalid("pool: " + range + " is outside the network's subnets");
       }
     }
@@ -261,7 +301,13 @@ return StoredNetworks.find(wanted.getName(), rows);
   }
 
   /** Writes the router's port in the network. */
-  private static void writeGateway(Network network, Stored<LogicalRouterPort> old, String mac, RouterPlan router, Optional<Leases> leases, Draft draft) {
+  private static void writeGateway(
+      Network network,
+      Stored<LogicalRouterPort> old,
+      String mac,
+      RouterPlan router,
+      Optional<Leases> leases,
+      Draft draft) {
     var name = network.name();
     var gateways = network.gateways();
     var port =
@@ -339,12 +385,14 @@ return StoredNetworks.find(wanted.getName(), rows);
       // The switch gives up its name now. It holds the ports until they have moved.
       draft.saveShared(own, own.row().toBuilder().clearName().clearExternalIds());
       Optional.of(link(name, own.uuid(), rows)).filter(Stored::exists).ifPresent(draft::delete);
- Attachment.stored(own.uuid(), rows).forEach(draft::delete);
+      Attachment.stored(own.uuid(), rows).forEach(draft::delete);
       draft.later(
           Phase.LEFTOVERS,
           () -> {
             var ports =
-                rows.where(LogicalSwitchPort.class, "logical_switch", own.uuid()).stream().filter(port -> !Implied.has(port.row())).map(port -> new Port(port).name());
+                rows.where(LogicalSwitchPort.class, "logical_switch", own.uuid()).stream()
+                    .filter(port -> !Implied.has(port.row()))
+                    .map(port -> new Port(port).name());
             Dependents.refuse("network " + name + " still has ports", ports, "remove them first");
             draft.delete(own);
           });

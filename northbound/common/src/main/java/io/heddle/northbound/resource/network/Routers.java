@@ -1,10 +1,10 @@
 package io.heddle.northbound.resource.network;
 
-import io.heddle.northbound.resource.stored.Implied;
 import io.heddle.northbound.resource.draft.Dependents;
 import io.heddle.northbound.resource.draft.Draft;
 import io.heddle.northbound.resource.draft.Phase;
 import io.heddle.northbound.resource.nat.FloatingIps;
+import io.heddle.northbound.resource.stored.Implied;
 import io.heddle.northbound.resource.stored.Mark;
 import io.heddle.northbound.resource.stored.Stored;
 import io.heddle.northbound.resource.topology.Router;
@@ -42,7 +42,8 @@ final class Routers {
           var rows = draft.rows();
           var router = rows.first(LogicalRouter.getDefaultInstance(), Mark.ROUTER, name);
           var ports = rows.where(LogicalRouterPort.class, "logical_router", router.uuid());
-          if (ports.stream().noneMatch(port -> port.id(Mark.UPLINK).isEmpty() && !Implied.has(port.row()))) {
+          if (ports.stream()
+              .noneMatch(port -> port.id(Mark.UPLINK).isEmpty() && !Implied.has(port.row()))) {
             RouterPlan.disconnect(draft, name, Router.outside(ports), false);
             draft.later(Phase.LEFTOVERS, () -> remove(draft, name));
           }

@@ -1,32 +1,34 @@
 package io.heddle.northbound.resource.network;
 
-import io.heddle.northbound.resource.value.Addresses;
-import java.util.ArrayList;
+import com.google.common.collect.Sets;
 import io.heddle.northbound.command.CommandFailure;
 import io.heddle.northbound.resource.draft.Draft;
-import io.heddle.northbound.resource.value.Fields;
+import io.heddle.northbound.resource.draft.Phase;
 import io.heddle.northbound.resource.nat.FloatingIps;
+import io.heddle.northbound.resource.stored.Mark;
+import io.heddle.northbound.resource.stored.Rows;
+import io.heddle.northbound.resource.stored.Stored;
+import io.heddle.northbound.resource.topology.Network;
+import io.heddle.northbound.resource.value.Addresses;
+import io.heddle.northbound.resource.value.Fields;
 import io.heddle.northbound.resource.value.Gateway;
 import io.heddle.northbound.resource.value.IpVersion;
+import io.heddle.v1.LogicalSwitch;
+import io.heddle.v1.Nat;
+import io.heddle.v1.NetworkResource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import io.heddle.v1.LogicalSwitch;
-import io.heddle.northbound.resource.stored.Mark;
-import io.heddle.v1.Nat;
-import io.heddle.northbound.resource.topology.Network;
-import io.heddle.v1.NetworkResource;
-import io.heddle.northbound.resource.draft.Phase;
-import io.heddle.northbound.resource.stored.Rows;
 import java.util.Set;
-import com.google.common.collect.Sets;
-import io.heddle.northbound.resource.stored.Stored;
 
 /** The way out of a network: with SNAT, or routed. */
 final class Snat {
-  /** The key of the switch's external_ids with the routed IP versions, which lost rows would hide. */
- static final String ROUTED = "heddle-routed";
+  /**
+   * The key of the switch's external_ids with the routed IP versions, which lost rows would hide.
+   */
+  static final String ROUTED = "heddle-routed";
 
- private Snat() {}
+  private Snat() {}
 
   /** Writes the SNAT rules. */
   static void write(NetworkResource wanted, Network network, RouterPlan router, Draft draft) {

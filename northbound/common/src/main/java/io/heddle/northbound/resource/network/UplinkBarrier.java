@@ -51,7 +51,8 @@ public final class UplinkBarrier {
     var stored = new ArrayList<>(rows.marked(Acl.class, Mark.NETWORK, name));
     stored.removeIf(acl -> !is(acl.row()));
     var old = Stored.first(stored, Acl.getDefaultInstance());
-    StoredNetworks.find(name, rows).filter(network -> !network.getRouter().isEmpty())
+    StoredNetworks.find(name, rows)
+        .filter(network -> !network.getRouter().isEmpty())
         .flatMap(network -> acl(network, rows))
         .ifPresent(
             acl -> {

@@ -1,7 +1,5 @@
 package io.heddle.northbound.resource.network;
 
-import io.heddle.northbound.resource.rule.Consent;
-import io.heddle.northbound.resource.topology.Reservation;
 import com.google.common.base.Splitter;
 import io.heddle.model.net.BridgeMappings;
 import io.heddle.model.net.SimilarNames;
@@ -10,9 +8,11 @@ import io.heddle.northbound.resource.draft.Dependents;
 import io.heddle.northbound.resource.draft.Draft;
 import io.heddle.northbound.resource.draft.Phase;
 import io.heddle.northbound.resource.draft.ResourceKind;
+import io.heddle.northbound.resource.rule.Consent;
 import io.heddle.northbound.resource.stored.Mark;
 import io.heddle.northbound.resource.stored.Rows;
 import io.heddle.northbound.resource.stored.Stored;
+import io.heddle.northbound.resource.topology.Reservation;
 import io.heddle.northbound.resource.topology.Router;
 import io.heddle.northbound.resource.topology.Uplink;
 import io.heddle.northbound.resource.value.Addresses;
@@ -89,8 +89,12 @@ public final class Uplinks implements ResourceKind<UplinkResource> {
         .sorted(Comparator.comparingInt(HaChassis::getPriority).reversed())
         .forEach(host -> uplink.addHosts(host.getChassisName()));
     rows.unrecorded().marked(LogicalRouterPort.class, Mark.UPLINK, name).stream()
-   .flatMap(port -> Fields.given(port.row().getStatusOrDefault("hosting-chassis", "")).stream()).distinct().sorted().forEach(uplink::addActiveHosts);
- return uplink.addAllSharedWith(Consent.sharedWith(stored.row())).build();
+        .flatMap(
+            port -> Fields.given(port.row().getStatusOrDefault("hosting-chassis", "")).stream())
+        .distinct()
+        .sorted()
+        .forEach(uplink::addActiveHosts);
+    return uplink.addAllSharedWith(Consent.sharedWith(stored.row())).build();
   }
 
   private static Stream<Stored<HaChassis>> members(String name, Rows rows) {
@@ -125,16 +129,23 @@ public final class Uplinks implements ResourceKind<UplinkResource> {
       draft.keep("uplink " + name, "next_hops", former, gateways);
     }
     var pool = ranges((wanted.getPoolCount() > 0 ? wanted : present).getPoolList(), gateways);
-var row = old.row().toBuilder().setName(name).putExternalIds(Mark.UPLINK.key(), name).putExternalIds(Uplink.GATEWAYS, Addresses.text(gateways)).putExternalIds(Uplink.POOL, Addresses.text(pool));
- Consent.write(wanted.getSharedWithList(), row::putExternalIds, row::removeExternalIds, draft);
- var uuid = draft.save(old, row);
+    var row =
+        old.row().toBuilder()
+            .setName(name)
+            .putExternalIds(Mark.UPLINK.key(), name)
+            .putExternalIds(Uplink.GATEWAYS, Addresses.text(gateways))
+            .putExternalIds(Uplink.POOL, Addresses.text(pool));
+    Consent.write(wanted.getSharedWithList(), row::putExternalIds, row::removeExternalIds, draft);
+    var uuid = draft.save(old, row);
     var network =
         Fields.given(wanted.getPhysical()).or(() -> Fields.given(kept.getPhysical())).orElse(name);
     int vlan = (wanted.hasVlan() ? wanted : kept).getVlan();
- writePort(name, uuid, network, vlan, draft);
- draft.later(Phase.CHECKS, () -> Attachment.refuseNetworks(network, vlan, rows));
- if (old.exists() && !network.equals(present.getPhysical())) {
-   Attachment.networks(name, rows).forEach(own -> draft.follow(NetworkResource.newBuilder().setName(own).build())); }
+    writePort(name, uuid, network, vlan, draft);
+    draft.later(Phase.CHECKS, () -> Attachment.refuseNetworks(network, vlan, rows));
+    if (old.exists() && !network.equals(present.getPhysical())) {
+      Attachment.networks(name, rows)
+          .forEach(own -> draft.follow(NetworkResource.newBuilder().setName(own).build()));
+    }
     var hosts = writeHosts(wanted, present, network, draft);
     if (!old.exists()) {
       draft.note(
@@ -251,9 +262,17 @@ var row = old.row().toBuilder().setName(name).putExternalIds(Mark.UPLINK.key(), 
               "routers or ports use uplink " + name,
               users,
               "remove these ports and the routers' networks first");
- Dependents.refuse("networks are in VLANs of uplink " + name, Attachment.networks(name, rows), "remove them first");
- Dependents.refuse("addresses of uplink " + name + " are reserved", Reservation.all(rows).stream().filter(set -> set.id(Mark.RESERVATION).equals(name)).flatMap(set -> set.row().getAddressesList().stream()), "remove them first");
- draft.delete(own);
+          Dependents.refuse(
+              "networks are in VLANs of uplink " + name,
+              Attachment.networks(name, rows),
+              "remove them first");
+          Dependents.refuse(
+              "addresses of uplink " + name + " are reserved",
+              Reservation.all(rows).stream()
+                  .filter(set -> set.id(Mark.RESERVATION).equals(name))
+                  .flatMap(set -> set.row().getAddressesList().stream()),
+              "remove them first");
+          draft.delete(own);
           rows.marked(HaChassisGroup.class, Mark.UPLINK, name).forEach(draft::delete);
         });
   }

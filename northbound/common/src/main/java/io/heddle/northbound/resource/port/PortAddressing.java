@@ -1,6 +1,5 @@
 package io.heddle.northbound.resource.port;
 
-import io.heddle.northbound.resource.stored.Implied;
 import com.google.common.base.Splitter;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
@@ -11,13 +10,13 @@ import io.heddle.northbound.command.CommandFailure.Reason;
 import io.heddle.northbound.resource.draft.Dependents;
 import io.heddle.northbound.resource.draft.Draft;
 import io.heddle.northbound.resource.draft.Phase;
+import io.heddle.northbound.resource.stored.Implied;
 import io.heddle.northbound.resource.stored.Mark;
 import io.heddle.northbound.resource.stored.Port;
 import io.heddle.northbound.resource.topology.Network;
 import io.heddle.northbound.resource.value.Addresses;
 import io.heddle.northbound.resource.value.Fields;
 import io.heddle.northbound.resource.value.Gateway;
-import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.PortResource;
@@ -91,7 +90,8 @@ record PortAddressing(String name, Port present, Network network, String recorde
   }
 
   private boolean wasInNetwork(Address address) {
-return Network.gateways(draft.base(), present.network()).stream().anyMatch(own -> own.subnet().contains(address));
+    return Network.gateways(draft.base(), present.network()).stream()
+        .anyMatch(own -> own.subnet().contains(address));
   }
 
   private Address mac(String asked) {

@@ -1,17 +1,15 @@
 package io.heddle.northbound.resource.port;
 
-import io.heddle.v1.Chassis;
-import io.heddle.v1.PortBinding;
-import io.heddle.northbound.resource.network.Routes;
-import io.heddle.northbound.resource.draft.Settings;
 import io.heddle.model.net.Address;
 import io.heddle.northbound.command.CommandFailure;
 import io.heddle.northbound.resource.draft.Dependents;
 import io.heddle.northbound.resource.draft.Draft;
 import io.heddle.northbound.resource.draft.Phase;
 import io.heddle.northbound.resource.draft.ResourceKind;
+import io.heddle.northbound.resource.draft.Settings;
 import io.heddle.northbound.resource.nat.FloatingIps;
 import io.heddle.northbound.resource.nat.Services;
+import io.heddle.northbound.resource.network.Routes;
 import io.heddle.northbound.resource.rule.Consent;
 import io.heddle.northbound.resource.rule.Groups;
 import io.heddle.northbound.resource.rule.Party;
@@ -25,6 +23,7 @@ import io.heddle.northbound.resource.value.Addresses;
 import io.heddle.northbound.resource.value.Claims;
 import io.heddle.northbound.resource.value.Fields;
 import io.heddle.v1.Acl;
+import io.heddle.v1.Chassis;
 import io.heddle.v1.DhcpOptions;
 import io.heddle.v1.GroupResource;
 import io.heddle.v1.LoadBalancer;
@@ -32,6 +31,7 @@ import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Nat;
+import io.heddle.v1.PortBinding;
 import io.heddle.v1.PortGroup;
 import io.heddle.v1.PortResource;
 import io.heddle.v1.ServiceResource;
@@ -87,22 +87,37 @@ public final class Ports implements ResourceKind<PortResource> {
     return rows.absent(LogicalSwitchPort.class, Mark.PORT, wanted.getName());
   }
 
-  private static PortResource describe(Stored<LogicalSwitchPort> stored, Rows rows) { var port = new Port(stored); var described = PortResource.newBuilder()
-        .setName(port.name())
-        .setNetwork(port.network())
-        .addAllAddresses(Addresses.texts(port.mainAddresses())).addAllFurtherAddresses(stored.words(Port.FURTHER)).addAllVirtualIps(stored.words(Port.VIRTUAL))
-        .setMac(port.mac().map(Address::toString).orElse(""))
-        .setLibvirt(!port.ifaceId().equals(port.name()))
-        .setPortSecurity(stored.row().getPortSecurityCount() > 0)
-        .setIfaceId(port.ifaceId())
-        .addAllSharedWith(Consent.sharedWith(stored.row()))
-        .setUp(stored.row().getUp());
- Optional.of(stored.number(Port.EGRESS)).filter(rate -> rate != 0).ifPresent(described::setEgressKbps);
- Optional.of(stored.number(Port.INGRESS)).filter(rate -> rate != 0).ifPresent(described::setIngressKbps);
- rows.snapshot().values(PortBinding.class, "logical_port", port.ifaceId())
-   .flatMap(binding -> rows.snapshot().get(Chassis.class, UUID.fromString(binding.getChassis())).stream())
-   .map(Chassis::getName).distinct().sorted().forEach(described::addHosts);
- return described.build();
+  private static PortResource describe(Stored<LogicalSwitchPort> stored, Rows rows) {
+    var port = new Port(stored);
+    var described =
+        PortResource.newBuilder()
+            .setName(port.name())
+            .setNetwork(port.network())
+            .addAllAddresses(Addresses.texts(port.mainAddresses()))
+            .addAllFurtherAddresses(stored.words(Port.FURTHER))
+            .addAllVirtualIps(stored.words(Port.VIRTUAL))
+            .setMac(port.mac().map(Address::toString).orElse(""))
+            .setLibvirt(!port.ifaceId().equals(port.name()))
+            .setPortSecurity(stored.row().getPortSecurityCount() > 0)
+            .setIfaceId(port.ifaceId())
+            .addAllSharedWith(Consent.sharedWith(stored.row()))
+            .setUp(stored.row().getUp());
+    Optional.of(stored.number(Port.EGRESS))
+        .filter(rate -> rate != 0)
+        .ifPresent(described::setEgressKbps);
+    Optional.of(stored.number(Port.INGRESS))
+        .filter(rate -> rate != 0)
+        .ifPresent(described::setIngressKbps);
+    rows.snapshot()
+        .values(PortBinding.class, "logical_port", port.ifaceId())
+        .flatMap(
+            binding ->
+                rows.snapshot().get(Chassis.class, UUID.fromString(binding.getChassis())).stream())
+        .map(Chassis::getName)
+        .distinct()
+        .sorted()
+        .forEach(described::addHosts);
+    return described.build();
   }
 
   @Override
@@ -118,7 +133,9 @@ public final class Ports implements ResourceKind<PortResource> {
   @Override
   public void claim(PortResource wanted, Rows rows, Claims claims) {
     var network = Fields.given(wanted.getNetwork()).orElse(Claims.ANYWHERE);
- Stream.of(wanted.getAddressesList(), wanted.getFurtherAddressesList(), wanted.getVirtualIpsList()).forEach(addresses -> claims.add(network, addresses));
+    Stream.of(
+            wanted.getAddressesList(), wanted.getFurtherAddressesList(), wanted.getVirtualIpsList())
+        .forEach(addresses -> claims.add(network, addresses));
     for (var old : mainRows(wanted, rows)) {
       if (!old.row().getAddressesList().contains(old.id(ADDRESSES))) {
         claims.add(old.id(Mark.NETWORK), List.of(old.id(ADDRESSES).split(" ", -1)));
@@ -150,8 +167,8 @@ public final class Ports implements ResourceKind<PortResource> {
     }
     var network = Network.read(rows, networkName);
     var plain = FurtherAddresses.without(present);
- var security = plain.stored().row().getPortSecurityList();
- var leased = new PortAddressing(name, plain, network, old.id(ADDRESSES), draft);
+    var security = plain.stored().row().getPortSecurityList();
+    var leased = new PortAddressing(name, plain, network, old.id(ADDRESSES), draft);
     var lease = leased.choose(wanted);
     var port =
         old.row().toBuilder()
@@ -177,11 +194,12 @@ public final class Ports implements ResourceKind<PortResource> {
           .forEach(port::addPortSecurity);
     }
     var settings = new Settings(old, draft);
- FurtherAddresses.take(wanted, present, network, lease, settings, draft).addTo(port, lease.getFirst());
- settings.number(Port.EGRESS, wanted.hasEgressKbps(), wanted.getEgressKbps());
- settings.number(Port.INGRESS, wanted.hasIngressKbps(), wanted.getIngressKbps());
- settings.writeTo(port::putExternalIds, port::removeExternalIds);
- if (draft.records(old, ADDRESSES)) {
+    FurtherAddresses.take(wanted, present, network, lease, settings, draft)
+        .addTo(port, lease.getFirst());
+    settings.number(Port.EGRESS, wanted.hasEgressKbps(), wanted.getEgressKbps());
+    settings.number(Port.INGRESS, wanted.hasIngressKbps(), wanted.getIngressKbps());
+    settings.writeTo(port::putExternalIds, port::removeExternalIds);
+    if (draft.records(old, ADDRESSES)) {
       port.putExternalIds(ADDRESSES, Addresses.text(lease)).putExternalIds(SECURITY, "" + secure);
     }
     if (exact) {
@@ -195,7 +213,9 @@ public final class Ports implements ResourceKind<PortResource> {
     Consent.write(wanted.getSharedWithList(), port::putExternalIds, port::removeExternalIds, draft);
     setIfaceId(wanted, present, network, port, draft);
     join(network, present, port, draft);
-    if (new Port(new Stored<>(draft.save(old, port), port.build())).impliesRows()) { draft.whole().implyPorts(networkName); }
+    if (new Port(new Stored<>(draft.save(old, port), port.build())).impliesRows()) {
+      draft.whole().implyPorts(networkName);
+    }
     boolean readdressed = !port.getAddressesList().equals(old.row().getAddressesList());
     if (readdressed) {
       draft.note("port " + name + " has " + Addresses.text(lease));
@@ -205,7 +225,7 @@ public final class Ports implements ResourceKind<PortResource> {
         || !port.getLogicalSwitch().equals(old.row().getLogicalSwitch())
         || !Network.router(draft.base(), networkName).equals(network.router())) {
       followDependents(name, present, draft);
- Routes.follow(name, old.exists() ? present.network() : networkName, draft);
+      Routes.follow(name, old.exists() ? present.network() : networkName, draft);
     }
   }
 
@@ -305,7 +325,8 @@ public final class Ports implements ResourceKind<PortResource> {
     var rows = draft.rows();
     var name = wanted.getName();
     var port = Port.read(rows, name);
-    Rules.refuseNaming(draft, Mark.PORT, name); Routes.follow(name, port.network(), draft);
+    Rules.refuseNaming(draft, Mark.PORT, name);
+    Routes.follow(name, port.network(), draft);
     var request = draft.whole();
     var services =
         Services.using(port, draft.base()).stream()

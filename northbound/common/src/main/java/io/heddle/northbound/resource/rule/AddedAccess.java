@@ -1,6 +1,5 @@
 package io.heddle.northbound.resource.rule;
 
-import io.heddle.northbound.resource.topology.Network;
 import com.google.protobuf.Message;
 import io.heddle.model.change.ChangeLimits;
 import io.heddle.model.change.ForeignRows;
@@ -10,6 +9,7 @@ import io.heddle.northbound.resource.stored.Mark;
 import io.heddle.northbound.resource.stored.Port;
 import io.heddle.northbound.resource.stored.Rows;
 import io.heddle.northbound.resource.stored.Stored;
+import io.heddle.northbound.resource.topology.Network;
 import io.heddle.northbound.resource.value.Addresses;
 import io.heddle.v1.Acl;
 import io.heddle.v1.LoadBalancer;
@@ -54,7 +54,8 @@ public final class AddedAccess {
     var added = new AddedAccess(rows, owner);
     return Stream.of(
             added.others(Acl.class, added::opens),
-            added.others(Nat.class, added::translates), added.others(LogicalSwitch.class, added::peers),
+            added.others(Nat.class, added::translates),
+            added.others(LogicalSwitch.class, added::peers),
             added.others(LoadBalancer.class, added::balances))
         .flatMap(names -> names)
         .distinct()
@@ -70,7 +71,9 @@ public final class AddedAccess {
   }
 
   private String called(Class<? extends Message> type, Stored<?> row) {
-    if (row.row() instanceof LogicalSwitch) { return "peering of network " + row.id(Mark.NETWORK); } else if (!row.id(Mark.RULE).isEmpty()) {
+    if (row.row() instanceof LogicalSwitch) {
+      return "peering of network " + row.id(Mark.NETWORK);
+    } else if (!row.id(Mark.RULE).isEmpty()) {
       return "rule " + row.id(Mark.RULE);
     } else if (!row.id(Mark.SERVICE).isEmpty()) {
       return "service " + row.id(Mark.SERVICE);
@@ -111,7 +114,11 @@ public final class AddedAccess {
   }
 
   private boolean peers(Stored<LogicalSwitch> network) {
-    return network.words(Network.PEERS).stream().anyMatch(peer -> lacksConsent(rows.first(LogicalSwitch.getDefaultInstance(), Mark.NETWORK, peer), network));
+    return network.words(Network.PEERS).stream()
+        .anyMatch(
+            peer ->
+                lacksConsent(
+                    rows.first(LogicalSwitch.getDefaultInstance(), Mark.NETWORK, peer), network));
   }
 
   private boolean translates(Stored<Nat> nat) {

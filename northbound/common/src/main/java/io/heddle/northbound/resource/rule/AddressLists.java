@@ -1,26 +1,26 @@
 package io.heddle.northbound.resource.rule;
 
-import io.heddle.v1.AddressSet;
-import io.heddle.northbound.resource.value.Addresses;
-import java.util.ArrayList;
+import io.heddle.model.net.Prefix;
 import io.heddle.northbound.resource.draft.Draft;
-import io.heddle.northbound.resource.value.Fields;
-import java.util.List;
+import io.heddle.northbound.resource.draft.Settings;
 import io.heddle.northbound.resource.stored.Mark;
+import io.heddle.northbound.resource.stored.Rows;
+import io.heddle.northbound.resource.stored.Stored;
+import io.heddle.northbound.resource.value.Addresses;
+import io.heddle.northbound.resource.value.Fields;
+import io.heddle.v1.AddressSet;
+import io.heddle.v1.PortGroup;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import io.heddle.v1.PortGroup;
-import io.heddle.model.net.Prefix;
-import io.heddle.northbound.resource.stored.Rows;
-import java.util.Set;
-import io.heddle.northbound.resource.draft.Settings;
-import io.heddle.northbound.resource.stored.Stored;
 import java.util.stream.Stream;
-import java.util.TreeMap;
 
 /**
- * The addresses of a group. Each prefix length has its own address set, so that a rule ranks as if it
- * named the subnets itself. An edit that keeps the lengths changes no ACL.
+ * The addresses of a group. Each prefix length has its own address set, so that a rule ranks as if
+ * it named the subnets itself. An edit that keeps the lengths changes no ACL.
  */
 final class AddressLists {
   /** The key of the group's external_ids with the suffixes of its sets, such as "v4_24". */
@@ -30,47 +30,97 @@ final class AddressLists {
 
   private AddressLists() {}
 
-  static boolean isList(Stored<PortGroup> group) { return !group.id(SETS).isEmpty(); }
+  static boolean isList(Stored<PortGroup> group) {
+    return !group.id(SETS).isEmpty();
+  }
 
   static List<Stored<AddressSet>> sets(Stored<PortGroup> group, Rows rows) {
-    return group.words(SETS).stream().flatMap(suffix -> rows.where(AddressSet.class, "name", group.row().getName() + "_" + suffix).stream()).toList();
+    return group.words(SETS).stream()
+        .flatMap(
+            suffix ->
+                rows.where(AddressSet.class, "name", group.row().getName() + "_" + suffix).stream())
+        .toList();
   }
 
   static List<String> read(Stored<PortGroup> group, Rows rows) {
-    return Addresses.subnets(sets(group, rows).stream().flatMap(set -> set.row().getAddressesList().stream()).toList()).sorted().map(AddressLists::text).toList();
+    return Addresses.subnets(
+            sets(group, rows).stream()
+                .flatMap(set -> set.row().getAddressesList().stream())
+                .toList())
+        .sorted()
+        .map(AddressLists::text)
+        .toList();
   }
 
-  private static String text(Prefix subnet) { return subnet.hostBits() == 0 ? subnet.address().toString() : subnet.toString(); }
+  private static String text(Prefix subnet) {
+    return subnet.hostBits() == 0 ? subnet.address().toString() : subnet.toString();
+  }
 
   /**
    * The other ends for a rule that names the group.
    *
-   * @param ofPorts the ends for its ports. Those of a list are empty, and stand for an IP version that it lacks
+   * @param ofPorts the ends for its ports. Those of a list are empty, and stand for an IP version
+   *     that it lacks
    */
   static List<Rule.Peer> ends(Stored<PortGroup> group, List<Rule.Peer> ofPorts) {
-    var listed = group.words(SETS).stream().map(SUFFIX::matcher).filter(Matcher::matches)
-        .map(suffix -> new Rule.Peer("$" + group.row().getName() + "_" + suffix.group(), suffix.group(1).equals("6"), Integer.parseInt(suffix.group(2))))
+    var listed =
+        group.words(SETS).stream()
+            .map(SUFFIX::matcher)
+            .filter(Matcher::matches)
+            .map(
+                suffix ->
+                    new Rule.Peer(
+                        "$" + group.row().getName() + "_" + suffix.group(),
+                        suffix.group(1).equals("6"),
+                        Integer.parseInt(suffix.group(2))))
+            .toList();
+    return Stream.concat(
+            listed.stream(),
+            ofPorts.stream()
+                .filter(end -> listed.stream().noneMatch(own -> own.ipv6() == end.ipv6())))
         .toList();
-    return Stream.concat(listed.stream(), ofPorts.stream().filter(end -> listed.stream().noneMatch(own -> own.ipv6() == end.ipv6()))).toList();
   }
 
   /** Writes the sets, and records them in the group. Returns whether there are any. */
-  static boolean write(List<String> wanted, Stored<PortGroup> old, PortGroup.Builder group, Draft draft) {
+  static boolean write(
+      List<String> wanted, Stored<PortGroup> old, PortGroup.Builder group, Draft draft) {
     var rows = draft.rows();
-    var texts = wanted.isEmpty() && !draft.rights().exact() ? read(old, rows) : Fields.nonEmpty("addresses", wanted);
+    var texts =
+        wanted.isEmpty() && !draft.rights().exact()
+            ? read(old, rows)
+            : Fields.nonEmpty("addresses", wanted);
     var bySuffix = new TreeMap<String, List<String>>();
-    texts.stream().map(String::strip).map(Addresses::subnet).distinct().sorted().forEach(subnet ->
-        bySuffix.computeIfAbsent((subnet.isIpv6() ? "v6_" : "v4_") + subnet.length(), any -> new ArrayList<>()).add(text(subnet)));
+    texts.stream()
+        .map(String::strip)
+        .map(Addresses::subnet)
+        .distinct()
+        .sorted()
+        .forEach(
+            subnet ->
+                bySuffix
+                    .computeIfAbsent(
+                        (subnet.isIpv6() ? "v6_" : "v4_") + subnet.length(),
+                        any -> new ArrayList<>())
+                    .add(text(subnet)));
     var unused = new ArrayList<>(sets(old, rows));
-    bySuffix.forEach((suffix, addresses) -> {
-      var name = group.getName() + "_" + suffix;
-      var own = rows.where(AddressSet.class, "name", name).stream().filter(one -> !one.id(Mark.GROUP).isEmpty()).toList();
-      var stored = Stored.first(own, AddressSet.getDefaultInstance());
-      unused.remove(stored);
-      var set = stored.row().toBuilder().setName(name).putExternalIds(Mark.GROUP.key(), group.getExternalIdsOrThrow(Mark.GROUP.key()));
-      if (!Set.copyOf(set.getAddressesList()).equals(Set.copyOf(addresses))) { set.clearAddresses().addAllAddresses(addresses); }
-      draft.save(stored, set);
-    });
+    bySuffix.forEach(
+        (suffix, addresses) -> {
+          var name = group.getName() + "_" + suffix;
+          var own =
+              rows.where(AddressSet.class, "name", name).stream()
+                  .filter(one -> !one.id(Mark.GROUP).isEmpty())
+                  .toList();
+          var stored = Stored.first(own, AddressSet.getDefaultInstance());
+          unused.remove(stored);
+          var set =
+              stored.row().toBuilder()
+                  .setName(name)
+                  .putExternalIds(Mark.GROUP.key(), group.getExternalIdsOrThrow(Mark.GROUP.key()));
+          if (!Set.copyOf(set.getAddressesList()).equals(Set.copyOf(addresses))) {
+            set.clearAddresses().addAllAddresses(addresses);
+          }
+          draft.save(stored, set);
+        });
     unused.forEach(draft::delete);
     var settings = new Settings(old, draft);
     settings.set(SETS, Addresses.text(bySuffix.keySet()));

@@ -1,7 +1,5 @@
 package io.heddle.northbound.resource.rule;
 
-import java.util.stream.Stream;
-import java.util.function.Supplier;
 import com.google.common.base.Splitter;
 import com.google.protobuf.Message;
 import io.heddle.model.schema.ExternalIds;
@@ -21,6 +19,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Keeps a file from changing the access to another owner's ports. That owner consents with the
@@ -88,7 +88,13 @@ public final class Consent {
 
   /** Checks a change that concerns these uplinks or networks as a whole. */
   public static void checkSwitches(Mark sort, Supplier<Stream<String>> names, Draft draft) {
-    later(draft, () -> names.get().flatMap(name -> draft.rows().marked(LogicalSwitch.class, sort, name).stream()).forEach(row -> check(sort, row.id(sort), row, draft)));
+    later(
+        draft,
+        () ->
+            names
+                .get()
+                .flatMap(name -> draft.rows().marked(LogicalSwitch.class, sort, name).stream())
+                .forEach(row -> check(sort, row.id(sort), row, draft)));
   }
 
   /** Checks ports that join a group. A group without rules of its own changes nothing for them. */

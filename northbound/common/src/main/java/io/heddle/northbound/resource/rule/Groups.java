@@ -49,7 +49,8 @@ public final class Groups implements ResourceKind<GroupResource> {
   private static GroupResource describe(Stored<PortGroup> group, Rows rows) {
     return GroupResource.newBuilder()
         .setName(group.id(Mark.GROUP))
-        .addAllAddresses(AddressLists.read(group, rows)).addAllSharedWith(Consent.sharedWith(group.row()))
+        .addAllAddresses(AddressLists.read(group, rows))
+        .addAllSharedWith(Consent.sharedWith(group.row()))
         .addAllPorts(members(group, rows).map(Port::name).sorted().toList())
         .build();
   }
@@ -130,7 +131,7 @@ public final class Groups implements ResourceKind<GroupResource> {
     var row = rowFor(old, Mark.GROUP, name, rows);
     Consent.write(wanted.getSharedWithList(), row::putExternalIds, row::removeExternalIds, draft);
     boolean list = AddressLists.write(wanted.getAddressesList(), old, row, draft);
- var uuid = draft.save(old, row);
+    var uuid = draft.save(old, row);
     var present = members(old, rows).toList();
     var ports =
         wanted.getPortsCount() == 0 && !draft.rights().exact()
@@ -139,8 +140,10 @@ public final class Groups implements ResourceKind<GroupResource> {
                 .distinct()
                 .map(port -> Port.read(rows, port))
                 .toList();
-    if (list && !ports.isEmpty()) { throw CommandFailure.invalid("a group has ports or addresses, not both"); }
- // Rules match the addresses of a group, which other ports may have behind another router.
+    if (list && !ports.isEmpty()) {
+      throw CommandFailure.invalid("a group has ports or addresses, not both");
+    }
+    // Rules match the addresses of a group, which other ports may have behind another router.
     var routers = routers(ports.stream(), rows);
     if (routers.size() > 1) {
       throw CommandFailure.refused(
@@ -181,7 +184,8 @@ public final class Groups implements ResourceKind<GroupResource> {
               acl.id(Mark.RULE).isEmpty()
                   && acl.row().getSwitchesCount() + acl.row().getPortGroupsCount() > 1);
       Rules.deleteWithTarget(draft, acls);
-      AddressLists.sets(group, rows).forEach(draft::delete); draft.delete(group);
+      AddressLists.sets(group, rows).forEach(draft::delete);
+      draft.delete(group);
     }
     Rules.refuseNaming(draft, Mark.GROUP, wanted.getName());
   }

@@ -28,9 +28,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Extends a rule whose other end is a name to the floating IPs, virtual IPs and link-local addresses of that
- * name. Each further ACL is a copy of one of the rule's own with other addresses, so it keeps the
- * edits of other clients.
+ * Extends a rule whose other end is a name to the floating IPs, virtual IPs and link-local
+ * addresses of that name. Each further ACL is a copy of one of the rule's own with other addresses,
+ * so it keeps the edits of other clients.
  */
 public final class NameAcls {
   private static final String PURPOSE = "further-addresses";
@@ -43,7 +43,7 @@ public final class NameAcls {
 
   private static final String FLOATING = "_public";
   private static final String VIRTUAL = "_virtual";
- private static final String LOCAL = "_link_local";
+  private static final String LOCAL = "_link_local";
 
   private final Draft draft;
   private final Rows rows;
@@ -73,7 +73,8 @@ public final class NameAcls {
       }
     }
     stored.values().forEach(draft::delete);
-    for (var acl : implied(rule, draft.base())) {
+    // Another client may have deleted the only ACL that used a set.
+    for (var acl : draft.base().marked(Acl.class, Mark.RULE, rule)) {
       released.addAll(List.of(acl.id(Rule.PEER), Party.target(acl.row())));
     }
   }
@@ -109,8 +110,9 @@ public final class NameAcls {
     var copies = new ArrayList<Acl.Builder>();
     floating(peer, ipv6)
         .ifPresent(addresses -> copies.add(acl.toBuilder().setMatch(start + addresses + rest)));
-    virtual(peer, ipv6).ifPresent(addresses -> copies.add(acl.toBuilder().setMatch(start + addresses + rest)));
- if (ipv6 && target.mayShareLink(peer)) {
+    virtual(peer, ipv6)
+        .ifPresent(addresses -> copies.add(acl.toBuilder().setMatch(start + addresses + rest)));
+    if (ipv6 && target.mayShareLink(peer)) {
       if (peer.sort() == Mark.NETWORK) {
         copies.add(peer.hold(acl.toBuilder()).setMatch(start + "fe80::/10" + rest));
       } else {
@@ -156,8 +158,15 @@ public final class NameAcls {
 
   /** A network's subnets include its virtual IPs. */
   private Optional<String> virtual(Party party, boolean ipv6) {
-    return party.sort() == Mark.NETWORK ? Optional.empty() : text(party, VIRTUAL + (ipv6 ? 6 : 4),
-        () -> Party.ports(party.sort(), party.name(), rows).stream().flatMap(port -> port.virtualIps().stream()).filter(own -> own.isIpv6() == ipv6));
+    return party.sort() == Mark.NETWORK
+        ? Optional.empty()
+        : text(
+            party,
+            VIRTUAL + (ipv6 ? 6 : 4),
+            () ->
+                Party.ports(party.sort(), party.name(), rows).stream()
+                    .flatMap(port -> port.virtualIps().stream())
+                    .filter(own -> own.isIpv6() == ipv6));
   }
 
   /** Port security permits only the address that follows from the MAC address. */
@@ -179,7 +188,9 @@ public final class NameAcls {
         any -> {
           var addresses = source.get().map(Address::toString).distinct().sorted().toList();
           if (addresses.isEmpty() || party.sort() == Mark.PORT) {
-            return addresses.size() > 1 ? Optional.of("{" + String.join(",", addresses) + "}") : addresses.stream().findFirst();
+            return addresses.size() > 1
+                ? Optional.of("{" + String.join(",", addresses) + "}")
+                : addresses.stream().findFirst();
           }
           var name = party.selector().substring(1) + suffix;
           var old = Stored.first(sets(name), AddressSet.getDefaultInstance());

@@ -40,11 +40,18 @@ public record Party(
   /** Like {@link #read}, but refuses a list of addresses. */
   static Party withPorts(Rows rows, String name) {
     var party = read(rows, name);
-    if (party.isList(rows)) { throw CommandFailure.refused("group " + name + " has addresses and no ports, so it can only be the other end of a rule"); }
+    if (party.isList(rows)) {
+      throw CommandFailure.refused(
+          "group "
+              + name
+              + " has addresses and no ports, so it can only be the other end of a rule");
+    }
     return party;
   }
 
-  boolean isList(Rows rows) { return sort == Mark.GROUP && Groups.row(rows, name).filter(AddressLists::isList).isPresent(); }
+  boolean isList(Rows rows) {
+    return sort == Mark.GROUP && Groups.row(rows, name).filter(AddressLists::isList).isPresent();
+  }
 
   /** Empty if there is none, or if other clients have deleted some of its rows. */
   static Optional<Party> find(Rows rows, String name) {
@@ -71,12 +78,20 @@ public record Party(
     if (!rows.where(LogicalSwitch.class, "name", name).isEmpty()) {
       var network = Network.read(rows, name);
       var selector = "@" + network.group(rows).row().getName();
-      return in(rows, network, Mark.NETWORK, name, selector, network.gateways().stream().map(Gateway::subnet));
+      return in(
+          rows,
+          network,
+          Mark.NETWORK,
+          name,
+          selector,
+          network.gateways().stream().map(Gateway::subnet));
     }
     if (!rows.marked(LogicalSwitchPort.class, Mark.PORT, name).isEmpty()) {
       var port = Port.read(rows, name);
       var network = Network.read(rows, port.network());
-      return in(rows, network,
+      return in(
+          rows,
+          network,
           Mark.PORT,
           name,
           '"' + port.ifaceId() + '"',
@@ -94,14 +109,21 @@ public record Party(
     var row = group.row().getName();
     var router = Groups.routers(Groups.members(group, rows), rows).stream().findFirst().orElse("");
     var ends = List.of(Rule.Peer.ofGroup(row, false), Rule.Peer.ofGroup(row, true));
-    return new Party(Mark.GROUP, name, "@" + row, group.uuid(), Optional.empty(), router, AddressLists.ends(group, ends));
+    return new Party(
+        Mark.GROUP,
+        name,
+        "@" + row,
+        group.uuid(),
+        Optional.empty(),
+        router,
+        AddressLists.ends(group, ends));
   }
 
-  private static Party in(Rows rows, Network network, Mark sort, String name, String selector, Stream<Prefix> subnets) {
+  private static Party in(
+      Rows rows, Network network, Mark sort, String name, String selector, Stream<Prefix> subnets) {
     var ends = subnets.map(Rule.Peer::of).toList();
- var scope = network.router().isEmpty() ? Network.scope(rows, network.name()) : network.router();
-    return new Party(
-        sort, name, selector, network.uuid(), Optional.of(network), scope, ends);
+    var scope = network.router().isEmpty() ? Network.scope(rows, network.name()) : network.router();
+    return new Party(sort, name, selector, network.uuid(), Optional.of(network), scope, ends);
   }
 
   /** Whether its ports can have addresses of this IP version. */

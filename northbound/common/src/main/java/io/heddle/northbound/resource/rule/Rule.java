@@ -1,10 +1,7 @@
 package io.heddle.northbound.resource.rule;
 
-import com.google.common.base.Splitter;
 import io.heddle.model.net.Prefix;
-import io.heddle.northbound.command.CommandFailure;
 import io.heddle.northbound.resource.stored.Mark;
-import io.heddle.northbound.resource.value.Addresses;
 import io.heddle.northbound.resource.value.Gateway;
 import io.heddle.v1.Acl;
 import java.util.ArrayList;
@@ -23,7 +20,7 @@ import java.util.stream.Stream;
  */
 public record Rule(Verdict verdict, Protocol protocol, Optional<String> ports, boolean outgoing) {
   /** The key of external_ids for the other end, as the user wrote it. */
-  static final String PEER = "heddle-peer";
+  public static final String PEER = "heddle-peer";
 
   private static final int LOWEST_PRIORITY = 1000;
   private static final int DHCP_PRIORITY = 4000;
@@ -98,7 +95,7 @@ public record Rule(Verdict verdict, Protocol protocol, Optional<String> ports, b
   }
 
   /** Whether an ACL is about all connections of its target. */
-  static boolean matchesAll(Acl acl) {
+  public static boolean matchesAll(Acl acl) {
     return ALL.matcher(acl.getMatch()).matches();
   }
 
@@ -129,8 +126,7 @@ public record Rule(Verdict verdict, Protocol protocol, Optional<String> ports, b
         end ->
             match.add(
                 (end.ipv6 ? "ip6" : "ip4") + (outgoing ? ".dst == " : ".src == ") + end.addresses));
-    match.add(
-        protocol.match(ports));
+    match.add(protocol.match(ports));
     // The digits of a number, the most significant first.
     int rank = peer.map(Peer::length).orElse(0);
     rank = 3 * rank + (ports.isPresent() ? 2 : protocol.rank());

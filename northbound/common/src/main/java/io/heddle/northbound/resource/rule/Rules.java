@@ -38,10 +38,14 @@ import java.util.stream.Stream;
 /** Rules that allow or deny connections. */
 public final class Rules implements ResourceKind<RuleResource> {
   static final String ANY = "any";
-  /** The key of external_ids on an ACL whose rule asks for the log. Other clients may turn it on too. */
- private static final String LOG = "heddle-log";
 
- private static final int NAME_LENGTH = 63;
+  /**
+   * The key of external_ids on an ACL whose rule asks for the log. Other clients may turn it on
+   * too.
+   */
+  private static final String LOG = "heddle-log";
+
+  private static final int NAME_LENGTH = 63;
 
   /** Maximum product of the numbers of a rule's targets, other ends and port ranges. */
   private static final int COMBINATIONS = 1_000_000;
@@ -110,8 +114,10 @@ public final class Rules implements ResourceKind<RuleResource> {
                     .orElse(found)
                     .setVerdict("" + rule.verdict())
                     .setProtocol("" + rule.protocol()));
-    if (acls.stream().anyMatch(acl -> acl.containsExternalIds(LOG))) { found.setLog(true); }
- var peer = joined(acls, acl -> acl.getExternalIdsOrDefault(Rule.PEER, ANY));
+    if (acls.stream().anyMatch(acl -> acl.containsExternalIds(LOG))) {
+      found.setLog(true);
+    }
+    var peer = joined(acls, acl -> acl.getExternalIdsOrDefault(Rule.PEER, ANY));
     return Optional.of(
         (Rule.isOutgoing(acls.get(0)) ? found.setTo(peer) : found.setFrom(peer)).build());
   }
@@ -174,8 +180,10 @@ public final class Rules implements ResourceKind<RuleResource> {
     if (draft.rights().follows() && (present.isEmpty() || !mustFollow(wanted, draft))) {
       return;
     }
-    if (!rule(wanted).protocol().isOld()) { draft.requireUpgrade(); }
- var acls = acls(wanted, rows, draft);
+    if (!rule(wanted).protocol().isOld()) {
+      draft.requireUpgrade();
+    }
+    var acls = acls(wanted, rows, draft);
     present.ifPresent(old -> checkMove(old, wanted, draft));
     var stored = new LinkedHashMap<String, Stored<Acl>>();
     var spare = new ArrayDeque<Stored<Acl>>();
@@ -196,9 +204,13 @@ public final class Rules implements ResourceKind<RuleResource> {
         }
       }
       var row = Rule.onto(old.row(), acl);
- if (wanted.getLog()) { draft.requireUpgrade(); row.setLog(true).putExternalIds(LOG, "true"); }
- else if (wanted.hasLog() || row.containsExternalIds(LOG)) { row.clearLog().removeExternalIds(LOG); }
- draft.save(old, row);
+      if (wanted.getLog()) {
+        draft.requireUpgrade();
+        row.setLog(true).putExternalIds(LOG, "true");
+      } else if (wanted.hasLog() || row.containsExternalIds(LOG)) {
+        row.clearLog().removeExternalIds(LOG);
+      }
+      draft.save(old, row);
     }
     spare.forEach(draft::delete);
     if (present.isEmpty()) {
@@ -400,7 +412,9 @@ public final class Rules implements ResourceKind<RuleResource> {
 
   private static List<Rule.Peer> ends(Party target, String peer, Rows rows, Draft draft) {
     var subnet = Prefix.parseNetwork(peer);
-    if (subnet.isPresent() && !draft.rights().follows()) { Addresses.subnet(peer); }
+    if (subnet.isPresent() && !draft.rights().follows()) {
+      Addresses.subnet(peer);
+    }
     var ends =
         subnet
             .map(own -> List.of(Rule.Peer.of(own)))
@@ -427,7 +441,8 @@ public final class Rules implements ResourceKind<RuleResource> {
         && !target.router().isEmpty()
         && !other.router().equals(target.router())) {
       throw CommandFailure.refused(
-          peer + " is behind another router; give the address that it has outside, or its own if the networks are peers");
+          peer
+              + " is behind another router; give the address that it has outside, or its own if the networks are peers");
     }
     return other.ends();
   }

@@ -1,9 +1,9 @@
 package io.heddle.northbound.resource.stored;
 
-import java.util.List;
 import com.google.protobuf.Message;
 import io.heddle.model.schema.ExternalIds;
 import io.heddle.model.schema.FormatVersion;
+import java.util.List;
 
 /** The marks of rows that follow from several resources, and that no request names. */
 public final class Implied {
@@ -23,7 +23,6 @@ public final class Implied {
   public static boolean areWritten(Rows rows) {
     return FormatVersion.of(rows.snapshot()) >= FormatVersion.VERSION;
   }
-
 
   /** The rows with this purpose. */
   public static <T extends Message> List<Stored<T>> among(List<Stored<T>> rows, String purpose) {

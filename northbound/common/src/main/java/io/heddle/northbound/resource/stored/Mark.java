@@ -21,7 +21,8 @@ public enum Mark {
   RULE,
   SERVICE,
   /** No index has the last two. */
-  GUARD, RESERVATION;
+  GUARD,
+  RESERVATION;
 
   /**
    * Short enough for the names of ACLs, and free of characters that matches would have to quote.

@@ -1,6 +1,5 @@
 package io.heddle.northbound.resource.stored;
 
-import java.util.stream.Stream;
 import io.heddle.model.net.Address;
 import io.heddle.model.schema.SelectedRows;
 import io.heddle.northbound.command.CommandFailure;
@@ -8,6 +7,7 @@ import io.heddle.northbound.resource.value.Addresses;
 import io.heddle.v1.LogicalSwitchPort;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The port of a VM. */
 public record Port(Stored<LogicalSwitchPort> stored) {
@@ -60,10 +60,13 @@ public record Port(Stored<LogicalSwitchPort> stored) {
     return Addresses.ofVersion(addresses(), false).isEmpty();
   }
 
+  public List<Address> furtherAddresses() {
+    return Addresses.in(stored.words(FURTHER));
+  }
 
-  public List<Address> furtherAddresses() { return Addresses.in(stored.words(FURTHER)); }
-
-  public List<Address> virtualIps() { return Addresses.in(stored.words(VIRTUAL)); }
+  public List<Address> virtualIps() {
+    return Addresses.in(stored.words(VIRTUAL));
+  }
 
   /** Its addresses without the further ones. */
   public List<Address> mainAddresses() {

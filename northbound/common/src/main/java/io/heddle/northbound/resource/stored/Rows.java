@@ -1,12 +1,12 @@
 package io.heddle.northbound.resource.stored;
 
-import io.heddle.model.schema.ExternalIds;
 import com.google.common.collect.HashMultimap;
 import com.google.common.collect.SetMultimap;
 import com.google.protobuf.Message;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.SimilarNames;
 import io.heddle.model.schema.DerivedIndexes;
+import io.heddle.model.schema.ExternalIds;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.schema.SelectedRows;
@@ -154,12 +154,21 @@ public final class Rows {
 
   /** The rows that have a key of external_ids. Not recorded, and it reads all rows of the kind. */
   public <T extends Message> List<Stored<T>> withKey(Class<T> type, String key) {
-    return sorted(type, snapshot().rows(type).values().stream().filter(row -> ExternalIds.of(row.value()).containsKey(key)).toList());
+    return sorted(
+        type,
+        snapshot().rows(type).values().stream()
+            .filter(row -> ExternalIds.of(row.value()).containsKey(key))
+            .toList());
   }
 
   /** The ports of a switch that have a type. Not recorded. */
   public List<Stored<LogicalSwitchPort>> portsOfType(String logicalSwitch, String type) {
-    return sorted(LogicalSwitchPort.class, snapshot().streamRows(LogicalSwitchPort.class, DerivedIndexes.TYPE_IN_SWITCH, logicalSwitch + "," + type).toList());
+    return sorted(
+        LogicalSwitchPort.class,
+        snapshot()
+            .streamRows(
+                LogicalSwitchPort.class, DerivedIndexes.TYPE_IN_SWITCH, logicalSwitch + "," + type)
+            .toList());
   }
 
   /** Returns the rows with this value. The field is written as for {@link UnchangedRows}. */

@@ -1,11 +1,11 @@
 package io.heddle.northbound.resource.stored;
 
-import java.util.Objects;
 import com.google.common.base.Splitter;
 import com.google.common.primitives.Longs;
 import com.google.protobuf.Message;
 import io.heddle.model.schema.ExternalIds;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * A row with its UUID.
@@ -32,10 +32,14 @@ public record Stored<T extends Message>(String uuid, T row) {
   }
 
   /** Returns a value of external_ids that is a list. */
-  public List<String> words(String key) { return Splitter.on(' ').omitEmptyStrings().splitToList(id(key)); }
+  public List<String> words(String key) {
+    return Splitter.on(' ').omitEmptyStrings().splitToList(id(key));
+  }
 
   /** Returns a value of external_ids that is a number, or 0. */
-  public int number(String key) { return Objects.requireNonNullElse(Longs.tryParse(id(key)), 0L).intValue(); }
+  public int number(String key) {
+    return Objects.requireNonNullElse(Longs.tryParse(id(key)), 0L).intValue();
+  }
 
   public String owner() {
     return id(ExternalIds.OWNER);

@@ -1,6 +1,5 @@
 package io.heddle.northbound.resource.topology;
 
-import java.util.function.Predicate;
 import com.google.common.collect.Iterators;
 import io.heddle.model.net.Address;
 import io.heddle.northbound.command.CommandFailure;
@@ -24,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.ToLongBiFunction;
 import java.util.stream.Stream;
 
@@ -32,7 +32,7 @@ public final class AddressBook {
   private final String place;
   private final String name;
   private final List<Range> ranges;
- private final List<Range> choices;
+  private final List<Range> choices;
   private final List<Gateway> gateways;
   private final Function<Address, Stream<User>> users;
   private final Consumer<Address> taken;
@@ -49,11 +49,12 @@ public final class AddressBook {
    *
    * @param holder equal for rows that may share the address
    * @param text its name in messages
- * @param yields whether it leaves the address to a resource that asks for it
+   * @param yields whether it leaves the address to a resource that asks for it
    */
   public record User(String holder, String text, Predicate<Draft> yields) {
- User(String holder, String text) { this(holder, text, draft -> false); }
-
+    User(String holder, String text) {
+      this(holder, text, draft -> false);
+    }
 
     public static User of(Port port) {
       return new User("port " + port.name(), "port " + port.name());
@@ -82,14 +83,17 @@ public final class AddressBook {
   AddressBook(
       Mark sort,
       String name,
-      List<Range> ranges, List<Range> choices, List<Gateway> gateways,
+      List<Range> ranges,
+      List<Range> choices,
+      List<Gateway> gateways,
       Function<Address, Stream<User>> users,
       Consumer<Address> taken,
       ToLongBiFunction<Address, Draft> released) {
     this.released = released;
     this.place = sort + " " + name;
     this.name = name;
-    this.ranges = ranges; this.choices = choices;
+    this.ranges = ranges;
+    this.choices = choices;
     this.gateways = gateways;
     this.users = users;
     this.taken = taken;
@@ -104,7 +108,8 @@ public final class AddressBook {
         candidates.computeIfAbsent(
             ipv6,
             any ->
-                Iterators.concat( choices.stream()
+                Iterators.concat(
+                    choices.stream()
                         .filter(range -> range.first().isIpv6() == ipv6)
                         .map(range -> range.addresses().iterator())
                         .iterator()));
@@ -163,19 +168,18 @@ public final class AddressBook {
     return gateways.stream().anyMatch(gateway -> gateway.address().equals(address));
   }
 
-  private Optional<String> rival(Address address, String holder) { return rival(address, user -> user.holder.equals(holder)); }
-
- private Optional<String> rival(Address address, Predicate<User> ignored) {
-    return isGateway(address)
-        ? Optional.of("the router")
-        : users
-            .apply(address)
-            .filter(ignored.negate())
-            .findFirst()
-            .map(User::text);
+  private Optional<String> rival(Address address, String holder) {
+    return rival(address, user -> user.holder.equals(holder));
   }
 
-  private void refuseRival(Address address, String holder, Draft draft) { var rival = rival(address, user -> user.holder.equals(holder) || user.yields.test(draft));
+  private Optional<String> rival(Address address, Predicate<User> ignored) {
+    return isGateway(address)
+        ? Optional.of("the router")
+        : users.apply(address).filter(ignored.negate()).findFirst().map(User::text);
+  }
+
+  private void refuseRival(Address address, String holder, Draft draft) {
+    var rival = rival(address, user -> user.holder.equals(holder) || user.yields.test(draft));
     if (rival.isPresent()) {
       throw CommandFailure.refused(
           Reason.EXISTS, "%s already belongs to %s in %s".formatted(address, rival.get(), place));

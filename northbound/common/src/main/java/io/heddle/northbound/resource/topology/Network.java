@@ -1,10 +1,10 @@
 package io.heddle.northbound.resource.topology;
 
 import io.heddle.northbound.command.CommandFailure;
-import io.heddle.northbound.resource.value.Fields;
 import io.heddle.northbound.resource.stored.Mark;
 import io.heddle.northbound.resource.stored.Rows;
 import io.heddle.northbound.resource.stored.Stored;
+import io.heddle.northbound.resource.value.Fields;
 import io.heddle.northbound.resource.value.Gateway;
 import io.heddle.northbound.resource.value.Range;
 import io.heddle.v1.LoadBalancer;
@@ -34,8 +34,10 @@ public record Network(String name, String uuid, String router, List<Gateway> gat
         name,
         () -> {
           var own = rows.named(LogicalSwitch.class, Mark.NETWORK, name);
- var uuid = own.uuid();
- if (!own.id(NO_ROUTER).isEmpty()) { return new Network(name, uuid, "", Gateway.parse(own.words(SUBNETS))); }
+          var uuid = own.uuid();
+          if (!own.id(NO_ROUTER).isEmpty()) {
+            return new Network(name, uuid, "", Gateway.parse(own.words(SUBNETS)));
+          }
           var port = rows.part(LogicalRouterPort.class, Mark.NETWORK, name);
           return new Network(
               name, uuid, port.id(Mark.ROUTER), Gateway.parse(port.row().getNetworksList()));
@@ -60,12 +62,16 @@ public record Network(String name, String uuid, String router, List<Gateway> gat
             new AddressBook(
                 Mark.NETWORK,
                 name,
-                gateways.stream().map(gateway -> Range.hosts(gateway.subnet())).toList(), choices(rows), gateways,
+                gateways.stream().map(gateway -> Range.hosts(gateway.subnet())).toList(),
+                choices(rows),
+                gateways,
                 address ->
                     Stream.concat(
                         rows.ports(uuid, address).map(AddressBook.User::of),
                         rows.unrecorded().having(LoadBalancer.class, address).stream()
-                            .filter(service -> !router.isEmpty() && service.id(Mark.ROUTER).equals(router))
+                            .filter(
+                                service ->
+                                    !router.isEmpty() && service.id(Mark.ROUTER).equals(router))
                             .map(AddressBook.User::ofService)),
                 address -> {
                   rows.reserve(uuid, address);
@@ -74,28 +80,43 @@ public record Network(String name, String uuid, String router, List<Gateway> gat
                 (address, draft) -> 0));
   }
 
-
   /** The gateways of a network; none if rows are lost. */
   public static List<Gateway> gateways(Rows rows, String name) {
     var own = rows.first(LogicalSwitch.getDefaultInstance(), Mark.NETWORK, name);
-    return Gateway.in(own.id(NO_ROUTER).isEmpty() ? rows.first(LogicalRouterPort.getDefaultInstance(), Mark.NETWORK, name).row().getNetworksList() : own.words(SUBNETS));
+    return Gateway.in(
+        own.id(NO_ROUTER).isEmpty()
+            ? rows.first(LogicalRouterPort.getDefaultInstance(), Mark.NETWORK, name)
+                .row()
+                .getNetworksList()
+            : own.words(SUBNETS));
   }
 
-  /** Equal for the networks in which an address means the same port: the router's name, if there is one. */
+  /**
+   * Equal for the networks in which an address means the same port: the router's name, if there is
+   * one.
+   */
   public static String scope(Rows rows, String name) {
     return Fields.given(router(rows, name)).orElse("none for " + name);
   }
 
   /** Returns the router's name, which the caller needs. */
   public String neededRouter() {
-    if (router.isEmpty()) { throw CommandFailure.refused("network " + name + " has no router of Heddle"); }
+    if (router.isEmpty()) {
+      throw CommandFailure.refused("network " + name + " has no router of Heddle");
+    }
     return router;
   }
 
   /** The addresses that Heddle chooses from. */
   private List<Range> choices(Rows rows) {
-    var pool = rows.named(LogicalSwitch.class, Mark.NETWORK, name).words(POOL).stream().map(Range::parse).toList();
-    var whole = gateways.stream().filter(own -> pool.stream().noneMatch(range -> range.first().isIpv6() == own.isIpv6()));
+    var pool =
+        rows.named(LogicalSwitch.class, Mark.NETWORK, name).words(POOL).stream()
+            .map(Range::parse)
+            .toList();
+    var whole =
+        gateways.stream()
+            .filter(
+                own -> pool.stream().noneMatch(range -> range.first().isIpv6() == own.isIpv6()));
     return Stream.concat(pool.stream(), whole.map(own -> Range.hosts(own.subnet()))).toList();
   }
 }

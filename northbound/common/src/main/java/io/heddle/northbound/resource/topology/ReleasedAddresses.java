@@ -1,6 +1,5 @@
 package io.heddle.northbound.resource.topology;
 
-import io.heddle.v1.AddressSet;
 import com.google.common.collect.LinkedHashMultimap;
 import com.google.common.collect.Multimap;
 import com.google.common.primitives.Longs;
@@ -11,6 +10,7 @@ import io.heddle.northbound.resource.draft.Draft;
 import io.heddle.northbound.resource.stored.Mark;
 import io.heddle.northbound.resource.stored.Rows;
 import io.heddle.northbound.resource.value.Addresses;
+import io.heddle.v1.AddressSet;
 import io.heddle.v1.LoadBalancer;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitch;
@@ -60,8 +60,9 @@ public final class ReleasedAddresses {
       case LoadBalancer service ->
           concerned.putAll(
               uplink(Mark.ROUTER.in(service), rows), Addresses.in(service.getVipsMap().keySet()));
-      case AddressSet set when !Mark.RESERVATION.in(set).isEmpty() -> concerned.putAll(Mark.RESERVATION.in(set), Addresses.in(set.getAddressesList()));
- default -> {}
+      case AddressSet set when !Mark.RESERVATION.in(set).isEmpty() ->
+          concerned.putAll(Mark.RESERVATION.in(set), Addresses.in(set.getAddressesList()));
+      default -> {}
     }
   }
 

@@ -48,10 +48,15 @@ public record Uplink(String name, String uuid, List<Gateway> gateways, List<Rang
         () ->
             new AddressBook(
                 Mark.UPLINK,
-                name, pool, pool, gateways, address -> users(rows.unrecorded(), address),
+                name,
+                pool,
+                pool,
+                gateways,
+                address -> users(rows.unrecorded(), address),
                 address -> {
                   rows.reserve(uuid, address);
-                  rows.reserve(address); Reservation.row(rows, address);
+                  rows.reserve(address);
+                  Reservation.row(rows, address);
                 },
                 this::released));
   }
@@ -87,7 +92,8 @@ public record Uplink(String name, String uuid, List<Gateway> gateways, List<Rang
     }
     rows.having(LoadBalancer.class, address)
         .forEach(service -> users.add(AddressBook.User.ofService(service)));
-    Reservation.row(rows, address).map(Reservation::user).ifPresent(users::add); return users.stream();
+    Reservation.row(rows, address).map(Reservation::user).ifPresent(users::add);
+    return users.stream();
   }
 
   private static List<String> words(LogicalSwitch row, String key) {

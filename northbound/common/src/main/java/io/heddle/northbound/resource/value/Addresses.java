@@ -68,12 +68,18 @@ public final class Addresses {
     return values.stream().map(Object::toString).toList();
   }
 
-
-  /** Parses a subnet or an address. A lost digit would turn 10.1.0.5/32 into a quarter of all addresses. */
+  /**
+   * Parses a subnet or an address. A lost digit would turn 10.1.0.5/32 into a quarter of all
+   * addresses.
+   */
   public static Prefix subnet(String text) {
-    var subnet = Prefix.parseNetwork(text).orElseThrow(() -> CommandFailure.invalid("\"" + text + "\" is no address or subnet"));
+    var subnet =
+        Prefix.parseNetwork(text)
+            .orElseThrow(() -> CommandFailure.invalid("\"" + text + "\" is no address or subnet"));
     if (!in(List.of(text)).equals(List.of(subnet.network()))) {
-      throw CommandFailure.invalid("%s has host bits, and means all of %s; write that subnet, or the address alone".formatted(text, subnet));
+      throw CommandFailure.invalid(
+          "%s has host bits, and means all of %s; write that subnet, or the address alone"
+              .formatted(text, subnet));
     }
     return subnet;
   }

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Calls the service {@code heddle.v1.Resources}. Its own refusals are {@link CommandFailure}s. */
 public final class ResourceClient {
@@ -39,7 +40,10 @@ public final class ResourceClient {
         change.getRequestId().isEmpty()
             ? change.toBuilder().setRequestId(UUID.randomUUID().toString()).build()
             : change;
-    boolean large = change.getPrune() || change.getResourcesCount() + change.getAbsentCount() > FEW;
+    boolean large =
+        change.getPrune()
+            || change.getPrunedOwnersCount() > 0
+            || change.getResourcesCount() + change.getAbsentCount() > FEW;
     var within = large || change.getKeepObserved() ? HeddleClient.PLAN_TIME : Timings.CALL;
     return HeddleClient.repeating(() -> ask(within, api -> api.changeResources(once)));
   }
@@ -87,10 +91,14 @@ public final class ResourceClient {
     var status = StatusProto.fromStatusAndTrailers(failure.getStatus(), failure.getTrailers());
     boolean own = status.getDetailsList().stream().anyMatch(detail -> detail.is(ErrorInfo.class));
     return switch (failure.getStatus().getCode()) {
-      case INVALID_ARGUMENT -> own ? CommandFailure.invalid(status.getMessage()) : failure;
+      case INVALID_ARGUMENT -> own ? each(status.getMessage(), CommandFailure::invalid) : failure;
       case FAILED_PRECONDITION, NOT_FOUND ->
-          own ? CommandFailure.refused(status.getMessage()) : failure;
+          own ? each(status.getMessage(), CommandFailure::refused) : failure;
       default -> failure;
     };
+  }
+
+  private static CommandFailure each(String lines, Function<String, CommandFailure> failure) {
+    return CommandFailure.all(Stream.of(lines.split("\n", -1)).map(failure).toList());
   }
 }

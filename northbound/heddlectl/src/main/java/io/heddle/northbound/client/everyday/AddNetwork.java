@@ -1,15 +1,14 @@
 package io.heddle.northbound.client.everyday;
 
-import picocli.CommandLine.Mixin;
 import io.heddle.northbound.client.connection.ResourceClient;
 import io.heddle.northbound.resource.value.IpVersion;
 import io.heddle.v1.ResourceChange;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -55,7 +54,11 @@ final class AddNetwork extends Change.Adding {
   @Option(names = "--reachable", negatable = true, description = REACHABLE)
   private Optional<Boolean> reachable;
 
-@Option(names = "--vlan", paramLabel = "TAG", description = "put the VMs directly into this VLAN of the uplink; SUBNET has the address of the physical router")
+  @Option(
+      names = "--vlan",
+      paramLabel = "TAG",
+      description =
+          "put the VMs directly into this VLAN of the uplink; SUBNET has the address of the physical router")
   private Optional<Integer> vlan;
 
   @Option(names = "--no-router", description = "let its VMs reach only each other")
@@ -72,8 +75,12 @@ final class AddNetwork extends Change.Adding {
             .setName(name)
             .addAllSubnets(subnets)
             .setUplink(given(uplink))
-            .setRouter(given(shared))
-            ; options.addTo(network); vlan.ifPresent(network::setVlan); if (isolated) { network.setWithRouter(false); }
+            .setRouter(given(shared));
+    options.addTo(network);
+    vlan.ifPresent(network::setVlan);
+    if (isolated) {
+      network.setWithRouter(false);
+    }
     reachable.ifPresent(network::setReachable);
     routed.forEach(version -> network.addRouted(version.name()));
   }

@@ -7,7 +7,6 @@ import io.heddle.v1.Resource;
 import io.heddle.v1.ResourceChange;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -22,7 +21,8 @@ import picocli.CommandLine.Parameters;
     mixinStandardHelpOptions = true,
     addMethodSubcommands = false,
     subcommands = {
-      FloatingCommand.Add.class, FloatingCommand.Reserve.class,
+      FloatingCommand.Add.class,
+      FloatingCommand.Reserve.class,
       FloatingCommand.Show.class,
       FloatingCommand.Remove.class
     })
@@ -54,12 +54,15 @@ public final class FloatingCommand {
     }
   }
 
-  @Command(name = "reserve", description = "Keeps Heddle from choosing an address, also while no port has it.")
+  @Command(
+      name = "reserve",
+      description = "Keeps Heddle from choosing an address, also while no port has it.")
   static final class Reserve extends Change.Adding {
     @Parameters(paramLabel = "ADDRESS", description = "an address of an uplink's pool")
     private String address;
 
-    @Override void describe(ResourceChange.Builder change, ResourceClient present) {
+    @Override
+    void describe(ResourceChange.Builder change, ResourceClient present) {
       change.addResourcesBuilder().getFloatingBuilder().setAddress(address);
     }
   }
@@ -71,18 +74,25 @@ public final class FloatingCommand {
     }
 
     @Override
-    Stream<List<String>> lines(ResourceClient resources) {
-      return resources
-          .list(Resource.newBuilder().setFloating(FloatingResource.getDefaultInstance()))
-          .stream()
-          .map(Resource::getFloating)
-          .map(one -> List.of(one.getPort(), one.getAddress(), one.getInside()));
+    Resource.Builder selection() {
+      return Resource.newBuilder().setFloating(FloatingResource.getDefaultInstance());
+    }
+
+    @Override
+    List<String> cells(Resource resource) {
+      var one = resource.getFloating();
+      return List.of(
+          one.getPort().isEmpty() ? "(reserved)" : one.getPort(),
+          one.getAddress(),
+          one.getInside());
     }
   }
 
   @Command(name = "remove", description = "Removes floating IPs.")
   static final class Remove extends Change.Removing {
-    @Parameters(paramLabel = "ADDRESS", description = "a floating IP with its reservation, or a port for all of its own")
+    @Parameters(
+        paramLabel = "ADDRESS",
+        description = "a floating IP with its reservation, or a port for all of its own")
     private String name;
 
     @Override

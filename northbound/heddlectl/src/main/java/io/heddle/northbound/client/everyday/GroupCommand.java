@@ -7,7 +7,6 @@ import io.heddle.v1.Resource;
 import io.heddle.v1.ResourceChange;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -33,8 +32,13 @@ public final class GroupCommand {
   private static void add(ResourceChange.Builder change, String name, List<String> ports) {
     var group = change.addResourcesBuilder().getGroupBuilder().setName(name);
     for (var member : ports) {
- // No name is an address, or has a colon or a slash.
- if (member.matches(".*[:/].*") || AddressText.address(member).isPresent()) { group.addAddresses(member); } else { group.addPorts(Change.given(Optional.of(member))); } }
+      // No name is an address, or has a colon or a slash.
+      if (member.matches(".*[:/].*") || AddressText.address(member).isPresent()) {
+        group.addAddresses(member);
+      } else {
+        group.addPorts(Change.given(Optional.of(member)));
+      }
+    }
   }
 
   @Command(name = "add", description = "Adds a group.")
@@ -68,16 +72,18 @@ public final class GroupCommand {
   @Command(name = "list", description = "Lists the groups.")
   static final class Show extends Listing {
     Show() {
-      super("GROUP", "PORTS");
+      super("GROUP", "PORTS", "ADDRESSES");
     }
 
     @Override
-    Stream<List<String>> lines(ResourceClient resources) {
-      return resources
-          .list(Resource.newBuilder().setGroup(GroupResource.getDefaultInstance()))
-          .stream()
-          .map(Resource::getGroup)
-          .map(one -> List.of(one.getName(), words(one.getPortsList())));
+    Resource.Builder selection() {
+      return Resource.newBuilder().setGroup(GroupResource.getDefaultInstance());
+    }
+
+    @Override
+    List<String> cells(Resource resource) {
+      var one = resource.getGroup();
+      return List.of(one.getName(), words(one.getPortsList()), words(one.getAddressesList()));
     }
   }
 

@@ -1,10 +1,11 @@
 package io.heddle.northbound.client.everyday;
 
+import com.google.common.collect.ObjectArrays;
 import com.google.gson.JsonObject;
 import io.heddle.northbound.client.argument.Subcommand;
-import io.heddle.northbound.client.connection.ResourceClient;
 import io.heddle.northbound.view.Terminal;
 import io.heddle.northbound.view.TextTable;
+import io.heddle.v1.Resource;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -21,18 +22,24 @@ abstract class Listing extends Subcommand {
   @Option(names = "--json", description = "print each line as a JSON object")
   private boolean json;
 
+  /** The owner follows these headings. */
   Listing(String... headings) {
-    this.headings = headings.clone();
+    this.headings = ObjectArrays.concat(headings, "OWNER");
   }
 
-  /** Returns lines with one cell for each heading. */
-  abstract Stream<List<String>> lines(ResourceClient resources);
+  abstract Resource.Builder selection();
+
+  /** Returns one cell for each heading. */
+  abstract List<String> cells(Resource resource);
 
   @Override
   public final Integer call() {
     try (var client = connect()) {
       var lines =
-          lines(client.resources()).sorted(Comparator.comparing(cells -> cells.get(0))).toList();
+          client.resources().list(selection()).stream()
+              .map(one -> Stream.concat(cells(one).stream(), Stream.of(one.getOwner())).toList())
+              .sorted(Comparator.comparing(cells -> cells.get(0)))
+              .toList();
       if (json) {
         lines.forEach(cells -> out().println(object(cells)));
       } else if (!lines.isEmpty()) {

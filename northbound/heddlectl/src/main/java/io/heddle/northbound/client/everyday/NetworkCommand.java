@@ -1,6 +1,5 @@
 package io.heddle.northbound.client.everyday;
 
-import picocli.CommandLine.Mixin;
 import io.heddle.northbound.client.connection.ResourceClient;
 import io.heddle.northbound.command.CommandFailure;
 import io.heddle.northbound.resource.value.IpVersion;
@@ -11,8 +10,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -27,19 +26,24 @@ import picocli.CommandLine.Parameters;
     addMethodSubcommands = false,
     subcommands = {
       AddNetwork.class,
-      NetworkCommand.Edit.class, NetworkCommand.Connect.class,
+      NetworkCommand.Edit.class,
+      NetworkCommand.Connect.class,
       NetworkCommand.Show.class,
       NetworkCommand.Remove.class
     })
 public final class NetworkCommand {
-  @Command(name = "set", description = "Changes the given settings of a network. A list replaces the former one, and \"\" empties it.")
+  @Command(
+      name = "set",
+      description =
+          "Changes the given settings of a network. A list replaces the former one, and \"\" empties it.")
   static final class Edit extends Change {
     @Parameters(paramLabel = "NAME", description = "the name of the network")
     private String name;
 
     @Mixin private NetworkOptions options = new NetworkOptions();
 
-    @Override void describe(ResourceChange.Builder change, ResourceClient present) {
+    @Override
+    void describe(ResourceChange.Builder change, ResourceClient present) {
       options.addTo(change.addResourcesBuilder().getNetworkBuilder().setName(name));
     }
   }
@@ -89,23 +93,25 @@ public final class NetworkCommand {
   @Command(name = "list", description = "Lists the networks.")
   static final class Show extends Listing {
     Show() {
-      super("NETWORK", "GATEWAYS", "ROUTER", "UPLINK", "OUTSIDE");
+      super("NETWORK", "GATEWAYS", "ROUTER", "UPLINK", "OUTSIDE", "VLAN", "PEERS");
     }
 
     @Override
-    Stream<List<String>> lines(ResourceClient resources) {
-      return resources
-          .list(Resource.newBuilder().setNetwork(NetworkResource.getDefaultInstance()))
-          .stream()
-          .map(Resource::getNetwork)
-          .map(
-              one ->
-                  List.of(
-                      one.getName(),
-                      words(one.getSubnetsList()),
-                      one.getRouter(),
-                      one.getUplink(),
-                      words(one.getOutsideList())));
+    Resource.Builder selection() {
+      return Resource.newBuilder().setNetwork(NetworkResource.getDefaultInstance());
+    }
+
+    @Override
+    List<String> cells(Resource resource) {
+      var one = resource.getNetwork();
+      return List.of(
+          one.getName(),
+          words(one.getSubnetsList()),
+          one.getRouter(),
+          one.getUplink(),
+          words(one.getOutsideList()),
+          one.hasVlan() ? "" + one.getVlan() : "",
+          words(one.getPeersList()));
     }
   }
 

@@ -1,6 +1,5 @@
 package io.heddle.northbound.client.everyday;
 
-import picocli.CommandLine.Mixin;
 import io.heddle.northbound.client.argument.Subcommand;
 import io.heddle.northbound.client.connection.ResourceClient;
 import io.heddle.northbound.command.CommandFailure;
@@ -13,6 +12,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -26,8 +26,10 @@ import picocli.CommandLine.Parameters;
     mixinStandardHelpOptions = true,
     addMethodSubcommands = false,
     subcommands = {
-      PortCommand.Add.class, PortCommand.Edit.class,
+      PortCommand.Add.class,
+      PortCommand.Edit.class,
       PortCommand.Show.class,
+      ShowPort.class,
       PortCommand.Xml.class,
       PortCommand.Remove.class
     })
@@ -64,7 +66,7 @@ public final class PortCommand {
     @Option(names = "--no-port-security", description = "let the VM send from any address")
     private boolean open;
 
- @Mixin private PortOptions options = new PortOptions();
+    @Mixin private PortOptions options = new PortOptions();
 
     @Override
     void describe(ResourceChange.Builder change, ResourceClient present) {
@@ -76,7 +78,8 @@ public final class PortCommand {
               .setNetwork(networkName)
               .addAllAddresses(wanted)
               .setMac(given(wantedMac));
-      options.addTo(port); if (open) {
+      options.addTo(port);
+      if (open) {
         port.setPortSecurity(false);
       }
       if (libvirt) {
@@ -85,14 +88,18 @@ public final class PortCommand {
     }
   }
 
-  @Command(name = "set", description = "Changes the given settings of a port. A list replaces the former one, and \"\" empties it.")
+  @Command(
+      name = "set",
+      description =
+          "Changes the given settings of a port. A list replaces the former one, and \"\" empties it.")
   static final class Edit extends Change {
     @Parameters(paramLabel = "NAME", description = "the name of the port")
     private String name;
 
     @Mixin private PortOptions options = new PortOptions();
 
-    @Override void describe(ResourceChange.Builder change, ResourceClient present) {
+    @Override
+    void describe(ResourceChange.Builder change, ResourceClient present) {
       options.addTo(change.addResourcesBuilder().getPortBuilder().setName(name));
     }
   }
@@ -103,26 +110,28 @@ public final class PortCommand {
     private Optional<String> network;
 
     Show() {
-      super("PORT", "NETWORK", "MAC", "ADDRESSES", "STATE", "IFACE_ID");
+      super("PORT", "NETWORK", "MAC", "ADDRESSES", "STATE", "IFACE_ID", "HOST");
     }
 
     @Override
-    Stream<List<String>> lines(ResourceClient resources) {
-      return resources
-          .list(
-              Resource.newBuilder()
-                  .setPort(PortResource.newBuilder().setNetwork(Change.given(network))))
-          .stream()
-          .map(Resource::getPort)
-          .map(
-              one ->
-                  List.of(
-                      one.getName(),
-                      one.getNetwork(),
-                      one.getMac(),
-                      words(one.getAddressesList()),
-                      one.getUp() ? "up" : "down",
-                      one.getIfaceId()));
+    Resource.Builder selection() {
+      return Resource.newBuilder()
+          .setPort(PortResource.newBuilder().setNetwork(Change.given(network)));
+    }
+
+    @Override
+    List<String> cells(Resource resource) {
+      var one = resource.getPort();
+      return List.of(
+          one.getName(),
+          one.getNetwork(),
+          one.getMac(),
+          words(
+              Stream.concat(one.getAddressesList().stream(), one.getFurtherAddressesList().stream())
+                  .toList()),
+          one.getUp() ? "up" : "down",
+          one.getIfaceId(),
+          words(one.getHostsList()));
     }
   }
 

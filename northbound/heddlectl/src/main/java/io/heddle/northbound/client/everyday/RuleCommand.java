@@ -4,16 +4,12 @@ import io.heddle.northbound.client.argument.Subcommand;
 import io.heddle.northbound.client.connection.ResourceClient;
 import io.heddle.northbound.client.text.RowText;
 import io.heddle.northbound.resource.rule.Rule;
-import io.heddle.northbound.resource.stored.Mark;
-import io.heddle.v1.Acl;
 import io.heddle.v1.Resource;
 import io.heddle.v1.ResourceChange;
 import io.heddle.v1.RuleResource;
 import io.heddle.v1.api.SuggestRulesRequest;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -34,7 +30,8 @@ import picocli.CommandLine.Parameters;
       RuleCommand.Suggest.class
     })
 public final class RuleCommand {
- static final String PROTOCOLS = "tcp, udp, sctp, icmp, gre, esp, ah, ospf, vrrp, ip/NUMBER, icmp4/TYPE, icmp6/TYPE or, by default, all";
+  static final String PROTOCOLS =
+      "tcp, udp, sctp, icmp, gre, esp, ah, ospf, vrrp, ip/NUMBER, icmp4/TYPE, icmp6/TYPE or, by default, all";
 
   @Command(
       name = "add",
@@ -61,7 +58,8 @@ public final class RuleCommand {
         arity = "0..1",
         defaultValue = "all",
         paramLabel = "PROTOCOL",
-        description = PROTOCOLS) private String protocol;
+        description = PROTOCOLS)
+    private String protocol;
 
     @Parameters(
         index = "3",
@@ -89,7 +87,10 @@ public final class RuleCommand {
         description = "the name of the rule (default: its words)")
     private Optional<String> wantedName;
 
- @Option(names = "--log", description = "write a line to the controller's log for each of its packets") private boolean log;
+    @Option(
+        names = "--log",
+        description = "write a line to the controller's log for each of its packets")
+    private boolean log;
 
     @Override
     void describe(ResourceChange.Builder change, ResourceClient present) {
@@ -100,7 +101,10 @@ public final class RuleCommand {
               .setName(given(wantedName))
               .setTarget(target)
               .setVerdict(verdict.name())
-              .setProtocol(given(Optional.of(protocol))); if (log) { rule.setLog(true); }
+              .setProtocol(given(Optional.of(protocol)));
+      if (log) {
+        rule.setLog(true);
+      }
       ports.ifPresent(rule::setPorts);
       from.ifPresent(rule::setFrom);
       to.ifPresent(rule::setTo);
@@ -109,33 +113,30 @@ public final class RuleCommand {
 
   @Command(
       name = "list",
-      description = "Lists the ACLs of each network's rules, in the order in which they decide.")
+      description =
+          "Lists the rules. \"port show\" has those of a port, in the order in which they decide.")
   static final class Show extends Listing {
     Show() {
-      super("NETWORK", "RULE", "PRIORITY", "ACTION", "MATCH");
+      super("RULE", "TARGET", "VERDICT", "PROTOCOL", "PORTS", "FROM", "TO", "LOG");
     }
 
     @Override
-    Stream<List<String>> lines(ResourceClient resources) {
-      return resources
-          .list(Resource.newBuilder().setRule(RuleResource.getDefaultInstance()))
-          .stream()
-          .map(Resource::getRule)
-          .flatMap(rule -> rule.getAclsList().stream())
-          .sorted(
-              Comparator.comparing(Acl::getDirection)
-                  .thenComparing(Acl::getPriority)
-                  .reversed()
-                  .thenComparing(Acl::getName))
-          .map(
-              acl ->
-                  List.of(
-                      acl.getExternalIdsOrDefault(
-                          Mark.NETWORK.key(), acl.getExternalIdsOrDefault(Mark.GROUP.key(), "")),
-                      acl.getExternalIdsOrThrow(Mark.RULE.key()),
-                      String.valueOf(acl.getPriority()),
-                      acl.getAction(),
-                      acl.getMatch()));
+    Resource.Builder selection() {
+      return Resource.newBuilder().setRule(RuleResource.getDefaultInstance());
+    }
+
+    @Override
+    List<String> cells(Resource resource) {
+      var one = resource.getRule();
+      return List.of(
+          one.getName(),
+          one.getTarget(),
+          one.getVerdict(),
+          one.getProtocol(),
+          one.getPorts(),
+          one.getFrom(),
+          one.getTo(),
+          one.getLog() ? "yes" : "");
     }
   }
 

@@ -7,7 +7,6 @@ import io.heddle.v1.ResourceChange;
 import io.heddle.v1.ServiceResource;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -97,23 +96,27 @@ public final class ServiceCommand {
   @Command(name = "list", description = "Lists the services.")
   static final class Show extends Listing {
     Show() {
-      super("SERVICE", "ROUTER", "PROTOCOL", "ADDRESS", "BACKENDS");
+      super("SERVICE", "ROUTER", "PROTOCOL", "ADDRESS", "BACKENDS", "HEALTH");
     }
 
     @Override
-    Stream<List<String>> lines(ResourceClient resources) {
-      return resources
-          .list(Resource.newBuilder().setService(ServiceResource.getDefaultInstance()))
-          .stream()
-          .map(Resource::getService)
-          .map(
-              one ->
-                  List.of(
-                      one.getName(),
-                      one.getRouter(),
-                      one.getProtocol(),
-                      words(one.getVipsMap().keySet()),
-                      words(one.getVipsMap().values())));
+    Resource.Builder selection() {
+      return Resource.newBuilder().setService(ServiceResource.getDefaultInstance());
+    }
+
+    @Override
+    List<String> cells(Resource resource) {
+      var one = resource.getService();
+      return List.of(
+          one.getName(),
+          one.getRouter(),
+          one.getProtocol(),
+          words(one.getVipsMap().keySet()),
+          words(one.getVipsMap().values()),
+          words(
+              one.getHealthMap().entrySet().stream()
+                  .map(state -> state.getKey() + "=" + state.getValue())
+                  .toList()));
     }
   }
 

@@ -8,7 +8,6 @@ import io.heddle.v1.UplinkResource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -84,22 +83,23 @@ public final class UplinkCommand {
   @Command(name = "list", description = "Lists the uplinks.")
   static final class Show extends Listing {
     Show() {
-      super("UPLINK", "NEXTHOPS", "POOL", "HOSTS");
+      super("UPLINK", "NEXTHOPS", "POOL", "HOSTS", "ACTIVE");
     }
 
     @Override
-    Stream<List<String>> lines(ResourceClient resources) {
-      return resources
-          .list(Resource.newBuilder().setUplink(UplinkResource.getDefaultInstance()))
-          .stream()
-          .map(Resource::getUplink)
-          .map(
-              one ->
-                  List.of(
-                      one.getName(),
-                      words(one.getNextHopsList()),
-                      words(one.getPoolList()),
-                      words(one.getHostsList())));
+    Resource.Builder selection() {
+      return Resource.newBuilder().setUplink(UplinkResource.getDefaultInstance());
+    }
+
+    @Override
+    List<String> cells(Resource resource) {
+      var one = resource.getUplink();
+      return List.of(
+          one.getName(),
+          words(one.getNextHopsList()),
+          words(one.getPoolList()),
+          words(one.getHostsList()),
+          words(one.getActiveHostsList()));
     }
   }
 
