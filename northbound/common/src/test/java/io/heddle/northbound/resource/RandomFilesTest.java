@@ -64,7 +64,10 @@ public class RandomFilesTest {
   }
 
   @ParameterizedTest
-  @Seeds(value = 40, quick = 3, kept = 632775595)
+  @Seeds(
+      value = 40,
+      quick = 3,
+      kept = {632775595, 20, 94})
   void theSecondFileIsTheTruth(long seed) {
     var random = new Random(seed * 0x9e3779b97f4a7c15L);
     var newer = Optional.of(new Random(~seed * 0x9e3779b97f4a7c15L));
@@ -233,7 +236,10 @@ public class RandomFilesTest {
           own ->
               switch (how) {
                 case 0 -> own.toBuilder().clearPortGroups().build();
-                case 1 -> own.toBuilder().clearDhcpv4Options().build();
+                case 1 ->
+                    !own.hasDhcpv4Options()
+                        ? own.toBuilder().clearPortGroups().build()
+                        : own.toBuilder().clearDhcpv4Options().build();
                 case 2 ->
                     own.toBuilder()
                         .clearPortSecurity()

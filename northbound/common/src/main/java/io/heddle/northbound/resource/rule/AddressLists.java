@@ -1,5 +1,7 @@
 package io.heddle.northbound.resource.rule;
 
+import com.google.common.collect.ListMultimap;
+import com.google.common.collect.Multimaps;
 import io.heddle.model.net.Prefix;
 import io.heddle.northbound.resource.draft.Draft;
 import io.heddle.northbound.resource.draft.Settings;
@@ -34,17 +36,24 @@ final class AddressLists {
     return !group.id(SETS).isEmpty();
   }
 
-  static List<Stored<AddressSet>> sets(Stored<PortGroup> group, Rows rows) {
-    return group.words(SETS).stream()
-        .flatMap(
-            suffix ->
-                rows.where(AddressSet.class, "name", group.row().getName() + "_" + suffix).stream())
-        .toList();
+  private record Index(ListMultimap<String, Stored<AddressSet>> byGroup) {}
+
+  /** Also has the sets of groups that another client has deleted. */
+  static ListMultimap<String, Stored<AddressSet>> sets(Rows rows) {
+    return rows.cached(
+            Index.class,
+            "",
+            () ->
+                new Index(
+                    Multimaps.index(
+                        rows.withKey(AddressSet.class, Mark.GROUP.key()),
+                        set -> set.id(Mark.GROUP))))
+        .byGroup;
   }
 
   static List<String> read(Stored<PortGroup> group, Rows rows) {
     return Addresses.subnets(
-            sets(group, rows).stream()
+            sets(rows).get(group.id(Mark.GROUP)).stream()
                 .flatMap(set -> set.row().getAddressesList().stream())
                 .toList())
         .sorted()
@@ -102,7 +111,7 @@ final class AddressLists {
                         (subnet.isIpv6() ? "v6_" : "v4_") + subnet.length(),
                         any -> new ArrayList<>())
                     .add(text(subnet)));
-    var unused = new ArrayList<>(sets(old, rows));
+    var unused = new ArrayList<>(sets(rows).get(group.getExternalIdsOrThrow(Mark.GROUP.key())));
     bySuffix.forEach(
         (suffix, addresses) -> {
           var name = group.getName() + "_" + suffix;

@@ -101,8 +101,19 @@ public final class Groups implements ResourceKind<GroupResource> {
   }
 
   @Override
-  public List<Stored<PortGroup>> mainRows(GroupResource wanted, Rows rows) {
-    return row(rows, wanted.getName()).stream().toList();
+  public List<? extends Stored<?>> mainRows(GroupResource wanted, Rows rows) {
+    var own = row(rows, wanted.getName());
+    return own.isPresent() ? List.of(own.get()) : AddressLists.sets(rows).get(wanted.getName());
+  }
+
+  @Override
+  public Stream<GroupResource> remains(GroupResource selection, Rows rows) {
+    return Stream.concat(
+            rows.withKey(PortGroup.class, Mark.GROUP.key()).stream()
+                .map(group -> group.id(Mark.GROUP)),
+            AddressLists.sets(rows).keySet().stream())
+        .distinct()
+        .map(name -> GroupResource.newBuilder().setName(name).build());
   }
 
   @Override
@@ -119,7 +130,7 @@ public final class Groups implements ResourceKind<GroupResource> {
   public void write(GroupResource wanted, Draft draft) {
     var rows = draft.rows();
     var name = wanted.getName();
-    var old = Stored.first(mainRows(wanted, rows), PortGroup.getDefaultInstance());
+    var old = Stored.first(row(rows, name).stream().toList(), PortGroup.getDefaultInstance());
     if (!old.exists()) {
       Mark.GROUP.checkName(name);
       if (name.equals(Rules.ANY)) {
@@ -175,7 +186,7 @@ public final class Groups implements ResourceKind<GroupResource> {
   @Override
   public void delete(GroupResource wanted, Draft draft) {
     var rows = draft.rows();
-    for (var group : mainRows(wanted, rows)) {
+    for (var group : row(rows, wanted.getName()).stream().toList()) {
       LostAcls.checkGroup(draft, "group " + wanted.getName(), group.uuid());
       var acls = new ArrayList<>(rows.where(Acl.class, "port_groups", group.uuid()));
       // The store detaches the ACLs of other clients that have further parents.
@@ -184,9 +195,9 @@ public final class Groups implements ResourceKind<GroupResource> {
               acl.id(Mark.RULE).isEmpty()
                   && acl.row().getSwitchesCount() + acl.row().getPortGroupsCount() > 1);
       Rules.deleteWithTarget(draft, acls);
-      AddressLists.sets(group, rows).forEach(draft::delete);
       draft.delete(group);
     }
+    AddressLists.sets(rows).get(wanted.getName()).forEach(draft::delete);
     Rules.refuseNaming(draft, Mark.GROUP, wanted.getName());
   }
 }
