@@ -111,7 +111,7 @@ public final class ChassisDivider implements AutoCloseable {
   private void look(Membership.View actual) {
     var snapshot = store.snapshot();
     var view = rush.excusing(actual, membership::mayRun, scheduler.nanos());
-    probation.update(serving.serving(view), actual.majority(), scheduler.nanos());
+    probation.update(serving.serving(view), view.live(), actual.majority(), scheduler.nanos());
     if (writing || !actual.leads() || !actual.majority()) {
       return;
     }

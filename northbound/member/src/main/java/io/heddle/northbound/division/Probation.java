@@ -1,5 +1,6 @@
 package io.heddle.northbound.division;
 
+import com.google.common.collect.Sets;
 import io.heddle.model.cluster.Membership;
 import io.heddle.northbound.division.ChassisDivider.Pace;
 import io.heddle.runtime.RareBranch;
@@ -8,6 +9,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -26,6 +28,12 @@ final class Probation {
   private final Map<String, Duration> probation = new HashMap<>();
   private final Set<String> seen = new HashSet<>();
 
+  /** The members that run, but have not served since this one began. */
+  private Set<String> starting = Set.of();
+
+  /** When the first member could serve. */
+  private OptionalLong served = OptionalLong.empty();
+
   /**
    * @param now as {@link Scheduler#nanos}, as in all methods
    */
@@ -37,10 +45,15 @@ final class Probation {
   /**
    * Records which members are live; must be called with every view.
    *
+   * @param view the one in which only serving members are live
+   * @param running the members that take part in the cluster, whether or not they serve
    * @param majority whether this member reaches one. If not, it is probably the one that is cut off
    *     or has paused, so the losses that it has seen do not count
    */
-  void update(Membership.View view, boolean majority, long now) {
+  void update(Membership.View view, Set<String> running, boolean majority, long now) {
+    if (served.isEmpty() && !view.live().isEmpty()) {
+      served = OptionalLong.of(now);
+    }
     for (var member : view.live()) {
       seen.add(member);
       liveSince.putIfAbsent(member, now);
@@ -52,6 +65,7 @@ final class Probation {
     }
     probation.keySet().retainAll(majority ? view.members() : Set.<String>of());
     seen.retainAll(view.members());
+    starting = Set.copyOf(Sets.difference(running, seen));
   }
 
   /**
@@ -90,7 +104,16 @@ final class Probation {
       return false;
     }
     boolean mayStillStart = !seen.contains(member) && now - began < pace.arrival().toNanos();
-    return view.live().contains(member) || mayStillStart;
+    return view.live().contains(member) || mayStillStart || mayStillCompile(member, now);
+  }
+
+  /**
+   * Members that start together need about the same time for a large network. The first one would
+   * otherwise take all hosts, and give most of them back. So the others get as long again.
+   */
+  private boolean mayStillCompile(String member, long now) {
+    long first = served.orElse(now);
+    return starting.contains(member) && now - first <= first - began;
   }
 
   private boolean isSettled(String member, long now) {

@@ -3,6 +3,7 @@ package io.heddle.northbound.division;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.collect.Sets;
 import io.heddle.model.Rotation;
 import io.heddle.model.cluster.Membership.View;
 import io.heddle.northbound.division.ChassisDivider.Pace;
@@ -26,6 +27,7 @@ class ProbationTest {
 
   private final Probation probation = new Probation(PACE, 0);
   private Set<String> current = Set.of();
+  private Set<String> compiling = Set.of();
   private double now;
   private int writes;
 
@@ -47,7 +49,7 @@ class ProbationTest {
 
   private void look(View view) {
     long nanos = (long) (now * 1e9);
-    probation.update(view, view.majority(), nanos);
+    probation.update(view, Sets.union(view.live(), compiling), view.majority(), nanos);
     var next = probation.next(current, view, member -> true, nanos);
     if (!next.equals(current)) {
       current = next;
@@ -123,6 +125,28 @@ class ProbationTest {
     pass(8, "m1", "m2");
     pass(20, "m1", "m2", "m3");
     assertEquals(0, writes);
+  }
+
+  @Test
+  void membersThatCompileLongerThanTheFirstKeepTheirShares() {
+    current = Set.of("m1", "m2", "m3");
+    compiling = current;
+    pass(100);
+    pass(40, "m2");
+    pass(40, "m1", "m2");
+    pass(100, "m1", "m2", "m3");
+    assertEquals(0, writes);
+  }
+
+  @Test
+  void aMemberThatCompilesTwiceAsLongLosesItsShare() {
+    current = Set.of("m1", "m2", "m3");
+    compiling = current;
+    pass(100);
+    pass(99, "m1", "m2");
+    assertEquals(0, writes);
+    pass(2, "m1", "m2");
+    assertEquals(Set.of("m1", "m2"), current);
   }
 
   @Test
