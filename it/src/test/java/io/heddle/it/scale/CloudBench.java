@@ -14,6 +14,7 @@ import com.google.gson.JsonObject;
 import io.heddle.it.packets.DummySwitch;
 import io.heddle.it.packets.SwitchPool;
 import io.heddle.model.host.TunnelPlan;
+import io.heddle.northbound.ovsdb.cloud.OneNetwork;
 import io.heddle.northbound.ovsdb.cloud.OvnRows;
 import io.heddle.northbound.ovsdb.cloud.Shape;
 import io.heddle.northbound.ovsdb.cloud.Tenants;
@@ -24,6 +25,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -37,19 +39,22 @@ import org.junit.jupiter.api.io.TempDir;
  * as distributed. The gateways are stand-ins, and the last hosts are real.
  *
  * <p>Properties, all beginning with {@code heddle.bench.}: {@code hosts}; {@code real} hosts among
- * them; {@code tenants}; {@code vms} per tenant; {@code members}; {@code plain} to do without TLS;
- * the {@code heap} of each, and further options for its {@code java}; {@code repetitions} of each
- * change; the VMs that {@code boot} together; {@code idle} for the seconds of measuring the quiet
- * network, after twice as many of rest; {@code audit} for further quiet seconds, which contain the
- * periodic check of all flows; the number of {@code failovers}; an {@code encapsulation} for the
- * whole network; the {@code phases} that follow the join, separated by commas; and the {@code home}
- * of another distribution.
+ * them; {@code tenants}; {@code vms} per tenant; the ports of one {@code network} that replaces the
+ * tenants; those that another client's {@code load} adds; {@code members}; {@code plain} to do
+ * without TLS; the {@code heap} of each, and further options for its {@code java}; {@code
+ * repetitions} of each change; the VMs that {@code boot} together; {@code idle} for the seconds of
+ * measuring the quiet network, after twice as many of rest; {@code audit} for further quiet
+ * seconds, which contain the periodic check of all flows; the number of {@code failovers}; an
+ * {@code encapsulation} for the whole network; the {@code phases} that follow the join, separated
+ * by commas; and the {@code home} of another distribution.
  */
 class CloudBench {
   private static final int HOSTS = Integer.getInteger("heddle.bench.hosts", 1_000);
   private static final int REAL = Integer.getInteger("heddle.bench.real", 10);
   private static final int TENANTS = Integer.getInteger("heddle.bench.tenants", 5_000);
   private static final int VMS = Integer.getInteger("heddle.bench.vms", 10);
+  private static final int NETWORK = Integer.getInteger("heddle.bench.network", 0);
+  private static final int LOAD = Integer.getInteger("heddle.bench.load", 10_000);
   private static final int MEMBERS = Integer.getInteger("heddle.bench.members", 3);
   private static final boolean TLS = !Boolean.getBoolean("heddle.bench.plain");
   private static final int REPETITIONS = Integer.getInteger("heddle.bench.repetitions", 100);
@@ -62,7 +67,10 @@ class CloudBench {
   private static final String HEAP = System.getProperty("heddle.bench.heap", "6g");
   private static final String ENCAPSULATION = System.getProperty("heddle.bench.encapsulation", "");
 
-  /** The optional parts of a run, in their order. Each run writes the rows and joins the hosts. */
+  /**
+   * The optional parts of a run, in their order. Each run writes the rows and joins the hosts. The
+   * last runs only on request.
+   */
   private enum Phase {
     RECONNECT,
     QUIET,
@@ -71,7 +79,8 @@ class CloudBench {
     AUDIT,
     FAILOVER,
     RESTART,
-    HEAP
+    HEAP,
+    LOAD
   }
 
   private static final List<Phase> PHASES =
@@ -83,13 +92,21 @@ class CloudBench {
                       .splitToStream(names.toUpperCase(Locale.ROOT))
                       .map(Phase::valueOf)
                       .toList())
-          .orElse(List.of(Phase.values()));
+          .orElse(List.copyOf(EnumSet.range(Phase.RECONNECT, Phase.HEAP)));
 
   private static final Map<String, String> SETTINGS =
       Map.of("HEDDLE_HEAP", HEAP, "HEDDLE_JAVA_OPTS", System.getProperty("heddle.bench.java", ""));
 
-  private final Tenants shape = new Tenants(HOSTS, TENANTS, VMS);
-  private final List<HostPlan> plans = HostPlan.of(shape, HOSTS, REPETITIONS);
+  private final Shape shape =
+      NETWORK > 0 ? new OneNetwork(0, HOSTS, NETWORK, 500) : new Tenants(HOSTS, TENANTS, VMS);
+
+  /** What other clients load: in transactions of 100 ports, and in a single one. */
+  private final List<OneNetwork> loads =
+      runs(Phase.LOAD)
+          ? List.of(new OneNetwork(1, HOSTS, LOAD, 100), new OneNetwork(2, HOSTS, LOAD, LOAD))
+          : List.of();
+
+  private final List<HostPlan> plans = HostPlan.of(shape, HOSTS, REPETITIONS, loads);
 
   private ProcessorTimes processors;
 
@@ -100,7 +117,12 @@ class CloudBench {
   void cloud() throws Exception {
     print(
         "%,d hosts, %d of them real; %,d tenants, %,d ports; %d members %s TLS",
-        HOSTS, REAL, TENANTS, TENANTS * VMS, MEMBERS, TLS ? "with" : "without");
+        HOSTS,
+        REAL,
+        NETWORK > 0 ? 1 : TENANTS,
+        shape.ports().size(),
+        MEMBERS,
+        TLS ? "with" : "without");
     // Real hosts have OpenSSL, and processors of their own.
     AmazonCorrettoCryptoProvider.install();
     long begun = System.nanoTime();
@@ -156,8 +178,14 @@ class CloudBench {
         compareAll("all members are killed and start again", members::restart, members, standIns);
       }
       if (runs(Phase.HEAP)) {
-        // Last, because it stops each member for seconds.
+        // Late, because it stops each member for seconds.
         print("live heap of a member: %,d MB", members.liveMegabytes());
+      }
+      var neighbour =
+          new NeighbourLoad(members, shape.changes().get(Tenants.NEW_RULE), REPETITIONS);
+      for (var load : loads) {
+        neighbour.measure(load);
+        processors.report("that");
       }
       assertEquals(0, rewritten, "flows and meters that the reconnect changed");
     }

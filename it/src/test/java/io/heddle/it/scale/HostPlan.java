@@ -22,7 +22,13 @@ record HostPlan(int number, List<String> ports, boolean tunnels) {
 
   /** Returns all hosts of a network, with the interfaces for so many new ports too. */
   static List<HostPlan> of(Shape shape, int hosts, int newPorts) {
+    return of(shape, hosts, newPorts, List.of());
+  }
+
+  /** The same, with the interfaces of networks that come later. */
+  static List<HostPlan> of(Shape shape, int hosts, int newPorts, List<? extends Shape> later) {
     var ports = shape.ports();
+    later.forEach(other -> ports.putAll(other.ports()));
     ports.putAll(shape.newPorts(newPorts));
     return IntStream.rangeClosed(1, hosts)
         .mapToObj(n -> new HostPlan(n, List.copyOf(ports.get(n)), true))

@@ -118,8 +118,14 @@ final class NorthboundClient implements AutoCloseable {
 
   /** Waits until the ports of all VMs are up on all hosts. */
   void awaitPorts() throws IOException, InterruptedException {
-    long start = System.nanoTime();
     install(List.of());
+    awaitUp();
+    install(List.of());
+  }
+
+  /** Waits until the ports of all VMs are up. It writes nothing. */
+  void awaitUp() throws IOException, InterruptedException {
+    long start = System.nanoTime();
     var down = array(array("up", "!=", true), array("type", "==", ""));
     for (int left; (left = select("Logical_Switch_Port", down, "_uuid").size()) > 0; ) {
       if (System.nanoTime() - start > PATIENCE.toNanos()) {
@@ -128,7 +134,6 @@ final class NorthboundClient implements AutoCloseable {
       // Asks less often while the answer is long.
       Thread.sleep(100 + left / 20);
     }
-    install(List.of());
   }
 
   /** Makes a change several times, and returns the milliseconds of each. */

@@ -33,6 +33,7 @@ import java.util.stream.Stream;
  * @param vms per tenant, from 2 to 100
  */
 public record Tenants(int hosts, int tenants, int vms) implements Shape {
+  public static final String NEW_RULE = "add a rule";
   public static final String NEW_TENANT = "add a tenant";
 
   @Override
@@ -83,7 +84,7 @@ public record Tenants(int hosts, int tenants, int vms) implements Shape {
     changes.put("no change", n -> List.of());
     changes.put(NEW_PORT, this::newPort);
     changes.put(
-        "add a rule",
+        NEW_RULE,
         n ->
             List.of(
                 acl(
