@@ -1,6 +1,7 @@
 package io.heddle.engine;
 
 import io.heddle.engine.Relation.Pair;
+import io.heddle.model.schema.CommonEnds;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;

@@ -1,11 +1,11 @@
 package io.heddle.framework.rule;
 
-import io.heddle.engine.CommonEnds;
 import io.heddle.framework.expression.Member;
 import io.heddle.framework.flow.Bits;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.Quoted;
 import io.heddle.model.schema.Column;
+import io.heddle.model.schema.CommonEnds;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;

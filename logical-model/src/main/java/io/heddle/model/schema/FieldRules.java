@@ -13,17 +13,29 @@ import java.util.Optional;
 
 /** Checks the fields of a row, independent of other rows. */
 public final class FieldRules {
+  private static final int LONG_LIST = 256;
+
   private FieldRules() {}
 
   /** Returns the faults in the row's fields. Older rules allow fewer values. */
   public static List<InvalidValue> faults(Kind kind, Message row, ReplayRules rules) {
+    return faults(kind, row, rules, row.getDefaultInstanceForType());
+  }
+
+  /**
+   * The same for an edited row.
+   *
+   * @param faultless an earlier version without faults. What its long lists have is not checked
+   */
+  public static List<InvalidValue> faults(
+      Kind kind, Message row, ReplayRules rules, Message faultless) {
     var faults = new ArrayList<InvalidValue>();
     var unknown = row.getUnknownFields().asMap().keySet();
     if (!unknown.isEmpty()) {
       faults.add(new InvalidValue(Optional.empty(), -1, "has unknown fields: " + unknown));
     }
     for (var column : kind.columns()) {
-      check(column, row, rules, faults);
+      check(column, row, faultless, rules, faults);
     }
     if (!rules.has(OldRule.DROPPED_RESTRICTIONS)) {
       faults.replaceAll(fault -> RestrictingValues.treated(kind, row, fault));
@@ -32,10 +44,15 @@ public final class FieldRules {
   }
 
   private static void check(
-      Column column, Message row, ReplayRules rules, List<InvalidValue> faults) {
+      Column column, Message row, Message faultless, ReplayRules rules, List<InvalidValue> faults) {
     if (column.isRepeated()) {
       if (!column.isDefault(row)) {
-        checkElements(column, column.elements(row), rules, faults);
+        var elements = column.elements(row);
+        var known =
+            elements.size() < LONG_LIST || column.isMap()
+                ? new CommonEnds(0, 0)
+                : CommonEnds.of(column.elements(faultless), elements);
+        checkElements(column, elements, known, rules, faults);
       }
       return;
     }
@@ -56,12 +73,16 @@ public final class FieldRules {
   }
 
   private static void checkElements(
-      Column column, List<?> elements, ReplayRules rules, List<InvalidValue> faults) {
+      Column column,
+      List<?> elements,
+      CommonEnds known,
+      ReplayRules rules,
+      List<InvalidValue> faults) {
     int most = column.maxElements(rules);
     if (elements.size() > most) {
       faults.add(InvalidValue.of(column, elements.size() + " elements, more than " + most));
     }
-    for (int i = 0; i < elements.size(); i++) {
+    for (int i = known.first(); i < elements.size() - known.last(); i++) {
       var fault = checkListed(column, elements.get(i), rules);
       if (fault.isPresent()) {
         faults.add(

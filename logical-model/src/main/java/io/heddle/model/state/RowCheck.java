@@ -18,6 +18,7 @@ final class RowCheck {
   private final PendingRows rows;
   private final ReplayRules rules;
   private final UniquenessCheck uniqueness;
+  private final InvalidRows invalidBefore;
   private InvalidRows invalid;
 
   /**
@@ -28,6 +29,7 @@ final class RowCheck {
     this.rows = rows;
     this.rules = rules;
     this.uniqueness = new UniquenessCheck(draft::index, draft::row);
+    this.invalidBefore = invalid;
     this.invalid = invalid;
   }
 
@@ -48,7 +50,13 @@ final class RowCheck {
   }
 
   private void check(Row row) {
-    var faults = FieldRules.faults(row.kind(), row.value(), rules);
+    var faultless =
+        draft
+            .old(new RowIdentity(row.kind(), row.uuid()))
+            .filter(_ -> rules.isNewest() && invalidBefore.part(row.kind(), row.uuid()).isEmpty())
+            .map(Row::value)
+            .orElse(row.value().getDefaultInstanceForType());
+    var faults = FieldRules.faults(row.kind(), row.value(), rules, faultless);
     invalid = invalid.with(row, faults, rules);
     for (var fault : faults) {
       if (!fault.isSpelling() && fault.column().filter(c -> !isNew(row, c)).isEmpty()) {

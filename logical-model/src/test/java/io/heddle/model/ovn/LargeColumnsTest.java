@@ -141,6 +141,16 @@ class LargeColumnsTest {
     }
   }
 
+  @Test
+  void anInvalidAddressInALongSetIsFoundAndStaysKnown() {
+    var uuid = new UUID(0x1a, 4);
+    commit(put(uuid, addresses(300)));
+    commit(mutation(atoms(List.of()), atoms(List.of("10.1.0.9" + "9".repeat(100_000)))));
+    assertFalse(snapshot.invalid.isEmpty());
+    commit(mutation(atoms(List.of()), atoms(List.of(address(1)))));
+    assertFalse(snapshot.invalid.isEmpty());
+  }
+
   /** The row has its own list of the addresses, which a commit copies. */
   @Test
   void oneMoreAddressBuildsNoTree() {

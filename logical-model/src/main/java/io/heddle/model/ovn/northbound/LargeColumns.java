@@ -1,11 +1,11 @@
 package io.heddle.model.ovn.northbound;
 
 import com.google.protobuf.MapEntry;
-import io.heddle.engine.CommonEnds;
 import io.heddle.model.relation.Atom;
 import io.heddle.model.relation.Datum;
 import io.heddle.model.relation.RowChange.ColumnChange;
 import io.heddle.model.schema.Column;
+import io.heddle.model.schema.CommonEnds;
 import io.heddle.model.schema.Row;
 import java.util.ArrayList;
 import java.util.Collections;
