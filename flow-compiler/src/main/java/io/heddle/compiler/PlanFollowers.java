@@ -1,12 +1,11 @@
 package io.heddle.compiler;
 
-import com.google.common.collect.Iterables;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
+import io.heddle.compiler.RepeatedFlows.Arrival;
 import io.heddle.framework.plan.Layer;
 import io.heddle.framework.plan.Plans.Follower;
 import io.heddle.framework.plan.Plans.PlanChange;
-import io.heddle.framework.plan.Unit;
 import io.heddle.model.progress.Progress;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -72,19 +71,30 @@ final class PlanFollowers {
       return concerned;
     }
     history.add(network, step, revision);
+    var repeated = network.repeated();
+    var changes = new HashMap<Layer, Arrival>();
+    var wholes = new HashMap<Layer, Arrival>();
     for (var chassis : followers.keySet()) {
       var placed = step.placements().getOrDefault(chassis, LayerChanges.NONE);
       var changed = common(network.layers(chassis), step.units().keySet());
       if (placed.isFirst()) {
         concerned.put(chassis, wholePlan(network, chassis));
       } else if (step.placements().containsKey(chassis) || !changed.isEmpty()) {
-        var added = new HashMap<Layer, Iterable<Unit>>();
-        changed.forEach(layer -> added.put(layer, step.units().get(layer).set()));
-        placed.gained().forEach(layer -> added.put(layer, network.units(layer)));
+        var added = new HashMap<Layer, Arrival>();
+        for (var layer : changed) {
+          added.put(
+              layer,
+              changes.computeIfAbsent(
+                  layer, _ -> repeated.arrival(layer, step.units().get(layer).set())));
+        }
+        for (var layer : placed.gained()) {
+          added.put(
+              layer,
+              wholes.computeIfAbsent(layer, _ -> repeated.arrival(layer, network.units(layer))));
+        }
         boolean mayRepeat =
-            network
-                .repeated()
-                .areAmong(Iterables.concat(added.values()), chassis, network.layers(chassis));
+            added.values().stream()
+                .anyMatch(some -> repeated.areAmong(some, chassis, network.layers(chassis)));
         var layers = Maps.toMap(added.keySet(), network::units);
         var past = history.upTo(revision, chassis);
         concerned.put(

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.LongStream;
 
 /**
  * Counts the units that have each flow. Features emit a flow at most once for a chassis, and the
@@ -43,20 +44,42 @@ final class RepeatedFlows {
     }
   }
 
-  /** Whether a chassis with these layers has a flow of some of its units more than once. */
-  boolean areAmong(Iterable<Unit> units, UUID chassis, Set<Layer> layers) {
-    var own = ofHosts.get(chassis);
+  /**
+   * Some units of one layer, as all its chassis get them. It is valid until the next change.
+   *
+   * @param own whether the layer is that of one host
+   * @param contested for each flow that other shared units have too, the layers of all its units
+   */
+  record Arrival(boolean own, long[] cookies, List<List<Layer>> contested) {}
+
+  /** Does the work that is the same for all chassis of a layer, which may be a thousand. */
+  Arrival arrival(Layer layer, Iterable<Unit> units) {
+    boolean own = layer instanceof Layer.Host;
+    var cookies = LongStream.builder();
+    var contested = new ArrayList<List<Layer>>();
     for (var unit : units) {
       for (var flow : counted(unit)) {
-        int inOwn = own == null ? 0 : own.get(flow.cookie());
-        var others = shared.getOrDefault(flow, List.of());
-        if (inOwn + others.size() > 1
-            && inOwn + others.stream().filter(layers::contains).count() > 1) {
-          return true;
+        cookies.add(flow.cookie());
+        var all = shared.getOrDefault(flow, List.of());
+        if (all.size() > (own ? 0 : 1)) {
+          contested.add(all);
         }
       }
     }
-    return false;
+    return new Arrival(own, cookies.build().toArray(), contested);
+  }
+
+  /** Whether a chassis with these layers has a flow of an arrival more than once. */
+  boolean areAmong(Arrival arrival, UUID chassis, Set<Layer> layers) {
+    int inOwn = arrival.own() ? 1 : 0;
+    var own = ofHosts.get(chassis);
+    for (int i = 0; own != null && i < arrival.cookies().length; i++) {
+      if (own.get(arrival.cookies()[i]) > inOwn) {
+        return true;
+      }
+    }
+    return arrival.contested().stream()
+        .anyMatch(all -> inOwn + all.stream().filter(layers::contains).count() > 1);
   }
 
   /** Each flow of a set belongs to one bucket, and a count for it would be most of its memory. */

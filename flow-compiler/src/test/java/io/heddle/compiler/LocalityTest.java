@@ -15,6 +15,7 @@ import io.heddle.framework.topology.Topology.AbilitiesOf;
 import io.heddle.framework.topology.Topology.ChassisKey;
 import io.heddle.framework.topology.Topology.ChassisName;
 import io.heddle.model.Depth;
+import io.heddle.model.Work;
 import io.heddle.model.store.Edit;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.ChassisPrivate;
@@ -50,6 +51,33 @@ class LocalityTest {
     var large = addPort(TestNetwork.of(Depth.choose(12, 100), 50, 10));
     assertEquals(small.size(), large.size());
     assertTrue(small.size() < 30, () -> "one port ran " + small.size() + " queries: " + small);
+  }
+
+  /** The engine checks an answer without running its query, but that is work too. */
+  @Test
+  void aPortInALargeNetworkLeavesTheAnswersOfTheOthersUnchecked() {
+    long each = (bytesOfAPort(1_050) - bytesOfAPort(50)) / 1_000;
+    assertTrue(each < 12, each + " bytes for each other port");
+  }
+
+  private static long bytesOfAPort(int others) {
+    var world = new TestNetwork();
+    var rows = new ArrayList<>(Tenants.cloud(3));
+    rows.addAll(Tenants.router(0));
+    for (int n = 0; n < others; n++) {
+      rows.add(port("p" + n, "s0", Tenants.mac(1, n) + " 10.1." + n / 200 + "." + n % 200));
+      rows.add(bind("p" + n, "hv" + n % 2, 1 + n));
+    }
+    world.observe(rows.toArray(Operation[]::new));
+    var work = new Work();
+    long least = Long.MAX_VALUE;
+    for (int n = 0; n < 5; n++) {
+      world.observe(port("new" + n, "s0", Tenants.mac(2, n) + " 10.2.0." + n));
+      var binding = bind("new" + n, "hv2", 1 + n);
+      var unused = work.of(() -> world.observe(binding));
+      least = Math.min(least, work.take());
+    }
+    return least;
   }
 
   @Test

@@ -1,7 +1,9 @@
 package io.heddle.framework.plan;
 
+import io.heddle.framework.flow.Action;
 import io.heddle.framework.flow.Flow;
 import java.lang.ref.WeakReference;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -17,6 +19,9 @@ public final class Unit {
 
   /** Null until the unit is sent. Weak, because the bytes would double the memory of its flows. */
   private volatile WeakReference<Object> encoded;
+
+  /** 0 until it is known, then 1 with needs and -1 without. All threads find the same. */
+  private byte needs;
 
   public Unit(UnitKey key, List<Flow> flows, Decisions decisions) {
     this.key = key;
@@ -35,6 +40,18 @@ public final class Unit {
 
   public List<Flow> flows() {
     return flows;
+  }
+
+  /** Whether any flow has a {@linkplain Flow#forEachNeed need}, as few have. */
+  public boolean hasNeeds() {
+    byte known = needs;
+    if (known == 0) {
+      var all = new ArrayList<Action>();
+      flows.forEach(flow -> flow.forEachNeed(all::add));
+      known = (byte) (all.isEmpty() ? -1 : 1);
+      needs = known;
+    }
+    return known > 0;
   }
 
   /** What flows decide; may also be about flows of the same subject in other layers. */

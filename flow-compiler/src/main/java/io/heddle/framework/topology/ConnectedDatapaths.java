@@ -1,8 +1,10 @@
 package io.heddle.framework.topology;
 
+import io.heddle.engine.Domain;
 import io.heddle.engine.Partition;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
+import io.heddle.engine.Relation;
 import io.heddle.framework.plan.Layer;
 import io.heddle.framework.topology.Nodes.Node;
 import io.heddle.framework.topology.Nodes.RouterNode;
@@ -11,6 +13,7 @@ import io.heddle.framework.topology.Routing.Attachment;
 import io.heddle.framework.topology.Routing.RouterPortOf;
 import io.heddle.framework.topology.Segments.Members;
 import io.heddle.framework.topology.Topology.Port;
+import io.heddle.v1.LogicalSwitch;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -103,22 +106,40 @@ public final class ConnectedDatapaths {
   public record Home(UUID logicalSwitch) implements Query<Optional<UUID>> {
     @Override
     public Optional<UUID> answer(Reads network) {
-      var ports = new HashMap<UUID, Integer>();
-      for (var member : network.ask(new Members(logicalSwitch))) {
-        network
-            .counts(BoundPorts.CHASSIS_OF, member)
-            .forEach((chassis, count) -> ports.merge(chassis, count, Integer::sum));
-      }
-      int all = ports.values().stream().mapToInt(n -> n).sum();
-      return ports.entrySet().stream()
-          .filter(e -> 2 * e.getValue() > all)
-          .map(Map.Entry::getKey)
-          .findFirst()
-          .or(
-              () ->
-                  ports.keySet().stream()
-                      .min(Comparator.comparingInt(c -> network.ask(new Topology.ChassisKey(c)))));
+      return network.related(HOMES, Segments.first(logicalSwitch, network).uuid()).stream()
+          .findFirst();
     }
+  }
+
+  /**
+   * The designated chassis by the first of the linked switches. Each new port runs the choice
+   * again. As a query, it would make the engine check the flows of all other ports, which read it.
+   */
+  static final Relation<UUID, UUID> HOMES =
+      Relation.ofSubjects(
+          "HOMES",
+          Domain.rows(LogicalSwitch.class),
+          (logicalSwitch, network) -> chooseHome(logicalSwitch, network).stream());
+
+  private static Optional<UUID> chooseHome(UUID logicalSwitch, Reads network) {
+    if (!Segments.first(logicalSwitch, network).uuid().equals(logicalSwitch)) {
+      return Optional.empty();
+    }
+    var ports = new HashMap<UUID, Integer>();
+    for (var member : network.ask(new Members(logicalSwitch))) {
+      network
+          .counts(BoundPorts.CHASSIS_OF, member)
+          .forEach((chassis, count) -> ports.merge(chassis, count, Integer::sum));
+    }
+    int all = ports.values().stream().mapToInt(n -> n).sum();
+    return ports.entrySet().stream()
+        .filter(e -> 2 * e.getValue() > all)
+        .map(Map.Entry::getKey)
+        .findFirst()
+        .or(
+            () ->
+                ports.keySet().stream()
+                    .min(Comparator.comparingInt(c -> network.ask(new Topology.ChassisKey(c)))));
   }
 
   /**

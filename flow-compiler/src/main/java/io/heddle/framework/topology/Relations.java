@@ -21,7 +21,8 @@ public final class Relations {
           List.of(Machines.MACHINES, Machines.SWITCHES_BY_MACHINE),
           Segments.RELATIONS,
           Nodes.RELATIONS,
-          EvpnSwitches.RELATIONS);
+          EvpnSwitches.RELATIONS,
+          List.of(ConnectedDatapaths.HOMES));
 
   /** The unions that topics contribute to. */
   public static final List<Relation<?, ?>> UNIONS =

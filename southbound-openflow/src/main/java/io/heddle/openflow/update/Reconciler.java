@@ -3,7 +3,6 @@ package io.heddle.openflow.update;
 import io.heddle.framework.flow.Action;
 import io.heddle.framework.flow.StatefulActions.BackendUse;
 import io.heddle.framework.plan.FlowSum;
-import io.heddle.framework.plan.LongHashMap;
 import io.heddle.framework.plan.Unit;
 import io.heddle.framework.plan.UnitKey;
 import java.util.BitSet;
@@ -11,7 +10,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
 
 /**
  * Compares the flows that one switch should have with those that it was sent. It does no input or
@@ -141,24 +139,27 @@ public final class Reconciler {
   private Bundle withChanges(Bundle bundle) {
     var changes = plan.takeChanges();
     // Additions first, so that a zone that stays in use never loses its owner.
-    changes.added().forEach(unit -> send(bundle, unit, changes.flows()));
-    changes.removed().forEach(unit -> forget(bundle, unit, changes.flows()));
+    changes.added().forEach(unit -> send(bundle, unit, changes));
+    changes.removed().forEach(unit -> forget(bundle, unit, changes));
     return bundle;
   }
 
-  private void send(Bundle bundle, Unit unit, LongHashMap due) {
-    Consumer<Action> begin = need -> begin(bundle, need, 1, ZoneUses.NONE);
-    for (int i = 0; i < unit.flows().size(); i++) {
-      var flow = unit.flows().get(i);
-      flow.forEachNeed(begin);
-      if (refused.remove(flow.cookie()) != null || due.get(flow.cookie()) > 0) {
-        due.put(flow.cookie(), 0);
+  /** Each host of a large network does this for each port, so it reads little of a flow. */
+  private void send(Bundle bundle, Unit unit, SwitchPlan.Changes changes) {
+    var flows = unit.flows();
+    if (unit.hasNeeds()) {
+      flows.forEach(flow -> flow.forEachNeed(need -> begin(bundle, need, 1, ZoneUses.NONE)));
+    }
+    for (int i = 0; i < flows.size(); i++) {
+      long cookie = flows.get(i).cookie();
+      boolean lacking = changes.lacks(cookie);
+      if ((!refused.isEmpty() && refused.remove(cookie) != null) || lacking) {
         bundle.add(unit, i);
       }
     }
   }
 
-  private void forget(Bundle bundle, Unit unit, LongHashMap due) {
+  private void forget(Bundle bundle, Unit unit, SwitchPlan.Changes changes) {
     bundle.replaces(unit);
     for (var flow : unit.flows()) {
       flow.forEachNeed(
@@ -166,11 +167,8 @@ public final class Reconciler {
             zones.add(need, -1);
             end(bundle, need);
           });
-      if (due.get(flow.cookie()) < 0) {
-        due.put(flow.cookie(), 0);
-        if (refused.remove(flow.cookie()) == null) {
-          bundle.delete(flow.table().number(), flow.cookie());
-        }
+      if (changes.drops(flow.cookie()) && refused.remove(flow.cookie()) == null) {
+        bundle.delete(flow.table().number(), flow.cookie());
       }
     }
   }

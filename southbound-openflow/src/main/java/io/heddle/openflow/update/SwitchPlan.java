@@ -31,9 +31,27 @@ public final class SwitchPlan {
   /**
    * The changes for one bundle.
    *
-   * @param flows by cookie, 1 for the flows that the switch lacks and -1 for those that must go
+   * @param flows by cookie, -1 for the flows that must go and 1 for those that the switch lacks
+   * @param distinct whether no flow is repeated. The map then has only the flows of removed units,
+   *     and so stays small while a large network arrives
    */
-  record Changes(List<Unit> added, List<Unit> removed, LongHashMap flows) {}
+  record Changes(List<Unit> added, List<Unit> removed, LongHashMap flows, boolean distinct) {
+    /** Whether the switch needs a flow of an added unit; must be asked before {@link #drops}. */
+    boolean lacks(long cookie) {
+      int known = flows.get(cookie);
+      if (distinct ? known < 0 : known > 0) {
+        flows.put(cookie, 0);
+      }
+      return distinct ? known == 0 : known > 0;
+    }
+
+    /** Whether a flow of a removed unit must go. */
+    boolean drops(long cookie) {
+      boolean goes = flows.get(cookie) < 0;
+      flows.put(cookie, 0);
+      return goes;
+    }
+  }
 
   private final Map<Layer, Units> layers = new HashMap<>();
   private FlowSum ofLayers = FlowSum.ZERO;
@@ -149,11 +167,14 @@ public final class SwitchPlan {
 
   Changes takeChanges() {
     var flows = new LongHashMap();
-    var changes = new Changes(new ArrayList<>(), new ArrayList<>(), flows);
+    boolean distinct = !mayRepeat && repeated.isEmpty();
+    var changes = new Changes(new ArrayList<>(), new ArrayList<>(), flows, distinct);
     pending.forEach(
         (unit, sign) -> {
           (sign > 0 ? changes.added() : changes.removed()).add(unit);
-          unit.flows().forEach(flow -> flows.add(flow.cookie(), sign));
+          if (sign < 0 || !distinct) {
+            unit.flows().forEach(flow -> flows.add(flow.cookie(), sign));
+          }
         });
     if (mayRepeat || repeated.stream().anyMatch(flow -> flows.get(flow.cookie()) != 0)) {
       repeated.forEach(flow -> flows.add(flow.cookie(), 1));
