@@ -36,6 +36,9 @@ class GrowthTest {
   /** Bytes of work that no judgement depends on, such as those of a table that grows. */
   private static final long NOISE = 100_000;
 
+  /** The same for one change in the sessions, which cost far less than the other parts. */
+  private static final long SESSION_NOISE = 2_000;
+
   /** Bytes of work for each element of a row that the store parses and checks. */
   private static final long PARSED = 4_000;
 
@@ -156,7 +159,8 @@ class GrowthTest {
   private void judgeChange(Cost cost, Input changed, boolean productNeeded) {
     boolean parsed = cost.name().endsWith("STORE") && changed.carried() > 0;
     long row = (parsed ? PARSED : changed.carried()) * GROWTH * changed.few();
-    long constant = DEPTH * cost.few() + NOISE + row;
+    long noise = cost.name().endsWith("SESSIONS") ? SESSION_NOISE : NOISE;
+    long constant = DEPTH * cost.few() + noise + row;
     check(cost.first() <= constant, "grows with the other " + changed.name(), cost);
     long factor = productNeeded ? GROWTH : 1;
     check(
