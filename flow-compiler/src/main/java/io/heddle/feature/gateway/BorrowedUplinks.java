@@ -56,6 +56,12 @@ final class BorrowedUplinks {
 
   private static final int MARK_IN_TUNNEL = 31;
 
+  /** In place of the ingress port of such a frame at the lender. No port has this key. */
+  private static final int LENT = 0x1_0000;
+
+  /** Frames that the lender has sent by its link, and now delivers to its own ports. */
+  static final Match SENT_ALREADY = Match.of(Field.INPORT, LENT);
+
   private BorrowedUplinks() {}
 
   /** Writes that mark into the header of a tunnel. */
@@ -96,6 +102,7 @@ final class BorrowedUplinks {
     out.flow(layer, Flow.of(Table.OTHER_LINK, 1, here, send));
     // A router's broadcast may come back from the lender's link. It must not go there again.
     out.flow(layer, Flow.of(Table.OTHER_LINK, 20, here.and(Field.INPORT, uplink.key()), send));
+    out.flow(layer, Flow.of(Table.OTHER_LINK, 20, here.and(SENT_ALREADY)));
     var copies = here.and(Field.INPORT, 0).and(Field.OUTPORT, uplink.key());
     out.flow(
         layer,
@@ -184,8 +191,13 @@ final class BorrowedUplinks {
       out.flow(seat.layer(), Flow.of(Table.GATEWAY_COPY, 10, seat.packets(), send));
       return;
     }
+    // The physical network returns no frame to the lender, whose own ports may be its destination.
+    var only =
+        List.of(send, Action.clear(ONLY_COPY), load(Field.INPORT, LENT), load(Field.OUTPORT, 0));
     out.flow(
-        seat.layer(), Flow.of(Table.GATEWAY_COPY, 20, seat.packets().and(ONLY_COPY, true), send));
+        seat.layer(),
+        Flow.of(Table.GATEWAY_COPY, 20, seat.packets().and(ONLY_COPY, true), only)
+            .then(Stage.LOOKUP));
     int silent = seat.session(seat.earlier().get(0), network).packets();
     var ports =
         Stream.concat(seat.sessions(seat.earlier(), network).stream(), Stream.of(silent)).toList();

@@ -238,6 +238,11 @@ public final class GatewayPorts implements Feature {
     var local = passOn(own, gateways, network);
     local.addAll(ReplacedGateways.elsewhereIfReplaced(seat, network));
     out.flow(layer, entering(FROM_OWN_PORTS, seat.packets(), local));
+    // An earlier gateway that works in the physical network has got these frames there.
+    var lent = passOn(own, gateways, network);
+    lent.addAll(ReplacedGateways.elsewhereIfOverLink(seat.sessions(seat.earlier(), network), seat));
+    out.flow(
+        layer, entering(FROM_OTHER_LINKS, seat.packets().and(BorrowedUplinks.SENT_ALREADY), lent));
     var passed = seat.packets().and(Field.INPORT, seat.uplink().key());
     var proof =
         seat.lenders(network).isEmpty()

@@ -116,6 +116,15 @@ public final class ReplacedGateways implements Feature {
   static List<Action> elsewhereIfReplaced(Seat seat, Reads network) {
     var ports = new ArrayList<>(CutOffGateways.sessions(seat.chassis(), network));
     ports.addAll(seat.linkSessions(network));
+    return elsewhereIfOverLink(ports, seat);
+  }
+
+  /**
+   * The same while this gateway waits, or the first of these sessions that is up is one over a
+   * link.
+   */
+  static List<Action> elsewhereIfOverLink(List<Integer> sessions, Seat seat) {
+    var ports = new ArrayList<>(sessions);
     ports.add(WatchPort.session(seat.key()));
     return List.of(
         Action.move(Field.OUTPORT, Field.GATEWAY_LIST),

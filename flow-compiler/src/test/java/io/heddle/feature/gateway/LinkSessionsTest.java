@@ -167,6 +167,40 @@ class LinkSessionsTest {
   }
 
   @Test
+  void theLenderDeliversToItsOwnPortsAndRouters() {
+    report(true, true);
+    """
+    port p on pub1 at gw2 addresses "0a:01 10.0.1.21"
+    switch t
+    port c on t at hv1 addresses "0a:0c 10.9.0.10"
+    row LogicalRouter name=q
+    row LogicalRouterPort name=q-t logical_router=q mac=0e:19 networks=10.9.0.1/24
+    row LogicalSwitchPort name=t-q logical_switch=t type=router addresses=router options.router-port=q-t
+    row LogicalRouterPort name=q-1 logical_router=q mac=0e:11 networks=10.0.1.2/24
+    row LogicalSwitchPort name=pub1-q logical_switch=pub1 type=router addresses=router options.router-port=q-1
+    row GatewayChassis name=first router_ports=q-1 chassis_name=gw2 priority=20
+    row GatewayChassis name=second router_ports=q-1 chassis_name=hv1 priority=10
+    row StaticRoute logical_router=r ip_prefix=10.9.0.0/24 nexthop=10.0.1.2
+    fail gw1 link
+    send ln1 at gw2 eth 0c:09 > 0e:01 ip 10.0.1.9 > 10.0.0.10 udp 2 > 1
+    """
+        .lines()
+        .forEach(scene::perform);
+    var send = "send a eth 0a:0a > 0e:09 ip 10.0.0.10 > %s udp 1 > 2";
+    assertEquals(List.of("gw2 ln1", "gw2 p"), ends(send.formatted("10.0.1.21")));
+    assertEquals(List.of("gw2 ln1", "hv1 c"), ends(send.formatted("10.9.0.10")));
+    assertEquals(List.of("gw2 ln1"), ends(send.formatted("10.0.1.9")));
+  }
+
+  private List<String> ends(String send) {
+    return scene.perform(send).stream()
+        .filter(line -> line.contains(": eth "))
+        .map(line -> line.substring(0, line.indexOf(':')))
+        .sorted()
+        .toList();
+  }
+
+  @Test
   void aCutOffGatewayWaitsIfTheNetworkHasNeverCarriedItsFrames() {
     report(false, false);
     assertEquals(LearnedState.NOTHING, tick("gw2").learned());
