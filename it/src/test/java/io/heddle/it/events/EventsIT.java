@@ -78,7 +78,7 @@ class EventsIT {
     for (var event : story.events()) {
       var where =
           "make events SEED=%d NETWORKS=1 repeats it. %s%nAfter %s".formatted(seed, story, event);
-      var open = sites.ovn.paths();
+      var open = sites.ovn.situation().paths();
       var surviving =
           event instanceof Change change ? change.step().surviving() : List.<Cloud.Path>of();
       if (!surviving.isEmpty()) {
@@ -101,7 +101,7 @@ class EventsIT {
 
   private static Verdict judge(Event event) throws InterruptedException {
     Thread.sleep(event instanceof Repair ? FAILBACK : DETECTION);
-    var verdict = new Verdict(sites.ovn.paths());
+    var verdict = new Verdict(sites.ovn.situation());
     long deadline = System.nanoTime() + PATIENCE.toNanos();
     do {
       var round = both(site -> site.attempt(/* keep= */ false));

@@ -182,8 +182,8 @@ final class Site {
     return machines.resume(patience);
   }
 
-  List<Cloud.Path> paths() {
-    return played.orElseThrow().paths();
+  Situation situation() {
+    return played.orElseThrow();
   }
 
   private void nbctl(List<String> words) {

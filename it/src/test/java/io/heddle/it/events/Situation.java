@@ -107,6 +107,32 @@ final class Situation {
     return hosts;
   }
 
+  /**
+   * Whether a deliberate difference may stop a path. Heddle translates a floating IP with the
+   * router's MAC address on the gateway, and OVN on the host of its VM.
+   */
+  boolean excuses(Cloud.Path path) {
+    for (var row : outerPorts().toList()) {
+      var port = row.as(LogicalRouterPort.class);
+      boolean stopped =
+          store
+              .snapshot()
+              .values(Nat.class, "routers", port.getLogicalRouter())
+              .filter(nat -> nat.getExternalMac().equals(port.getMac()))
+              .filter(
+                  nat ->
+                      List.of(path.seenSource(), path.destination()).contains(nat.getExternalIp()))
+              .anyMatch(
+                  nat ->
+                      damaged.containsKey(gateways(row).getFirst())
+                          || damaged.get(host(nat)) == Damage.TUNNELS);
+      if (stopped) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   private String host(Nat distributed) {
     return places.get(
         holders.getOrDefault(distributed.getLogicalIp(), distributed.getLogicalPort()));

@@ -19,12 +19,14 @@ final class Verdict {
   private static final int FLAPPING = 3;
 
   private final List<Cloud.Path> paths;
+  private final List<Cloud.Path> excused;
   private Optional<Round> before = Optional.empty();
   private List<String> faults = List.of();
   private int clean;
 
-  Verdict(List<Cloud.Path> paths) {
-    this.paths = paths;
+  Verdict(Situation situation) {
+    this.paths = situation.paths();
+    this.excused = paths.stream().filter(situation::excuses).toList();
   }
 
   void add(Round ovn, Round heddle) {
@@ -33,7 +35,10 @@ final class Verdict {
     for (int i = 0; i < paths.size(); i++) {
       var path = paths.get(i);
       var server = heddle.servers().get(i);
-      if (works(ovn, i) && works(before.orElse(ovn), i) && !works(heddle, i)) {
+      if (works(ovn, i)
+          && works(before.orElse(ovn), i)
+          && !works(heddle, i)
+          && !excused.contains(path)) {
         found.add("works only under OVN: " + text(path));
       } else if (!server.isEmpty() && !works(heddle, i) && !server.equals(ovn.servers().get(i))) {
         found.add(server + " answers: " + text(path));
