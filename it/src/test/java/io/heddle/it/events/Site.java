@@ -79,9 +79,9 @@ final class Site {
   private void clear(Situation last) {
     Map.copyOf(last.damaged).forEach((host, damage) -> set(hosts.get(host), damage, true));
     last.places.forEach(this::unplug);
-    var words = new ArrayList<>(List.of("--wait=hv"));
-    ROOT_TABLES.forEach(table -> words.addAll(List.of("--", "--all", "destroy", table)));
-    nbctl(words);
+    // A reference counts until the end of the transaction that deletes its owner.
+    ROOT_TABLES.forEach(table -> nbctl(List.of("--all", "destroy", table)));
+    nbctl(List.of("--wait=hv", "sync"));
     for (var host : hosts.values()) {
       host.run("sh", "-ec", "ovs-appctl dpctl/flush-conntrack; ovs-appctl fdb/flush");
     }
