@@ -19,7 +19,7 @@ final class OvnDialectReplay extends Replay {
    */
   private static final String ABOUT_TUNNELS =
       "acl-routers-vxlan.,direct.,disabled.,encapsulation-direct.,encapsulation-ipv6.,"
-          + "gateway-failover.,gateway-quarrels.,gateway-returning.,gateway-separated.,isolation.,"
+          + "gateway-failover.,gateway-quarrels.,gateway-replaced.,gateway-returning.,gateway-separated.,isolation.,"
           + "mixed.,mtu.,multicast.,switch-links-vxlan.,vlan-ports.";
 
   /** Files that need more than the dialect carries; docs/zones.md lists the cases. */

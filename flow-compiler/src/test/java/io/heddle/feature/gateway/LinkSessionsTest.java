@@ -201,6 +201,19 @@ class LinkSessionsTest {
   }
 
   @Test
+  void aGatewayThatWaitsSendsTheFramesOfItsVmsIntoTheNetwork() {
+    report(true, true);
+    scene.perform("port p on pub1 at gw1 addresses \"0a:01 10.0.1.21\"");
+    var send = "send p eth 0a:01 > 0e:01 ip 10.0.1.21 > 10.0.0.10 udp 1 > 2";
+    assertEquals(List.of("hv1 a"), ends(send));
+    scene.perform("fail gw1 tunnels");
+    scene.perform(
+        "send ln1 at gw1 eth 0e:01 > 0a:fe:40:00:40:03 ip 10.0.1.1 > 224.0.0.254 udp 3784 > 3784");
+    scene.perform("mend gw1");
+    assertEquals(List.of("gw1 ln1"), ends(send));
+  }
+
+  @Test
   void aCutOffGatewayWaitsIfTheNetworkHasNeverCarriedItsFrames() {
     report(false, false);
     assertEquals(LearnedState.NOTHING, tick("gw2").learned());
