@@ -168,9 +168,11 @@ public final class Draft {
     stored.forEach(old -> byKey.put(key.apply(old.row()), old));
     for (var row : wanted) {
       var same = byKey.get(key.apply(row));
+      Stored<?> old =
+          same.isEmpty() ? new Stored<>("", row.getDefaultInstanceForType()) : same.removeFirst();
+      // A file with the export of all rows gives these an owner too.
       write(
-          same.isEmpty() ? new Stored<>("", row.getDefaultInstanceForType()) : same.removeFirst(),
-          row);
+          old, old.owner().isEmpty() ? row : ExternalIds.with(row, ExternalIds.OWNER, old.owner()));
     }
     byKey.values().forEach(this::delete);
   }

@@ -7,21 +7,24 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.store.Edit;
 import io.heddle.northbound.command.CommandFailure;
+import io.heddle.northbound.view.RowJson;
 import io.heddle.v1.Acl;
 import io.heddle.v1.ChangePlan;
+import io.heddle.v1.Chassis;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Dns;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.StaticRoute;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** VLANs, peers, routes, names, shared addresses and rows keep the owners apart. */
-class TenantsTest {
+class SeveralOwnersTest {
   private static final String SHOP =
       """
       - {owner: shop, prune: true}
@@ -166,6 +169,22 @@ class TenantsTest {
                 row.value() instanceof LogicalSwitchPort
                     || row.value() instanceof Acl
                     || row.value() instanceof Dns));
+  }
+
+  @Test
+  void anExportOfAllRowsCanHaveAnOwner() {
+    cluster.declare("{owner: shop, prune: true, resources: []}");
+    cluster.declare(SHOP.replace("- {owner: shop, prune: true}", "") + PEER);
+    var rows =
+        cluster.rows().allRows().values().stream()
+            .flatMap(ofKind -> ofKind.values().stream())
+            .filter(row -> !row.kind().observed() && row.kind().type() != Chassis.class)
+            .map(row -> "- " + RowJson.configuration(row) + "\n")
+            .collect(Collectors.joining());
+    int resources = cluster.export().size();
+    cluster.declare("- {owner: all, prune: true}\n" + rows);
+    assertEquals(resources, cluster.export().size());
+    refuses("- {owner: all, prune: true}\n" + rows + VLAN, "write these resources instead");
   }
 
   @Test
