@@ -12,6 +12,7 @@ import io.heddle.northbound.resource.rule.Openings;
 import io.heddle.northbound.resource.stored.Rows;
 import io.heddle.northbound.resource.stored.Stored;
 import io.heddle.northbound.resource.value.Claims;
+import io.heddle.v1.Acl;
 import io.heddle.v1.ResourceChange;
 import io.heddle.v1.ResourceChange.Action;
 import java.util.ArrayDeque;
@@ -89,6 +90,11 @@ final class Declaration implements WholeChange {
   @Override
   public void implyNetwork(String network) {
     implied.addNetwork(network);
+  }
+
+  @Override
+  public void implyTargets(List<Stored<Acl>> acls) {
+    acls.forEach(acl -> implied.addTarget(acl.row()));
   }
 
   @Override

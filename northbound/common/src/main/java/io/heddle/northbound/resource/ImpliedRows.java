@@ -94,6 +94,12 @@ final class ImpliedRows {
     rules.add(name);
   }
 
+  void addTarget(Acl acl) {
+    if (DefaultDeny.is(acl)) {
+      targets.add(DefaultDeny.of(acl));
+    }
+  }
+
   void addNetwork(String name) {
     networks.add(name);
     addPorts(name);

@@ -67,7 +67,7 @@ public class RandomFilesTest {
   @Seeds(
       value = 40,
       quick = 3,
-      kept = {632775595, 20, 94})
+      kept = {632775595, 20, 94, 852})
   void theSecondFileIsTheTruth(long seed) {
     var random = new Random(seed * 0x9e3779b97f4a7c15L);
     var newer = Optional.of(new Random(~seed * 0x9e3779b97f4a7c15L));

@@ -4,7 +4,9 @@ import com.google.protobuf.Message;
 import io.heddle.northbound.resource.stored.Rows;
 import io.heddle.northbound.resource.stored.Stored;
 import io.heddle.northbound.resource.value.Claims;
+import io.heddle.v1.Acl;
 import io.heddle.v1.ResourceChange;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -42,6 +44,11 @@ public interface WholeChange {
 
   /** Checks the implied rows of a rule, even if its own ACLs stay as they are. */
   void implyRule(String name);
+
+  /**
+   * The same for the targets of the default-deny ACLs among these, which may have lost their rules.
+   */
+  void implyTargets(List<Stored<Acl>> acls);
 
   /** The same for a network. */
   void implyNetwork(String name);

@@ -171,6 +171,9 @@ public final class Networks implements ResourceKind<NetworkResource> {
     var groupRow = Groups.rowFor(oldGroup, Mark.NETWORK, name, rows);
     var group = draft.save(oldGroup, groupRow);
     var acls = rows.marked(Acl.class, Mark.NETWORK, name);
+    if (draft.rights().exact()) {
+      draft.whole().implyTargets(acls);
+    }
     var forDhcp =
         Stored.first(
             acls.stream()

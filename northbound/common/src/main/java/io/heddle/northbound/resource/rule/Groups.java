@@ -178,6 +178,9 @@ public final class Groups implements ResourceKind<GroupResource> {
       }
     }
     Consent.checkMembers(name, joining, draft);
+    if (draft.rights().exact()) {
+      draft.whole().implyTargets(rows.where(Acl.class, "port_groups", uuid));
+    }
     if (draft.changed() || draft.rights().follows()) {
       Rules.follow(draft, name, rows.where(Acl.class, "port_groups", uuid));
     }
