@@ -177,6 +177,19 @@ class RouteAnnouncementsTest {
   }
 
   @Test
+  void aDisabledVipIsOnTheHostOfItsHolder() {
+    options("-=redistribute=nat -=redistribute-local-only=true");
+    perform(
+        """
+        row LogicalSwitchPort name=v logical_switch=s2 type=virtual enabled=false options.virtual-ip=10.0.2.99 options.virtual-parents=b virtual_parent=b
+        row Nat routers=t type=dnat_and_snat external_ip=10.0.1.20 logical_ip=10.0.2.99 logical_port=v external_mac=0e:1b
+        """);
+    assertRoutes("10.0.1.20/32 100.64.1.2 100");
+    perform("set LogicalSwitchPort v type=external");
+    assertRoutes("10.0.1.20/32 100.64.2.2 100");
+  }
+
+  @Test
   void ownAddressesGoThroughThePortsThatServeThem() {
     options("-=redistribute=nat,lb");
     perform(
