@@ -18,6 +18,7 @@ import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Store;
 import io.heddle.runtime.Loop;
 import io.heddle.runtime.Scheduler;
+import io.heddle.runtime.Workers;
 import io.heddle.v1.EvpnRoute;
 import io.heddle.v1.LearnedNextHops;
 import io.heddle.v1.LearnedRoute;
@@ -202,7 +203,10 @@ public final class CompileLoop implements Plans, AutoCloseable {
       return waits ? Optional.empty() : replaceEngine();
     }
     try {
-      return Optional.of(network.update(compiled.valid(), changes));
+      return Optional.of(
+          network.queriesRun() == 0
+              ? compileAll(network, compiled.valid(), changes)
+              : network.update(compiled.valid(), changes));
     } catch (RuntimeException | HeapGuard.Full fault) {
       discard(fault);
       if (fault instanceof HeapGuard.Full && progress.compiled() == 0) {
@@ -243,8 +247,14 @@ public final class CompileLoop implements Plans, AutoCloseable {
 
   private Network whole(Snapshot snapshot) {
     var replacement = new Network(features, heap);
-    replacement.update(snapshot, Network.all(snapshot));
+    var unused = compileAll(replacement, snapshot, Network.all(snapshot));
     return replacement;
+  }
+
+  private Network.Step compileAll(Network empty, Snapshot snapshot, List<Change> changes) {
+    try (var workers = Workers.of(scheduler, "heddle-compiler-worker", scheduler.processors())) {
+      return empty.update(snapshot, changes, workers);
+    }
   }
 
   /** Reports that the flows do not fit, and arranges for the next attempt. */

@@ -7,7 +7,7 @@ import java.util.function.BooleanSupplier;
 
 /**
  * Ends a compilation before it uses up the heap. An {@link OutOfMemoryError} could hit any thread,
- * so it ends the process, and the same rows would end it again at each start. Not thread-safe.
+ * so it ends the process, and the same rows would end it again at each start. Thread-safe.
  */
 public final class HeapGuard {
   /** Thrown through all queries, which turn only exceptions into problems of single rows. */
@@ -29,7 +29,7 @@ public final class HeapGuard {
 
   private final String member;
   private final BooleanSupplier isFull;
-  private int steps;
+  private final ThreadLocal<int[]> steps = ThreadLocal.withInitial(() -> new int[1]);
 
   /** Watches the heap of this process. */
   public HeapGuard(String member) {
@@ -47,7 +47,7 @@ public final class HeapGuard {
 
   /** Precedes a small piece of work, such as a query. */
   void step() {
-    if (++steps % STEPS_PER_CHECK == 0) {
+    if (++steps.get()[0] % STEPS_PER_CHECK == 0) {
       check();
     }
   }
@@ -60,6 +60,11 @@ public final class HeapGuard {
   }
 
   private static boolean isFull() {
+    return usedPercent() >= DOUBTFUL_PERCENT && staysFull();
+  }
+
+  /** One thread collects, and the others then find the heap's new state. */
+  private static synchronized boolean staysFull() {
     if (usedPercent() < DOUBTFUL_PERCENT || !isOldGenerationFull()) {
       return false;
     }

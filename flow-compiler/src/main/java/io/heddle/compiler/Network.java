@@ -18,6 +18,7 @@ import io.heddle.model.progress.PlanHashes;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
+import io.heddle.runtime.Workers;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -70,7 +71,7 @@ public final class Network {
 
   private final HeapGuard heap;
   private Engine engine;
-  private final Map<Layer, Units> units = new HashMap<>();
+  private final Map<Layer, Units> units = new ConcurrentHashMap<>();
   private RepeatedFlows repeated = new RepeatedFlows();
   private final Map<UUID, Set<Layer>> placements = new ConcurrentHashMap<>();
   private final Map<UUID, Placement.Layers> hosts = new ConcurrentHashMap<>();
@@ -115,9 +116,14 @@ public final class Network {
    * @param changes all differences between the last snapshot and this one
    */
   public Step update(Snapshot next, Collection<Change> changes) {
+    return update(next, changes, Workers.NONE);
+  }
+
+  /** The same with more threads, which only the first update can use for its queries. */
+  public Step update(Snapshot next, Collection<Change> changes, Workers workers) {
     snapshot = next;
     var stepUnits = new LinkedHashMap<Layer, UnitChanges>();
-    var answers = engine.update(next, changes);
+    var answers = engine.update(next, changes, workers);
     var replaced = LayerChanges.of(answers);
     replaced.forEach(this::place);
     var routes = new Announcements.Changes();
@@ -127,7 +133,7 @@ public final class Network {
       report(changed.root(), apply(changed, stepUnits), reported);
       announce(changed, routes);
     }
-    stepUnits.forEach(this::replace);
+    workers.forEach(stepUnits.entrySet(), one -> replace(one.getKey(), one.getValue()));
     compiled = true;
     return new Step(stepUnits, replaced, reported, routes);
   }
@@ -276,6 +282,7 @@ public final class Network {
         layer, l -> new UnitChanges(units(l), new ArrayList<>(), new ArrayList<>(0)));
   }
 
+  /** Several threads may do this at once, for different layers. */
   private void replace(Layer layer, UnitChanges changes) {
     heap.check();
     var after = new Units(changes.before(), changes.set(), changes.removed());
@@ -312,7 +319,7 @@ public final class Network {
   }
 
   /** The present versions of all layers, which later updates do not change. */
-  Map<Layer, Units> units() {
+  public Map<Layer, Units> units() {
     return new HashMap<>(units);
   }
 

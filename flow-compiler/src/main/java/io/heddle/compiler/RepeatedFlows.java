@@ -7,11 +7,11 @@ import io.heddle.framework.plan.SetFlows;
 import io.heddle.framework.plan.Unit;
 import io.heddle.framework.plan.Units;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.LongStream;
 
 /**
@@ -21,11 +21,12 @@ import java.util.stream.LongStream;
  */
 final class RepeatedFlows {
   /** By cookie. Hosts have many equal flows, so their own layers are counted apart. */
-  private final Map<UUID, LongHashMap> ofHosts = new HashMap<>();
+  private final Map<UUID, LongHashMap> ofHosts = new ConcurrentHashMap<>();
 
   /** The other layers with each flow, once for each unit. */
-  private final Map<Flow, List<Layer>> shared = new HashMap<>();
+  private final Map<Flow, List<Layer>> shared = new ConcurrentHashMap<>();
 
+  /** Several threads may do this at once, for different layers. */
   void replace(Layer layer, Units before, Units after) {
     if (layer instanceof Layer.Host host) {
       var counts = ofHosts.computeIfAbsent(host.chassis(), first -> new LongHashMap());

@@ -63,7 +63,7 @@ class Cell {
   }
 
   /** Removes an unread cell from its table, which by default is the graph's. */
-  void drop(Cells ofGraph) {
+  void drop(StripedCells ofGraph) {
     ofGraph.remove(key);
   }
 
@@ -100,6 +100,11 @@ class Cell {
     } else {
       ((ManyReaders) readers).add(memo);
     }
+  }
+
+  /** The same while other threads add readers. */
+  synchronized void addSharedReader(Memo memo) {
+    addReader(memo);
   }
 
   private void add(Memo[] several, Memo memo) {

@@ -3,6 +3,7 @@ package io.heddle.engine;
 import io.heddle.model.schema.Kind;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
+import io.heddle.runtime.Workers;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -31,7 +32,7 @@ public final class Engine {
   private static final int CELLS_PER_ROW = 12;
 
   private final boolean ofPart;
-  private final Graph graph = new Graph();
+  private final Graph graph;
   private final Map<Relation<?, ?>, RelationState> relations = new LinkedHashMap<>();
   private final Map<Facts<?, ?>, RelationUpdater> updaters = new HashMap<>();
   private final List<Partition<?>> partitions;
@@ -67,6 +68,7 @@ public final class Engine {
       List<Roots<?, ?>> families,
       boolean ofPart) {
     this.ofPart = ofPart;
+    this.graph = new Graph(!ofPart);
     this.partitions = partitions;
     var listed = Set.copyOf(relations);
     relations.forEach(relation -> addRelation(relation, listed));
@@ -110,7 +112,7 @@ public final class Engine {
     return graph.size();
   }
 
-  /** Calls the observer with each query that runs from now on. */
+  /** Calls the observer with each query that runs from now on, on the thread that runs it. */
   public void observe(Consumer<Query<?>> queries) {
     graph.observe(queries);
   }
@@ -122,6 +124,15 @@ public final class Engine {
    * @return the roots whose answers have changed
    */
   public List<Changed<?>> update(Snapshot next, Collection<Change> changes) {
+    return update(next, changes, Workers.NONE);
+  }
+
+  /**
+   * The same with more threads for the queries of the first update, in which no answer can become
+   * outdated. Later updates use only the caller's thread.
+   */
+  public List<Changed<?>> update(Snapshot next, Collection<Change> changes, Workers offered) {
+    var workers = graph.queriesRun() == 0 ? offered : Workers.NONE;
     var rows = new VisibleRows(next, ofPart);
     graph.moveTo(rows);
     if (graph.queriesRun() == 0 && !ofPart) {
@@ -138,9 +149,10 @@ public final class Engine {
       }
     }
     arrivals.kinds().forEach(this::schedule);
-    feeds.run(feed -> feed.settle(arrivals));
+    feeds.run(feed -> feed.settle(arrivals, workers));
     families.run(
         family -> arrivals.in(family.domain(), (key, exists) -> follow(family, key, exists)));
+    outdatedRoots.answerNew(graph, workers);
     outdatedRoots.drain(this::refresh);
     var result = changed;
     changed = new ArrayList<>();

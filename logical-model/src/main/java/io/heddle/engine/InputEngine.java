@@ -15,7 +15,7 @@ public final class InputEngine {
     void apply(V answer);
   }
 
-  private final Graph graph = new Graph();
+  private final Graph graph = new Graph(false);
   private final OutdatedRoots outdated = new OutdatedRoots();
   private final Map<Rule<?>, Object> applied = new HashMap<>();
 

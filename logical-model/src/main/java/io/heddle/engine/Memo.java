@@ -1,5 +1,8 @@
 package io.heddle.engine;
 
+import io.vavr.control.Try;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -19,6 +22,10 @@ final class Memo extends Cell {
 
   private static final Cell[] NOTHING = {};
   private static final State[] STATES = State.values();
+
+  /** Orders the accesses of several threads to {@link #state}. One thread alone needs no order. */
+  private static final VarHandle STATE =
+      Try.of(() -> MethodHandles.lookup().findVarHandle(Memo.class, "state", byte.class)).get();
 
   /** The ordinal, with which a memo takes 40 bytes instead of 48. */
   private byte state = (byte) State.DIRTY.ordinal();
@@ -165,6 +172,29 @@ final class Memo extends Cell {
     }
   }
 
+  /** Whether this thread may read the answer, which another one may have stored. */
+  boolean isPublished() {
+    return (byte) STATE.getAcquire(this) == State.CLEAN.ordinal();
+  }
+
+  /** Marks the memo as running, unless another thread has done so. */
+  boolean claim() {
+    return STATE.compareAndSet(this, (byte) State.DIRTY.ordinal(), (byte) State.RUNNING.ordinal());
+  }
+
+  /**
+   * Stores the first answer of a claimed memo. No reader is affected, because none has an answer
+   * yet.
+   */
+  void publish(Object first, Cell[] cells, int from, int to) {
+    reads = to - from == 1 ? cells[from] : Arrays.copyOfRange(cells, from, to);
+    for (int i = from; i < to; i++) {
+      cells[i].addSharedReader(this);
+    }
+    answer = first;
+    STATE.setRelease(this, (byte) State.CLEAN.ordinal());
+  }
+
   private void replaceReads(Cell[] latest, int from, int to, List<Cell> orphans) {
     var before = reads();
     if (Arrays.equals(before, 0, before.length, latest, from, to)) {
@@ -203,6 +233,6 @@ final class Memo extends Cell {
 
   /** After a failed run the query must run again; its earlier reads stay recorded. */
   void failed() {
-    enter(State.DIRTY);
+    STATE.setRelease(this, (byte) State.DIRTY.ordinal());
   }
 }

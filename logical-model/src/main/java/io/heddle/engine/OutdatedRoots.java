@@ -1,5 +1,6 @@
 package io.heddle.engine;
 
+import io.heddle.runtime.Workers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -41,6 +42,22 @@ final class OutdatedRoots {
 
   boolean isEmpty() {
     return memos.isEmpty();
+  }
+
+  /**
+   * Answers new roots on several threads, before {@link #drain}. This thread then passes the
+   * answers on in the order of the roots, so the result does not depend on the threads.
+   */
+  void answerNew(Graph graph, Workers workers) {
+    if (workers.share(memos.size())) {
+      var open = memos.stream().filter(memo -> memo.state() == Memo.State.DIRTY).toList();
+      graph.answerAll(open, workers);
+      for (var memo : open) {
+        if (memo.state() == Memo.State.CLEAN) {
+          answered(Optional.empty(), memo.held());
+        }
+      }
+    }
   }
 
   /** Removes all memos and passes on those that still are roots. */

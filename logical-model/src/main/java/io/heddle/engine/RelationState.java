@@ -4,12 +4,10 @@ import io.heddle.engine.Relation.Pair;
 import io.heddle.model.schema.CommonEnds;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -37,8 +35,9 @@ final class RelationState {
   /** Whether {@link #moved} is needed. */
   private final boolean links;
 
-  /** The ways in which the relation was ever read. Changes are signalled only for these. */
-  private final Set<Graph.Asked> asked = EnumSet.noneOf(Graph.Asked.class);
+  // The ways in which the relation was ever read. Changes are signalled only for these.
+  private volatile boolean askedFirst;
+  private volatile boolean askedCounts;
 
   /** Whether the relation has changed in this update; the first one changes all. */
   private boolean changing = true;
@@ -66,7 +65,7 @@ final class RelationState {
     }
 
     @Override
-    void drop(Cells ofGraph) {
+    void drop(StripedCells ofGraph) {
       if (values().isEmpty()) {
         keys.remove(key());
       }
@@ -144,13 +143,15 @@ final class RelationState {
     if (order.isEmpty()) {
       throw new IllegalStateException(relation + " has no order");
     }
-    asked.add(Graph.Asked.FIRST);
+    if (!askedFirst) {
+      askedFirst = true;
+    }
     return of(key).first();
   }
 
   /** The key's values, each with the number of subjects that contribute it. */
   Map<?, Integer> counts(Object key) {
-    asked.add(Graph.Asked.COUNTS);
+    askedCounts = true;
     return of(key).counts();
   }
 
@@ -229,7 +230,7 @@ final class RelationState {
   }
 
   private void set(OfKey cell, Object value, int count) {
-    boolean ordered = asked.contains(Graph.Asked.FIRST);
+    boolean ordered = askedFirst;
     var values = cell.values();
     var firstBefore = ordered ? values.first() : Optional.empty();
     boolean wasEmpty = values.isEmpty();
@@ -241,7 +242,7 @@ final class RelationState {
     if (values.isEmpty()) {
       graph.orphan(cell);
     }
-    if (asked.contains(Graph.Asked.COUNTS)) {
+    if (askedCounts) {
       graph.touch(new Graph.RelationKey(relation, Graph.Asked.COUNTS, cell.key()));
     }
     if (ordered && !firstBefore.equals(values.first())) {

@@ -1,5 +1,6 @@
 package io.heddle.engine;
 
+import io.heddle.runtime.Workers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -63,8 +64,9 @@ final class RelationUpdater {
     return agenda.hasPassed(position);
   }
 
-  void settle(DomainChanges domainChanges) {
+  void settle(DomainChanges domainChanges, Workers workers) {
     domainChanges.in(facts.of(), (subject, exists) -> follow(facts, subject, exists));
+    outdatedRoots.answerNew(graph, workers);
     outdatedRoots.drain(graph::validate);
     conclusions.forEach(Runnable::run);
   }

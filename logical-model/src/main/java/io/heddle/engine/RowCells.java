@@ -4,9 +4,9 @@ import io.heddle.model.schema.Index;
 import io.heddle.model.schema.IndexKey;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Change;
-import java.util.HashSet;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -16,7 +16,7 @@ final class RowCells {
   private final Function<Object, Cell> create = OfRows::new;
 
   /** The indexes by which rows were ever read together. */
-  private final Set<String> indexes = new HashSet<>();
+  private final Set<String> indexes = new CopyOnWriteArraySet<>();
 
   private final class OfRows extends Cell {
     OfRows(Object key) {
@@ -24,7 +24,7 @@ final class RowCells {
     }
 
     @Override
-    void drop(Cells ofGraph) {
+    void drop(StripedCells ofGraph) {
       cells.remove(key());
     }
   }

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
@@ -44,7 +45,7 @@ final class VisibleRows {
   private final Map<Kind, List<Column>> hidden;
 
   /** Several queries read a row in the same update. */
-  private final Map<Kind, Map<UUID, Optional<Row>>> copies = new HashMap<>();
+  private final Map<Kind, Map<UUID, Optional<Row>>> copies = new ConcurrentHashMap<>();
 
   VisibleRows(Snapshot snapshot, boolean withStatus) {
     this.hidden = withStatus ? Map.of() : STATUS;
@@ -67,11 +68,17 @@ final class VisibleRows {
 
   Optional<Row> row(Kind kind, UUID uuid) {
     var status = hidden.get(kind);
-    return status == null
-        ? snapshot.row(kind, uuid)
-        : copies
-            .computeIfAbsent(kind, first -> new HashMap<>())
-            .computeIfAbsent(uuid, first -> snapshot.row(kind, uuid).map(row -> copy(row, status)));
+    if (status == null) {
+      return snapshot.row(kind, uuid);
+    }
+    // Unlike computeIfAbsent, get never takes a lock.
+    var ofKind = copies.get(kind);
+    if (ofKind == null) {
+      ofKind = copies.computeIfAbsent(kind, _ -> new ConcurrentHashMap<>());
+    }
+    return ofKind.containsKey(uuid)
+        ? ofKind.get(uuid)
+        : ofKind.computeIfAbsent(uuid, _ -> snapshot.row(kind, uuid).map(row -> copy(row, status)));
   }
 
   Set<UUID> index(IndexKey key) {

@@ -37,6 +37,11 @@ public interface Scheduler {
   /** Creates a pool with at most so many threads. */
   Pool pool(String name, int threads);
 
+  /** Returns how many threads can run at the same time. Virtual time has one. */
+  default int processors() {
+    return 1;
+  }
+
   /** Runs a task after a delay on some other thread, for parts that have no loop. */
   Timer after(Duration delay, Runnable task);
 

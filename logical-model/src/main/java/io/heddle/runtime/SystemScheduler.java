@@ -45,6 +45,11 @@ enum SystemScheduler implements Scheduler {
   }
 
   @Override
+  public int processors() {
+    return Runtime.getRuntime().availableProcessors();
+  }
+
+  @Override
   public Pool pool(String name, int threads) {
     return new ThreadPool(name, threads);
   }

@@ -51,21 +51,11 @@ public record Emission(
     /** Null outside a query. */
     private Object key;
 
-    /** Returns the output for one key. The sink is as new afterwards, also after an exception. */
+    /** Returns the output for one key. */
     <K> Emission collect(Feature.Emitter<K> emitter, K of, Reads reads) {
       key = of;
-      try {
-        emitter.emit(of, reads, this);
-        return emission();
-      } finally {
-        key = null;
-        ofSet = Map.of();
-        flows = List.of();
-        layers = List.of();
-        decisions = Map.of();
-        announcements = List.of();
-        problems = List.of();
-      }
+      emitter.emit(of, reads, this);
+      return emission();
     }
 
     public void flow(Layer layer, Flow flow) {

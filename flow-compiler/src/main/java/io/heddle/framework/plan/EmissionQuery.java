@@ -3,6 +3,7 @@ package io.heddle.framework.plan;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Roots;
+import io.heddle.framework.flow.Flow;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -10,17 +11,11 @@ import org.slf4j.LoggerFactory;
 public record EmissionQuery<K>(Source<K> source, K key) implements Query<Emission> {
   private static final Logger LOG = LoggerFactory.getLogger(EmissionQuery.class);
 
-  /**
-   * The part that the queries of one rule in one engine share.
-   *
-   * @param sink serves all keys in turn, because most have no output. No rule runs inside another
-   *     one
-   */
-  public record Source<K>(
-      String feature, int number, Feature.Emitter<K> emitter, Emission.Sink sink) {}
+  /** The part that the queries of one rule in one engine share. */
+  public record Source<K>(String feature, int number, Feature.Emitter<K> emitter) {}
 
   public static <K> Roots<K, Emission> roots(String feature, int number, Feature.Rule<K> rule) {
-    var source = new Source<>(feature, number, rule.emitter(), new Emission.Sink());
+    var source = new Source<>(feature, number, rule.emitter());
     return new Roots<>(rule.domain(), key -> new EmissionQuery<>(source, key));
   }
 
@@ -32,7 +27,7 @@ public record EmissionQuery<K>(Source<K> source, K key) implements Query<Emissio
     return source.number();
   }
 
-  // Excludes the emitter and the sink, which follow from the other fields in one engine.
+  // Excludes the emitter, which follows from the other fields in one engine.
 
   @Override
   public boolean equals(Object other) {
@@ -61,7 +56,10 @@ public record EmissionQuery<K>(Source<K> source, K key) implements Query<Emissio
   @Override
   public Emission answer(Reads network) {
     try {
-      return source.sink().collect(source.emitter(), key, network);
+      var emission = new Emission.Sink().collect(source.emitter(), key, network);
+      // Here the flows are still in the CPU's cache, and the first update has many threads.
+      emission.flows().forEach((layer, flows) -> flows.forEach(Flow::cookie));
+      return emission;
     } catch (RuntimeException fault) {
       LOG.error("{} failed for {}", feature(), key, fault);
       var sink = new Emission.Sink();

@@ -15,6 +15,7 @@ import io.heddle.feature.Features;
 import io.heddle.it.Northbound;
 import io.heddle.kubernetes.Manifests;
 import io.heddle.kubernetes.TestCluster;
+import io.heddle.model.FreePort;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.store.Edit;
 import io.heddle.northbound.raft.RaftStore;
@@ -25,6 +26,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -36,6 +38,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -58,6 +62,11 @@ class KubernetesBench {
   /** The time without commits after which the watcher has written everything. */
   private static final Duration QUIET = Duration.ofSeconds(5);
 
+  /** The CPU time of three idle members in that time. */
+  private static final double IDLE_SECONDS = 0.5;
+
+  private static final int CHANGES = Integer.getInteger("heddle.bench.changes", 3);
+
   private static final Set<Code> NOT_YET =
       Set.of(Code.NOT_FOUND, Code.UNAVAILABLE, Code.DEADLINE_EXCEEDED);
 
@@ -68,7 +77,7 @@ class KubernetesBench {
   @Timeout(value = 1, unit = TimeUnit.HOURS)
   void fromListsToFlows() throws Exception {
     try (var server = new ListingApiServer()) {
-      addObjects(server::add);
+      addObjects(PODS, server::add);
       var settings =
           Map.of(
               "HEDDLE_KUBERNETES_ENABLED",
@@ -88,6 +97,91 @@ class KubernetesBench {
         measure("restart", controller, "ns0/later");
       }
     }
+  }
+
+  /**
+   * Three members, of which the leader stops as in a rolling upgrade. A pod is created as soon as
+   * another member leads.
+   */
+  @Test
+  @Timeout(value = 1, unit = TimeUnit.HOURS)
+  void changeOfLeader() throws Exception {
+    var members = new ArrayList<Distribution>();
+    var clients = new ArrayList<Northbound>();
+    try (var server = new ListingApiServer()) {
+      addObjects(PODS, server::add);
+      var config = Files.writeString(folder.resolve("config"), server.kubeconfig());
+      var ports = List.of(FreePort.next(), FreePort.next(), FreePort.next());
+      var all = IntStream.range(0, 3).mapToObj(i -> "m" + i + "=127.0.0.1:" + ports.get(i));
+      var addresses = all.collect(Collectors.joining(","));
+      for (int i = 0; i < 3; i++) {
+        var settings =
+            Map.of(
+                "HEDDLE_KUBERNETES_ENABLED",
+                "true",
+                "HEDDLE_KUBERNETES_CONFIG",
+                config.toString(),
+                "HEDDLE_HEAP",
+                Math.max(512, PODS / 20) + "m",
+                "HEDDLE_CLUSTER_MEMBER",
+                "m" + i,
+                "HEDDLE_CLUSTER_INSECURE",
+                "true",
+                "HEDDLE_CLUSTER_MEMBERS",
+                addresses);
+        members.add(new Distribution(Files.createDirectory(folder.resolve("m" + i)), settings));
+        clients.add(new Northbound(members.get(i).grpc));
+      }
+      for (int i = 0; i < 3; i++) {
+        awaitPod("ns" + (NAMESPACES - 1) + "/p3", members.get(i), clients.get(i));
+      }
+      awaitIdle(members);
+      for (int change = 0; change < CHANGES; change++) {
+        int former = leader(clients.getFirst());
+        var witness = clients.get((former + 1) % 3);
+        members.get(former).handle().destroy();
+        await(
+            "a new leader",
+            members.get((former + 1) % 3),
+            () -> !Set.of(-1, former).contains(leader(witness)));
+        int next = leader(witness);
+        long start = System.nanoTime();
+        double cpu = members.get(next).cpuSeconds();
+        server.add(pod("ns0", "later" + change, "a", 0));
+        awaitPod("ns0/later" + change, members.get(next), clients.get(next));
+        print(
+            "a new pod among %,d has its port %.2f s after a change of leader, and %.2f CPU s",
+            PODS, seconds(start), members.get(next).cpuSeconds() - cpu);
+        members.get(former).stop();
+        if (change < CHANGES - 1) {
+          members.get(former).startAgain();
+          awaitPod("ns0/later" + change, members.get(former), clients.get(former));
+          awaitIdle(members);
+        }
+      }
+    } finally {
+      clients.forEach(Northbound::close);
+      members.forEach(member -> member.handle().destroyForcibly());
+    }
+  }
+
+  /** The number of the leader; negative while there is none. */
+  private static int leader(Northbound client) {
+    return client.members().getMembersList().stream()
+        .filter(member -> member.getLeads())
+        .mapToInt(member -> Integer.parseInt(member.getName().substring(1)))
+        .findFirst()
+        .orElse(-1);
+  }
+
+  private static void awaitIdle(List<Distribution> members) throws InterruptedException {
+    double before;
+    double now = 0;
+    do {
+      before = now;
+      Thread.sleep(QUIET.toMillis());
+      now = members.stream().mapToDouble(Distribution::cpuSeconds).sum();
+    } while (now - before > IDLE_SECONDS);
   }
 
   /**
@@ -236,19 +330,16 @@ class KubernetesBench {
         Outcome.Committed.class, store.commit(Edit.observation(Edit.put(binding.build()))).join());
   }
 
-  private static int nodes() {
-    return Math.max(2, 4 * NAMESPACES / PODS_PER_NODE);
-  }
-
-  private static void addObjects(Consumer<Map<?, ?>> all) {
+  static void addObjects(int pods, Consumer<Map<?, ?>> all) {
+    int nodes = Math.max(2, pods / PODS_PER_NODE);
     all.accept(
         object(
             "ServiceCIDR", "", "kubernetes", Map.of(), Map.of("cidrs", List.of("10.96.0.0/16"))));
-    for (int n = 0; n < nodes(); n++) {
+    for (int n = 0; n < nodes; n++) {
       var network = "10." + (128 + n / 256) + "." + n % 256 + ".0/24";
       all.accept(object("Node", "", "n" + n, Map.of(), Map.of("podCIDR", network)));
     }
-    for (int n = 0; n < NAMESPACES; n++) {
+    for (int n = 0; n < pods / 4; n++) {
       var namespace = "ns" + n;
       all.accept(object("Namespace", "", namespace, Map.of("team", namespace), Map.of()));
       var both = List.of("Ingress", "Egress");
@@ -275,7 +366,7 @@ class KubernetesBench {
         all.accept(object("NetworkPolicy", namespace, app, Map.of(), spec));
       }
       for (int p = 0; p < 4; p++) {
-        all.accept(pod(namespace, "p" + p, p < 2 ? "a" : "b", (4 * n + p) % nodes()));
+        all.accept(pod(namespace, "p" + p, p < 2 ? "a" : "b", (4 * n + p) % nodes));
       }
     }
   }

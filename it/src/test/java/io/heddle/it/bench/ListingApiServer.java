@@ -1,12 +1,15 @@
 package io.heddle.it.bench;
 
 import com.google.common.base.Splitter;
+import com.google.common.collect.HashMultimap;
+import com.google.common.collect.SetMultimap;
 import com.google.gson.Gson;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.heddle.kubernetes.Manifests;
 import io.heddle.kubernetes.object.ObjectKind;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -19,7 +22,7 @@ import java.util.Optional;
 
 /**
  * Lists many objects in pages, as Kubernetes' API server does. It has no optional kinds, its
- * watches stay silent, and it refuses writes.
+ * watches report only new objects, and it refuses writes.
  */
 final class ListingApiServer implements AutoCloseable {
   private static final Gson GSON = new Gson();
@@ -27,6 +30,7 @@ final class ListingApiServer implements AutoCloseable {
   /** JSON by the plural of the kind. */
   private final Map<String, List<String>> objects = new HashMap<>();
 
+  private final SetMultimap<String, OutputStream> watches = HashMultimap.create();
   private final HttpServer server;
 
   ListingApiServer() throws IOException {
@@ -50,9 +54,25 @@ final class ListingApiServer implements AutoCloseable {
   }
 
   synchronized void add(Map<?, ?> object) {
-    objects
-        .computeIfAbsent(Manifests.id(object).kind().plural(), plural -> new ArrayList<>())
-        .add(GSON.toJson(object));
+    var plural = Manifests.id(object).kind().plural();
+    objects.computeIfAbsent(plural, _ -> new ArrayList<>()).add(GSON.toJson(object));
+    if (watches.containsKey(plural)) {
+      var typed = new HashMap<Object, Object>(object);
+      typed.put("apiVersion", Manifests.id(object).kind().apiVersion());
+      var event = GSON.toJson(Map.of("type", "ADDED", "object", typed)) + "\n";
+      watches.get(plural).removeIf(watch -> !send(event, watch));
+    }
+  }
+
+  /** Returns false if the client has gone. */
+  private static boolean send(String event, OutputStream watch) {
+    try {
+      watch.write(event.getBytes(StandardCharsets.UTF_8));
+      watch.flush();
+      return true;
+    } catch (IOException _) {
+      return false;
+    }
   }
 
   private synchronized void handle(HttpExchange exchange) throws IOException {
@@ -62,7 +82,8 @@ final class ListingApiServer implements AutoCloseable {
             .omitEmptyStrings()
             .withKeyValueSeparator('=')
             .split(Objects.toString(uri.getQuery(), ""));
-    var items = objects.get(uri.getPath().substring(uri.getPath().lastIndexOf('/') + 1));
+    var plural = uri.getPath().substring(uri.getPath().lastIndexOf('/') + 1);
+    var items = objects.get(plural);
     if (items == null || !exchange.getRequestMethod().equals("GET")) {
       exchange.sendResponseHeaders(404, -1);
       exchange.close();
@@ -71,6 +92,7 @@ final class ListingApiServer implements AutoCloseable {
     exchange.sendResponseHeaders(200, 0);
     if (query.containsKey("watch")) {
       exchange.getResponseBody().flush();
+      watches.put(plural, exchange.getResponseBody());
       return;
     }
     int first = Optional.ofNullable(query.get("continue")).map(Integer::parseInt).orElse(0);
