@@ -33,6 +33,7 @@ public final class Metrics implements AutoCloseable {
             new HostMetrics(sources, registry),
             new MemberMetrics(sources, registry),
             new LoopMetrics(registry),
+            new KubernetesMetrics(registry),
             new BgpMetrics(sources, registry),
             new RuleMetrics(sources, registry, scheduler));
     collections.bindTo(registry);

@@ -29,6 +29,7 @@ import java.util.stream.Stream;
  */
 final class FakeApiServer implements AutoCloseable {
   private static final Gson GSON = new Gson();
+  private static final String DEFINITIONS = "customresourcedefinitions";
 
   /** The bodies of the events that were created. */
   final List<String> events = new CopyOnWriteArrayList<>();
@@ -47,7 +48,19 @@ final class FakeApiServer implements AutoCloseable {
   /** The first pages of informers' lists of pods. */
   final AtomicInteger podLists = new AtomicInteger();
 
-  private record Logged(ObjectKind kind, String line) {}
+  /** The requests that have ended with 404. */
+  final AtomicInteger missed = new AtomicInteger();
+
+  /** The plurals of the kinds that were watched. */
+  final List<String> watches = new CopyOnWriteArrayList<>();
+
+  /** Whether the role allows to watch the CustomResourceDefinitions. */
+  volatile boolean showsDefinitions;
+
+  /** While true, watches send nothing, as those of an API server that lags. */
+  private boolean paused;
+
+  private record Logged(String plural, String line) {}
 
   private final HttpServer server;
   private final ExecutorService threads = Executors.newCachedThreadPool();
@@ -84,13 +97,52 @@ final class FakeApiServer implements AutoCloseable {
     oldest = log.size();
   }
 
+  synchronized void pauseWatches() {
+    paused = true;
+  }
+
+  /** Installs the definition of a kind. */
+  synchronized void install(ObjectKind kind) {
+    refused.remove(kind);
+    var name = kind.plural() + "." + kind.apiVersion().replaceFirst("/.*", "");
+    var object =
+        Map.of(
+            "apiVersion", "meta.k8s.io/v1",
+            "kind", "PartialObjectMetadata",
+            "metadata", Map.of("name", name, "resourceVersion", "" + (log.size() + 1)));
+    log.add(new Logged(DEFINITIONS, GSON.toJson(Map.of("type", "ADDED", "object", object))));
+    notifyAll();
+  }
+
+  /** The list is empty, so its watch begins with the first event. */
+  private void definitions(HttpExchange exchange, boolean watch)
+      throws IOException, InterruptedException {
+    if (!showsDefinitions) {
+      reply(exchange, 403, GSON.toJson(status(403)));
+    } else if (watch) {
+      watch(exchange, DEFINITIONS, 0);
+    } else {
+      var list =
+          Map.of(
+              "apiVersion",
+              "meta.k8s.io/v1",
+              "kind",
+              "PartialObjectMetadataList",
+              "metadata",
+              Map.of("resourceVersion", "0"),
+              "items",
+              List.of());
+      reply(exchange, 200, GSON.toJson(list));
+    }
+  }
+
   private Map<?, ?> logged(String type, Map<?, ?> written) {
     var kind = Manifests.id(written).kind();
     var metadata = new HashMap<Object, Object>((Map<?, ?>) written.get("metadata"));
     metadata.put("resourceVersion", "" + (log.size() + 1));
     var object = new HashMap<Object, Object>(written);
     object.putAll(Map.of("apiVersion", kind.apiVersion(), "metadata", metadata));
-    log.add(new Logged(kind, GSON.toJson(Map.of("type", type, "object", object))));
+    log.add(new Logged(kind.plural(), GSON.toJson(Map.of("type", type, "object", object))));
     notifyAll();
     return object;
   }
@@ -117,6 +169,10 @@ final class FakeApiServer implements AutoCloseable {
         reply(exchange, 403, GSON.toJson(status(403)));
         return;
       }
+      if (path.endsWith(DEFINITIONS)) {
+        definitions(exchange, query.containsKey("watch"));
+        return;
+      }
       var kind =
           Stream.of(ObjectKind.values())
               .filter(one -> path.matches("/apis?/" + one.apiVersion() + "/" + one.plural()))
@@ -124,9 +180,10 @@ final class FakeApiServer implements AutoCloseable {
               .orElseThrow();
       int code = refused.getOrDefault(kind, 200);
       if (code != 200) {
+        missed.addAndGet(code == 404 ? 1 : 0);
         reply(exchange, code, GSON.toJson(status(code)));
       } else if (query.containsKey("watch")) {
-        watch(exchange, kind, Integer.parseInt(query.get("resourceVersion")));
+        watch(exchange, kind.plural(), Integer.parseInt(query.get("resourceVersion")));
       } else {
         if (kind == ObjectKind.POD
             && !query.containsKey("continue")
@@ -184,19 +241,20 @@ final class FakeApiServer implements AutoCloseable {
                 items)));
   }
 
-  private synchronized void watch(HttpExchange exchange, ObjectKind kind, int from)
+  private synchronized void watch(HttpExchange exchange, String plural, int from)
       throws IOException, InterruptedException {
     exchange.sendResponseHeaders(200, 0);
+    watches.add(plural);
     var out = exchange.getResponseBody();
     for (int next = from; next >= oldest; next++) {
       out.flush();
-      while (next == log.size()) {
+      while (next == log.size() || paused) {
         wait();
       }
       if (next < oldest) {
         break;
       }
-      if (log.get(next).kind == kind) {
+      if (log.get(next).plural.equals(plural)) {
         for (byte one : (log.get(next).line + "\n").getBytes(StandardCharsets.UTF_8)) {
           out.write(one);
           if (one < 0) {

@@ -30,6 +30,7 @@ class RandomEditsTest {
   private final StartedPods pods = new StartedPods(api);
   private final GatewayHistory gateways = new GatewayHistory(api);
   private RandomEdits edits;
+  private boolean followed;
 
   @ParameterizedTest
   @Seeds(
@@ -57,7 +58,22 @@ class RandomEditsTest {
     }
   }
 
+  /** Each restart is then a change of leader. */
+  @ParameterizedTest
+  @Seeds(8)
+  void soDoTheyWhenFollowersTakeOver(long seed) {
+    followed = true;
+    runningPodsKeepTheirNetworks(seed);
+    api.traced.cluster.addFollower();
+    api.traced.cluster.restart();
+    api.traced.cluster.restart();
+    assertTrue(api.traced.cluster.takeovers() > 0);
+  }
+
   private void step() {
+    if (followed) {
+      api.traced.cluster.addFollower();
+    }
     var before = pods.working();
     do {
       edits.edit();

@@ -33,6 +33,9 @@ public final class TestCluster implements AutoCloseable {
   private final Map<ObjectId, Optional<ClusterObject>> objects = new LinkedHashMap<>();
   private ClusterSettings settings = SETTINGS;
   private Reconciler reconciler;
+  private Optional<Reconciler> follower = Optional.empty();
+  private int updates;
+  private int takeovers;
 
   public TestCluster(Store store) {
     this(store, RowWriter.OPERATIONS);
@@ -77,10 +80,35 @@ public final class TestCluster implements AutoCloseable {
   /** Starts anew after changes that no leader has seen. */
   void restartWith(Map<ObjectId, Optional<ClusterObject>> changes) {
     reconciler.close();
-    reconciler = new Reconciler(store, settings, AUTHOR, operations, () -> {});
+    var warm = follower.filter(one -> one.follow(changes).isEmpty());
+    boolean followed = follower.isPresent();
+    follower.filter(_ -> warm.isEmpty()).ifPresent(Reconciler::close);
+    follower = Optional.empty();
+    reconciler = warm.orElseGet(this::newReconciler);
+    takeovers += warm.isPresent() ? 1 : 0;
     objects.putAll(changes);
     objects.values().removeIf(Optional::isEmpty);
-    update(new LinkedHashMap<>(objects));
+    update(warm.isPresent() ? Map.of() : new LinkedHashMap<>(objects));
+    if (followed) {
+      addFollower();
+    }
+  }
+
+  /** From now on a follower gets all objects too, and takes over at a restart if it may. */
+  void addFollower() {
+    if (follower.isEmpty()) {
+      follower = Optional.of(newReconciler());
+      follower.get().follow(new LinkedHashMap<>(objects));
+    }
+  }
+
+  /** Returns how often a follower has taken over. */
+  int takeovers() {
+    return takeovers;
+  }
+
+  private Reconciler newReconciler() {
+    return new Reconciler(store, settings, AUTHOR, operations, () -> {});
   }
 
   void restart() {
@@ -91,7 +119,11 @@ public final class TestCluster implements AutoCloseable {
   public void update(Map<ObjectId, Optional<ClusterObject>> changes) {
     objects.putAll(changes);
     objects.values().removeIf(Optional::isEmpty);
+    // The follower gets an event now before and now after the leader's commit.
+    boolean early = ++updates % 2 == 0;
+    follower.ifPresent(one -> one.follow(early ? changes : Map.of()));
     reconciler.update(changes).join();
+    follower.ifPresent(one -> one.follow(early ? Map.of() : changes));
     for (int round = 0; round < 3; round++) {
       long revision = store.snapshot().revision();
       reconciler.update(Map.of()).join();
@@ -150,5 +182,6 @@ public final class TestCluster implements AutoCloseable {
   @Override
   public void close() {
     reconciler.close();
+    follower.ifPresent(Reconciler::close);
   }
 }

@@ -12,6 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.heddle.kubernetes.object.ObjectKind;
 import io.heddle.kubernetes.object.Pod;
 import io.heddle.model.MemoryStore;
+import io.heddle.model.activity.RepeatedLists;
 import io.heddle.model.cluster.Membership;
 import io.heddle.model.cluster.Membership.View;
 import io.heddle.model.problem.Impact;
@@ -148,6 +149,7 @@ class WatcherTest {
       server.delete(pod("shop/c", "n2", ""));
       becomes(List.of("a", "b", "d"), this::pods);
 
+      long relists = RepeatedLists.counts().getOrDefault("pods", 0L);
       server.halfLists = true;
       server.deleteUnseen(pod("shop/b", "n1", ""));
       eventually("the failure is reported", () -> reports("does not deliver its pods: error 500"));
@@ -155,6 +157,7 @@ class WatcherTest {
 
       server.halfLists = false;
       becomes(List.of("a", "d"), this::pods);
+      assertTrue(RepeatedLists.counts().get("pods") > relists);
       becomes(List.of(), problems::list);
     }
 
@@ -320,6 +323,67 @@ class WatcherTest {
       view = new Membership.View("m1", members, members, Optional.of("m1"), 2);
       becomes(List.of("a", "b", "c"), this::pods);
     }
+  }
+
+  @Test
+  void aFollowerTakesOverWithoutAList() throws IOException {
+    leads("m2", 1);
+    try (var former = new TestCluster(store);
+        var _ = start()) {
+      eventually("the follower has listed", () -> server.podLists.get() == 1);
+      former.apply(twoNodes() + PODS);
+      server.apply(pod("shop/d", "n1", ""));
+      stays("it writes nothing", Duration.ofSeconds(2), () -> pods().size() == 3);
+
+      leads("m1", 2);
+      becomes(List.of("a", "b", "c", "d"), this::pods);
+      assertEquals(1, server.podLists.get());
+    }
+  }
+
+  @Test
+  void aNewLeaderWhoseWatchLagsListsAgain() throws IOException {
+    leads("m2", 1);
+    try (var former = new TestCluster(store);
+        var _ = start()) {
+      former.apply(twoNodes() + PODS);
+      eventually("the follower watches", () -> server.watches.contains("pods"));
+      server.pauseWatches();
+      server.apply(pod("shop/d", "n1", ""));
+      former.apply(pod("shop/d", "n1", ""));
+      var port = store.snapshot().rowByName(LogicalSwitchPort.class, "shop/d");
+      server.apply(pod("shop/e", "n1", ""));
+      long relists = RepeatedLists.counts().get(RepeatedLists.ALL);
+
+      leads("m1", 2);
+      becomes(List.of("a", "b", "c", "d", "e"), this::pods);
+      assertEquals(port, store.snapshot().rowByName(LogicalSwitchPort.class, "shop/d"));
+      assertEquals(relists + 1, RepeatedLists.counts().get(RepeatedLists.ALL));
+    }
+  }
+
+  @Test
+  void aKindThatIsNotInstalledCostsNoRequestsUntilItsDefinitionAppears() throws IOException {
+    server.showsDefinitions = true;
+    server.refused.put(ObjectKind.CLUSTER_POLICY, 404);
+    try (var _ = start()) {
+      eventually(
+          "the definitions are watched",
+          () -> server.watches.contains("customresourcedefinitions"));
+      becomes(List.of("a", "b", "c"), this::pods);
+      int missed = server.missed.get();
+
+      stays("no polling", Duration.ofSeconds(8), () -> server.missed.get() <= missed);
+
+      server.apply(Manifests.clusterPolicy("odd", "tier: First, priority: 1, subject: {}"));
+      server.install(ObjectKind.CLUSTER_POLICY);
+      eventually("the policy is known", () -> !problems.list().isEmpty());
+    }
+  }
+
+  private void leads(String leader, long term) {
+    var members = new TreeSet<>(List.of("m1", "m2"));
+    view = new Membership.View("m1", members, members, Optional.of(leader), term);
   }
 
   @Test

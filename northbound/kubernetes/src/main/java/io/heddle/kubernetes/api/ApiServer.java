@@ -45,6 +45,7 @@ public final class ApiServer implements ClusterObjects {
 
   private final KubernetesClient client;
   private final List<KindWatch> watches;
+  private final Definitions definitions;
   private final Events events;
   private final Patches patches;
   private final Runnable changed;
@@ -56,17 +57,25 @@ public final class ApiServer implements ClusterObjects {
     this.changed = changed;
     var requests = new WatchRequests();
     this.client = client(location, requests);
+    this.definitions = new Definitions(client, requests);
     this.events = new Events(client);
 
     this.watches =
         Stream.of(ObjectKind.values())
-            .map(kind -> new KindWatch(client, requests, kind, this::put))
+            .map(kind -> new KindWatch(client, requests, definitions, kind, this::put))
             .toList();
     this.patches = new Patches(client, kind -> watches.get(kind.ordinal()).isAbsent());
     expected.forEach(kind -> watches.get(kind.ordinal()).expect());
-    BackgroundTasks.repeat(
-        thread, () -> watches.forEach(KindWatch::check), 0, CHECK_MILLIS, TimeUnit.MILLISECONDS);
+    BackgroundTasks.repeat(thread, this::check, 0, CHECK_MILLIS, TimeUnit.MILLISECONDS);
     BackgroundTasks.repeat(thread, this::probe, PROBE_SECONDS, PROBE_SECONDS, TimeUnit.SECONDS);
+  }
+
+  private void check() {
+
+    watches.forEach(KindWatch::check);
+    if (isCurrent()) {
+      definitions.check();
+    }
   }
 
   private void probe() {
@@ -162,6 +171,7 @@ public final class ApiServer implements ClusterObjects {
     events.close();
     patches.close();
     watches.forEach(KindWatch::close);
+    definitions.close();
     client.close();
   }
 }

@@ -1,6 +1,7 @@
 package io.heddle.kubernetes.api;
 
 import com.google.common.base.Throwables;
+import com.google.common.collect.Comparators;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResourceList;
 import io.fabric8.kubernetes.api.model.ListOptionsBuilder;
@@ -24,11 +25,17 @@ import java.util.function.BiConsumer;
  * and its informer starts when the kind is installed.
  */
 final class KindWatch {
-  /** The pause between requests for a kind that the server lacks or does not deliver. */
+  /** The pause between requests for a kind that the server does not deliver. */
   private static final Duration PAUSE = Duration.ofSeconds(2);
 
-  /** The same for kinds without effect, which most clusters lack. */
+  /** The same for kinds without effect. */
   private static final Duration LONG_PAUSE = Duration.ofSeconds(8);
+
+  /**
+   * The pause for an absent kind doubles up to this one. It applies while no watch of the
+   * definitions shows that the kind is not installed.
+   */
+  private static final Duration LONGEST_PAUSE = Duration.ofMinutes(5);
 
   /**
    * The number of replies that a kind with objects does not exist, after which that is believed.
@@ -39,6 +46,7 @@ final class KindWatch {
   private final AnyNamespaceOperation<GenericKubernetesResource, GenericKubernetesResourceList, ?>
       objects;
   private final WatchRequests requests;
+  private final Definitions definitions;
   private final ForwardingStore store;
   private volatile Optional<SharedIndexInformer<GenericKubernetesResource>> informer =
       Optional.empty();
@@ -47,15 +55,23 @@ final class KindWatch {
   private long asked = System.nanoTime() - LONG_PAUSE.toNanos();
   private volatile boolean expected;
   private int misses;
+  private Duration pause;
+
+  /** The version of the definition at the last check. */
+  private Optional<String> defined = Optional.empty();
+
   private boolean closed;
 
   KindWatch(
       KubernetesClient client,
       WatchRequests requests,
+      Definitions definitions,
       ObjectKind kind,
       BiConsumer<ObjectId, Optional<ClusterObject>> sink) {
     this.kind = kind;
     this.requests = requests;
+    this.definitions = definitions;
+    this.pause = firstPause();
     this.store = new ForwardingStore(kind, sink);
     this.objects = client.genericKubernetesResources(definition(kind)).inAnyNamespace();
   }
@@ -77,7 +93,7 @@ final class KindWatch {
 
   boolean isCurrent() {
     return absent
-        || (requests.isWatched(kind)
+        || (requests.isWatched(kind.plural())
             && informer.filter(SharedIndexInformer::hasSynced).isPresent());
   }
 
@@ -88,13 +104,22 @@ final class KindWatch {
 
   /** Starts or stops the informer, or finds out why it does not work. Only one thread calls it. */
   void check() {
-    if (!absent && isCurrent()) {
+    var version = definitions.version(kind);
+    if (!absent || !version.equals(defined)) {
+      pause = firstPause();
+    }
+    defined = version;
+    if (absent ? definitions.cover(kind) && version.isEmpty() : isCurrent()) {
       fault = Optional.empty();
-    } else if (System.nanoTime() - asked
-        >= (kind.isOnlyReported() ? LONG_PAUSE : PAUSE).toNanos()) {
+    } else if (System.nanoTime() - asked >= pause.toNanos()) {
+      pause = absent ? Comparators.min(pause.multipliedBy(2), LONGEST_PAUSE) : pause;
       ask();
       asked = System.nanoTime();
     }
+  }
+
+  private Duration firstPause() {
+    return kind.isOnlyReported() ? LONG_PAUSE : PAUSE;
   }
 
   private void ask() {

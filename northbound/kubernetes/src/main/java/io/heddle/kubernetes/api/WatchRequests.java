@@ -6,10 +6,12 @@ import io.fabric8.kubernetes.client.http.HttpRequest;
 import io.fabric8.kubernetes.client.http.HttpResponse;
 import io.fabric8.kubernetes.client.http.Interceptor;
 import io.heddle.kubernetes.object.ObjectKind;
+import io.heddle.model.activity.RepeatedLists;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
@@ -23,8 +25,22 @@ final class WatchRequests implements Interceptor {
   /** The status of the latest watch by the kind's plural; none while it lists or connects. */
   private final Map<String, Integer> codes = new ConcurrentHashMap<>();
 
+  /** The plurals of the kinds whose informers have begun a list. */
+  private final Set<String> listed = ConcurrentHashMap.newKeySet();
+
   @Override
   public void before(BasicBuilder builder, HttpRequest request, RequestTags tags) {
+    if (plural(request).equals(Definitions.PLURAL)) {
+      // The schemas in a cluster's definitions can have many megabytes.
+      var form = has(request, "watch=true") ? "PartialObjectMetadata" : "PartialObjectMetadataList";
+      builder.setHeader("Accept", "application/json;as=" + form + ";g=meta.k8s.io;v=v1");
+    }
+    if (has(request, "limit=" + PAGE)
+        && !request.uri().getRawQuery().contains("continue=")
+        && !has(request, "watch=true")
+        && !listed.add(plural(request))) {
+      RepeatedLists.count(plural(request));
+    }
     if (has(request, "watch=true") || has(request, "limit=" + PAGE)) {
       codes.computeIfPresent(plural(request), (kind, code) -> works(code) ? null : code);
     }
@@ -44,8 +60,8 @@ final class WatchRequests implements Interceptor {
     return has(request, "watch=true") ? new AsciiEvents(body) : body;
   }
 
-  boolean isWatched(ObjectKind kind) {
-    return works(codes.getOrDefault(kind.plural(), 0));
+  boolean isWatched(String plural) {
+    return works(codes.getOrDefault(plural, 0));
   }
 
   /** Returns the status with which the server has refused the latest watch. */

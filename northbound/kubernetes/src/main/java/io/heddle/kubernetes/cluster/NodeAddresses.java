@@ -87,15 +87,27 @@ public final class NodeAddresses {
   public NodeAddresses(String node, List<Prefix> networks, Snapshot snapshot) {
     this.node = node;
     this.pools = networks.stream().map(Pool::new).toList();
-    snapshot.get(AddressSet.class, uuid()).stream()
+    restAsStored(snapshot);
+  }
+
+  /** Lets those addresses rest that no pod has claimed, and that the store has for the node. */
+  public void restAsStored(Snapshot snapshot) {
+    pools.forEach(pool -> pool.resting.clear());
+    snapshot.get(AddressSet.class, uuid(node)).stream()
         .flatMap(set -> set.getAddressesList().stream())
         .flatMap(text -> AddressText.address(text).stream())
-        .forEach(address -> release(List.of(address)));
+        .forEach(address -> restIfUnused(List.of(address)));
     var logicalSwitch = Names.nodeSwitch(node).toString();
     snapshot.index(LogicalSwitchPort.class, "logical_switch", logicalSwitch).stream()
         .sorted()
         .flatMap(uuid -> snapshot.get(LogicalSwitchPort.class, uuid).stream())
-        .forEach(port -> release(PortAddresses.listed(port)));
+        .forEach(port -> restIfUnused(PortAddresses.listed(port)));
+  }
+
+  private void restIfUnused(List<Address> addresses) {
+    for (var pool : pools) {
+      pool.offset(addresses).filter(offset -> !pool.used.get(offset)).ifPresent(pool::rest);
+    }
   }
 
   /** Returns whether the network has room for pods. */
@@ -143,17 +155,18 @@ public final class NodeAddresses {
    * Ends the rest of the oldest addresses beyond the limit, and returns the row with the others.
    */
   public Part settle() {
-    var row = AddressSet.newBuilder().setName(Names.identifier(uuid()));
+    var row = AddressSet.newBuilder().setName(Names.identifier(uuid(node)));
     for (var pool : pools) {
       pool.trim();
       pool.resting.forEach(offset -> row.addAddresses(pool.network.at(offset).toString()));
     }
     var part = Part.of(owner(node));
-    part.add(uuid(), row);
+    part.add(uuid(node), row);
     return part;
   }
 
-  private UUID uuid() {
+  /** Returns the UUID of the set of a node's resting addresses. */
+  public static UUID uuid(String node) {
     return Names.uuid(owner(node));
   }
 }

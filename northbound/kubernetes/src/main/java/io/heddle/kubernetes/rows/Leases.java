@@ -12,6 +12,7 @@ import io.heddle.kubernetes.store.Part;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.PortAddresses;
 import io.heddle.model.net.Prefix;
+import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.LogicalSwitchPort;
 import java.util.ArrayList;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.function.BiFunction;
 
 /** The addresses that pods have in the networks of their nodes. */
@@ -38,6 +40,12 @@ final class Leases {
 
   private final Set<String> changed = new HashSet<>();
 
+  /** The nodes by the UUIDs of their switches, and of their sets of resting addresses. */
+  private final Map<UUID, String> byRow = new HashMap<>();
+
+  /** False on a follower, whose pods wait for the addresses that the leader writes. */
+  private boolean allocates = true;
+
   Leases(DesiredRows rows, Inventory inventory) {
     this.rows = rows;
     this.inventory = inventory;
@@ -48,10 +56,48 @@ final class Leases {
     inventory.podsOn(node).forEach(leases::remove);
     waiting.removeAll(node);
     nodes.remove(node);
+    var stored = List.of(Names.nodeSwitch(node), NodeAddresses.uuid(node));
+    stored.forEach(byRow::remove);
     if (!networks.isEmpty()) {
+      stored.forEach(uuid -> byRow.put(uuid, node));
       nodes.put(node, new NodeAddresses(node, networks, snapshot));
     }
     changed.add(node);
+  }
+
+  boolean allocates() {
+    return allocates;
+  }
+
+  /** Returns the pods that must be updated. */
+  Set<ObjectId> setAllocating(boolean allocating) {
+    allocates = allocating;
+    var pods = Set.copyOf(waiting.values());
+    waiting.clear();
+    return pods;
+  }
+
+  /** Returns the pods that may have got their addresses from the leader by a change. */
+  Set<ObjectId> dependingOn(Change change) {
+    if (allocates) {
+      return Set.of();
+    }
+    var pods = new HashSet<ObjectId>();
+    change
+        .sides()
+        .map(
+            row ->
+                row.value() instanceof LogicalSwitchPort port
+                    ? UUID.fromString(port.getLogicalSwitch())
+                    : row.uuid())
+        .filter(byRow::containsKey)
+        .map(byRow::get)
+        .forEach(
+            node -> {
+              changed.add(node);
+              pods.addAll(waiting.removeAll(node));
+            });
+    return pods;
   }
 
   Optional<Lease> of(ObjectId pod) {
@@ -79,10 +125,15 @@ final class Leases {
     asking.removeIf(id -> begin(id, (node, pod) -> node.claim(stored(id, pod, snapshot))));
     asking.removeIf(id -> begin(id, (node, pod) -> node.claim(pod.addresses())));
     uncertain.forEach(id -> begin(id, (node, pod) -> node.claim(pod.addresses())));
-    asking.removeIf(id -> begin(id, (node, pod) -> node.allocate()));
+    if (allocates) {
+      asking.removeIf(id -> begin(id, (node, pod) -> node.allocate()));
+    }
     asking.forEach(id -> waiting.put(inventory.pod(id).orElseThrow().node(), id));
     for (var node : changed) {
       var addresses = nodes.get(node);
+      if (addresses != null && !allocates) {
+        addresses.restAsStored(snapshot);
+      }
       rows.replace(addresses == null ? Part.of(NodeAddresses.owner(node)) : addresses.settle());
     }
     changed.clear();

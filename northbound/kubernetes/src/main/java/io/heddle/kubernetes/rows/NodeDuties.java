@@ -53,6 +53,12 @@ final class NodeDuties {
                 .isPresent();
   }
 
+  /** Another leader may have given the chosen podCIDRs to other nodes. */
+  void forgetChoices() {
+    open.replaceAll((name, chosen) -> List.of());
+    outdated = true;
+  }
+
   void nodeChanged(String name) {
     outdated = true;
     if (nodes.get(name).filter(node -> node.unavailable() || lacksNetworks(node)).isPresent()) {

@@ -147,6 +147,7 @@ public final class Translation {
   /** Notes a change of the store for the next {@link #update}. */
   public void changed(Change change) {
     pods.dependingOn(change).forEach(outdated::add);
+    outdated.addAll(leases.dependingOn(change));
     outdatedRouter |= RouterRows.dependsOn(change);
     external.changed(change);
     keys.changed(change);
@@ -205,6 +206,21 @@ public final class Translation {
     regrouped.forEach(selections::update);
     outdated.addAll(regrouped);
     settle(snapshot);
+  }
+
+  /** A follower gives pods only the addresses that they have. A new leader serves all others. */
+  public void setLeading(boolean leading) {
+    if (leading != leases.allocates()) {
+      outdated.addAll(leases.setAllocating(leading));
+      duties.forgetChoices();
+    }
+  }
+
+  /** Has the next {@link #update} build the rows of a pod from those that the store now has. */
+  public void reconsider(ObjectId id) {
+    if (started && id.kind() == ObjectKind.POD) {
+      outdated.add(id);
+    }
   }
 
   /** Moves on to a later stage, whose rows the next {@link #update} completes. */
