@@ -55,6 +55,8 @@ public record Emission(
     <K> Emission collect(Feature.Emitter<K> emitter, K of, Reads reads) {
       key = of;
       emitter.emit(of, reads, this);
+      // Here the flows are still in the CPU's cache, and the first update has many threads.
+      flows.forEach(Flow::cookie);
       return emission();
     }
 

@@ -3,7 +3,6 @@ package io.heddle.framework.plan;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Roots;
-import io.heddle.framework.flow.Flow;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -56,10 +55,7 @@ public record EmissionQuery<K>(Source<K> source, K key) implements Query<Emissio
   @Override
   public Emission answer(Reads network) {
     try {
-      var emission = new Emission.Sink().collect(source.emitter(), key, network);
-      // Here the flows are still in the CPU's cache, and the first update has many threads.
-      emission.flows().forEach((layer, flows) -> flows.forEach(Flow::cookie));
-      return emission;
+      return new Emission.Sink().collect(source.emitter(), key, network);
     } catch (RuntimeException fault) {
       LOG.error("{} failed for {}", feature(), key, fault);
       var sink = new Emission.Sink();
