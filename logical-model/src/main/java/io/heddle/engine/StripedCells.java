@@ -44,6 +44,6 @@ final class StripedCells {
 
   /** Mixes the hash again, because a table uses both its low and its high bits. */
   private Cells stripe(int hash) {
-    return stripes[(hash * 0x85eb_ca6b >>> (Integer.SIZE - STRIPE_BITS)) & (stripes.length - 1)];
+    return stripes[((hash * 0x85eb_ca6b) >>> (Integer.SIZE - STRIPE_BITS)) & (stripes.length - 1)];
   }
 }

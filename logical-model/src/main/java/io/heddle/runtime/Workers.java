@@ -85,7 +85,7 @@ public final class Workers implements AutoCloseable {
 
   @Override
   public void close() {
-    pool.ifPresent(Pool::finish);
+    var unused = pool.map(Pool::finish);
   }
 
   private static final class Job<S, T> {

@@ -3,7 +3,7 @@ package io.heddle.framework.topology;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.model.analysis.KubernetesMarks;
-import io.heddle.model.analysis.PolicyIsolation;
+import io.heddle.model.observation.PolicyIsolation;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.v1.PortGroup;
 import java.util.HashMap;

@@ -20,7 +20,7 @@ public final class RowNames {
   private static final int LONGEST = 120;
 
   /** Marks the rows of the Kubernetes watcher in external_ids. */
-  private static final String KUBERNETES = "k8s.heddle.io/owner";
+  static final String KUBERNETES = "k8s.heddle.io/owner";
 
   private RowNames() {}
 

@@ -1,7 +1,6 @@
 package io.heddle.model.observation;
 
 import com.google.protobuf.Message;
-import io.heddle.model.analysis.PolicyIsolation;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
 import io.heddle.model.schema.Row;

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.heddle.model.MemoryStore;
 import io.heddle.model.analysis.KubernetesMarks;
-import io.heddle.model.analysis.PolicyIsolation;
 import io.heddle.model.store.Edit;
 import io.heddle.v1.Acl;
 import io.heddle.v1.LogicalSwitch;

@@ -1,10 +1,10 @@
 package io.heddle.kubernetes;
 
 import io.heddle.kubernetes.cluster.Acls;
+import io.heddle.kubernetes.cluster.IsolatingAcls;
 import io.heddle.kubernetes.object.Policy;
-import io.heddle.kubernetes.rows.IsolatingAcls;
 import io.heddle.kubernetes.store.OwnedRows;
-import io.heddle.model.analysis.PolicyIsolation;
+import io.heddle.model.observation.PolicyIsolation;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;

@@ -16,7 +16,7 @@ import com.google.protobuf.Message;
 import io.heddle.kubernetes.store.RowWriter;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.TestRows;
-import io.heddle.model.analysis.PolicyIsolation;
+import io.heddle.model.observation.PolicyIsolation;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;

@@ -10,7 +10,7 @@ import io.heddle.analysis.reach.sets.PacketSet;
 import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.framework.rule.RuleSet;
-import io.heddle.model.analysis.PolicyIsolation;
+import io.heddle.model.observation.PolicyIsolation;
 import io.heddle.model.schema.RowIdentity;
 import io.heddle.v1.Acl;
 import io.heddle.v1.LogicalSwitch;

@@ -1,6 +1,7 @@
 package io.heddle.kubernetes.rows;
 
 import io.heddle.kubernetes.cluster.Acls;
+import io.heddle.kubernetes.cluster.IsolatingAcls;
 import io.heddle.kubernetes.cluster.Names;
 import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.object.Policy;

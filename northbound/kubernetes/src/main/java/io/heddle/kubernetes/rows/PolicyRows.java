@@ -2,6 +2,7 @@ package io.heddle.kubernetes.rows;
 
 import com.google.common.collect.Sets;
 import io.heddle.kubernetes.cluster.ClusterRows;
+import io.heddle.kubernetes.cluster.IsolatingAcls;
 import io.heddle.kubernetes.object.ClusterObject;
 import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.object.ObjectKind;

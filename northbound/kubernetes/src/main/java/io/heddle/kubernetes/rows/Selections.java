@@ -6,6 +6,7 @@ import com.google.common.collect.ListMultimap;
 import com.google.common.collect.SetMultimap;
 import com.google.common.hash.Hashing;
 import io.heddle.kubernetes.cluster.Inventory;
+import io.heddle.kubernetes.cluster.Isolators;
 import io.heddle.kubernetes.cluster.Names;
 import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.object.ObjectKind;

@@ -7,6 +7,7 @@ import io.heddle.kubernetes.cluster.Claims;
 import io.heddle.kubernetes.cluster.ClusterRows;
 import io.heddle.kubernetes.cluster.ClusterSettings;
 import io.heddle.kubernetes.cluster.Inventory;
+import io.heddle.kubernetes.cluster.IsolatingAcls;
 import io.heddle.kubernetes.cluster.Names;
 import io.heddle.kubernetes.cluster.NodeRows;
 import io.heddle.kubernetes.cluster.Notes;

@@ -1,10 +1,9 @@
-package io.heddle.kubernetes.rows;
+package io.heddle.kubernetes.cluster;
 
-import io.heddle.kubernetes.cluster.ClusterRows;
 import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.object.Policy.Direction;
 import io.heddle.model.analysis.KubernetesMarks;
-import io.heddle.model.analysis.PolicyIsolation;
+import io.heddle.model.observation.PolicyIsolation;
 import io.heddle.v1.PortGroup;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -13,20 +12,20 @@ import java.util.List;
 import java.util.Set;
 
 /** The policies that isolate the pods of one selection, in each direction. */
-record Isolators(List<ObjectId> ingress, List<ObjectId> egress) {
-  static final Isolators NONE = new Isolators(List.of(), List.of());
+public record Isolators(List<ObjectId> ingress, List<ObjectId> egress) {
+  public static final Isolators NONE = new Isolators(List.of(), List.of());
 
   private static final Comparator<ObjectId> ORDER = Comparator.comparing(ObjectId::toString);
 
   /** Replaces the directions of one policy. */
-  Isolators with(ObjectId policy, Set<Direction> directions) {
+  public Isolators with(ObjectId policy, Set<Direction> directions) {
     return new Isolators(
         with(ingress, policy, directions.contains(Direction.INGRESS)),
         with(egress, policy, directions.contains(Direction.EGRESS)));
   }
 
   /** Returns the UUIDs of the groups of isolated pods that the selection's pods belong in. */
-  List<String> groups() {
+  public List<String> groups() {
     var groups = new ArrayList<String>(2);
     for (var direction : PolicyIsolation.values()) {
       if (!in(direction).isEmpty()) {
@@ -37,7 +36,7 @@ record Isolators(List<ObjectId> ingress, List<ObjectId> egress) {
   }
 
   /** Writes the first policy of each direction into the selection's group. */
-  void name(PortGroup.Builder group) {
+  public void name(PortGroup.Builder group) {
     var names = new HashMap<String, String>();
     for (var direction : PolicyIsolation.values()) {
       if (!in(direction).isEmpty()) {

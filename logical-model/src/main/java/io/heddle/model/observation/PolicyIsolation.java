@@ -1,4 +1,4 @@
-package io.heddle.model.analysis;
+package io.heddle.model.observation;
 
 import static java.util.stream.Collectors.joining;
 
@@ -56,7 +56,7 @@ public enum PolicyIsolation {
 
   /** Empty unless the row is one of the two ACLs. */
   public static Optional<PolicyIsolation> of(Row row) {
-    return row.value() instanceof Acl acl && acl.containsExternalIds(KubernetesMarks.OWNER)
+    return row.value() instanceof Acl acl && acl.containsExternalIds(RowNames.KUBERNETES)
         ? Stream.of(values()).filter(one -> one.acl().equals(acl.getName())).findFirst()
         : Optional.empty();
   }
@@ -70,8 +70,9 @@ public enum PolicyIsolation {
     var policies =
         groups
             .flatMap(uuid -> rows.apply(uuid).stream())
-            .map(group -> KubernetesMarks.read(group.getExternalIdsOrDefault(POLICIES, "")))
-            .flatMap(byDirection -> Stream.ofNullable(byDirection.get(word)))
+            .flatMap(group -> Stream.of(group.getExternalIdsOrDefault(POLICIES, "").split(",", -1)))
+            .filter(entry -> entry.startsWith(word + "="))
+            .map(entry -> entry.substring(word.length() + 1))
             .sorted()
             .limit(NAMED_POLICIES)
             .collect(joining(", "));

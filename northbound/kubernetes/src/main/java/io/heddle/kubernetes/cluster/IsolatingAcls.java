@@ -1,4 +1,4 @@
-package io.heddle.kubernetes.rows;
+package io.heddle.kubernetes.cluster;
 
 /**
  * The ACLs that drop the packets of isolated pods. A cluster passes these stages in their order
