@@ -1,5 +1,6 @@
 package io.heddle.compiler;
 
+import static java.util.stream.Collectors.joining;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -16,8 +17,10 @@ import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.store.Edit;
 import io.heddle.runtime.VirtualTime;
+import io.heddle.v1.Acl;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.LogicalSwitch;
+import io.heddle.v1.NbGlobal;
 import io.heddle.v1.Transaction;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,6 +28,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -144,6 +148,23 @@ class FullHeapTest {
     commit(Edit.transaction(Edit.delete(LogicalSwitch.class, "large")));
     compiles();
     hasTheWholePlan(plans.getFirst());
+  }
+
+  @Test
+  void theProblemsOfTheBudgetReturnWithTheCompiler() {
+    var ports = IntStream.range(0, 200).mapToObj(n -> "" + n * n).collect(joining(","));
+    var rule = Acl.newBuilder().addSwitches("small").setDirection("to-lport").setAction("drop");
+    commit(addition("small"));
+    commit(
+        Edit.transaction(
+            Edit.put(NbGlobal.newBuilder().putOptions("flow_budget", "1").build()),
+            Edit.put(rule.setMatch("tcp.dst == {" + ports + "}").build())));
+    commit(addition("large"));
+    start();
+    stops();
+    commit(Edit.transaction(Edit.delete(LogicalSwitch.class, "large")));
+    compiles();
+    assertEquals(1, problems.list().stream().filter(p -> p.message().contains("budget;")).count());
   }
 
   @Test
