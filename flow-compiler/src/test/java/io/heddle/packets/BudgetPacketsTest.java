@@ -67,6 +67,38 @@ class BudgetPacketsTest {
   }
 
   @Test
+  void aPolicyThatReroutesDropsItsPackets() {
+    scene.perform("switch s2");
+    scene.perform("port c on s2 at hv1 addresses \"0a:0c 10.0.2.2\"");
+    scene.perform("port wall on s2 at hv1 addresses \"0a:0d 10.0.2.3\"");
+    scene.perform("row LogicalRouter name=r");
+    for (int n = 1; n <= 2; n++) {
+      scene.perform(
+          "row LogicalRouterPort name=r%1$d logical_router=r mac=0e:0%1$d networks=10.0.%2$d.254/24"
+              .formatted(n, 2 * n - 2));
+      scene.perform(
+          "row LogicalSwitchPort name=to%1$d logical_switch=s%1$d type=router addresses=router options.router-port=r%1$d"
+              .formatted(n));
+    }
+    scene.perform(
+        "row LogicalRouterPolicy logical_router=r priority=1 action=reroute nexthops=10.0.2.3 \"match=ip4.src == %s\""
+            .formatted(LIST));
+    var packet = "send a eth 0a:0a > 0e:01 ip 10.9.0.3 > 10.0.2.2 udp 9 > 53";
+    assertTrue(scene.perform(packet).get(0).contains("drop"));
+    raise();
+    assertTrue(scene.perform(packet).get(0).startsWith("hv1 wall: "));
+  }
+
+  @Test
+  void aProblemWarnsBeforeTheBudgetEnds() {
+    scene.perform("set NbGlobal nb_cfg=0 options.flow_budget=250");
+    rule(2, "drop", "ip4.src == " + LIST);
+    assertTrue(passes("10.9.0.4", 53));
+    assertTrue(scene.network().problems().toString().contains("most of the budget"));
+    raise();
+  }
+
+  @Test
   void aRateLimitDropsItsPackets() {
     scene.perform(
         "row Qos switches=s1 direction=to-lport priority=1 bandwidth.rate=1000 \"match=udp.dst == 53 && ip4.src == %s\""

@@ -100,6 +100,11 @@ public final class Policies {
     return row.getAction().equals("drop") || row.getAction().equals("jump");
   }
 
+  /** A valid reroute beyond the budget drops too, because its packets may need a firewall. */
+  private static boolean restricts(UUID policy, LogicalRouterPolicy row, Reads network) {
+    return restricts(row) || (row.getAction().equals("reroute") && !Budget.admits(policy, network));
+  }
+
   /** The packets that a policy matches. */
   private record SelectedBy(UUID policy, UUID router, Optional<UUID> chassis)
       implements Query<RulePackets> {
@@ -112,7 +117,11 @@ public final class Policies {
               .dropping(row.getAction().equals("drop"), network);
       var names = new RouterNames(router, network, unknown, "policies", chassis);
       var packets =
-          RulePackets.of(written, restricts(row), some -> products(row, some, names), network);
+          RulePackets.of(
+              written,
+              restricts(policy, row, network),
+              some -> products(row, some, names),
+              network);
       var faults = new ArrayList<>(packets.faults());
       if (chassis.isPresent()) {
         written.expression().ifPresent(match -> faults.addAll(RulePlaces.faults(match, network)));
@@ -146,7 +155,7 @@ public final class Policies {
     public List<Optional<UUID>> answer(Reads network) {
       var row = network.get(LogicalRouterPolicy.class, policy).orElseThrow();
       var layer = network.ask(new RouterDomain(UUID.fromString(row.getLogicalRouter())));
-      return Budget.places(policy, row.getMatch(), restricts(row), layer, network);
+      return Budget.places(policy, row.getMatch(), restricts(policy, row, network), layer, network);
     }
   }
 

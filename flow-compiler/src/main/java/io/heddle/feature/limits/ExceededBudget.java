@@ -30,6 +30,7 @@ public final class ExceededBudget implements Feature {
   public List<Rule<?>> rules() {
     return List.of(
         Rule.forEach(Domain.keys(Budget.BEYOND), ExceededBudget::reportRow),
+        Rule.forEach(new Domain.Once(), ExceededBudget::warn),
         Rule.forEach(
             Domain.rows(NbGlobal.class, row -> row.containsOptions(Budget.OPTION)),
             ExceededBudget::reportOption));
@@ -48,6 +49,17 @@ public final class ExceededBudget implements Feature {
         };
     out.problem(
         excess.kind().name(), name, BEYOND.formatted(excess.flows(), Budget.OPTION, effect));
+  }
+
+  private static void warn(Domain.Once all, Reads network, Emission.Sink out) {
+    if (Budget.isNearlySpent(network)) {
+      out.problem(
+          Impact.NOTICE,
+          "NbGlobal",
+          Budget.OPTION,
+          "costly rules and load balancers have used most of the budget of flows, beyond which the newest fail; raise HEDDLE_HEAP and options:%s (see sizing.md)"
+              .formatted(Budget.OPTION));
+    }
   }
 
   private static void reportOption(UUID uuid, Reads network, Emission.Sink out) {

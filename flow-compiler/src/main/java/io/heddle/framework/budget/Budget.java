@@ -15,8 +15,10 @@ import io.heddle.framework.plan.Layer;
 import io.heddle.framework.rule.AddressSets;
 import io.heddle.framework.rule.WrittenMatch;
 import io.heddle.framework.topology.GlobalOptions;
+import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.schema.Kind;
 import io.heddle.model.schema.Row;
+import io.heddle.v1.Chassis;
 import io.heddle.v1.LogicalSwitchPort;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -46,7 +48,13 @@ public final class Budget {
   /** Further flows for each port, as the advised heap grows with the ports. */
   static final int FLOWS_PER_PORT = 100;
 
-  /** The option of NbGlobal that replaces both. */
+  /** Further flows for each host, on which Kubernetes' services have flows of their own. */
+  static final int FLOWS_PER_HOST = 10_000;
+
+  /** The part of the budget from which a problem warns of its end. */
+  private static final double NEARLY_ALL = 0.8;
+
+  /** The option of NbGlobal that replaces these sizes. */
   public static final String OPTION = "flow_budget";
 
   private static final int PARTS = 64;
@@ -165,7 +173,10 @@ public final class Budget {
   private static long limit(Reads network) {
     return configured(network)
         .orElseGet(
-            () -> FLOWS + (long) FLOWS_PER_PORT * network.all(LogicalSwitchPort.class).size());
+            () ->
+                FLOWS
+                    + (long) FLOWS_PER_PORT * network.all(LogicalSwitchPort.class).size()
+                    + (long) FLOWS_PER_HOST * network.all(Chassis.class).size());
   }
 
   /** The value of {@link #OPTION}, if it is valid. */
@@ -176,10 +187,25 @@ public final class Budget {
         .filter(flows -> flows > 0);
   }
 
-  private static List<Pair<UUID, Excess>> beyond(Reads network) {
+  /** Whether the bills exceed a part of the budget. Most networks need not count their ports. */
+  private static boolean exceed(double part, Reads network) {
     long needed = needed(network);
-    // Most networks need not count their ports.
-    if (needed <= configured(network).orElse((long) FLOWS) || needed <= limit(network)) {
+    return needed > part * configured(network).orElse((long) FLOWS)
+        && needed > part * limit(network);
+  }
+
+  /** Whether all rows have their flows, but little of the budget is left. */
+  public static boolean isNearlySpent(Reads network) {
+    return exceed(NEARLY_ALL, network) && !(exceed(1, network) && isEnforced(network));
+  }
+
+  /** Members of the last release compile all rows, and the owner of a host must not matter. */
+  private static boolean isEnforced(Reads network) {
+    return FormatVersion.of(network) >= FormatVersion.VERSION;
+  }
+
+  private static List<Pair<UUID, Excess>> beyond(Reads network) {
+    if (!exceed(1, network) || !isEnforced(network)) {
       return List.of();
     }
     var bills = new TreeMap<Row, Bill>(Row.OLDEST_FIRST);

@@ -238,7 +238,8 @@ final class RouteTables {
       var packets = written.map(sets::of).orElseGet(() -> Estimate.atMost(space.all()));
       if (!Budget.admits(uuid, network) || !network.ask(new IsExact(router, row.getMatch()))) {
         packets = packets.doubted();
-        if (row.getAction().matches("drop|jump")) {
+        if (row.getAction()
+            .matches(Budget.admits(uuid, network) ? "drop|jump" : "drop|jump|reroute")) {
           add.accept(Estimate.atMost(space.all()), Ruling.DROP);
         }
       }

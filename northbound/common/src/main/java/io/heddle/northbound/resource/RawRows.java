@@ -95,6 +95,16 @@ final class RawRows {
     request.rows().forEach(entry -> owners.add(entry.owner));
     var pruned = new ArrayList<RowRef>();
     owners.forEach(owner -> pruned.addAll(write(owner)));
+    request.refuseRunning(
+        pruned.stream()
+            .map(ref -> find(ref).orElseThrow())
+            .filter(row -> !named.contains(row.uuid()))
+            .filter(
+                row ->
+                    row.value() instanceof LogicalSwitchPort port
+                        && port.getUp()
+                        && port.getType().isEmpty())
+            .map(Row::name));
     for (var ref : pruned) {
       var row = find(ref).orElseThrow();
       if (named.add(row.uuid())) {

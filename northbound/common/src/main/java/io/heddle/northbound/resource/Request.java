@@ -25,6 +25,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** The resources that a change writes and removes: each once, and in the order of the work. */
 final class Request {
@@ -61,9 +62,16 @@ final class Request {
     if (!prunedOwners().isEmpty() && !RawRows.copyResources(rows)) {
       Resources.kinds().flatMap(kind -> kind.remains(base)).forEach(this::prune);
     }
+    refuseRunning(pruned.stream());
+  }
+
+  /**
+   * @param ports those that pruning would remove although they are up
+   */
+  void refuseRunning(Stream<String> ports) {
     Dependents.refuse(
         "pruning would remove ports that are up",
-        pruned.stream().filter(any -> !change.getForce()),
+        ports.filter(any -> !change.getForce()),
         "check the file's owner, and list them in absent or give --force");
   }
 

@@ -71,6 +71,17 @@ class SlipsTest {
   }
 
   @Test
+  void aRunningVmThatIsARowIsNotPrunedEither() {
+    var rows = "{owner: raw, prune: true, rows: [{kind: LogicalSwitch, name: s}%s]}";
+    cluster.declare(rows.formatted(", {kind: LogicalSwitchPort, name: vm, logical_switch: s}"));
+    var vm = cluster.rows().rowByName(LogicalSwitchPort.class, "vm").orElseThrow();
+    var up = vm.as(LogicalSwitchPort.class).toBuilder().setUp(true).build();
+    cluster.commit(Edit.observation(Edit.put(vm.uuid(), up)));
+    refuses(rows.formatted(""), "pruning would remove ports that are up: vm;");
+    cluster.forcing().declare(rows.formatted(""));
+  }
+
+  @Test
   void removalsAreNamedAndRunningVmsAreNotPruned() {
     cluster.declare(SHOP + GROUP + DENY);
     cluster.byHand("[floating: {port: app}, rule: {name: hand, target: app, verdict: deny}]");

@@ -109,11 +109,13 @@ final class Probation {
 
   /**
    * Members that start together need about the same time for a large network. The first one would
-   * otherwise take all hosts, and give most of them back. So the others get as long again.
+   * otherwise take all hosts, and give most of them back. So the others get as long again, but no
+   * longer than the longest probation: their compilers may have stopped.
    */
   private boolean mayStillCompile(String member, long now) {
     long first = served.orElse(now);
-    return starting.contains(member) && now - first <= first - began;
+    return starting.contains(member)
+        && now - first <= Math.min(first - began, pace.longest().toNanos());
   }
 
   private boolean isSettled(String member, long now) {

@@ -131,9 +131,9 @@ class ProbationTest {
   void membersThatCompileLongerThanTheFirstKeepTheirShares() {
     current = Set.of("m1", "m2", "m3");
     compiling = current;
-    pass(100);
-    pass(40, "m2");
-    pass(40, "m1", "m2");
+    pass(50);
+    pass(20, "m2");
+    pass(20, "m1", "m2");
     pass(100, "m1", "m2", "m3");
     assertEquals(0, writes);
   }
@@ -142,11 +142,20 @@ class ProbationTest {
   void aMemberThatCompilesTwiceAsLongLosesItsShare() {
     current = Set.of("m1", "m2", "m3");
     compiling = current;
-    pass(100);
-    pass(99, "m1", "m2");
+    pass(50);
+    pass(49, "m1", "m2");
     assertEquals(0, writes);
     pass(2, "m1", "m2");
     assertEquals(Set.of("m1", "m2"), current);
+  }
+
+  @Test
+  void membersWhoseCompilersHaveStoppedGetNoHoursToStart() {
+    current = Set.of("m1", "m2", "m3");
+    compiling = current;
+    pass(7_200);
+    pass(62, "m2");
+    assertEquals(Set.of("m2"), current);
   }
 
   @Test

@@ -402,7 +402,7 @@ public final class HeddleClient implements AutoCloseable {
   }
 
   public ResourceClient resources() {
-    return new ResourceClient(servers, resourceTime, plans);
+    return new ResourceClient(servers, resourceTime, plans, () -> members().getVersion());
   }
 
   public MigrationClient migration() {

@@ -4,6 +4,7 @@ import com.google.rpc.ErrorInfo;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
+import io.heddle.model.schema.FormatVersion;
 import io.heddle.northbound.command.CommandFailure;
 import io.heddle.runtime.Timings;
 import io.heddle.v1.ChangePlan;
@@ -17,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 import java.util.stream.Stream;
 
 /** Calls the service {@code heddle.v1.Resources}. Its own refusals are {@link CommandFailure}s. */
@@ -27,8 +29,13 @@ public final class ResourceClient {
   private final Servers servers;
   private final Duration leastTime;
   private final PlanWait plans;
+  private final IntSupplier format;
 
-  ResourceClient(Servers servers, Duration leastTime, PlanWait plans) {
+  /**
+   * @param format asks for the format version of the cluster
+   */
+  ResourceClient(Servers servers, Duration leastTime, PlanWait plans, IntSupplier format) {
+    this.format = format;
     this.plans = plans;
     this.servers = servers;
     this.leastTime = leastTime;
@@ -36,6 +43,7 @@ public final class ResourceClient {
 
   /** Commits exactly once, even if the request has to be sent several times. */
   public ResourceResult change(ResourceChange change) {
+    requireUpgrade(change);
     var once =
         change.getRequestId().isEmpty()
             ? change.toBuilder().setRequestId(UUID.randomUUID().toString()).build()
@@ -49,12 +57,22 @@ public final class ResourceClient {
   }
 
   public ChangePlan plan(ResourceChange change) {
+    requireUpgrade(change);
     return ask(
         channel ->
             plans.await(
                 channel,
                 raised(HeddleClient.PLAN_TIME),
                 () -> ResourcesGrpc.newFutureStub(channel).planResources(change)));
+  }
+
+  private void requireUpgrade(ResourceChange change) {
+    var field = NewerFields.in(change);
+    if (field.isPresent() && format.getAsInt() < FormatVersion.VERSION) {
+      throw CommandFailure.refused(
+          "members of the last release do not know the field \"%s\"; finish the upgrade first"
+              .formatted(field.get()));
+    }
   }
 
   public SuggestRulesResponse suggest(SuggestRulesRequest request) {
