@@ -26,7 +26,12 @@ sealed class QueryRunner implements Reads permits SharingRunner {
   private record Shared<K, V>(BiFunction<K, AllRows, V> function, K key) implements Query<Try<V>> {
     @Override
     public Try<V> answer(Reads reads) {
-      return Try.of(() -> function.apply(key, reads));
+      try {
+        return Try.success(function.apply(key, reads));
+      } catch (RuntimeException fault) {
+        // An Error is about this thread or the heap, and must end the run.
+        return Try.failure(fault);
+      }
     }
   }
 
