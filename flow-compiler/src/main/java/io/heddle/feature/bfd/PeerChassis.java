@@ -4,7 +4,7 @@ import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.feature.neighbour.Links;
-import io.heddle.framework.topology.LinkedSwitches;
+import io.heddle.framework.topology.links.LinkedSwitches;
 import io.heddle.model.gateway.GatewayChoice;
 import io.heddle.model.gateway.PhysicalNetworks;
 import io.heddle.model.host.PortClaims;

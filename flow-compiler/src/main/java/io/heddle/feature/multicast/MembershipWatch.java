@@ -14,7 +14,7 @@ import io.heddle.framework.punt.Injector;
 import io.heddle.framework.punt.PacketInHandler;
 import io.heddle.framework.punt.PacketInServices;
 import io.heddle.framework.punt.PuntedPacket;
-import io.heddle.framework.topology.LinkedSwitches;
+import io.heddle.framework.topology.links.LinkedSwitches;
 import io.heddle.model.cluster.Ownership;
 import io.heddle.model.host.PortClaims;
 import io.heddle.model.host.ProviderPort;

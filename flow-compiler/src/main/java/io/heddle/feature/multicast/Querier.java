@@ -7,7 +7,7 @@ import io.heddle.framework.flow.ReservedPorts;
 import io.heddle.framework.flow.Stage;
 import io.heddle.framework.punt.ConnectedSwitches;
 import io.heddle.framework.punt.Injection;
-import io.heddle.framework.topology.LinkedSwitches;
+import io.heddle.framework.topology.links.LinkedSwitches;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.PortBinding;

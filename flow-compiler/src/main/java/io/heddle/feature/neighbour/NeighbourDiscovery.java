@@ -18,7 +18,7 @@ import io.heddle.framework.punt.Injector;
 import io.heddle.framework.punt.PacketInHandler;
 import io.heddle.framework.punt.PacketInServices;
 import io.heddle.framework.punt.PuntedPacket;
-import io.heddle.framework.topology.LinkedSwitches;
+import io.heddle.framework.topology.links.LinkedSwitches;
 import io.heddle.model.cluster.MemberMessenger;
 import io.heddle.model.cluster.Ownership;
 import io.heddle.model.gateway.GatewayChoice;

@@ -1,7 +1,7 @@
 package io.heddle.feature.neighbour;
 
 import io.heddle.feature.neighbour.NeighbourMacs.Neighbour;
-import io.heddle.framework.topology.LinkedSwitches;
+import io.heddle.framework.topology.links.LinkedSwitches;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;

@@ -13,7 +13,7 @@ import io.heddle.framework.punt.Deadlines;
 import io.heddle.framework.punt.Injection;
 import io.heddle.framework.punt.PacketInHandler;
 import io.heddle.framework.punt.PacketSender;
-import io.heddle.framework.topology.LinkedSwitches;
+import io.heddle.framework.topology.links.LinkedSwitches;
 import io.heddle.model.gateway.PhysicalNetworks;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.state.Snapshot;

@@ -39,7 +39,7 @@ public final class Agreement {
       return Optional.empty();
     }
     written.add(change.uuid());
-    desired.check(change.uuid(), change.kind());
+    desired.check(change);
     return desired.owner(change.uuid()).flatMap(DesiredRows.Owner::subject).map(Part.Subject::id);
   }
 

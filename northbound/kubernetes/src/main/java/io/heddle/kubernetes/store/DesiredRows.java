@@ -2,6 +2,7 @@ package io.heddle.kubernetes.store;
 
 import com.google.protobuf.Message;
 import io.heddle.model.schema.Kind;
+import io.heddle.model.state.Change;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -99,6 +100,13 @@ public final class DesiredRows {
   /** Has the row compared with the store. */
   void check(UUID uuid, Kind kind) {
     unchecked.put(uuid, kind);
+  }
+
+  /** The same for a changed row, unless Kubernetes has no rows of its kind. */
+  void check(Change change) {
+    if (OwnedRows.KINDS.contains(change.kind())) {
+      check(change.uuid(), change.kind());
+    }
   }
 
   /** Returns the rows to compare, and forgets them. */

@@ -113,10 +113,9 @@ public final class RowWriter {
 
   /** Notes a change of the store, so that an owned row is restored if another client changed it. */
   public void changed(Change change) {
-    if (OwnedRows.KINDS.contains(change.kind())
-        && (desired.owner(change.uuid()).isPresent()
-            || change.after().filter(OwnedRows::isOwned).isPresent())) {
-      desired.check(change.uuid(), change.kind());
+    if (desired.owner(change.uuid()).isPresent()
+        || change.after().filter(OwnedRows::isOwned).isPresent()) {
+      desired.check(change);
     }
   }
 

@@ -1,4 +1,4 @@
-package io.heddle.framework.topology;
+package io.heddle.framework.topology.links;
 
 import io.heddle.model.host.PortClaims;
 import io.heddle.model.net.SwitchPeer;
@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
 
-/** Reads segments directly from rows, for code outside of the compiler. See {@link Segments}. */
+/** Reads segments directly from rows, for code outside of the compiler. See {@code Segments}. */
 public final class LinkedSwitches {
   private LinkedSwitches() {}
 

@@ -1,10 +1,10 @@
-package io.heddle.framework.topology;
+package io.heddle.framework.topology.links;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.heddle.framework.topology.SpanningTree.Branch;
+import io.heddle.framework.topology.links.SpanningTree.Branch;
 import io.heddle.model.Seeds;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,4 +1,4 @@
-package io.heddle.framework.topology;
+package io.heddle.framework.topology.links;
 
 import java.util.ArrayDeque;
 import java.util.Collection;
@@ -17,13 +17,13 @@ import java.util.stream.Collectors;
  * those whose switches are connected already. So there is exactly one path between two switches and
  * no loop.
  */
-record SpanningTree(Set<Branch> branches) {
+public record SpanningTree(Set<Branch> branches) {
   /**
    * A link, seen from one of its ends.
    *
    * @param created revision that created the newer end
    */
-  record Branch(UUID port, UUID here, UUID peer, UUID there, long created) {
+  public record Branch(UUID port, UUID here, UUID peer, UUID there, long created) {
     private static final Comparator<Branch> OLDEST =
         Comparator.comparingLong(Branch::created)
             .thenComparing(b -> b.port.compareTo(b.peer) < 0 ? b.port : b.peer);
@@ -33,14 +33,14 @@ record SpanningTree(Set<Branch> branches) {
     }
   }
 
-  SpanningTree {
+  public SpanningTree {
     branches = Set.copyOf(branches);
   }
 
   /**
    * @param links all links, each from one end or from both
    */
-  static SpanningTree of(Collection<Branch> links) {
+  public static SpanningTree of(Collection<Branch> links) {
     var joined = new HashMap<UUID, UUID>();
     var carrying = new HashSet<Branch>();
     for (var link : links.stream().sorted(Branch.OLDEST).toList()) {
@@ -64,12 +64,12 @@ record SpanningTree(Set<Branch> branches) {
   }
 
   /** Whether frames leave through a port. */
-  boolean carries(UUID port) {
+  public boolean carries(UUID port) {
     return branches.stream().anyMatch(b -> b.port().equals(port));
   }
 
   /** Switches that frames reach if they leave through a port. */
-  Set<UUID> beyond(UUID port) {
+  public Set<UUID> beyond(UUID port) {
     return branches.stream()
         .filter(b -> b.port().equals(port))
         .findFirst()
@@ -78,7 +78,7 @@ record SpanningTree(Set<Branch> branches) {
   }
 
   /** Number of links on the longest path through the segment. */
-  int diameter() {
+  public int diameter() {
     return branches.stream()
         .findFirst()
         .map(any -> farthest(farthest(any.here()).getKey()).getValue())
