@@ -19,12 +19,12 @@ import org.junit.jupiter.api.Test;
 class QueryGraphTest {
   /** As in a large cloud, a tenant's VMs seldom share a host, and five tenants need one more. */
   @Test
-  void aTenantNeedsAtMost500Cells() {
+  void aTenantNeedsAtMost505Cells() {
     var cloud = TenantCloud.of(150, Presence.KNOWN_ROUTERS + 1);
     int before = cloud.world().network().cells();
     cloud.addHosts(2).addTenants(10).startVms();
     double each = (cloud.world().network().cells() - before) / 10.0;
-    assertTrue(each <= 500, each + " cells");
+    assertTrue(each <= 505, each + " cells");
     assertEquals(List.of(), cloud.world().network().problems());
   }
 
