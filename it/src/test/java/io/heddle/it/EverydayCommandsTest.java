@@ -173,15 +173,14 @@ class EverydayCommandsTest {
         "floating reserve 198.51.100.13",
         "port set vm1 --virtual-ips 10.0.1.99 --egress-kbps 500",
         "network set web --domain web.internal --routes 172.16.0.0/16=vm1",
-        "service add www 80 vm1 --health-check");
-    observe(
-        ServiceMonitor.newBuilder()
-            .setLogicalPort("vm1")
-            .setIp("10.0.1.2")
-            .setPort(80)
-            .setProtocol("tcp")
-            .setStatus("offline")
-            .build());
+        "service add www 80 vm1 --health-check",
+        "port add web unplugged",
+        "service add idle 80 unplugged --health-check");
+    eventually(
+        "a result of the checks",
+        () ->
+            controller.store().snapshot().rows(ServiceMonitor.class).values().stream()
+                .anyMatch(row -> row.as(ServiceMonitor.class).hasStatus()));
     var gateway =
         controller
             .store()
@@ -198,7 +197,8 @@ class EverydayCommandsTest {
                     "status")))
         .join();
     heddlectl.prints(0, "port list --json", "\"host\":\"hv2\"");
-    heddlectl.prints(0, "service list", "vm1=offline");
+    heddlectl.prints(0, "service list", "vm1=unknown", "unplugged=offline");
+    heddlectl.prints(0, "port show unplugged", ":80, offline");
     heddlectl.prints(0, "uplink list --json", "\"active\":\"hv1\"");
     heddlectl.prints(0, "floating list", "(reserved)");
     heddlectl.prints(
@@ -211,7 +211,7 @@ class EverydayCommandsTest {
         next hop for   172.16.0.0/16
         groups         front
         floating IPs   198.51.100.12
-        backend of     www at 198.51.100.11:80, offline
+        backend of     www at 198.51.100.11:80, unknown
         incoming       allow tcp 22 from offices (rule ssh)
                        deny gre from any (rule web-deny-gre, logged)
                        deny the rest

@@ -128,7 +128,7 @@ public record Register(String name, Field field, Bits bits, Lifetime lifetime) {
               Lifetime.of(Table.TUNNEL_IN, Table.GATEWAY_LIST)
                   .without(Table.SWITCH_IN_CLASSIFY, Table.SWITCH_IN_ANSWER));
       case NAT_ZONE -> life(Table.ROUTER_IN_NAT, Table.GATEWAY_TRACK, Table.ROUTER_IN_TRACK);
-      case LINK -> life(Table.OTHER_LINK, Table.TO_OTHER_LINK, Table.NO_LINK);
+      case LINK -> life(Table.OTHER_LINK, Table.TO_OTHER_LINK, Table.PROVEN_LINK);
       case TUNNEL_ID,
           TUNNEL_PORTS,
           TUNNEL_SRC_IPV4,

@@ -38,6 +38,7 @@ import io.heddle.openflow.update.RepeatedDeletions;
 import io.heddle.openflow.update.ZoneUses;
 import io.heddle.v1.Operation;
 import io.heddle.v1.RowRef;
+import java.lang.ref.Reference;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumMap;
@@ -161,7 +162,12 @@ final class GrownNetwork {
     work.run(() -> followed.compile(changes));
     costs.put(Part.COMPILER, work.take());
     var addresses = new NatAddresses(world.snapshot());
+    // The flows of sets are created again after a garbage collection, which must not count.
+    var created = new ArrayList<>();
+    sessions.forEach(
+        session -> session.plan().units().forEach(unit -> created.add(unit.flows().iterator())));
     sessions.forEach(session -> work.run(() -> install(session, addresses)));
+    Reference.reachabilityFence(created);
     costs.put(Part.SESSIONS, work.take());
     return costs;
   }

@@ -72,7 +72,7 @@ class SlipsTest {
 
   @Test
   void aRunningVmThatIsARowIsNotPrunedEither() {
-    var rows = "{owner: raw, prune: true, rows: [{kind: LogicalSwitch, name: s}%s]}";
+    var rows = "{owner: raw, prune: true, resources: [{kind: LogicalSwitch, name: s}%s]}";
     cluster.declare(rows.formatted(", {kind: LogicalSwitchPort, name: vm, logical_switch: s}"));
     var vm = cluster.rows().rowByName(LogicalSwitchPort.class, "vm").orElseThrow();
     var up = vm.as(LogicalSwitchPort.class).toBuilder().setUp(true).build();
