@@ -89,8 +89,9 @@ final class ConntrackWatch {
     if (!possible || !alarm.isDue(askedAt + interval.toNanos())) {
       return;
     }
-    askedAt = now;
-    alarm.at(now + interval.toNanos());
+    // All switches share a few times, so that a quiet member seldom wakes up.
+    askedAt = now - Math.floorMod(now, Math.max(1, interval.toNanos() / 4));
+    alarm.at(askedAt + interval.toNanos());
     judge();
     if (waiting.isEmpty() || !suspects.isEmpty()) {
       var zones = used.get();
