@@ -173,9 +173,8 @@ class EverydayCommandsTest {
         "floating reserve 198.51.100.13",
         "port set vm1 --virtual-ips 10.0.1.99 --egress-kbps 500",
         "network set web --domain web.internal --routes 172.16.0.0/16=vm1",
-        "service add www 80 vm1 --health-check",
         "port add web unplugged",
-        "service add idle 80 unplugged --health-check");
+        "service add www 80 vm1 unplugged --health-check");
     eventually(
         "a result of the checks",
         () ->
