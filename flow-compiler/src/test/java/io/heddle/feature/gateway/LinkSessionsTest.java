@@ -200,6 +200,20 @@ class LinkSessionsTest {
         .toList();
   }
 
+  /** A new gateway has no sessions in its first second, but hosts send it their packets. */
+  @Test
+  void aGatewayWithoutSessionsStillReturnsAHairpinIntoItsRouter() {
+    report(true, true);
+    scene.perform("port c on s at gw1 addresses \"0a:0c 10.0.0.12\"");
+    scene.perform("port d on s at gw1 addresses \"0a:0d 10.0.0.13\"");
+    scene.perform("row Nat routers=r type=snat external_ip=10.0.1.1 logical_ip=10.0.0.0/24");
+    scene.perform(
+        "row Nat routers=r type=dnat_and_snat external_ip=10.0.1.50 logical_ip=10.0.0.12");
+    scene.perform("fail gw1 tunnels");
+    assertEquals(
+        List.of("gw1 c"), ends("send d eth 0a:0d > 0e:09 ip 10.0.0.13 > 10.0.1.50 udp 1 > 2"));
+  }
+
   @Test
   void aGatewayThatWaitsSendsTheFramesOfItsVmsIntoTheNetwork() {
     report(true, true);
