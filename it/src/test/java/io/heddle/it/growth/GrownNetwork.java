@@ -166,8 +166,11 @@ final class GrownNetwork {
     var created = new ArrayList<>();
     sessions.forEach(
         session -> session.plan().units().forEach(unit -> created.add(unit.flows().iterator())));
-    sessions.forEach(session -> work.run(() -> install(session, addresses)));
-    Reference.reachabilityFence(created);
+    try {
+      sessions.forEach(session -> work.run(() -> install(session, addresses)));
+    } finally {
+      Reference.reachabilityFence(created);
+    }
     costs.put(Part.SESSIONS, work.take());
     return costs;
   }
