@@ -22,6 +22,7 @@ import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Nat;
 import io.heddle.v1.Operation;
 import io.heddle.v1.StaticRoute;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -61,16 +62,18 @@ class LookalikesTest {
     var shared = new Cloud();
     var separate = new Cloud();
     var both = List.of(shared, separate);
-    both.forEach(cloud -> cloud.commit(Tenants.cloud(0)));
-    separate.commit(
-        List.of(
-            Edit.put(
-                Acl.newBuilder()
-                    .addSwitches("public")
-                    .setDirection("to-lport")
-                    .setMatch("udp.dst == 9")
-                    .setAction("allow")
-                    .build())));
+    // One commit each, so that rows get the same UUIDs, by which one of two causes is chosen.
+    var base = new ArrayList<>(Tenants.cloud(0));
+    shared.commit(base);
+    base.add(
+        Edit.put(
+            Acl.newBuilder()
+                .addSwitches("public")
+                .setDirection("to-lport")
+                .setMatch("udp.dst == 9")
+                .setAction("allow")
+                .build()));
+    separate.commit(base);
     for (int t = 0; t < TENANTS; t++) {
       var rows =
           random.nextInt(5) == 0
