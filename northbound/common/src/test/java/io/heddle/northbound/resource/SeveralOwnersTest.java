@@ -33,6 +33,8 @@ class SeveralOwnersTest {
       - port: {name: db, network: prod, virtual_ips: [10.0.1.99]}
       - floating: {address: 198.51.100.11}
       """;
+  private static final String SHARING =
+      SHOP.replace("name: prod,", "name: prod, shared_with: [data],");
   private static final String DATA = "- {owner: data, prune: true}\n";
   private static final String PEER =
       "- network: {name: far, subnets: [10.0.2.0/24], peers: [prod]}\n";
@@ -58,6 +60,8 @@ class SeveralOwnersTest {
     var files =
         Map.of(
             PEER,
+            "network prod",
+            BESIDE,
             "network prod",
             VLAN,
             "uplink public",
@@ -85,6 +89,7 @@ class SeveralOwnersTest {
 
   @Test
   void namesStayWithTheirOwnerEvenBehindOneRouter() {
+    cluster.declare(SHARING);
     cluster.declare(DATA + BESIDE + "- network: {name: near, records: {bank.example: 192.0.2.66}}");
     cluster.byHand("- port: {name: late, network: prod}");
     assertEquals(
@@ -97,6 +102,7 @@ class SeveralOwnersTest {
 
   @Test
   void aReservedAddressWaitsForItsOwner() {
+    cluster.declare(SHARING);
     refuses(
         DATA + BESIDE + "- floating: {port: vm, address: 198.51.100.11}",
         "a reservation of the owner \"shop\"");

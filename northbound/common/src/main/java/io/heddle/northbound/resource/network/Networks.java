@@ -100,6 +100,27 @@ public final class Networks implements ResourceKind<NetworkResource> {
     claims.add(Claims.ANYWHERE, wanted.getOutsideList());
   }
 
+  /** A file that joins a router reaches its networks, so their owners must consent, once. */
+  private static void checkNeighbours(Network network, Draft draft) {
+    var owner = draft.rights().owner();
+    var rows = draft.rows();
+    Consent.checkSwitches(
+        Mark.NETWORK,
+        () -> {
+          var others =
+              Router.read(rows, network.router())
+                  .networks()
+                  .filter(one -> !one.equals(network.name()))
+                  .toList();
+          boolean present =
+              others.stream()
+                  .flatMap(one -> rows.marked(LogicalSwitch.class, Mark.NETWORK, one).stream())
+                  .anyMatch(one -> one.owner().equals(owner) && !draft.whole().creates(one.uuid()));
+          return owner.isEmpty() || present ? Stream.empty() : others.stream();
+        },
+        draft);
+  }
+
   @Override
   public void write(NetworkResource wanted, Draft draft) {
     var rows = draft.rows();
@@ -148,6 +169,9 @@ public final class Networks implements ResourceKind<NetworkResource> {
     settings.writeTo(row::putExternalIds, row::removeExternalIds);
     var network =
         new Network(name, draft.save(old, row), router.map(RouterPlan::name).orElse(""), gateways);
+    if (router.isPresent() && !network.router().equals(formerRouter)) {
+      checkNeighbours(network, draft);
+    }
     boolean named = DnsNames.writeRecords(wanted, draft) || !domain.isEmpty();
     var leases =
         dhcp
