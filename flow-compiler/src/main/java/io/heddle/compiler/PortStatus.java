@@ -229,7 +229,7 @@ public final class PortStatus implements AutoCloseable {
     return ports;
   }
 
-  /** The names of the ports whose host a change marks as lost, or as no longer lost. */
+  /** Returns the names of the ports on a host that a change marks as lost or as found again. */
   private static Set<String> onLostHosts(Snapshot after, Change change) {
     if (change.kind().type() != LostHost.class) {
       return Set.of();

@@ -337,7 +337,7 @@ final class AccessDifference {
     return sets;
   }
 
-  /** The pairs whose packets fare differently after the sender's ACLs. */
+  /** Finds the pairs for which the change alters the path behind the sender's ACLs. */
   private Set<Ends> reaching(Profile was, Profile is, ChangeScope scope, List<Party> targets) {
     var ways = new ArrayList<Way>();
     for (var target : targets) {

@@ -60,7 +60,7 @@ final class SenderClasses {
     return senders(first(ends)).stream().map(from -> new Ends(from, ends.to()));
   }
 
-  /** The first pairs of the classes whose looks the change alters. */
+  /** Returns the first pair of each class that has another look after the change. */
   Set<Ends> changed() {
     return changed;
   }

@@ -212,7 +212,7 @@ public final class Filters {
    * @param drops whether it drops frames that no rule is about
    * @param traits those of all its rules
    * @param usual whether it has the flows of {@link Usual} instead of its own
-   * @param flagsGroups whether the network has wide groups, whose flags each port must write
+   * @param flagsGroups whether the network has wide groups. Each port must then write their flags
    */
   public record Filter(
       Set<Need> needs,

@@ -57,8 +57,8 @@ public final class Lookalikes {
    * Some packets as they enter a tenant.
    *
    * @param byHop those that its router sends to each next hop
-   * @param translated those whose source may change there
-   * @param kept those whose source may stay
+   * @param translated the packets that SNAT may translate there
+   * @param kept the packets that may keep their source
    * @param own the source addresses, if the other sets are without them
    */
   private record Outflow(
@@ -280,7 +280,7 @@ public final class Lookalikes {
     }
   }
 
-  /** One for each departure; empty for those of no tenant, or whose addresses fare differently. */
+  /** An outflow for each departure; empty outside a tenant, or if rules tell its VMs apart. */
   private record OutflowsOf(Party senders) implements Query<List<Optional<Outflow>>> {
     @Override
     public List<Optional<Outflow>> answer(Reads network) {
