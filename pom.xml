@@ -200,7 +200,32 @@
       </dependency>
       <dependency>
         <groupId>io.heddle</groupId>
-        <artifactId>northbound-common</artifactId>
+        <artifactId>northbound-messages</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.heddle</groupId>
+        <artifactId>northbound-access</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.heddle</groupId>
+        <artifactId>northbound-enrolment</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.heddle</groupId>
+        <artifactId>northbound-resources</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.heddle</groupId>
+        <artifactId>northbound-views</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.heddle</groupId>
+        <artifactId>northbound-commands</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

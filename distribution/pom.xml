@@ -269,7 +269,7 @@
                 <!-- The definition of the API. -->
                 <copy todir="${project.build.directory}/assembly/proto">
                   <fileset dir="${project.basedir}/../logical-model/src/main/proto" includes="heddle/v1/*" excludes="**/effect.proto,**/snapshot.proto"/>
-                  <fileset dir="${project.basedir}/../northbound/common/src/main/proto" includes="heddle/v1/*"/>
+                  <fileset dir="${project.basedir}/../northbound/messages/src/main/proto" includes="heddle/v1/*"/>
                 </copy>
                 <copy todir="${project.build.directory}/assembly/examples">
                   <fileset dir="${project.basedir}/src" includes="systemd/*,container/*"/>

@@ -80,7 +80,14 @@
     </dependency>
     <dependency>
       <groupId>io.heddle</groupId>
-      <artifactId>northbound-common</artifactId>
+      <artifactId>northbound-enrolment</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.heddle</groupId>
+      <artifactId>northbound-resources</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>
       <scope>test</scope>

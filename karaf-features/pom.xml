@@ -230,7 +230,7 @@
               <goal>compile-custom</goal>
             </goals>
             <configuration>
-              <protoSourceRoot>${project.parent.basedir}/northbound/common/src/main/proto</protoSourceRoot>
+              <protoSourceRoot>${project.parent.basedir}/northbound/messages/src/main/proto</protoSourceRoot>
               <includes>
                 <include>heddle/web/*.proto</include>
               </includes>

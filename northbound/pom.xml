@@ -12,7 +12,12 @@
   <name>Heddle :: northbound</name>
 
   <modules>
-    <module>common</module>
+    <module>messages</module>
+    <module>access</module>
+    <module>enrolment</module>
+    <module>views</module>
+    <module>resources</module>
+    <module>commands</module>
     <module>member</module>
     <module>store</module>
     <module>bgp</module>
@@ -63,4 +68,18 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <testResources>
+      <testResource>
+        <directory>src/test/resources</directory>
+      </testResource>
+      <testResource>
+        <directory>..</directory>
+        <includes>
+          <include>simplelogger.properties</include>
+        </includes>
+      </testResource>
+    </testResources>
+  </build>
 </project>

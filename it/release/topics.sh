@@ -19,7 +19,7 @@ declare -rA topics=(
   [ovsdb]='^northbound/ovn/|/model/ovn/'
   [migration]='^northbound/migration/|/model/migration/|Migrat'
   [kubernetes]='^northbound/kubernetes/|^distribution/(cni|kubernetes|src/container)/|^it/packaging/image$'
-  [package]='^distribution/(pom\.xml|ansible/|site/|src/)|^karaf-features/.*/launcher/|^it/packaging/(package|host)$|/resources/.*/authority/'
+  [package]='^distribution/(pom\.xml|ansible/|site/|src/)|^karaf-features/.*/launcher/|^it/packaging/(package|host)$'
 )
 
 topics_of_class() { # CLASS → its topics. A class that is not listed is about flows and hosts

@@ -16,14 +16,24 @@
       <artifactId>northbound-migration</artifactId>
     </dependency>
     <dependency>
+      <groupId>com.google.protobuf</groupId>
+      <artifactId>protobuf-java-util</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-services</artifactId>
     </dependency>
     <dependency>
       <groupId>io.heddle</groupId>
-      <artifactId>northbound-common</artifactId>
-      <version>${project.version}</version>
-      <type>test-jar</type>
+      <artifactId>northbound-enrolment</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.heddle</groupId>
+      <artifactId>northbound-resources</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.heddle</groupId>
+      <artifactId>northbound-commands</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

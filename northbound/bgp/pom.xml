@@ -36,13 +36,6 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <groupId>io.heddle</groupId>
-      <artifactId>northbound-common</artifactId>
-      <version>${project.version}</version>
-      <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>com.code-intelligence</groupId>
       <artifactId>jazzer-junit</artifactId>
       <scope>test</scope>

@@ -58,7 +58,7 @@
             <_noimportjava>true</_noimportjava>
             <Private-Package>io.heddle.northbound.osgi,io.heddle.northbound.wiring</Private-Package>
             <Export-Package/>
-            <_exportcontents>io.heddle.northbound.rowfile,io.heddle.northbound.access,io.heddle.northbound.authority,io.heddle.northbound.http,io.heddle.northbound.page</_exportcontents>
+            <_exportcontents>io.heddle.northbound.rowfile,io.heddle.northbound.failure,io.heddle.northbound.access,io.heddle.northbound.authority,io.heddle.northbound.http,io.heddle.northbound.page</_exportcontents>
             <Embed-Dependency>${bundle.embed}</Embed-Dependency>
             <Embed-Transitive>true</Embed-Transitive>
             <!-- Ignores annotations in embedded libraries. -->

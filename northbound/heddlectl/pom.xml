@@ -13,6 +13,10 @@
   <dependencies>
     <dependency>
       <groupId>io.heddle</groupId>
+      <artifactId>northbound-commands</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.heddle</groupId>
       <artifactId>northbound-migration</artifactId>
     </dependency>
     <dependency>
@@ -40,13 +44,6 @@
       <artifactId>slf4j-nop</artifactId>
       <version>${slf4j.version}</version>
       <optional>true</optional>
-    </dependency>
-    <dependency>
-      <groupId>io.heddle</groupId>
-      <artifactId>northbound-common</artifactId>
-      <version>${project.version}</version>
-      <type>test-jar</type>
-      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.heddle</groupId>

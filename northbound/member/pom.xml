@@ -13,14 +13,7 @@
   <dependencies>
     <dependency>
       <groupId>io.heddle</groupId>
-      <artifactId>northbound-common</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.heddle</groupId>
-      <artifactId>northbound-common</artifactId>
-      <version>${project.version}</version>
-      <type>test-jar</type>
-      <scope>test</scope>
+      <artifactId>northbound-commands</artifactId>
     </dependency>
   </dependencies>
 

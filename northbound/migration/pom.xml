@@ -17,10 +17,7 @@
     </dependency>
     <dependency>
       <groupId>io.heddle</groupId>
-      <artifactId>northbound-common</artifactId>
-      <version>${project.version}</version>
-      <type>test-jar</type>
-      <scope>test</scope>
+      <artifactId>northbound-messages</artifactId>
     </dependency>
   </dependencies>
 </project>

@@ -13,14 +13,11 @@
   <dependencies>
     <dependency>
       <groupId>io.heddle</groupId>
-      <artifactId>northbound-common</artifactId>
+      <artifactId>northbound-access</artifactId>
     </dependency>
     <dependency>
-      <groupId>io.heddle</groupId>
-      <artifactId>northbound-common</artifactId>
-      <version>${project.version}</version>
-      <type>test-jar</type>
-      <scope>test</scope>
+      <groupId>com.google.code.gson</groupId>
+      <artifactId>gson</artifactId>
     </dependency>
     <dependency>
       <groupId>io.heddle</groupId>

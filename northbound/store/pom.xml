@@ -22,9 +22,7 @@
     </dependency>
     <dependency>
       <groupId>io.heddle</groupId>
-      <artifactId>northbound-common</artifactId>
-      <version>${project.version}</version>
-      <type>test-jar</type>
+      <artifactId>northbound-commands</artifactId>
       <scope>test</scope>
     </dependency>
     <!-- For its copy of ASM. The one that Kryo needs cannot read the classes of Java 25. -->

@@ -16,8 +16,7 @@ import java.util.List;
  */
 final class FlowKeeper implements AutoCloseable {
   private static final Duration PATIENCE = Duration.ofSeconds(120);
-  private static final Path SCRIPT =
-      Path.of("../northbound/common/src/main/resources/io/heddle/northbound/authority/heddle-join");
+  private static final Path SCRIPT = Path.of("../distribution/src/host/program/heddle-join");
 
   private static final String OFCTL =
       """

@@ -11,7 +11,7 @@ import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Edit;
 import io.heddle.model.store.Store;
 import io.heddle.northbound.access.Role;
-import io.heddle.northbound.command.CommandFailure;
+import io.heddle.northbound.failure.CommandFailure;
 import io.heddle.northbound.resource.ResourceCommit;
 import io.heddle.northbound.resource.Resources;
 import io.heddle.northbound.suggestion.Suggestion;

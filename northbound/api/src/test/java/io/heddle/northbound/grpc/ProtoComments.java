@@ -19,7 +19,7 @@ final class ProtoComments {
 
   static Map<String, String> read() throws IOException {
     var comments = new HashMap<String, String>();
-    for (var module : List.of("logical-model", "northbound/common")) {
+    for (var module : List.of("logical-model", "northbound/messages")) {
       try (var files = Files.list(SourceTree.path(module + "/src/main/proto/heddle/v1"))) {
         for (var file : files.toList()) {
           read(file, comments);

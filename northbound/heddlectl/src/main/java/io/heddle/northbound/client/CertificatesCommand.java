@@ -3,7 +3,7 @@ package io.heddle.northbound.client;
 import io.heddle.northbound.authority.TestCertificates;
 import io.heddle.northbound.client.argument.Subcommand;
 import io.heddle.northbound.client.text.RowText;
-import io.heddle.northbound.command.CommandFailure;
+import io.heddle.northbound.failure.CommandFailure;
 import io.heddle.northbound.rowfile.UnusableFile;
 import io.heddle.northbound.view.Terminal;
 import io.heddle.northbound.view.TextTable;

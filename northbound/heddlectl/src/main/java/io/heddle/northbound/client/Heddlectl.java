@@ -28,7 +28,7 @@ import io.heddle.northbound.client.everyday.UplinkCommand;
 import io.heddle.northbound.client.text.ErrorMessages;
 import io.heddle.northbound.client.text.RowText;
 import io.heddle.northbound.command.ChangeCommands;
-import io.heddle.northbound.command.CommandFailure;
+import io.heddle.northbound.failure.CommandFailure;
 import io.heddle.northbound.rowfile.UnusableFile;
 import io.heddle.text.UnicodeText;
 import io.heddle.v1.api.PlanProgress;

@@ -5,7 +5,7 @@ import io.heddle.northbound.client.argument.Subcommand;
 import io.heddle.northbound.client.text.ErrorMessages;
 import io.heddle.northbound.client.text.MigrationText;
 import io.heddle.northbound.client.text.RowText;
-import io.heddle.northbound.command.CommandFailure;
+import io.heddle.northbound.failure.CommandFailure;
 import io.heddle.northbound.migration.MigrationCheck;
 import io.heddle.northbound.migration.follower.OvnNetwork;
 import java.util.ServiceLoader;

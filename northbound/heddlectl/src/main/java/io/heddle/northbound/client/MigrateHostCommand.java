@@ -1,6 +1,6 @@
 package io.heddle.northbound.client;
 
-import static io.heddle.northbound.command.CommandFailure.refused;
+import static io.heddle.northbound.failure.CommandFailure.refused;
 
 import io.heddle.model.migration.HostController;
 import io.heddle.model.net.Formats;

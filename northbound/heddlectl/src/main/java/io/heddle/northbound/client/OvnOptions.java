@@ -2,7 +2,7 @@ package io.heddle.northbound.client;
 
 import io.heddle.northbound.client.Heddlectl.FailedException;
 import io.heddle.northbound.client.text.ErrorMessages;
-import io.heddle.northbound.command.CommandFailure;
+import io.heddle.northbound.failure.CommandFailure;
 import io.heddle.northbound.migration.follower.OvnConnections;
 import io.heddle.northbound.ovsdb.client.DatabaseAddress;
 import io.heddle.northbound.ovsdb.client.DatabaseFile;

@@ -3,7 +3,7 @@ package io.heddle.northbound.client;
 import io.heddle.northbound.client.argument.Subcommand;
 import io.heddle.northbound.client.text.TraceOutput;
 import io.heddle.northbound.client.text.TracePicture;
-import io.heddle.northbound.command.CommandFailure;
+import io.heddle.northbound.failure.CommandFailure;
 import io.heddle.northbound.rowfile.UnusableFile;
 import io.heddle.v1.api.TraceRequest;
 import io.heddle.v1.api.TraceResponse;

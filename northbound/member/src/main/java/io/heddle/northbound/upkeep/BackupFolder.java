@@ -3,7 +3,7 @@ package io.heddle.northbound.upkeep;
 import io.heddle.model.state.RevisionJump;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.state.SnapshotFile;
-import io.heddle.northbound.rowfile.PrivateFile;
+import io.heddle.northbound.access.PrivateFile;
 import io.heddle.northbound.rowfile.UnusableFile;
 import java.io.IOException;
 import java.nio.channels.FileChannel;

@@ -4,7 +4,7 @@ import io.heddle.model.cluster.Membership;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.state.Change;
 import io.heddle.model.store.Store;
-import io.heddle.northbound.command.CommandFailure;
+import io.heddle.northbound.failure.CommandFailure;
 import io.heddle.northbound.resource.ResourceUpgrade;
 import io.heddle.runtime.Loop;
 import io.heddle.runtime.Scheduler;

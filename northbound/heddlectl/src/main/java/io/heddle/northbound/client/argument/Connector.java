@@ -7,7 +7,7 @@ import picocli.CommandLine;
 
 /**
  * Reaches the controller that the common options of {@code heddlectl} name. Commands in subpackages
- * use it, and end with a {@link io.heddle.northbound.command.CommandFailure} if they fail.
+ * use it, and end with a {@link io.heddle.northbound.failure.CommandFailure} if they fail.
  */
 public interface Connector {
   /** Returns the connector of a command at any depth. */

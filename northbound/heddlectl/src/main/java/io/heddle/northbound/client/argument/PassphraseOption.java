@@ -1,7 +1,7 @@
 package io.heddle.northbound.client.argument;
 
-import io.heddle.northbound.command.CommandFailure;
 import io.heddle.northbound.command.CommandFiles;
+import io.heddle.northbound.failure.CommandFailure;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Optional;

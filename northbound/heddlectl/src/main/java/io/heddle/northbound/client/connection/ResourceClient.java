@@ -5,7 +5,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
 import io.heddle.model.schema.FormatVersion;
-import io.heddle.northbound.command.CommandFailure;
+import io.heddle.northbound.failure.CommandFailure;
 import io.heddle.runtime.Timings;
 import io.heddle.v1.ChangePlan;
 import io.heddle.v1.Resource;

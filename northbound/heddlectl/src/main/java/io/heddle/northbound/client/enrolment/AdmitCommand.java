@@ -8,7 +8,7 @@ import io.heddle.northbound.client.argument.Subcommand;
 import io.heddle.northbound.client.connection.HeddleClient;
 import io.heddle.northbound.client.text.ListedRows;
 import io.heddle.northbound.client.text.RowText;
-import io.heddle.northbound.command.CommandFailure;
+import io.heddle.northbound.failure.CommandFailure;
 import io.heddle.v1.AdmittedSubnet;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.Operation;

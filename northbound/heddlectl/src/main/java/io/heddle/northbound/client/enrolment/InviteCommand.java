@@ -6,7 +6,7 @@ import io.heddle.model.change.ConfirmationTime;
 import io.heddle.northbound.client.argument.Connector;
 import io.heddle.northbound.client.argument.Subcommand;
 import io.heddle.northbound.client.text.RowText;
-import io.heddle.northbound.command.CommandFailure;
+import io.heddle.northbound.failure.CommandFailure;
 import io.heddle.tls.Enrolled;
 import io.heddle.v1.api.EnrolmentGrpc;
 import io.heddle.v1.api.InviteRequest;

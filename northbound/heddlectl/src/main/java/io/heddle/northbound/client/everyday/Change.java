@@ -1,7 +1,7 @@
 package io.heddle.northbound.client.everyday;
 
 import io.heddle.northbound.client.connection.ResourceClient;
-import io.heddle.northbound.command.CommandFailure;
+import io.heddle.northbound.failure.CommandFailure;
 import io.heddle.northbound.rowfile.FileChange;
 import io.heddle.v1.ResourceChange;
 import io.heddle.v1.ResourceChange.Action;

@@ -1,6 +1,6 @@
 package io.heddle.northbound.client.everyday;
 
-import io.heddle.northbound.command.CommandFailure;
+import io.heddle.northbound.failure.CommandFailure;
 import io.heddle.v1.PortResource;
 import java.util.ArrayList;
 import java.util.List;

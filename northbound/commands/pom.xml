@@ -1,0 +1,27 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.heddle</groupId>
+    <artifactId>northbound-modules</artifactId>
+    <version>${revision}</version>
+  </parent>
+  <artifactId>northbound-commands</artifactId>
+  <name>Heddle :: commands</name>
+
+  <dependencies>
+    <dependency>
+      <groupId>io.heddle</groupId>
+      <artifactId>northbound-enrolment</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.heddle</groupId>
+      <artifactId>northbound-resources</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.heddle</groupId>
+      <artifactId>northbound-views</artifactId>
+    </dependency>
+  </dependencies>
+</project>
