@@ -15,6 +15,7 @@ theme:
 
 nav:
   - Overview: index.md
+  - contents.md
   - Start:
       - start/requirements.md
       - start/getting-started.md

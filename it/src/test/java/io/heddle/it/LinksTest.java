@@ -58,12 +58,14 @@ class LinksTest {
   }
 
   @Test
-  void theReadmeLinksEveryPage() throws IOException {
-    var readme = Files.readString(TOP.resolve("README.md"));
+  void theContentsLinkEveryPage() throws IOException {
+    var contents = ManualPages.named("contents.md");
+    var text = Files.readString(contents);
     assertEquals(
         List.of(),
         ManualPages.all().stream()
-            .filter(page -> !readme.contains("](" + TOP.relativize(page) + ")"))
+            .filter(page -> !page.equals(contents))
+            .filter(page -> !text.contains("](" + contents.getParent().relativize(page) + ")"))
             .toList());
   }
 
