@@ -30,7 +30,7 @@ public sealed interface Expression {
    * @throws BadExpression with the position and text of the error
    */
   static Expression parse(String text) throws BadExpression {
-    return ExpressionReader.read(text);
+    return MatchShapes.parse(text);
   }
 
   /** Parses a text of Heddle's own, which must be valid. */
