@@ -9,7 +9,7 @@ import java.util.Map;
 
 /**
  * Lets rows share equal texts, such as the keys of their maps and the UUIDs of their groups. A
- * parser makes an object for each; Java's deduplication shares only their bytes.
+ * parser makes an object for each.
  */
 public final class SharedTexts {
   /** Longer texts are seldom equal. */
