@@ -35,7 +35,9 @@ final class Cells {
     Cell find(Object key, int hash) {
       byte mark = mark(hash);
       for (int slot = home(hash); ; slot = next(slot)) {
-        var cell = (Cell) SLOT.getAcquire(slots, slot);
+        // SLOT.getAcquire would cast, and so read each cell on the way in spite of the marks.
+        var cell = slots[slot];
+        VarHandle.acquireFence();
         if (cell == null || (marks[slot] == mark && cell.hash() == hash && cell.isFor(key))) {
           return cell;
         }

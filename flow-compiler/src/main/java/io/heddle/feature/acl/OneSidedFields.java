@@ -86,7 +86,7 @@ final class OneSidedFields {
   static boolean mayNeedTracking(Acl row) {
     var match = row.getMatch();
     return Templates.isMatch(match)
-        || OF_CONNECTIONS.matcher(match).find()
+        || (match.contains("ct") && OF_CONNECTIONS.matcher(match).find())
         || (!row.getAction().startsWith("allow") && OF_SENDERS.stream().anyMatch(match::contains));
   }
 

@@ -108,7 +108,7 @@ public record MatchCost(UUID rule, Expression match, boolean restricts, Reads ne
   /** For a rule with its own flows of large sets, in each place. */
   public List<Charge> inEach(long places) {
     if (isPlain()) {
-      return own(places * (PLACE + plainFlows()), Map.of());
+      return plain(places);
     }
     var products = products(this::isLarge);
     return own(places * (PLACE + flows(products)), copies(clauses(products), places));
@@ -130,7 +130,7 @@ public record MatchCost(UUID rule, Expression match, boolean restricts, Reads ne
   public List<Charge> sharing(
       long places, Object table, Function<Product, List<Product.Clause>> shared) {
     if (isPlain()) {
-      return inEach(places);
+      return plain(places);
     }
     var products = products(this::isLarge);
     var sets = new LinkedHashSet<Charge>();
@@ -195,9 +195,9 @@ public record MatchCost(UUID rule, Expression match, boolean restricts, Reads ne
         && !match.hasValue(value -> value instanceof Value.AddressSet set && isLarge(set.name()));
   }
 
-  private long plainFlows() {
+  private List<Charge> plain(long places) {
     long further = match.comparisons().mapToLong(one -> Math.max(0, values(one) - 1)).sum();
-    return combinations(match, _ -> 1) + further;
+    return own(places * (PLACE + combinations(match, _ -> 1) + further), Map.of());
   }
 
   private static boolean isPositive(Expression match) {

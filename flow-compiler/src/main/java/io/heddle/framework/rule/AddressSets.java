@@ -149,13 +149,17 @@ public final class AddressSets {
     if (name.startsWith(OutsideSets.MARK)) {
       return OutsideSets.named(name, network);
     }
-    return network.index(AddressSet.class, "name", name).stream()
-        .findFirst()
-        .<AddressSource>map(OfRow::new)
-        .or(() -> ofPorts(name, "_ip4", Family.IPV4, network))
-        .or(() -> ofPorts(name, "_ip6", Family.IPV6, network))
-        .or(() -> Optional.of(new OfChecks()).filter(set -> name.equals(OfChecks.NAME)))
-        .or(() -> DomainSets.named(name, network));
+    var rows = network.index(AddressSet.class, "name", name);
+    if (!rows.isEmpty()) {
+      return Optional.of(new OfRow(rows.iterator().next()));
+    }
+    var ports = ofPorts(name, network);
+    if (ports.isPresent()) {
+      return ports;
+    }
+    return name.equals(OfChecks.NAME)
+        ? Optional.of(new OfChecks())
+        : DomainSets.named(name, network);
   }
 
   /** Whether {@code $name} is a DomainSet, whose members change without a commit of a client. */
@@ -227,16 +231,16 @@ public final class AddressSets {
         .anyMatch(set -> network.ask(new Incomplete(set)));
   }
 
-  private static Optional<AddressSource> ofPorts(
-      String name, String end, Family family, Reads network) {
-    if (!name.endsWith(end)) {
+  private static Optional<AddressSource> ofPorts(String name, Reads network) {
+    boolean ipv4 = name.endsWith("_ip4");
+    if (!ipv4 && !name.endsWith("_ip6")) {
       return Optional.empty();
     }
-    return network
-        .index(PortGroup.class, "name", name.substring(0, name.length() - end.length()))
-        .stream()
-        .findFirst()
-        .map(group -> new OfPorts(new Members(group, family)));
+    var groups = network.index(PortGroup.class, "name", name.substring(0, name.lastIndexOf('_')));
+    return groups.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            new OfPorts(new Members(groups.iterator().next(), ipv4 ? Family.IPV4 : Family.IPV6)));
   }
 
   /** All members of the set that expressions call {@code $name}. */

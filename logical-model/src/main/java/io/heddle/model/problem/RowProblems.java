@@ -67,13 +67,16 @@ public final class RowProblems {
     boolean idle = false;
     boolean faults = lenient != LenientRows.in(after);
     lenient = LenientRows.in(after);
+    boolean all = changes.stream().anyMatch(one -> one.kind().type() == ClusterVersion.class);
+    if (all) {
+      faults |= checkAll(after);
+    }
     for (var change : changes) {
       idle |= withoutEffect.follow(change);
-      faults |= check(after, new RowIdentity(change.kind(), change.uuid()));
-      if (change.kind().type() == ClusterVersion.class) {
-        faults |= checkAll(after);
+      if (all && change.after().isPresent()) {
+        continue;
       }
-
+      faults |= check(after, new RowIdentity(change.kind(), change.uuid()));
       if (change.kind().equals(UsedAddresses.SWITCHES) && !samePlan(change)) {
         var key = new IndexKey(UsedAddresses.PORTS, "logical_switch", change.uuid().toString());
         for (var port : after.index(key)) {

@@ -165,10 +165,8 @@ public final class Column {
 
   /** Returns the largest value that these rules allow. */
   public long atMost(ReplayRules rules) {
-    return unknown(rules)
-        .map(widening -> Integer.toUnsignedLong(widening.getAtMost()))
-        .filter(most -> most > 0)
-        .orElseGet(this::atMost);
+    long most = Integer.toUnsignedLong(unknown(rules).map(Widening::getAtMost).orElse(0));
+    return most > 0 ? most : atMost();
   }
 
   /** Returns the maximum length in characters that these rules allow. */
@@ -176,10 +174,8 @@ public final class Column {
     if (ofClients && rules.has(OldRule.SMALL_FIELDS)) {
       return DEFAULT_MAX_LENGTH;
     }
-    return unknown(rules)
-        .map(Widening::getMaxLength)
-        .filter(most -> most > 0)
-        .orElseGet(this::maxLength);
+    int most = unknown(rules).map(Widening::getMaxLength).orElse(0);
+    return most > 0 ? most : maxLength();
   }
 
   /** Returns the minimum number of elements in the OVN schema of these rules. */
