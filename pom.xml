@@ -426,6 +426,19 @@
   <build>
     <pluginManagement>
       <plugins>
+        <!-- For it/release/dependencies. -->
+        <plugin>
+          <groupId>org.codehaus.mojo</groupId>
+          <artifactId>versions-maven-plugin</artifactId>
+          <version>2.26.1</version>
+          <configuration>
+            <ignoredVersions>(?i).*[-.](alpha|beta|rc|cr|m|android|jdk)[-.]?[0-9]*</ignoredVersions>
+            <processDependencyManagementTransitive>false</processDependencyManagementTransitive>
+            <!-- They count by karaf.version, which needs a release of all of them. -->
+            <dependencyExcludes>org.apache.karaf*</dependencyExcludes>
+            <dependencyManagementExcludes>org.apache.karaf*</dependencyManagementExcludes>
+          </configuration>
+        </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-clean-plugin</artifactId>
