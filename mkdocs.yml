@@ -146,6 +146,8 @@ nav:
       - Interfaces:
           - api.md
           - http-api.md
+          - programs.md
+          - console.md
           - commands.md
           - rows.md
           - ovsdb.md

@@ -225,7 +225,7 @@
       </dependency>
       <dependency>
         <groupId>io.heddle</groupId>
-        <artifactId>northbound-commands</artifactId>
+        <artifactId>heddle-client</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -260,7 +260,7 @@
       </dependency>
       <dependency>
         <groupId>io.heddle</groupId>
-        <artifactId>northbound-client</artifactId>
+        <artifactId>northbound-heddlectl</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -611,6 +611,25 @@
             <goals>
               <goal>integration-test</goal>
               <goal>verify</goal>
+            </goals>
+          </execution>
+        </executions>
+      </plugin>
+      <!-- Installed POMs must contain the version instead of ${revision}, or no other project can depend on them. -->
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>flatten-maven-plugin</artifactId>
+        <version>1.9.0</version>
+        <configuration>
+          <flattenMode>resolveCiFriendliesOnly</flattenMode>
+          <updatePomFile>true</updatePomFile>
+          <outputDirectory>${project.build.directory}</outputDirectory>
+        </configuration>
+        <executions>
+          <execution>
+            <phase>verify</phase>
+            <goals>
+              <goal>flatten</goal>
             </goals>
           </execution>
         </executions>

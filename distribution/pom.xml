@@ -63,7 +63,7 @@
     <!-- Only so that it is built first. -->
     <dependency>
       <groupId>io.heddle</groupId>
-      <artifactId>northbound-client</artifactId>
+      <artifactId>northbound-heddlectl</artifactId>
       <scope>test</scope>
       <exclusions>
         <exclusion>
@@ -103,7 +103,7 @@
               <artifactItems>
                 <artifactItem>
                   <groupId>io.heddle</groupId>
-                  <artifactId>northbound-client</artifactId>
+                  <artifactId>northbound-heddlectl</artifactId>
                   <version>${project.version}</version>
                   <classifier>heddlectl</classifier>
                   <destFileName>heddlectl.jar</destFileName>
@@ -275,18 +275,14 @@
                   <fileset dir="${project.basedir}/src" includes="systemd/*,container/*"/>
                   <flattenmapper/>
                 </copy>
-                <pathconvert property="libraries" pathsep=":">
-                  <fileset dir="${project.build.directory}/assembly" includes="system/**/*.jar,lib/heddlectl/*.jar"/>
-                </pathconvert>
                 <mkdir dir="${project.build.directory}/assembly/lib/heddle-console"/>
                 <parallel>
-                  <exec executable="${java.home}/bin/java" failonerror="true" logError="true"
-                        output="${project.build.directory}/assembly/lib/heddle-console/commands">
-                    <arg value="-XX:TieredStopAtLevel=1"/>
+                  <exec executable="${java.home}/bin/java" failonerror="true">
+                    <arg line="-XX:TieredStopAtLevel=1 --sun-misc-unsafe-memory-access=allow"/>
                     <arg value="-cp"/>
-                    <arg value="${libraries}"/>
-                    <arg value="${project.basedir}/src/package/ConsoleCommands.java"/>
-                    <arg value="${project.build.directory}/assembly/system/io/heddle/karaf-features/${project.version}/karaf-features-${project.version}.jar"/>
+                    <arg value="${project.build.directory}/assembly/lib/heddlectl/heddlectl.jar"/>
+                    <arg value="io.heddle.northbound.client.console.ConsoleCatalog"/>
+                    <arg value="${project.build.directory}/assembly/lib/heddle-console"/>
                   </exec>
                   <exec executable="sh" failonerror="true">
                     <arg value="${project.build.directory}/assembly/lib/heddlectl/archive"/>

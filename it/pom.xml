@@ -75,7 +75,7 @@
     <!-- heddlectl runs in the tests' process. -->
     <dependency>
       <groupId>io.heddle</groupId>
-      <artifactId>northbound-client</artifactId>
+      <artifactId>northbound-heddlectl</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -188,7 +188,7 @@
     <!-- The tests of the manual read its classes. -->
     <dependency>
       <groupId>io.heddle</groupId>
-      <artifactId>northbound-client</artifactId>
+      <artifactId>northbound-heddlectl</artifactId>
       <scope>test</scope>
     </dependency>
     <!-- So that it is compiled before ArchitectureTest reads its classes. -->
@@ -285,9 +285,9 @@
         <artifactId>maven-bundle-plugin</artifactId>
         <configuration>
           <instructions>
-            <!-- Without the launcher, which runs before the container and has its own jar. The views and their commands are
+            <!-- Without the launcher, which runs before the container and has its own jar. The views are
                  copied from the northbound bundle, because views return objects of the Gson that is embedded here. -->
-            <Private-Package>io.heddle.console.*,io.heddle.metrics.*,io.heddle.web.*,io.heddle.readiness.*,io.heddle.northbound.view,io.heddle.northbound.command,io.heddle.northbound.resource.*</Private-Package>
+            <Private-Package>io.heddle.console.*,io.heddle.metrics.*,io.heddle.web.*,io.heddle.readiness.*,io.heddle.northbound.view</Private-Package>
             <Export-Package/>
             <_noimportjava>true</_noimportjava>
             <!-- Embedded, because its bundle requires javax.annotation, which no bundle provides. -->

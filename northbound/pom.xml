@@ -17,7 +17,7 @@
     <module>enrolment</module>
     <module>views</module>
     <module>resources</module>
-    <module>commands</module>
+    <module>client</module>
     <module>member</module>
     <module>store</module>
     <module>bgp</module>

@@ -33,7 +33,7 @@
     </dependency>
     <dependency>
       <groupId>io.heddle</groupId>
-      <artifactId>northbound-commands</artifactId>
+      <artifactId>northbound-views</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

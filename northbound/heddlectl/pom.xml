@@ -7,21 +7,29 @@
     <artifactId>northbound-modules</artifactId>
     <version>${revision}</version>
   </parent>
-  <artifactId>northbound-client</artifactId>
+  <artifactId>northbound-heddlectl</artifactId>
   <name>Heddle :: heddlectl</name>
 
   <dependencies>
     <dependency>
       <groupId>io.heddle</groupId>
-      <artifactId>northbound-commands</artifactId>
+      <artifactId>heddle-client</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.heddle</groupId>
+      <artifactId>northbound-enrolment</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.heddle</groupId>
+      <artifactId>northbound-resources</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.heddle</groupId>
+      <artifactId>northbound-views</artifactId>
     </dependency>
     <dependency>
       <groupId>io.heddle</groupId>
       <artifactId>northbound-migration</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-services</artifactId>
     </dependency>
     <dependency>
       <groupId>info.picocli</groupId>

@@ -13,7 +13,15 @@
   <dependencies>
     <dependency>
       <groupId>io.heddle</groupId>
-      <artifactId>northbound-commands</artifactId>
+      <artifactId>northbound-enrolment</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.heddle</groupId>
+      <artifactId>northbound-resources</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.heddle</groupId>
+      <artifactId>northbound-views</artifactId>
     </dependency>
   </dependencies>
 

@@ -20,11 +20,6 @@
       <artifactId>northbound-member</artifactId>
       <scope>test</scope>
     </dependency>
-    <dependency>
-      <groupId>io.heddle</groupId>
-      <artifactId>northbound-commands</artifactId>
-      <scope>test</scope>
-    </dependency>
     <!-- For its copy of ASM. The one that Kryo needs cannot read the classes of Java 25. -->
     <dependency>
       <groupId>net.bytebuddy</groupId>

@@ -112,7 +112,8 @@ final class BillOfMaterials {
       jars.add(bill.addJar(identify(file, repositories), "" + home.relativize(file), file));
     }
     var libraries = Stream.of(arguments[3].split(":")).map(Path::of).filter(BillOfMaterials::isJar);
-    var heddlectl = new Artifact("io.heddle", "northbound-client", product.version(), "heddlectl");
+    var heddlectl =
+        new Artifact("io.heddle", "northbound-heddlectl", product.version(), "heddlectl");
     jars.add(bill.addJar(heddlectl, MERGED, home.resolve(MERGED)));
     bill.addOrigins(
         heddlectl,

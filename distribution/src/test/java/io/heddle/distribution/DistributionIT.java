@@ -93,7 +93,7 @@ class DistributionIT {
   private static void assertConsole(Instance heddle) throws Exception {
     var status = heddle.console("heddle:status", "--json");
     assertEquals(0, status.status(), status.output());
-    assertTrue(status.output().contains("\"ready\": true"), status.output());
+    assertTrue(status.output().contains("\"ready\":true"), status.output());
 
     var unknown = heddle.console("heddle:show", "nothing");
     assertNotEquals(0, unknown.status());

@@ -79,5 +79,7 @@ class JavaVersionsIT {
     var refused = heddle.console("shell:exec", "echo", "done");
     assertNotEquals(0, refused.status(), refused.output());
     assertFalse(refused.output().contains("done"), refused.output());
+    assertNotEquals(0, heddle.console("heddle:network", "add", "red", "10.0.0.0/24").status());
+    assertEquals("There are no switches.", heddle.heddlectl("show").output().strip());
   }
 }

@@ -56,12 +56,15 @@ class MembersIT {
     running.get("m3").kill();
     awaitLost("m3");
     var removed = done(running.get("m1").console("heddle:cluster-remove", "m3"));
-    assertEquals("Removed member m3.", removed.strip());
+    assertFalse(removed.contains("m3"), removed);
     var left = done(running.get("m2").console("heddle:cluster"));
     assertFalse(left.contains("m3"), left);
 
     running.get("m2").kill();
     awaitLost("m2");
+    var own = done(running.get("m1").console("heddle:show"));
+    assertTrue(own.contains("this member has no majority"), own);
+    assertTrue(own.contains("SWITCH") || own.contains("There are no switches."), own);
     var backup = folder.resolve("backup").toString();
     var refused = running.get("m1").console("heddle:backup", backup);
     assertNotEquals(0, refused.status(), "others may have written more");

@@ -117,7 +117,7 @@ class ReadinessIT {
     assertEquals(ServingStatus.SERVING, heddle.awaitHealth(ServingStatus.SERVING));
     var status = heddle.console("heddle:status");
     assertEquals(0, status.status(), status.output());
-    assertTrue(status.output().startsWith("Heddle works."), status.output());
+    assertTrue(status.output().startsWith("ready     yes"), status.output());
   }
 
   private static void assertDoesNotServe(Instance heddle, String... reasons) throws Exception {

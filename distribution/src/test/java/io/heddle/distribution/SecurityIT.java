@@ -156,7 +156,7 @@ class SecurityIT {
                   "green"));
       assertEquals(0, nbctl.status(), nbctl.output());
       var problems = heddle.console("heddle:problems").output();
-      assertEquals("There are no problems.", problems.strip());
+      assertEquals("", problems.strip());
 
       var file = folder.resolve("blue.json");
       Files.writeString(file, "[{\"kind\": \"LogicalSwitch\", \"name\": \"blue\"}]");

@@ -44,7 +44,7 @@ class SpeakerIT {
         assertFalse(sessions.contains("native library"), sessions);
       }
       var own = heddle.console("heddle:bgp", "--json").output();
-      assertTrue(own.contains("\"peer\": \"signed\""), own);
+      assertTrue(own.contains("\"peer\":\"signed\""), own);
       for (var routes :
           List.of(
               heddle.heddlectl("bgp", "announced"), heddle.console("heddle:bgp", "announced"))) {

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Message;
+import io.heddle.client.HeddleClient;
 import io.heddle.model.ManualPages;
 import io.heddle.model.Thorough;
 import io.heddle.model.net.Address;
@@ -16,7 +17,6 @@ import io.heddle.model.schema.Kind;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.store.Edit;
-import io.heddle.northbound.client.connection.HeddleClient;
 import io.heddle.northbound.resource.ResourceCommit;
 import io.heddle.northbound.rowfile.ResourceFile;
 import io.heddle.v1.Acl;

@@ -3,11 +3,11 @@ package io.heddle.it;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.grpc.StatusRuntimeException;
+import io.heddle.client.HeddleClient;
 import io.heddle.it.LabMember.Ports;
 import io.heddle.it.lab.Command;
 import io.heddle.model.FreePort;
 import io.heddle.model.state.SnapshotFile;
-import io.heddle.northbound.client.connection.HeddleClient;
 import io.heddle.northbound.recovery.StoreSeed;
 import io.heddle.v1.api.WatchEvent;
 import java.io.IOException;
@@ -147,7 +147,7 @@ class RecoveredClientsIT {
   private void watch() {
     while (!Thread.currentThread().isInterrupted()) {
       try (var client = new HeddleClient("127.0.0.1:" + ports.get(0).grpc())) {
-        client.watch(revision, List.of("LogicalSwitch")).forEachRemaining(this::take);
+        client.northbound().watch(revision, List.of("LogicalSwitch")).forEachRemaining(this::take);
       } catch (StatusRuntimeException away) {
         LockSupport.parkNanos(RETRY.toNanos());
       }

@@ -46,6 +46,7 @@ class ScheduledRestoreTest {
             ChassisDivider.Pace.DEFAULT,
             new Upkeep.Setup(List.of(plain), BackupSchedule.parse(interval, "", "7", data)),
             Optional.empty(),
+            Optional.empty(),
             Optional.empty());
     var scheduler = Scheduler.system();
     return new NorthboundParts(

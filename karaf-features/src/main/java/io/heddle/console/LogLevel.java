@@ -4,23 +4,28 @@ import java.util.Arrays;
 import java.util.Locale;
 import org.apache.karaf.log.core.Level;
 import org.apache.karaf.log.core.LogService;
+import org.apache.karaf.shell.api.action.Action;
 import org.apache.karaf.shell.api.action.Argument;
 import org.apache.karaf.shell.api.action.Command;
 import org.apache.karaf.shell.api.action.Completion;
+import org.apache.karaf.shell.api.action.lifecycle.Reference;
 import org.apache.karaf.shell.api.action.lifecycle.Service;
-import org.apache.karaf.shell.api.console.Session;
+import org.apache.karaf.shell.support.CommandException;
 import org.apache.karaf.shell.support.completers.StringsCompleter;
 
 /**
- * {@code heddle:log-level}. It also replaces {@code log:set} in each session, because the
- * container's own command reports an unknown level only with the name of a Java class.
+ * {@code heddle:log-level}, which unlike {@code heddle:log} needs no API. It also replaces {@code
+ * log:set} in each session, because the container's own command reports an unknown level only with
+ * the name of a Java class.
  */
 @Service
 @Command(
     scope = "heddle",
     name = "log-level",
     description = "Sets the log level until the next start")
-public final class LogLevel extends HeddleCommand {
+public final class LogLevel implements Action {
+  @Reference private LogService logs;
+
   @Argument(
       index = 0,
       name = "level",
@@ -36,8 +41,13 @@ public final class LogLevel extends HeddleCommand {
   private String logger = "ROOT";
 
   @Override
-  void run(Session session) {
-    set(service(LogService.class), logger, level);
+  public Object execute() throws CommandException {
+    try {
+      set(logs, logger, level);
+      return null;
+    } catch (IllegalArgumentException e) {
+      throw new CommandException(e.getMessage(), e.getMessage(), e);
+    }
   }
 
   /**

@@ -37,10 +37,11 @@ final class DataFolder implements AutoCloseable {
   private static final String KUBERNETES_BUNDLE = "io/heddle/northbound-kubernetes/";
 
   /**
-   * Files that name the container's bundles and packages. Those in the configuration of another
-   * version would not fit this one.
+   * Files that name the container's bundles, packages and commands. Those in the configuration of
+   * another version would not fit this one.
    */
-  private static final List<String> CONTAINER_FILES = List.of(BUNDLES, "config.properties");
+  private static final List<String> CONTAINER_FILES =
+      List.of(BUNDLES, "config.properties", "org.apache.karaf.command.acl.heddle.cfg");
 
   /**
    * Entries that an empty folder may contain. The root of a file system has the first, and the

@@ -1,11 +1,9 @@
 package io.heddle.console;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.google.gson.JsonObject;
-import io.heddle.northbound.view.RowJson;
+import io.heddle.northbound.client.console.ConsoleCommands;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -16,7 +14,6 @@ import java.util.Properties;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.apache.karaf.shell.api.action.Command;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
@@ -74,16 +71,9 @@ class ContainerTest {
   }
 
   @Test
-  void theHealthCheckUnderstandsTheConsole() {
+  void theHealthCheckIsACommandOfTheConsole() {
     var check = only("HEALTHCHECK");
-    var status = Status.class.getAnnotation(Command.class);
-    assertTrue(check.contains(" " + status.scope() + ":" + status.name() + " --json | "), check);
-    var answer = new JsonObject();
-    answer.addProperty("ready", true);
-    var expected = found("grep -q '(.*)'", check).first();
-    assertTrue(RowJson.pretty(answer).contains(expected), expected);
-    answer.addProperty("ready", false);
-    assertFalse(RowJson.pretty(answer).contains(expected), expected);
+    assertTrue(ConsoleCommands.names().contains(check.replaceFirst(".* ", "")), check);
   }
 
   @Test

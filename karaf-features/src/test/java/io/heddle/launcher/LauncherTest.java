@@ -139,6 +139,7 @@ class LauncherTest {
         "a.jar=30\nreference\\:file\\:io/heddle/northbound-kubernetes/1/k.jar=80\nz.jar=80";
     Files.writeString(etc.resolve("startup.properties"), bundles);
     Files.writeString(etc.resolve("config.properties"), "");
+    Files.writeString(etc.resolve("org.apache.karaf.command.acl.heddle.cfg"), "");
     try (var data = DataFolder.take(folder.resolve("data"))) {
       var copy = data.configuration(etc, etc, settings(Map.of())).resolve("startup.properties");
       assertEquals("a.jar=30\n\nz.jar=80", Files.readString(copy));
@@ -161,6 +162,7 @@ class LauncherTest {
     var shipped = Files.createDirectory(folder.resolve("shipped"));
     Files.writeString(shipped.resolve("startup.properties"), "newer.jar = 30");
     Files.writeString(shipped.resolve("config.properties"), "");
+    Files.writeString(shipped.resolve("org.apache.karaf.command.acl.heddle.cfg"), "");
     try (var data = DataFolder.take(folder.resolve("data"))) {
       var copy = data.configuration(link, shipped, settings);
       assertEquals("newer.jar = 30", Files.readString(copy.resolve("startup.properties")));

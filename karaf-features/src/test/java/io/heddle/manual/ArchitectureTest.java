@@ -26,12 +26,15 @@ import io.heddle.framework.flow.Family;
 import io.heddle.framework.plan.Layer;
 import io.heddle.model.Thorough;
 import io.heddle.model.cluster.FormatRaise;
+import io.heddle.model.migration.HostController;
 import io.heddle.model.net.Address;
 import io.heddle.model.replay.OldRefusals;
 import io.heddle.model.replay.OldRule;
 import io.heddle.model.schema.FormatVersion;
+import io.heddle.model.schema.ModelLimits;
 import io.heddle.northbound.migration.follower.OvnConnections;
 import io.heddle.northbound.migration.follower.OvnNetwork;
+import io.heddle.runtime.Timings;
 import java.io.File;
 import java.io.IOException;
 import java.lang.reflect.Field;
@@ -62,6 +65,7 @@ class ArchitectureTest {
 
   private static final String COMPONENT = "org.osgi.service.component.annotations.Component";
   private static final String HEDDLECTL = "io.heddle.northbound.client..";
+  private static final String CLIENT = "io.heddle.client";
   private static final String[] SOUTHBOUND = packages("southbound-openflow", "southbound-ovsdb");
   private static final String[] COMPILER = packages("flow-compiler");
   private static final String[] CONTAINER = packages("karaf-features");
@@ -131,22 +135,47 @@ class ArchitectureTest {
             .and(not(belongToAnyOf(OvnNetwork.class, OvnConnections.class)));
     noClasses()
         .that()
-        .resideInAnyPackage(
-            HEDDLECTL, "io.heddle.northbound.command..", "io.heddle.northbound.view..")
+        .resideInAnyPackage(HEDDLECTL, CLIENT, "io.heddle.northbound.view..")
         .should()
         .dependOnClassesThat(server)
         .check(CLASSES);
   }
 
-  /** No bundle contains it. */
+  /** Programs that depend on the client get no other module, and no library of the model. */
+  @Test
+  void theClientKnowsOnlyMessagesAndTls() {
+    noClasses()
+        .that()
+        .resideInAPackage(CLIENT)
+        .should()
+        .dependOnClassesThat(
+            resideInAPackage("io.heddle..")
+                .and(
+                    not(
+                        resideInAnyPackage(
+                            CLIENT,
+                            "io.heddle.v1..",
+                            "io.heddle.tls",
+                            "io.heddle.northbound.failure")))
+                .and(
+                    not(
+                        belongToAnyOf(
+                            Timings.class,
+                            ModelLimits.class,
+                            FormatVersion.class,
+                            HostController.class))))
+        .check(CLASSES);
+  }
+
+  /** No bundle contains it; the console loads it from its jar. */
   @Test
   void noServerKnowsHeddlectl() {
     noClasses()
         .that()
-        .resideOutsideOfPackage(HEDDLECTL)
+        .resideOutsideOfPackages(HEDDLECTL, CLIENT)
         .should()
         .dependOnClassesThat()
-        .resideInAPackage(HEDDLECTL)
+        .resideInAnyPackage(HEDDLECTL, CLIENT)
         .check(CLASSES);
   }
 
@@ -381,7 +410,8 @@ class ArchitectureTest {
             .that()
             .resideOutsideOfPackages(
                 "io.heddle.northbound.grpc..",
-                "io.heddle.northbound.client..",
+                HEDDLECTL,
+                CLIENT,
                 "io.heddle.northbound.ovsdb..",
                 "io.heddle.northbound.bgp",
                 "io.heddle.northbound.http",

@@ -32,8 +32,10 @@ class CommandsPageTest {
     commands(heddlectl.subList(1, heddlectl.size()));
 
     page.heading("Console");
-    page.paragraph("[heddle-console](#heddle-console) runs these on a controller's machine.");
-    commands(Commands.console());
+    page.paragraph(
+        """
+        The [console](console.md) has these commands as `heddle:COMMAND`, with the same options.
+        """);
 
     page.heading("Other programs");
     Commands.scripts()

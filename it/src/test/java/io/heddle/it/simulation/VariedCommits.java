@@ -11,7 +11,7 @@ import io.heddle.model.relation.Operation;
 import io.heddle.model.relation.OperationMessages;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.store.Edit;
-import io.heddle.northbound.command.BackupFile;
+import io.heddle.northbound.client.file.BackupFile;
 import io.heddle.runtime.Loop;
 import io.heddle.v1.Acl;
 import io.heddle.v1.AddressSet;

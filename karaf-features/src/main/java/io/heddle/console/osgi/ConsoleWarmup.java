@@ -24,7 +24,9 @@ import org.slf4j.LoggerFactory;
 public final class ConsoleWarmup {
   private static final Logger log = LoggerFactory.getLogger(ConsoleWarmup.class);
   private static final Duration BETWEEN_LOOKS = Duration.ofMillis(500);
-  private static final String COMMAND = "heddle:status";
+
+  /** One of Karaf's own, because Heddle's commands would occupy memory. */
+  private static final String COMMAND = "shell:echo";
 
   private final SessionFactory sessions;
   private final Readiness readiness;

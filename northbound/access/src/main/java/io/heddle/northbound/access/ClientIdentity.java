@@ -16,7 +16,7 @@ public record ClientIdentity(Proof proof, String name, Optional<Role> role) {
     return switch (proof) {
       case CERTIFICATE -> "certificate \"" + Endpoint.shorten(name) + "\"";
       case TOKEN -> "token \"" + Endpoint.shorten(name) + "\"";
-      case USER -> "the user \"" + Endpoint.shorten(name) + "\"";
+      case USER, CONSOLE -> "the user \"" + Endpoint.shorten(name) + "\"";
       default -> "a client without certificate or token";
     };
   }

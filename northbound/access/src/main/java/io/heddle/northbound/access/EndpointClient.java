@@ -36,6 +36,10 @@ public final class EndpointClient {
 
   /** The client's identity; empty if its token is not accepted. */
   public Optional<ClientIdentity> identity() {
+    if (credentials.from().orElse(null) instanceof ConsoleUser user) {
+      return Optional.of(
+          new ClientIdentity(Origin.Proof.CONSOLE, user.name(), Optional.of(Role.ADMIN)));
+    }
     if (credentials.token().isEmpty()
         && credentials.peer().flatMap(TlsPeer::enrolled).isPresent()) {
       return credentials.peer().map(endpoint.access()::enrolled);

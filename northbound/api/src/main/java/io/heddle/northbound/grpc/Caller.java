@@ -17,6 +17,7 @@ import io.heddle.northbound.grpc.json.JsonApi;
 import io.heddle.tls.TlsPeer;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiFunction;
 
 /** Authenticates and authorises callers. */
 final class Caller {
@@ -67,15 +68,21 @@ final class Caller {
   /** Authorises each call, attaches the caller's identity to it, and hides secrets from readers. */
   static final class Admission implements ServerInterceptor {
     private final Endpoint endpoint;
+    private final BiFunction<ServerCall<?, ?>, Metadata, Credentials> credentials;
 
     Admission(Endpoint endpoint) {
+      this(endpoint, Caller::credentials);
+    }
+
+    Admission(Endpoint endpoint, BiFunction<ServerCall<?, ?>, Metadata, Credentials> credentials) {
       this.endpoint = endpoint;
+      this.credentials = credentials;
     }
 
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
         ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
-      var endpointClient = endpoint.client(credentials(call, headers));
+      var endpointClient = endpoint.client(credentials.apply(call, headers));
       var method = call.getMethodDescriptor();
       var needed = MethodRoles.needed(method.getFullMethodName());
       if (needed.isPresent() && !endpointClient.hasRole(needed.get())) {

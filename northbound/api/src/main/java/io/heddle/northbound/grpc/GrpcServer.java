@@ -33,6 +33,7 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
@@ -68,7 +69,7 @@ public final class GrpcServer implements AutoCloseable {
   private final Watchers watchers;
   private final Waiters waiters;
   private final Server server;
-  private final Endpoint httpEndpoint;
+  private final String self;
   private final GrpcSettings settings;
   private final AtomicBoolean closed = new AtomicBoolean();
 
@@ -164,7 +165,7 @@ public final class GrpcServer implements AutoCloseable {
             new ActivityRequests(store, activity, observed, limits, refusals),
             watchers,
             waiters);
-    var self = cluster.map(Cluster::self).orElse("");
+    this.self = cluster.map(Cluster::self).orElse("");
     var builder = builder(settings, threads, new Endpoint("grpc", self, settings.access()));
     builder.addService(service).addService(new AuditService(store, limits, refusals));
     builder.addService(
@@ -186,7 +187,7 @@ public final class GrpcServer implements AutoCloseable {
                     limits)));
     settings.enrolment().ifPresent(own -> builder.addService(new EnrolmentService(own)));
     this.settings = settings;
-    this.httpEndpoint = new Endpoint("http", self, settings.access());
+
     this.server = listening(builder, settings.address());
     BackgroundTasks.repeat(
         timer, this::tellHealth, 0, READINESS_MILLISECONDS, TimeUnit.MILLISECONDS);
@@ -254,6 +255,7 @@ public final class GrpcServer implements AutoCloseable {
    */
   public HttpListener serveHttp(InetSocketAddress address, Optional<Tls> tls)
       throws CannotListenException {
+    var httpEndpoint = new Endpoint("http", self, settings.access());
     var admission = new Caller.Admission(httpEndpoint);
     HttpService api =
         new JsonApi(
@@ -276,6 +278,22 @@ public final class GrpcServer implements AutoCloseable {
     } catch (IOException e) {
       throw new CannotListenException("HTTP (http.port)", address, e);
     }
+  }
+
+  /** Also serves the API to the console, at a Unix socket. The caller runs the result to stop. */
+  public Runnable serveConsole(Path socket) throws IOException {
+    var endpoint = new Endpoint("console", self, settings.access());
+    return ConsoleServer.start(
+            socket,
+            endpoint,
+            builder ->
+                builder
+                    .bossEventLoopGroup(acceptor)
+                    .workerEventLoopGroup(connections)
+                    .executor(executor)
+                    .maxInboundMessageSize(settings.limits().messageBytes())
+                    .addServices(server.getServices()))
+        ::shutdownNow;
   }
 
   /** The bound port, also if the settings left the choice to the system. */

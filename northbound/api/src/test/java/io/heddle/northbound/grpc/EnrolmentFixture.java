@@ -34,7 +34,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A member with its own authority, a real store and the HTTP endpoint. */
+/** A member with its own authority, a real store and the API with TLS. */
 abstract class EnrolmentFixture {
   @TempDir Path top;
 
@@ -47,6 +47,7 @@ abstract class EnrolmentFixture {
   Tls tls;
   Enrolment enrolment;
   int port;
+  private int grpcPort;
 
   /** The rows before any part has started. */
   WeakReference<Snapshot> firstRows;
@@ -58,6 +59,7 @@ abstract class EnrolmentFixture {
     folder.createAuthority();
     folder.configure("heddle", new TreeMap<>(Map.of("heddle", "127.0.0.77:6646")), Instant.now());
     port = FreePort.next();
+    grpcPort = FreePort.next();
     start("store");
   }
 
@@ -78,11 +80,16 @@ abstract class EnrolmentFixture {
             folder,
             store,
             store.membership(),
-            new Enrolment.Ports(port, 1, 2),
+            new Enrolment.Ports(port, grpcPort, 2),
             () -> Instant.now().plus(ahead));
     parts.add(new AuthorityUpkeep(enrolment, log, tls, problems, Scheduler.system()));
     var settings =
-        GrpcSettings.DEFAULT.withPort(0).withAccess(access).withEnrolment(Optional.of(enrolment));
+        GrpcSettings.DEFAULT
+            .withHost("127.0.0.77")
+            .withPort(grpcPort)
+            .withTls(Optional.of(tls))
+            .withAccess(access)
+            .withEnrolment(Optional.of(enrolment));
     var history = parts.add(new CommitHistory(store, 10));
     var server =
         parts.add(

@@ -15,6 +15,7 @@ import io.heddle.model.wiring.Boards;
 import io.heddle.northbound.access.AccessControl;
 import io.heddle.northbound.access.AccessException;
 import io.heddle.northbound.access.CannotListenException;
+import io.heddle.northbound.access.ConsoleSocket;
 import io.heddle.northbound.authority.ClusterFolder;
 import io.heddle.northbound.division.ChassisDivider;
 import io.heddle.northbound.grpc.ApiLimits;
@@ -183,7 +184,8 @@ public final class Northbound {
             ChassisDivider.Pace.DEFAULT,
             new Upkeep.Setup(listeners(config, storeSettings), backups(config)),
             http(config, listenerTls),
-            folder(config));
+            folder(config),
+            Optional.of(ConsoleSocket.in(Path.of(config.data()))));
     this.parts =
         new NorthboundParts(boards, settings, boards.readiness()::lacking, Scheduler.system());
     var store = parts.store();

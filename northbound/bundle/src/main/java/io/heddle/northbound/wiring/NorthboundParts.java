@@ -33,6 +33,7 @@ import io.heddle.tls.Tls;
 import io.heddle.v1.MemberActivity;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.List;
 import java.util.Optional;
@@ -51,6 +52,7 @@ public final class NorthboundParts implements AutoCloseable {
    * @param certificate the one that this member reports as its own
    * @param http empty if the API is not served as HTTP
    * @param folder empty unless the cluster has an authority of its own
+   * @param console the socket for the console
    */
   public record Settings(
       StoreSettings store,
@@ -61,8 +63,9 @@ public final class NorthboundParts implements AutoCloseable {
       ChassisDivider.Pace pace,
       Upkeep.Setup upkeep,
       Optional<Http> http,
-      Optional<ClusterFolder> folder) {
-    /** Settings without backups, HTTP and an own authority. */
+      Optional<ClusterFolder> folder,
+      Optional<Path> console) {
+    /** Settings without backups, HTTP, a console and an own authority. */
     public Settings(
         StoreSettings store,
         GrpcSettings grpc,
@@ -78,6 +81,7 @@ public final class NorthboundParts implements AutoCloseable {
           certificate,
           pace,
           Upkeep.Setup.NONE,
+          Optional.empty(),
           Optional.empty(),
           Optional.empty());
     }
@@ -253,6 +257,7 @@ public final class NorthboundParts implements AutoCloseable {
                 history,
                 lacking,
                 settings.grpc().withEnrolment(enrolment)));
+    settings.console().ifPresent(socket -> serveConsole(api, socket, boards.problems()));
     if (settings.http().isPresent()) {
       servers.add(api.serveHttp(settings.http().get().address(), settings.http().get().tls()));
     }
@@ -260,6 +265,19 @@ public final class NorthboundParts implements AutoCloseable {
         OvsdbServer.of(OvnDatabase.NORTHBOUND, guarded, store.membership(), settings.northbound()));
     servers.add(
         OvsdbServer.of(OvnDatabase.SOUTHBOUND, guarded, store.membership(), settings.southbound()));
+  }
+
+  /** Networks work without the console, so this does not stop the start. */
+  private void serveConsole(GrpcServer api, Path socket, Problems problems) {
+    try {
+      servers.onClose(api.serveConsole(socket));
+    } catch (IOException e) {
+      var message =
+          "the console cannot use the socket %s (%s); keep the data on a file system with Unix sockets"
+              .formatted(socket, e.getMessage());
+      problems.replace(
+          "console", List.of(new Problem(Impact.DEGRADED, "Access", "console", message)));
+    }
   }
 
   private static MemberActivity withCertificate(MemberActivity own, Optional<Tls> certificate) {

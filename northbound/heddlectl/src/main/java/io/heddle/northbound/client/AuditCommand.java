@@ -5,7 +5,6 @@ import io.heddle.model.store.AuditQuery;
 import io.heddle.northbound.client.argument.Subcommand;
 import io.heddle.northbound.client.text.RowText;
 import io.heddle.northbound.view.AuditView;
-import io.heddle.northbound.view.Terminal;
 import io.heddle.v1.api.ListCommitsRequest;
 import java.time.Instant;
 import picocli.CommandLine.Command;
@@ -67,11 +66,11 @@ final class AuditCommand extends Subcommand {
       request.setUntil(moment("--until", until));
     }
     try (var client = connect()) {
-      var commits = client.commits(request.build()).getCommitsList();
+      var commits = client.audit().commits(request.build()).getCommitsList();
       if (json) {
         commits.forEach(commit -> out().println(RowText.json(commit)));
       } else {
-        out().print(new AuditView(commits).text(Terminal.HEDDLECTL));
+        out().print(new AuditView(commits).text());
       }
     }
     return 0;

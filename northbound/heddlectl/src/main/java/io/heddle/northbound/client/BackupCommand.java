@@ -24,7 +24,7 @@ final class BackupCommand extends Subcommand {
     try (var client = connect()) {
       options.write(
           JoinedCluster.folderFor(connector().server()),
-          () -> UnsafeByteOperations.unsafeWrap(client.backup(staleOk)),
+          () -> UnsafeByteOperations.unsafeWrap(client.cluster().backup(staleOk)),
           out());
     }
     return 0;

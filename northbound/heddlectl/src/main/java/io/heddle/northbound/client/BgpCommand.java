@@ -5,7 +5,6 @@ import io.heddle.northbound.client.argument.Subcommand;
 import io.heddle.northbound.client.text.RowText;
 import io.heddle.northbound.view.BgpView;
 import io.heddle.northbound.view.BgpView.Subject;
-import io.heddle.northbound.view.Terminal;
 import io.heddle.v1.BgpPaths;
 import io.heddle.v1.api.Activity;
 import io.heddle.v1.api.ListBgpPathsRequest;
@@ -48,10 +47,12 @@ final class BgpCommand extends Subcommand {
     var subject = subject();
     try (var client = connect()) {
       if (subject == Subject.PEERS) {
-        sessions(client.activity());
+        sessions(client.northbound().activity());
       } else {
         var request = ListBgpPathsRequest.newBuilder().setReceived(subject == Subject.LEARNED);
-        paths(client.bgpPaths(request.setNetwork(network).setLimit(limit).build()), subject);
+        paths(
+            client.northbound().bgpPaths(request.setNetwork(network).setLimit(limit).build()),
+            subject);
       }
     }
     return 0;
@@ -79,7 +80,7 @@ final class BgpCommand extends Subcommand {
         }
       }
     } else {
-      out().print(BgpView.sessions(activity.getMembersList(), Terminal.HEDDLECTL));
+      out().print(BgpView.sessions(activity.getMembersList()));
     }
     if (activity.getSilentMembersCount() > 0) {
       warn(
@@ -93,7 +94,7 @@ final class BgpCommand extends Subcommand {
       paths.getPathsList().forEach(path -> out().println(RowText.json(path)));
       warn(BgpView.rest(paths));
     } else {
-      out().print(BgpView.paths(paths, subject, Terminal.HEDDLECTL));
+      out().print(BgpView.paths(paths, subject));
     }
   }
 

@@ -5,7 +5,6 @@ import io.heddle.northbound.client.argument.Subcommand;
 import io.heddle.northbound.client.text.RowText;
 import io.heddle.northbound.failure.CommandFailure;
 import io.heddle.northbound.rowfile.UnusableFile;
-import io.heddle.northbound.view.Terminal;
 import io.heddle.northbound.view.TextTable;
 import io.heddle.v1.MemberActivity;
 import java.io.IOException;
@@ -82,8 +81,8 @@ final class CertificatesCommand extends Subcommand {
 
   private void show() {
     try (var client = connect()) {
-      var activity = client.activity();
-      var table = new TextTable(Terminal.HEDDLECTL, "MEMBER", "CERTIFICATE", "VALID UNTIL");
+      var activity = client.northbound().activity();
+      var table = new TextTable("MEMBER", "CERTIFICATE", "VALID UNTIL");
       for (var member : activity.getMembersList()) {
         if (json) {
           out().println(RowText.json(certificate(member)));

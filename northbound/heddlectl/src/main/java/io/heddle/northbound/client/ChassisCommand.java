@@ -8,7 +8,6 @@ import io.heddle.northbound.client.argument.Subcommand;
 import io.heddle.northbound.client.text.ListedRows;
 import io.heddle.northbound.client.text.RowText;
 import io.heddle.northbound.view.ChassisView;
-import io.heddle.northbound.view.Terminal;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.Encap;
 import io.heddle.v1.HostActivity;
@@ -35,14 +34,14 @@ final class ChassisCommand extends Subcommand {
   public Integer call() {
     try (var client = connect()) {
       var tunnels = ListedRows.of(client, List.of(Encap.class, SharedTunnel.class));
-      var activity = client.activity();
+      var activity = client.northbound().activity();
       var hosts = hosts(ListedRows.list(client, Chassis.class), tunnels, activity);
       if (json) {
         hosts.forEach(host -> out().println(json(host)));
       } else {
         long newest =
             activity.getMembersList().stream().mapToLong(m -> m.getRevision()).max().orElse(0);
-        out().print(new ChassisView(newest, hosts).text(Terminal.HEDDLECTL));
+        out().print(new ChassisView(newest, hosts).text());
         out().print(incomplete(activity.getSilentMembersList()));
       }
     }

@@ -4,7 +4,6 @@ import io.heddle.model.cluster.Cluster;
 import io.heddle.northbound.client.argument.Subcommand;
 import io.heddle.northbound.client.text.RowText;
 import io.heddle.northbound.view.ClusterView;
-import io.heddle.northbound.view.Terminal;
 import io.heddle.v1.api.GetMembersResponse;
 import io.heddle.v1.api.MemberStatus;
 import java.util.Optional;
@@ -30,10 +29,10 @@ final class ClusterCommand extends Subcommand {
   public Integer call() {
     try (var client = connect()) {
       if (!removed.isEmpty()) {
-        client.removeMember(removed);
+        client.cluster().removeMember(removed);
       }
-      var members = client.members();
-      out().print(json ? RowText.json(members) + "\n" : view(members).text(Terminal.HEDDLECTL));
+      var members = client.cluster().members();
+      out().print(json ? RowText.json(members) + "\n" : view(members).text());
     }
     return 0;
   }

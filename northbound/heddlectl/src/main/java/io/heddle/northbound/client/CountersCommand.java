@@ -1,14 +1,13 @@
 package io.heddle.northbound.client;
 
+import io.heddle.client.HeddleClient;
 import io.heddle.model.counter.RowCount;
 import io.heddle.northbound.client.argument.KindParameter;
 import io.heddle.northbound.client.argument.Subcommand;
-import io.heddle.northbound.client.connection.HeddleClient;
 import io.heddle.northbound.client.text.ListedRows;
 import io.heddle.northbound.client.text.RowText;
 import io.heddle.northbound.view.CountersView;
 import io.heddle.northbound.view.RowJson;
-import io.heddle.northbound.view.Terminal;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.PortGroup;
 import io.heddle.v1.api.CountedRow;
@@ -44,11 +43,11 @@ final class CountersCommand extends Subcommand {
   @Override
   public Integer call() {
     try (var client = connect()) {
-      var counted = client.counters(request());
+      var counted = client.northbound().counters(request());
       var view =
           new CountersView(
               counted.getRevision(), rules(client, counted), counted.getSilentChassisList());
-      out().print(json ? RowJson.pretty(view.json()) + "\n" : view.text(Terminal.HEDDLECTL));
+      out().print(json ? RowJson.pretty(view.json()) + "\n" : view.text());
     }
     return 0;
   }

@@ -1,10 +1,10 @@
 package io.heddle.northbound.client;
 
+import io.heddle.client.HeddleClient;
 import io.heddle.model.schema.Kind;
-import io.heddle.northbound.client.Heddlectl.FailedException;
 import io.heddle.northbound.client.argument.KindParameter;
 import io.heddle.northbound.client.argument.Subcommand;
-import io.heddle.northbound.client.connection.HeddleClient;
+import io.heddle.northbound.client.text.FailedException;
 import io.heddle.northbound.client.text.Warnings;
 import io.heddle.v1.Receipt;
 import java.util.List;
@@ -43,12 +43,12 @@ final class DeleteCommand extends Subcommand {
     try {
       return changes(client, false).delete(rows);
     } catch (FailedException e) {
-      boolean absent = e.lines.size() == 1 && e.lines.get(0).endsWith(ABSENT);
+      boolean absent = e.lines().size() == 1 && e.lines().get(0).endsWith(ABSENT);
       if (!absent || names.size() > 1) {
         throw e;
       }
       var similar = KindParameter.similar(client, kind, names.get(0));
-      throw new FailedException(e.exitCode, List.of(e.lines.get(0) + similar));
+      throw new FailedException(e.exitCode(), List.of(e.lines().get(0) + similar));
     }
   }
 }

@@ -3,7 +3,6 @@ package io.heddle.northbound.client;
 import io.heddle.northbound.client.argument.Subcommand;
 import io.heddle.northbound.client.text.RowText;
 import io.heddle.northbound.view.DifferenceView;
-import io.heddle.northbound.view.Terminal;
 import io.heddle.v1.api.DiffRequest;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -46,12 +45,8 @@ final class DiffCommand extends Subcommand {
       throw usageError(e.getMessage());
     }
     try (var client = connect()) {
-      var difference = client.diff(request.build());
-      out()
-          .print(
-              json
-                  ? RowText.json(difference) + "\n"
-                  : new DifferenceView(difference).text(Terminal.HEDDLECTL));
+      var difference = client.northbound().diff(request.build());
+      out().print(json ? RowText.json(difference) + "\n" : new DifferenceView(difference).text());
     }
     return 0;
   }

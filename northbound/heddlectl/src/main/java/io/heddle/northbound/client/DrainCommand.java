@@ -1,20 +1,10 @@
 package io.heddle.northbound.client;
 
-import io.heddle.model.schema.Row;
-import io.heddle.northbound.client.Heddlectl.FailedException;
 import io.heddle.northbound.client.argument.SecondsParameter;
 import io.heddle.northbound.client.argument.Subcommand;
-import io.heddle.northbound.client.connection.HeddleClient;
-import io.heddle.northbound.client.text.ErrorMessages;
-import io.heddle.northbound.client.text.ListedRows;
+import io.heddle.northbound.client.change.DrainCommands;
 import io.heddle.northbound.client.text.RowText;
-import io.heddle.northbound.command.DrainCommands;
-import io.heddle.northbound.failure.CommandFailure;
-import io.heddle.v1.Chassis;
-import io.heddle.v1.RowRef;
 import java.time.Duration;
-import java.util.List;
-import java.util.UUID;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -57,44 +47,14 @@ class DrainCommand extends Subcommand {
   @Override
   public Integer call() throws Exception {
     try (var client = connect()) {
-      var commands =
-          new DrainCommands(
-              new ApiController(connector(), client),
-              new ListedHosts(client),
-              this::print,
-              timeout);
+      var commands = new DrainCommands(changes(client, false), this::print, timeout);
       if (drains()) {
         commands.drain(name, force);
       } else {
         commands.undrain(name);
       }
-    } catch (DrainCommands.LateException late) {
-      throw new FailedException(ErrorMessages.TIMED_OUT, late.getMessage().lines().toList());
-    } catch (CommandFailure failure) {
-      throw failure.reason() == CommandFailure.Reason.NOT_FOUND
-          ? new FailedException(ErrorMessages.NOT_FOUND, failure.lines())
-          : failure;
     }
     return 0;
-  }
-
-  private record ListedHosts(HeddleClient client) implements DrainCommands.Hosts {
-    @Override
-    public List<Row> all() {
-      return ListedRows.list(client, Chassis.class);
-    }
-
-    @Override
-    public Chassis get(UUID uuid) {
-      var row = RowRef.newBuilder().setKind("Chassis").setUuid(uuid.toString());
-      return RowText.row(client.get(row.build())).as(Chassis.class);
-    }
-
-    @Override
-    public long sleep(Duration time) throws InterruptedException {
-      Thread.sleep(time);
-      return System.nanoTime();
-    }
   }
 
   private void print(String line) {

@@ -1,15 +1,15 @@
 package io.heddle.northbound.client;
 
 import com.google.gson.JsonArray;
+import io.heddle.client.HeddleClient;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.schema.Secrets;
 import io.heddle.northbound.client.argument.Subcommand;
-import io.heddle.northbound.client.connection.HeddleClient;
+import io.heddle.northbound.client.file.CommandFiles;
 import io.heddle.northbound.client.text.ListedRows;
 import io.heddle.northbound.client.text.MigrationText;
 import io.heddle.northbound.client.text.RowText;
-import io.heddle.northbound.command.CommandFiles;
 import io.heddle.northbound.failure.CommandFailure;
 import io.heddle.northbound.migration.follower.OvnNetwork;
 import io.heddle.northbound.rowfile.UnusableFile;

@@ -2,15 +2,14 @@ package io.heddle.northbound.client;
 
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
+import io.heddle.client.HeddleClient;
 import io.heddle.model.schema.Kind;
-import io.heddle.northbound.client.Heddlectl.FailedException;
 import io.heddle.northbound.client.argument.KindParameter;
 import io.heddle.northbound.client.argument.Subcommand;
-import io.heddle.northbound.client.connection.HeddleClient;
 import io.heddle.northbound.client.text.ErrorMessages;
+import io.heddle.northbound.client.text.FailedException;
 import io.heddle.northbound.client.text.RowText;
 import io.heddle.northbound.view.RowJson;
-import io.heddle.northbound.view.Terminal;
 import io.heddle.northbound.view.TextTable;
 import io.heddle.v1.api.RowMessage;
 import java.util.List;
@@ -51,7 +50,7 @@ final class GetCommand extends Subcommand {
         return 0;
       }
       var value = RowText.value(row);
-      var table = new TextTable(Terminal.HEDDLECTL, "", "");
+      var table = new TextTable("", "");
       table.add("uuid", row.getUuid());
       for (var column : kind.columns()) {
         var text = RowText.field(column, value, Map.of());
@@ -69,7 +68,7 @@ final class GetCommand extends Subcommand {
   private RowMessage row(HeddleClient client) {
     try {
       var row = KindParameter.row(kind, name);
-      return staleOk ? client.getStale(row) : client.get(row);
+      return staleOk ? client.northbound().getStale(row) : client.northbound().get(row);
     } catch (StatusRuntimeException e) {
       if (e.getStatus().getCode() != Code.NOT_FOUND) {
         throw e;

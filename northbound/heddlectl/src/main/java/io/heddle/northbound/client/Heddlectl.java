@@ -1,12 +1,12 @@
 package io.heddle.northbound.client;
 
 import io.grpc.StatusRuntimeException;
+import io.heddle.client.HeddleClient;
 import io.heddle.northbound.client.argument.ArgumentOrder;
 import io.heddle.northbound.client.argument.Connector;
 import io.heddle.northbound.client.argument.InvalidCommandLine;
 import io.heddle.northbound.client.argument.JoinedCluster;
 import io.heddle.northbound.client.argument.TlsOptions;
-import io.heddle.northbound.client.connection.HeddleClient;
 import io.heddle.northbound.client.connection.PageRelay;
 import io.heddle.northbound.client.doctor.DoctorCommand;
 import io.heddle.northbound.client.doctor.ReportCommand;
@@ -26,16 +26,16 @@ import io.heddle.northbound.client.everyday.RuleCommand;
 import io.heddle.northbound.client.everyday.ServiceCommand;
 import io.heddle.northbound.client.everyday.UplinkCommand;
 import io.heddle.northbound.client.text.ErrorMessages;
+import io.heddle.northbound.client.text.FailedException;
 import io.heddle.northbound.client.text.RowText;
-import io.heddle.northbound.command.ChangeCommands;
 import io.heddle.northbound.failure.CommandFailure;
 import io.heddle.northbound.rowfile.UnusableFile;
 import io.heddle.text.UnicodeText;
-import io.heddle.v1.api.PlanProgress;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -154,18 +154,6 @@ public final class Heddlectl implements Connector {
 
   Heddlectl() {}
 
-  /** A failed command, with its exit code and error messages. */
-  static final class FailedException extends RuntimeException {
-    final int exitCode;
-    final transient List<String> lines;
-
-    FailedException(int exitCode, List<String> lines) {
-      super(String.join("\n", lines));
-      this.exitCode = exitCode;
-      this.lines = lines;
-    }
-  }
-
   @Override
   public String server() {
     if (server == null) {
@@ -175,24 +163,20 @@ public final class Heddlectl implements Connector {
   }
 
   @Override
-  public ChangeCommands changes(HeddleClient client, CommandLine command, boolean json) {
-    return new ApiController(this, client).commands(command, json);
-  }
-
-  @Override
   public HeddleClient connect(CommandLine command, String servers) {
     try {
-      var client = tls.connect(servers, token(command), command);
-      client.onPlanProgress(progress -> print(List.of(text(progress)), command.getErr()));
-      return client;
+      return tls.connect(servers, token(command), command);
     } catch (IllegalArgumentException e) {
       var option = servers.isBlank() ? "--server" : "--server " + servers;
       throw new ParameterException(command, option + ": " + e.getMessage(), e);
     }
   }
 
-  private static String text(PlanProgress progress) {
-    return ChangeCommands.firstPlanProgress(100L * progress.getDone() / progress.getTotal());
+  // The command's script sets jdk.console, so that this also holds from Java 22 on.
+  @SuppressWarnings("SystemConsoleNull")
+  @Override
+  public boolean isTerminal() {
+    return System.console() != null;
   }
 
   @Override
@@ -227,16 +211,30 @@ public final class Heddlectl implements Connector {
 
   /** Runs one command line and returns its exit code. */
   public static int run(PrintWriter out, PrintWriter err, String... arguments) {
-    var heddlectl = new Heddlectl();
-    var line = new CommandLine(heddlectl);
+    var line = new CommandLine(new Heddlectl());
     commands(List.of(arguments)).forEach(line::addSubcommand);
+    var ordered = ArgumentOrder.commandFirst(List.of(arguments), COMMANDS.keySet());
+    return execute(line, ordered, out, err);
+  }
+
+  /** Returns the classes of all commands by their names, in the order of the help. */
+  public static Map<String, Class<?>> commands() {
+    return Collections.unmodifiableMap(COMMANDS);
+  }
+
+  /**
+   * Runs some of these commands, and returns the exit code.
+   *
+   * @param line a {@link Connector} with the commands as its subcommands
+   */
+  public static int execute(
+      CommandLine line, List<String> arguments, PrintWriter out, PrintWriter err) {
     var version = "heddlectl " + versionNumber();
     line.getCommandSpec().version(version);
     for (var command : line.getSubcommands().values()) {
       command.getCommandSpec().version(version);
       command.getSubcommands().values().forEach(step -> step.getCommandSpec().version(version));
     }
-    var ordered = ArgumentOrder.commandFirst(List.of(arguments), COMMANDS.keySet());
     int status =
         line.setOut(out)
             .setErr(err)
@@ -244,9 +242,8 @@ public final class Heddlectl implements Connector {
             // Otherwise, "@blue" would be replaced by the words in a file called "blue".
             .setExpandAtFiles(false)
             .setParameterExceptionHandler(new InvalidCommandLine(COMMANDS.keySet()))
-            .setExecutionExceptionHandler(
-                (e, command, parsed) -> failed(e, heddlectl.server(), err))
-            .execute(ordered.toArray(String[]::new));
+            .setExecutionExceptionHandler((e, command, parsed) -> failed(e, line))
+            .execute(arguments.toArray(String[]::new));
     // PrintWriters flush only after whole lines that println wrote.
     out.flush();
     err.flush();
@@ -270,23 +267,23 @@ public final class Heddlectl implements Connector {
     return version == null ? "unpackaged" : version.replace("-dev", "");
   }
 
-  private static int failed(Exception failure, String server, PrintWriter err) throws Exception {
+  private static int failed(Exception failure, CommandLine line) throws Exception {
     if (failure instanceof FailedException failed) {
-      print(failed.lines, err);
-      return failed.exitCode;
+      print(failed.lines(), line);
+      return failed.exitCode();
     }
     if (failure instanceof CommandFailure failed) {
-      print(failed.lines(), err);
+      print(failed.lines(), line);
       return failed.isRefused() ? ErrorMessages.REFUSED : ErrorMessages.USAGE;
     }
     if (failure instanceof StatusRuntimeException refused) {
-      print(ErrorMessages.lines(refused, List.of(), server), err);
+      print(ErrorMessages.lines(refused, List.of(), Connector.of(line).serverName()), line);
       return ErrorMessages.exitCode(refused);
     }
     throw failure;
   }
 
-  private static void print(List<String> lines, PrintWriter err) {
-    lines.forEach(line -> err.println("heddlectl: " + RowText.safe(line)));
+  private static void print(List<String> lines, CommandLine root) {
+    lines.forEach(line -> root.getErr().println(root.getCommandName() + ": " + RowText.safe(line)));
   }
 }

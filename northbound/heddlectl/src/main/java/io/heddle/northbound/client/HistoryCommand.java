@@ -3,7 +3,6 @@ package io.heddle.northbound.client;
 import io.heddle.northbound.client.argument.Subcommand;
 import io.heddle.northbound.client.text.RowText;
 import io.heddle.northbound.view.HistoryView;
-import io.heddle.northbound.view.Terminal;
 import io.heddle.v1.api.ListHistoryRequest;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
@@ -50,11 +49,11 @@ final class HistoryCommand extends Subcommand {
     }
     try (var client = connect()) {
       var request = ListHistoryRequest.newBuilder().setBefore(before).setLimit(limit).build();
-      var commits = client.history(request).getCommitsList();
+      var commits = client.northbound().history(request).getCommitsList();
       if (json) {
         commits.forEach(commit -> out().println(RowText.json(commit)));
       } else {
-        out().print(new HistoryView(commits).text(Terminal.HEDDLECTL));
+        out().print(new HistoryView(commits).text());
       }
     }
     return 0;

@@ -1,14 +1,13 @@
 package io.heddle.northbound.client;
 
 import com.google.gson.JsonArray;
+import io.heddle.client.HeddleClient;
 import io.heddle.model.schema.Kind;
 import io.heddle.northbound.client.argument.KindParameter;
 import io.heddle.northbound.client.argument.Subcommand;
-import io.heddle.northbound.client.connection.HeddleClient;
 import io.heddle.northbound.client.text.IdentityText;
 import io.heddle.northbound.client.text.RowText;
 import io.heddle.northbound.view.RowJson;
-import io.heddle.northbound.view.Terminal;
 import io.heddle.northbound.view.TextTable;
 import io.heddle.v1.Identity;
 import io.heddle.v1.api.Filter;
@@ -53,7 +52,7 @@ final class ListCommand extends Subcommand {
   public Integer call() {
     var filters = where.stream().map(this::filter).toList();
     try (var client = connect()) {
-      var rows = client.list(kind.name(), filters, staleOk);
+      var rows = client.northbound().list(kind.name(), filters, staleOk);
       if (json) {
         var array = new JsonArray();
         rows.forEach(row -> array.add(RowJson.of(RowText.row(row))));
@@ -88,7 +87,7 @@ final class ListCommand extends Subcommand {
     var heads = new ArrayList<String>();
     kind.columns().forEach(column -> heads.add(column.name().toUpperCase(java.util.Locale.ROOT)));
     heads.add("UUID");
-    var table = new TextTable(Terminal.HEDDLECTL, heads.toArray(String[]::new));
+    var table = new TextTable(heads.toArray(String[]::new));
     for (var row : rows) {
       var value = RowText.value(row);
       var cells = new ArrayList<String>();
@@ -105,7 +104,7 @@ final class ListCommand extends Subcommand {
     kind.columns().stream()
         .flatMap(column -> column.references().stream())
         .distinct()
-        .flatMap(to -> client.list(to, List.of(), staleOk).stream())
+        .flatMap(to -> client.northbound().list(to, List.of(), staleOk).stream())
         .forEach(row -> names.put(row.getUuid(), RowText.name(row)));
     return names;
   }

@@ -2,8 +2,8 @@ package io.heddle.northbound.client;
 
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
+import io.heddle.client.HeddleClient;
 import io.heddle.northbound.client.argument.Subcommand;
-import io.heddle.northbound.client.connection.HeddleClient;
 import io.heddle.northbound.client.text.RowText;
 import io.heddle.v1.api.ReadLogRequest;
 import io.heddle.v1.api.ReadLogResponse;
@@ -64,10 +64,10 @@ final class LogCommand extends Subcommand {
     }
     try (var client = connect()) {
       if (!level.isEmpty()) {
-        client.setLogLevel(logger, level);
+        client.cluster().setLogLevel(logger, level);
         return 0;
       }
-      var page = client.readLog(ReadLogRequest.newBuilder().setPageSize(most).build());
+      var page = client.cluster().readLog(ReadLogRequest.newBuilder().setPageSize(most).build());
       print(page.getLinesList());
       if (follow) {
         follow(client, page, most);
@@ -85,7 +85,7 @@ final class LogCommand extends Subcommand {
         LockSupport.parkNanos(BETWEEN_LOOKS.toNanos());
       }
       try {
-        var next = client.readLog(after(last));
+        var next = client.cluster().readLog(after(last));
         List<String> added = next.getLinesList();
         if (!next.getMember().equals(last.getMember())) {
           note("the lines below are from the log of " + next.getMember());

@@ -2,7 +2,7 @@ package io.heddle.northbound.client;
 
 import com.google.common.net.HostAndPort;
 import com.google.common.net.InetAddresses;
-import io.heddle.northbound.client.connection.HeddleClient;
+import io.heddle.client.HeddleClient;
 import io.heddle.northbound.client.text.RowText;
 import io.heddle.v1.Controller;
 import io.heddle.v1.api.GetMembersResponse;
@@ -34,11 +34,13 @@ final class ManagerTarget {
   static Optional<String> of(
       HeddleClient client, String servers, MigrationStatus status, String host) {
     var published =
-        client.list("Controller", List.of()).stream()
+        client.northbound().list("Controller", List.of()).stream()
             .map(row -> RowText.row(row).as(Controller.class))
             .filter(controller -> !controller.getOvsdb().isEmpty())
             .toList();
-    return published.isEmpty() ? guess(servers, status, host) : live(published, client.members());
+    return published.isEmpty()
+        ? guess(servers, status, host)
+        : live(published, client.cluster().members());
   }
 
   /**

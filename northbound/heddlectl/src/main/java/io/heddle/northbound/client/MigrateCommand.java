@@ -1,7 +1,7 @@
 package io.heddle.northbound.client;
 
+import io.heddle.client.MigrationClient;
 import io.heddle.northbound.client.argument.Subcommand;
-import io.heddle.northbound.client.connection.MigrationClient;
 import io.heddle.northbound.client.text.MigrationText;
 import io.heddle.northbound.client.text.RowText;
 import io.heddle.v1.api.MigrationStatus;

@@ -2,12 +2,12 @@ package io.heddle.northbound.client;
 
 import static io.heddle.northbound.failure.CommandFailure.refused;
 
+import io.heddle.client.HeddleClient;
 import io.heddle.model.migration.HostController;
 import io.heddle.model.net.Formats;
-import io.heddle.northbound.client.Heddlectl.FailedException;
 import io.heddle.northbound.client.argument.Subcommand;
-import io.heddle.northbound.client.connection.HeddleClient;
 import io.heddle.northbound.client.text.ErrorMessages;
+import io.heddle.northbound.client.text.FailedException;
 import io.heddle.northbound.client.text.RowText;
 import io.heddle.v1.Format;
 import io.heddle.v1.api.MigratingHost;

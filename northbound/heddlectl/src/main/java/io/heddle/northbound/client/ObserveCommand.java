@@ -4,6 +4,7 @@ import static io.heddle.v1.api.Stage.INSTALLED;
 
 import com.google.protobuf.Message;
 import com.google.protobuf.Timestamp;
+import io.heddle.client.HeddleClient;
 import io.heddle.model.observation.ObservationLimits;
 import io.heddle.model.observation.ObservationOptions;
 import io.heddle.model.schema.Row;
@@ -11,10 +12,8 @@ import io.heddle.model.schema.Schema;
 import io.heddle.model.store.Edit;
 import io.heddle.northbound.client.argument.KindParameter;
 import io.heddle.northbound.client.argument.Subcommand;
-import io.heddle.northbound.client.connection.HeddleClient;
 import io.heddle.northbound.client.text.RowText;
 import io.heddle.northbound.view.ConnectionsView;
-import io.heddle.northbound.view.Terminal;
 import io.heddle.v1.ConnectionQuery;
 import io.heddle.v1.ConnectionReport;
 import io.heddle.v1.LogicalSwitch;
@@ -97,15 +96,14 @@ final class ObserveCommand extends Subcommand {
     var query = query();
     try (var client = connect()) {
       if (start || stop) {
-        client.waitFor(client.commit(switching(client)).getRevision(), INSTALLED, INSTALLING);
-        out().println(ConnectionsView.sampling(client.connections(query)));
+        client
+            .northbound()
+            .waitFor(
+                client.northbound().commit(switching(client)).getRevision(), INSTALLED, INSTALLING);
+        out().println(ConnectionsView.sampling(client.northbound().connections(query)));
       } else if (once) {
-        var report = client.connections(query);
-        out()
-            .print(
-                json
-                    ? RowText.json(report) + "\n"
-                    : ConnectionsView.text(report, Terminal.HEDDLECTL));
+        var report = client.northbound().connections(query);
+        out().print(json ? RowText.json(report) + "\n" : ConnectionsView.text(report));
       } else {
         follow(client, query);
       }
@@ -140,11 +138,12 @@ final class ObserveCommand extends Subcommand {
   private Transaction switching(HeddleClient client) {
     if (!network.isEmpty()) {
       var kind = Schema.rows().kind(LogicalSwitch.class);
-      var row = RowText.row(client.get(KindParameter.row(kind, network)));
+      var row = RowText.row(client.northbound().get(KindParameter.row(kind, network)));
       var config = switched(row.as(LogicalSwitch.class).getOtherConfigMap());
       return update(row, LogicalSwitch.newBuilder().putAllOtherConfig(config), "other_config");
     }
-    var global = client.list("NbGlobal", List.of()).stream().findFirst().map(RowText::row);
+    var global =
+        client.northbound().list("NbGlobal", List.of()).stream().findFirst().map(RowText::row);
     var options = global.map(row -> row.as(NbGlobal.class).getOptionsMap()).orElse(Map.of());
     var value = NbGlobal.newBuilder().putAllOptions(switched(options));
     return global
@@ -168,15 +167,17 @@ final class ObserveCommand extends Subcommand {
   private void follow(HeddleClient client, ConnectionQuery query) throws InterruptedException {
     var notes = err();
     var most = query.toBuilder().setLimit(ObservationLimits.MOST_REPORT).build();
-    var report = client.connections(query);
+    var report = client.northbound().connections(query);
     print(report, Set.of());
     var printed = sums(report);
     // Sums beyond the limit are old, and must not appear as news.
-    var all = client.connections(most);
+    var all = client.northbound().connections(most);
     long newest = report.getConnectionsCount() == 0 ? 0 : last(report.getConnections(0));
     all.getConnectionsList().stream().filter(c -> last(c) < newest).forEach(printed::add);
     var note = "";
-    for (report = all; !out().checkError(); report = client.connections(recent(most, report))) {
+    for (report = all;
+        !out().checkError();
+        report = client.northbound().connections(recent(most, report))) {
       if (!note.equals(ConnectionsView.sampling(report))) {
         note = ConnectionsView.sampling(report);
         notes.println(RowText.safe(note));
@@ -213,11 +214,7 @@ final class ObserveCommand extends Subcommand {
     for (int i = report.getConnectionsCount() - 1; i >= 0; i--) {
       var connection = report.getConnections(i);
       if (!printed.contains(connection)) {
-        out()
-            .println(
-                json
-                    ? RowText.json(connection)
-                    : ConnectionsView.line(connection, Terminal.HEDDLECTL));
+        out().println(json ? RowText.json(connection) : ConnectionsView.line(connection));
       }
     }
   }

@@ -1,7 +1,7 @@
 package io.heddle.northbound.client;
 
-import io.heddle.northbound.client.Heddlectl.FailedException;
 import io.heddle.northbound.client.text.ErrorMessages;
+import io.heddle.northbound.client.text.FailedException;
 import io.heddle.northbound.failure.CommandFailure;
 import io.heddle.northbound.migration.follower.OvnConnections;
 import io.heddle.northbound.ovsdb.client.DatabaseAddress;

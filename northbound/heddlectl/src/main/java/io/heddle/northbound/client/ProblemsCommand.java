@@ -3,7 +3,6 @@ package io.heddle.northbound.client;
 import io.heddle.northbound.client.argument.Subcommand;
 import io.heddle.northbound.client.text.RowText;
 import io.heddle.northbound.view.ProblemsView;
-import io.heddle.northbound.view.Terminal;
 import io.heddle.v1.api.ProblemMessage;
 import java.util.Locale;
 import picocli.CommandLine.Command;
@@ -25,12 +24,12 @@ final class ProblemsCommand extends Subcommand {
   @Override
   public Integer call() {
     try (var client = connect()) {
-      var problems = client.problems();
+      var problems = client.northbound().problems();
       if (json) {
         problems.forEach(problem -> out().println(RowText.json(problem)));
       } else {
         var lines = problems.stream().map(ProblemsCommand::line).toList();
-        out().print(new ProblemsView(lines).text(Terminal.HEDDLECTL));
+        out().print(new ProblemsView(lines).text());
       }
     }
     return 0;

@@ -2,8 +2,8 @@ package io.heddle.northbound.client;
 
 import io.heddle.northbound.client.argument.PassphraseOption;
 import io.heddle.northbound.client.argument.Subcommand;
+import io.heddle.northbound.client.file.BackupFile;
 import io.heddle.northbound.client.text.ErrorMessages;
-import io.heddle.northbound.command.BackupFile;
 import java.nio.file.Path;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

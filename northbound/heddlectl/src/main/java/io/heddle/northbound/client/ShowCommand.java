@@ -6,7 +6,6 @@ import io.heddle.northbound.client.text.ListedRows;
 import io.heddle.northbound.client.text.RowText;
 import io.heddle.northbound.view.RowJson;
 import io.heddle.northbound.view.SwitchesView;
-import io.heddle.northbound.view.Terminal;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
@@ -31,7 +30,7 @@ final class ShowCommand extends Subcommand {
   @Override
   public Integer call() {
     try (var client = connect()) {
-      var status = client.status();
+      var status = client.northbound().status();
       var all = ListedRows.list(client, LogicalSwitch.class);
       var switches = SwitchesView.named(only, all);
       if (!only.isEmpty() && switches.isEmpty()) {
@@ -41,7 +40,7 @@ final class ShowCommand extends Subcommand {
       var rows =
           ListedRows.of(client, List.of(LogicalSwitchPort.class, Chassis.class, PortBinding.class));
       var view = new SwitchesView(status.getRevision(), status.getMtu(), switches, rows);
-      out().print(json ? RowJson.pretty(view.json()) + "\n" : view.text(Terminal.HEDDLECTL));
+      out().print(json ? RowJson.pretty(view.json()) + "\n" : view.text());
     }
     return 0;
   }

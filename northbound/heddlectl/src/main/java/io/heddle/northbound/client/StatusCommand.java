@@ -2,14 +2,13 @@ package io.heddle.northbound.client;
 
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
+import io.heddle.client.HeddleClient;
 import io.heddle.model.problem.WaitingHost;
 import io.heddle.northbound.client.argument.SecondsParameter;
 import io.heddle.northbound.client.argument.Subcommand;
-import io.heddle.northbound.client.connection.HeddleClient;
 import io.heddle.northbound.client.text.ErrorMessages;
 import io.heddle.northbound.client.text.RowText;
 import io.heddle.northbound.view.StatusText;
-import io.heddle.northbound.view.Terminal;
 import io.heddle.northbound.view.TextTable;
 import io.heddle.v1.api.ChassisStatus;
 import io.heddle.v1.api.SystemStatus;
@@ -49,7 +48,7 @@ final class StatusCommand extends Subcommand {
     long end = System.nanoTime() + patience.toNanos();
     while (true) {
       try {
-        var status = client.status();
+        var status = client.northbound().status();
         if (status.getReady() || System.nanoTime() - end >= 0) {
           return status;
         }
@@ -74,8 +73,7 @@ final class StatusCommand extends Subcommand {
       text.append("plan      ").append(RowText.safe(status.getPlan()));
       text.append(" of revision ").append(Long.toUnsignedString(status.getPlanned())).append('\n');
     }
-    text.append(
-        StatusText.members(status.getMembers(), status.getSilentMembersList(), Terminal.HEDDLECTL));
+    text.append(StatusText.members(status.getMembers(), status.getSilentMembersList()));
     if (!status.getVersion().isEmpty()) {
       text.append("version   ").append(RowText.safe(status.getVersion()));
       text.append(", up for ").append(StatusText.uptime(status.getUptimeSeconds())).append('\n');
@@ -85,13 +83,12 @@ final class StatusCommand extends Subcommand {
       text.append("; heddlectl problems lists them\n");
     }
     if (status.getChassisCount() > 0) {
-      var table =
-          new TextTable(Terminal.HEDDLECTL, "CHASSIS", "CONNECTED", "INSTALLED", "PLAN", "UUID");
+      var table = new TextTable("CHASSIS", "CONNECTED", "INSTALLED", "PLAN", "UUID");
       status.getChassisList().forEach(chassis -> add(table, chassis));
       text.append('\n').append(table.text());
     }
     if (status.getWaitingCount() > 0) {
-      var table = new TextTable(Terminal.HEDDLECTL, "WAITING", "ADDRESS", "TO ADMIT");
+      var table = new TextTable("WAITING", "ADDRESS", "TO ADMIT");
       for (var host : status.getWaitingList()) {
         var command = new WaitingHost(host.getName(), host.getAddress()).command();
         table.add(host.getName(), host.getAddress(), command);

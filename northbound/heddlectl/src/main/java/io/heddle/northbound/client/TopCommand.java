@@ -2,8 +2,8 @@ package io.heddle.northbound.client;
 
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
+import io.heddle.client.HeddleClient;
 import io.heddle.northbound.client.argument.Subcommand;
-import io.heddle.northbound.client.connection.HeddleClient;
 import io.heddle.northbound.client.text.ActivityText;
 import io.heddle.northbound.client.text.RowText;
 import io.heddle.v1.api.Activity;
@@ -59,8 +59,8 @@ final class TopCommand extends Subcommand {
       throw usageError("--lines must be at least 1");
     }
     try (var client = connect()) {
-      var first = client.activity();
-      if (json || once || !interactive()) {
+      var first = client.northbound().activity();
+      if (json || once || !connector().isTerminal()) {
         out()
             .print(
                 json
@@ -74,12 +74,6 @@ final class TopCommand extends Subcommand {
     return 0;
   }
 
-  // The command's script sets jdk.console, so that this also holds from Java 22 on.
-  @SuppressWarnings("SystemConsoleNull")
-  private static boolean interactive() {
-    return System.console() != null;
-  }
-
   /** Runs until the user ends the process. */
   private void refresh(HeddleClient client, Activity first) {
     var now = new Look(first, System.nanoTime());
@@ -87,7 +81,7 @@ final class TopCommand extends Subcommand {
     while (!Thread.currentThread().isInterrupted()) {
       LockSupport.parkNanos((long) (interval * Duration.ofSeconds(1).toNanos()));
       try {
-        var next = new Look(client.activity(), System.nanoTime());
+        var next = new Look(client.northbound().activity(), System.nanoTime());
         show(new ActivityText(next.activity(), Optional.of(next.since(now)), lines).text());
         now = next;
       } catch (StatusRuntimeException e) {

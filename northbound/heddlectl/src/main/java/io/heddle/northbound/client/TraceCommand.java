@@ -134,7 +134,7 @@ final class TraceCommand extends Subcommand {
             .setWatchSeconds(live ? seconds.orElse(SECONDS) : 0)
             .build();
     try (var client = connect()) {
-      var answer = client.trace(request);
+      var answer = client.northbound().trace(request);
       boolean onlyPicture = picture.equals("-");
       if (!picture.isEmpty()) {
         var drawn = TracePicture.of(answer);

@@ -22,7 +22,7 @@ final class VerifyCommand extends Subcommand {
   @Override
   public Integer call() {
     try (var client = connect()) {
-      var verification = client.verify();
+      var verification = client.northbound().verify();
       if (json) {
         out().println(AccessView.json(verification));
       } else {

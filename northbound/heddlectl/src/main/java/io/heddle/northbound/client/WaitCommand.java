@@ -1,9 +1,9 @@
 package io.heddle.northbound.client;
 
+import io.heddle.client.HeddleClient;
 import io.heddle.northbound.client.argument.SecondsParameter;
 import io.heddle.northbound.client.argument.StageParameter;
 import io.heddle.northbound.client.argument.Subcommand;
-import io.heddle.northbound.client.connection.HeddleClient;
 import io.heddle.v1.api.Stage;
 import java.time.Duration;
 import picocli.CommandLine.Command;
@@ -39,14 +39,14 @@ final class WaitCommand extends Subcommand {
   @Override
   public Integer call() {
     try (var client = connect()) {
-      client.waitFor(number(client), stage, timeout);
+      client.northbound().waitFor(number(client), stage, timeout);
     }
     return 0;
   }
 
   private long number(HeddleClient client) {
     if (revision.equals("latest")) {
-      return client.status().getRevision();
+      return client.northbound().status().getRevision();
     }
     try {
       return Long.parseUnsignedLong(revision);

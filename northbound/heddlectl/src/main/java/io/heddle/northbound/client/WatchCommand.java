@@ -51,7 +51,7 @@ final class WatchCommand extends Subcommand {
   public Integer call() {
     var names = kinds.stream().map(this::kind).toList();
     try (var client = connect()) {
-      var events = client.watch(from, names);
+      var events = client.northbound().watch(from, names);
       long known = from;
       for (long printed = 0; printed < revisions; ) {
         var event = events.next();

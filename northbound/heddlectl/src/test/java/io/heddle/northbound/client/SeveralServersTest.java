@@ -7,9 +7,9 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
+import io.heddle.client.HeddleClient;
 import io.heddle.model.FreePort;
 import io.heddle.model.store.Edit;
-import io.heddle.northbound.client.connection.HeddleClient;
 import io.heddle.northbound.client.text.RowText;
 import io.heddle.northbound.grpc.CommitHistory;
 import io.heddle.northbound.grpc.GrpcServer;
@@ -47,17 +47,17 @@ class SeveralServersTest {
         var client =
             new HeddleClient(
                 unusedAddress() + ", 127.0.0.1:" + served.server.port() + "," + unusedAddress())) {
-      client.commit(Edit.transaction(TestServer.aSwitch("s1")));
-      assertEquals("s1", RowText.name(client.get(S1)));
-      assertEquals(1, client.list("LogicalSwitch", List.of()).size());
-      assertEquals(2, client.status().getRevision());
+      client.northbound().commit(Edit.transaction(TestServer.aSwitch("s1")));
+      assertEquals("s1", RowText.name(client.northbound().get(S1)));
+      assertEquals(1, client.northbound().list("LogicalSwitch", List.of()).size());
+      assertEquals(2, client.northbound().status().getRevision());
     }
   }
 
   @Test
   void unreachableServersAreReported() throws Exception {
     try (var client = new HeddleClient(unusedAddress() + "," + unusedAddress())) {
-      assertThrows(StatusRuntimeException.class, () -> client.get(S1));
+      assertThrows(StatusRuntimeException.class, () -> client.northbound().get(S1));
     }
   }
 
@@ -82,10 +82,10 @@ class SeveralServersTest {
       answering.start();
       var other = "127.0.0.1:" + web.getLocalPort();
       try (var client = new HeddleClient(other + ",127.0.0.1:" + served.server.port())) {
-        assertEquals(1, client.status().getRevision());
+        assertEquals(1, client.northbound().status().getRevision());
       }
       try (var client = new HeddleClient(other)) {
-        var failure = assertThrows(StatusRuntimeException.class, () -> client.get(S1));
+        var failure = assertThrows(StatusRuntimeException.class, () -> client.northbound().get(S1));
         assertEquals(
             other + " does not speak gRPC; give the port of its API (grpc.port)",
             failure.getStatus().getDescription());
@@ -108,7 +108,7 @@ class SeveralServersTest {
         var client =
             new HeddleClient("127.0.0.1:" + first.port() + ",127.0.0.1:" + served.server.port())) {
       served.commit(TestServer.aSwitch("s1"));
-      var events = client.watch(0, List.of("LogicalSwitch"));
+      var events = client.northbound().watch(0, List.of("LogicalSwitch"));
       assertEquals("s1", nextName(events));
       first.close();
       served.commit(TestServer.aSwitch("s2"));
@@ -141,7 +141,8 @@ class SeveralServersTest {
               unusedAddress() + "," + answering + "," + unusedAddress(),
               unusedAddress() + "," + answering)) {
         try (var client = new HeddleClient(servers)) {
-          var failure = assertThrows(StatusRuntimeException.class, () -> client.get(S1));
+          var failure =
+              assertThrows(StatusRuntimeException.class, () -> client.northbound().get(S1));
           assertEquals("no majority", failure.getStatus().getDescription());
         }
       }

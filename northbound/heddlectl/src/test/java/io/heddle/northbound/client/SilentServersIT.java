@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.StatusRuntimeException;
-import io.heddle.northbound.client.connection.HeddleClient;
+import io.heddle.client.HeddleClient;
 import io.heddle.northbound.grpc.TestServer;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -29,7 +29,7 @@ class SilentServersIT {
         var hanging = new SilentProxy(served.server.port());
         var client = new HeddleClient(hanging.address() + ",127.0.0.1:" + served.server.port())) {
       served.commit(TestServer.aSwitch("s1"));
-      var events = client.watch(0, List.of("LogicalSwitch"));
+      var events = client.northbound().watch(0, List.of("LogicalSwitch"));
       assertEquals("s1", nextName(events));
       hanging.fallSilent();
       served.commit(TestServer.aSwitch("s2"));
@@ -39,7 +39,7 @@ class SilentServersIT {
         var hanging = new SilentProxy(served.server.port());
         var client = new HeddleClient(hanging.address() + ",127.0.0.1:" + served.server.port())) {
       hanging.fallSilent();
-      assertEquals(1, client.status().getRevision());
+      assertEquals(1, client.northbound().status().getRevision());
     }
   }
 
@@ -51,7 +51,9 @@ class SilentServersIT {
         var slow = new SilentProxy(served.server.port(), open);
         var silent = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
         var client = new HeddleClient(slow.address() + ",127.0.0.1:" + silent.getLocalPort())) {
-      var status = CompletableFuture.supplyAsync(client::status, job -> new Thread(job).start());
+      var status =
+          CompletableFuture.supplyAsync(
+              client.northbound()::status, job -> new Thread(job).start());
       try (var second = silent.accept()) {
         open.countDown();
         assertEquals(1, status.get().getRevision());
@@ -65,7 +67,7 @@ class SilentServersIT {
         var hanging = new SilentProxy(served.server.port());
         var client = new HeddleClient(hanging.address())) {
       served.commit(TestServer.aSwitch("s1"));
-      var events = client.watch(0, List.of("LogicalSwitch"));
+      var events = client.northbound().watch(0, List.of("LogicalSwitch"));
       assertEquals("s1", nextName(events));
       hanging.fallSilent();
       var failure = assertThrows(StatusRuntimeException.class, () -> nextName(events));
@@ -78,13 +80,14 @@ class SilentServersIT {
     try (var silent = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
       var address = "127.0.0.1:" + silent.getLocalPort();
       try (var client = new HeddleClient(address)) {
-        assertSilent(address, assertThrows(StatusRuntimeException.class, client::status));
+        assertSilent(
+            address, assertThrows(StatusRuntimeException.class, client.northbound()::status));
       }
       // A refused connection explains more than silence.
       var refusing = unusedAddress();
       for (var servers : List.of(address + "," + refusing, refusing + "," + address)) {
         try (var client = new HeddleClient(servers)) {
-          var events = client.watch(0, List.of("LogicalSwitch"));
+          var events = client.northbound().watch(0, List.of("LogicalSwitch"));
           var failure = assertThrows(StatusRuntimeException.class, events::next);
           assertTrue(failure.getCause().toString().contains("Connection refused"), "" + failure);
         }

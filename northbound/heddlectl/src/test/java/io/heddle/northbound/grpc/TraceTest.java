@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
+import io.heddle.client.HeddleClient;
 import io.heddle.model.analysis.Reachability;
 import io.heddle.model.analysis.Reachability.Step;
 import io.heddle.model.analysis.Reachability.StepKind;
@@ -14,7 +15,6 @@ import io.heddle.model.analysis.Reachability.Watch;
 import io.heddle.model.counter.LivePath;
 import io.heddle.model.problem.Impact;
 import io.heddle.model.problem.Problem;
-import io.heddle.northbound.client.connection.HeddleClient;
 import io.heddle.v1.api.TraceRequest;
 import io.heddle.v1.api.TraceStep;
 import java.util.List;
@@ -60,14 +60,16 @@ class TraceTest {
   void asksTheCompiler() throws Exception {
     try (var served = new TestServer();
         var client = new HeddleClient("127.0.0.1:" + served.server.port())) {
-      var early = assertThrows(StatusRuntimeException.class, () -> client.trace(HTTPS));
+      var early =
+          assertThrows(StatusRuntimeException.class, () -> client.northbound().trace(HTTPS));
       assertEquals(Code.FAILED_PRECONDITION, early.getStatus().getCode());
       served.reachability = Optional.of(TraceTest::echo);
-      var answer = client.trace(HTTPS);
+      var answer = client.northbound().trace(HTTPS);
       assertEquals("vm1 vm2 tcp 443", answer.getVerdict());
       assertEquals("", answer.getFlows(), "only if they are requested");
-      assertEquals("flows", client.trace(HTTPS.toBuilder().setFlows(true).build()).getFlows());
-      var sized = client.trace(HTTPS.toBuilder().setSize(1500).build());
+      assertEquals(
+          "flows", client.northbound().trace(HTTPS.toBuilder().setFlows(true).build()).getFlows());
+      var sized = client.northbound().trace(HTTPS.toBuilder().setSize(1500).build());
       assertEquals("vm1 vm2 tcp 443 size 1500", sized.getVerdict());
       assertEquals(List.of("hv1: router r1"), List.copyOf(answer.getStepsList()));
       assertEquals(TraceStep.Kind.ROUTER, answer.getPath(0).getKind());
@@ -76,7 +78,8 @@ class TraceTest {
           Optional.of(
               (words, watch) ->
                   CompletableFuture.failedFuture(new IllegalArgumentException("no such port")));
-      var refused = assertThrows(StatusRuntimeException.class, () -> client.trace(HTTPS));
+      var refused =
+          assertThrows(StatusRuntimeException.class, () -> client.northbound().trace(HTTPS));
       assertEquals(Code.INVALID_ARGUMENT, refused.getStatus().getCode());
       assertTrue(refused.getMessage().contains("no such port"), refused.getMessage());
     }
@@ -95,8 +98,8 @@ class TraceTest {
               new Problem(Impact.OUTAGE, "Chassis", "hv1", "no packet passes; check it")));
       assertEquals(
           "vm1 vm2 tcp 443; but hv1 has a problem: no packet passes; check it",
-          client.trace(HTTPS).getVerdict());
-      var live = client.trace(HTTPS.toBuilder().setLive(true).build());
+          client.northbound().trace(HTTPS).getVerdict());
+      var live = client.northbound().trace(HTTPS.toBuilder().setLive(true).build());
       assertEquals("vm1 vm2 tcp 443", live.getVerdict(), "the switches show what works");
     }
   }
@@ -107,15 +110,22 @@ class TraceTest {
         var client = new HeddleClient("127.0.0.1:" + served.server.port())) {
       served.reachability = Optional.of(TraceTest::echo);
       var request = HTTPS.toBuilder().setLive(true).setWatchSeconds(3);
-      var live = client.trace(request.build()).getLive();
+      var live = client.northbound().trace(request.build()).getLive();
       assertEquals("hv1 lacks a flow", live.getVerdict());
       assertEquals(2, live.getHosts(0).getFlowCount());
       assertEquals(1, live.getHosts(0).getFlowsCount(), "only missing ones");
       assertEquals("second", live.getHosts(0).getFlows(0).getFlow());
       assertEquals(
-          2, client.trace(request.setFlows(true).build()).getLive().getHosts(0).getFlowsCount());
+          2,
+          client
+              .northbound()
+              .trace(request.setFlows(true).build())
+              .getLive()
+              .getHosts(0)
+              .getFlowsCount());
       var tooLong = request.setWatchSeconds(61).build();
-      var refused = assertThrows(StatusRuntimeException.class, () -> client.trace(tooLong));
+      var refused =
+          assertThrows(StatusRuntimeException.class, () -> client.northbound().trace(tooLong));
       assertEquals(Code.INVALID_ARGUMENT, refused.getStatus().getCode());
     }
   }

@@ -6,10 +6,9 @@ import java.util.List;
 
 /** The command {@code audit}: commits and their callers. */
 public record AuditView(List<AuditRecord> commits) {
-  public String text(Terminal terminal) {
-    var table =
-        new TextTable(terminal, "REVISION", "TIME", "WHO", "ENDPOINT", "FROM", "MEMBER", "CHANGES");
+  public String text() {
+    var table = new TextTable("REVISION", "TIME", "WHO", "ENDPOINT", "FROM", "MEMBER", "CHANGES");
     commits.forEach(commit -> table.add(AuditQuery.words(commit)));
-    return table.textOr("The audit log has no such commits.");
+    return table.textUnlessEmpty();
   }
 }

@@ -34,10 +34,9 @@ public final class BgpView {
   private BgpView() {}
 
   /** One line for each session of each member. */
-  public static String sessions(List<MemberActivity> members, Terminal terminal) {
+  public static String sessions(List<MemberActivity> members) {
     var table =
         new TextTable(
-            terminal,
             "PEER",
             "ADDRESS",
             "AS",
@@ -67,18 +66,16 @@ public final class BgpView {
         }
       }
     }
-    return table.textOr("There is no BgpPeer.") + terminal.safe(errors.toString());
+    return table.textUnlessEmpty() + SafeText.lines(errors.toString());
   }
 
   /** One line for each next hop. */
-  public static String paths(BgpPaths paths, Subject subject, Terminal terminal) {
+  public static String paths(BgpPaths paths, Subject subject) {
     boolean own = subject == Subject.ANNOUNCED;
     var table =
         own
-            ? new TextTable(
-                terminal, "VRF", "NETWORK", "NEXT HOP", "MED", "COMMUNITIES", "SOURCE", "PEERS")
+            ? new TextTable("VRF", "NETWORK", "NEXT HOP", "MED", "COMMUNITIES", "SOURCE", "PEERS")
             : new TextTable(
-                terminal,
                 "VRF",
                 "NETWORK",
                 "NEXT HOP",
@@ -112,7 +109,7 @@ public final class BgpView {
       }
       table.add(cells);
     }
-    return table.textOr("There are no such routes.") + rest(paths);
+    return table.textUnlessEmpty() + rest(paths);
   }
 
   /** A line about the destinations that are not listed; empty if there are none. */

@@ -46,13 +46,9 @@ public record ChassisView(long revision, List<Host> hosts) {
         .toList();
   }
 
-  public String text(Terminal terminal) {
-    if (hosts.isEmpty() && terminal == Terminal.CONSOLE) {
-      return "No host has joined.\n";
-    }
+  public String text() {
     var table =
         new TextTable(
-            terminal,
             "CHASSIS",
             "HOST",
             "ENCAPS",
@@ -70,7 +66,7 @@ public record ChassisView(long revision, List<Host> hosts) {
         errors.append("Last error of " + host.row().name() + ": " + error + "\n");
       }
     }
-    return table.text() + terminal.safe(errors + "The newest revision is " + revision + ".\n");
+    return table.text() + SafeText.lines(errors + "The newest revision is " + revision + ".\n");
   }
 
   private static List<String> cells(Host host) {

@@ -13,10 +13,8 @@ import java.util.function.ToLongFunction;
  */
 public record ClusterView(
     String cluster, String self, long term, int version, List<Cluster.Member> members) {
-  public String text(Terminal terminal) {
-    var table =
-        new TextTable(
-            terminal, "MEMBER", "ADDRESS", "LIVE", "ROLE", "REVISION", "ENTRY", "VERSION");
+  public String text() {
+    var table = new TextTable("MEMBER", "ADDRESS", "LIVE", "ROLE", "REVISION", "ENTRY", "VERSION");
     for (var member : members) {
       table.add(
           member.name(),
@@ -28,7 +26,7 @@ public record ClusterView(
           number(member, Cluster.Reached::version));
     }
     return table.text()
-        + terminal.safe(
+        + SafeText.lines(
             "This is member %s of cluster %s in term %d, with format version %d.\n"
                 .formatted(self, cluster, term, version));
   }

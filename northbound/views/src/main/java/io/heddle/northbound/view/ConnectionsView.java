@@ -39,22 +39,21 @@ public final class ConnectionsView {
   }
 
   /** A table with the newest connection last, and the state of sampling. */
-  public static String text(ConnectionReport report, Terminal terminal) {
+  public static String text(ConnectionReport report) {
     var table =
-        new TextTable(
-            terminal, "LAST", "VERDICT", "SOURCE", "DESTINATION", "SERVICE", "PACKETS", "WHY");
+        new TextTable("LAST", "VERDICT", "SOURCE", "DESTINATION", "SERVICE", "PACKETS", "WHY");
     for (int i = report.getConnectionsCount() - 1; i >= 0; i--) {
       table.add(cells(report.getConnections(i)));
     }
     return (report.getConnectionsCount() == 0 ? "No connections.\n" : table.text())
         + (report.getTruncated() ? "Older connections are left out; use filters or --limit.\n" : "")
-        + terminal.oneLine(sampling(report))
+        + SafeText.oneLine(sampling(report))
         + "\n";
   }
 
   /** One connection in a line that needs no heading. */
-  public static String line(ObservedConnection connection, Terminal terminal) {
-    return terminal.oneLine(
+  public static String line(ObservedConnection connection) {
+    return SafeText.oneLine(
         "%s %-8s %s > %s %s packets=%s %s".formatted((Object[]) cells(connection)));
   }
 

@@ -62,10 +62,9 @@ public record CountersView(long revision, List<Rule> rules, List<String> silent)
     rules = rules.stream().sorted(ORDER).toList();
   }
 
-  public String text(Terminal terminal) {
+  public String text() {
     var table =
         new TextTable(
-            terminal,
             "OWNER",
             "DIRECTION",
             "TIER",
@@ -93,8 +92,7 @@ public record CountersView(long revision, List<Rule> rules, List<String> silent)
           acl.getMatch());
     }
     var incomplete = "Incomplete: no answer from " + String.join(", ", silent) + ".";
-    return table.textOr("There are no such rules.")
-        + (silent.isEmpty() ? "" : terminal.oneLine(incomplete) + "\n");
+    return table.textUnlessEmpty() + (silent.isEmpty() ? "" : SafeText.oneLine(incomplete) + "\n");
   }
 
   public JsonObject json() {

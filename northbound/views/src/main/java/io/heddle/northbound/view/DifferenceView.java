@@ -9,8 +9,8 @@ import java.util.stream.Collectors;
 
 /** The command {@code diff}, and the rows of a plan. */
 public record DifferenceView(Difference difference) {
-  public String text(Terminal terminal) {
-    return isEmpty() ? terminal.empty("The configuration is the same.") : join(lines(), terminal);
+  public String text() {
+    return isEmpty() ? "" : join(lines());
   }
 
   public boolean isEmpty() {
@@ -73,7 +73,7 @@ public record DifferenceView(Difference difference) {
   }
 
   /** A line break in a value must not be able to forge a line of a plan. */
-  static String join(List<String> lines, Terminal terminal) {
-    return lines.stream().map(line -> terminal.oneLine(line) + "\n").collect(Collectors.joining());
+  static String join(List<String> lines) {
+    return lines.stream().map(line -> SafeText.oneLine(line) + "\n").collect(Collectors.joining());
   }
 }

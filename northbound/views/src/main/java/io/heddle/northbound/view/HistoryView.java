@@ -11,8 +11,8 @@ import java.util.stream.Collectors;
 
 /** The command {@code history}: commits that changed the configuration. */
 public record HistoryView(List<HistoryEntry> commits) {
-  public String text(Terminal terminal) {
-    var table = new TextTable(terminal, "REVISION", "TIME", "WHO", "ENDPOINT", "ROWS", "NOTE");
+  public String text() {
+    var table = new TextTable("REVISION", "TIME", "WHO", "ENDPOINT", "ROWS", "NOTE");
     for (var commit : commits) {
       var origin = commit.getOrigin();
       table.add(
@@ -23,7 +23,7 @@ public record HistoryView(List<HistoryEntry> commits) {
           rows(commit),
           note(commit));
     }
-    return table.textOr("The history has no such commits.");
+    return table.textUnlessEmpty();
   }
 
   private static String rows(HistoryEntry commit) {
@@ -45,11 +45,10 @@ public record HistoryView(List<HistoryEntry> commits) {
   }
 
   /** The line that tells how to keep a commit; empty if it waits for no confirmation. */
-  static String reminder(Receipt receipt, Terminal terminal) {
+  static String reminder(Receipt receipt) {
     return receipt.hasConfirmBy()
-        ? "It is rolled back at %s unless you run: %s %d\n"
-            .formatted(
-                time(receipt.getConfirmBy()), terminal.command("confirm"), receipt.getRevision())
+        ? "It is rolled back at %s unless you run: heddlectl confirm %d\n"
+            .formatted(time(receipt.getConfirmBy()), receipt.getRevision())
         : "";
   }
 

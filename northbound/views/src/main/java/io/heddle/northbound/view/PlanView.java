@@ -34,7 +34,7 @@ public record PlanView(ChangePlan plan, boolean withRows) {
     return plan.getAccess().getGuardsList().stream().anyMatch(GuardResult::getRefuses);
   }
 
-  public String text(Terminal terminal) {
+  public String text() {
     var lines = new ArrayList<String>();
     if (changesRows()) {
       section("Resources", new DifferenceView(plan.getResources()).lines(), lines);
@@ -60,7 +60,7 @@ public record PlanView(ChangePlan plan, boolean withRows) {
         plan.getNotesList().stream().filter(note -> !note.startsWith("removes ")).toList(),
         lines);
     lines.add(summary());
-    return DifferenceView.join(lines, terminal);
+    return DifferenceView.join(lines);
   }
 
   private static void section(String heading, List<String> content, List<String> lines) {

@@ -6,9 +6,9 @@ import java.util.List;
 public record ProblemsView(List<Line> problems) {
   public record Line(String kind, String name, String message, String impact) {}
 
-  public String text(Terminal terminal) {
-    var table = new TextTable(terminal, "KIND", "NAME", "PROBLEM", "IMPACT");
+  public String text() {
+    var table = new TextTable("KIND", "NAME", "PROBLEM", "IMPACT");
     problems.forEach(line -> table.add(line.kind(), line.name(), line.message(), line.impact()));
-    return table.textOr("There are no problems.");
+    return table.textUnlessEmpty();
   }
 }

@@ -8,7 +8,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The lines that report a commit. */
-public record ReceiptView(Receipt receipt, Terminal terminal) {
+public record ReceiptView(Receipt receipt) {
   /**
    * Counts the resources, and names those that have changed. The notes name the new and the removed
    * ones.
@@ -30,9 +30,8 @@ public record ReceiptView(Receipt receipt, Terminal terminal) {
         difference.getRowsList().stream()
             .filter(one -> one.getType() == RowDifference.Type.CHANGED)
             .map(ReceiptView::changed);
-    return text(Character.toUpperCase(summary.charAt(0)) + summary.substring(1), ": " + summary)
-        + DifferenceView.join(
-            Stream.concat(changed, result.getNotesList().stream()).toList(), terminal);
+    return text(": " + summary)
+        + DifferenceView.join(Stream.concat(changed, result.getNotesList().stream()).toList());
   }
 
   private static String changed(RowDifference one) {
@@ -48,32 +47,27 @@ public record ReceiptView(Receipt receipt, Terminal terminal) {
   }
 
   public String written() {
-    return text("Wrote " + rows(receipt.getRowsCount()), ": " + rows(receipt.getRowsCount()));
+    return text(": " + rows(receipt.getRowsCount()));
   }
 
   public String rolledBack(long revision) {
-    return text(
-        "Rolled back revision " + revision,
-        ": rolled back revision " + revision + ", " + rows(receipt.getRowsCount()));
+    return text(": rolled back revision " + revision + ", " + rows(receipt.getRowsCount()));
   }
 
   public String confirmed(long revision) {
-    return text("Confirmed revision " + revision, ": confirmed revision " + revision);
+    return text(": confirmed revision " + revision);
   }
 
   public String deleted() {
-    return text("Deleted", "");
+    return text("");
   }
 
   public static String rows(int count) {
     return count + (count == 1 ? " row" : " rows");
   }
 
-  /** The console ends its sentence with the new revision, and heddlectl begins with it. */
-  private String text(String console, String heddlectl) {
-    var revision = "revision " + Long.toUnsignedString(receipt.getRevision());
-    var line =
-        terminal == Terminal.CONSOLE ? console + "; " + revision + "." : revision + heddlectl;
-    return line + "\n" + HistoryView.reminder(receipt, terminal);
+  private String text(String details) {
+    var line = "revision " + Long.toUnsignedString(receipt.getRevision()) + details;
+    return line + "\n" + HistoryView.reminder(receipt);
   }
 }

@@ -14,8 +14,8 @@ public final class StatusText {
   }
 
   /** The line about the members of a cluster; empty for a single controller. */
-  public static String members(int all, List<String> silent, Terminal terminal) {
-    var names = silent.isEmpty() ? "" : "; silent: " + terminal.oneLine(String.join(", ", silent));
+  public static String members(int all, List<String> silent) {
+    var names = silent.isEmpty() ? "" : "; silent: " + SafeText.oneLine(String.join(", ", silent));
     return all < 2
         ? ""
         : "members   %d of %d answer%s\n".formatted(all - silent.size(), all, names);

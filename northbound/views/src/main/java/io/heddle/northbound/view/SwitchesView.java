@@ -33,14 +33,13 @@ public record SwitchesView(long revision, int mtu, List<Row> switches, RowSource
     return "There is no logical switch " + name + similar + ".";
   }
 
-  public String text(Terminal terminal) {
+  public String text() {
     if (switches.isEmpty()) {
       return "There are no switches.\n";
     }
-    var host = terminal == Terminal.CONSOLE ? "CHASSIS" : "HOST";
+
     var table =
-        new TextTable(
-            terminal, "SWITCH", "KEY", "MTU", "PORT", "ADDRESSES", host, "INTERFACE", "UP");
+        new TextTable("SWITCH", "KEY", "MTU", "PORT", "ADDRESSES", "HOST", "INTERFACE", "UP");
     var size = mtu == 0 ? "" : Integer.toString(mtu);
     for (var row : switches) {
       var key = Integer.toString(row.as(LogicalSwitch.class).getTunnelKey());

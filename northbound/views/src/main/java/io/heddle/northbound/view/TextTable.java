@@ -9,11 +9,10 @@ import java.util.stream.IntStream;
 public final class TextTable {
   private static final int GAP = 2;
 
-  private final Terminal terminal;
   private final List<List<String>> lines = new ArrayList<>();
 
-  public TextTable(Terminal terminal, String... headings) {
-    this.terminal = terminal;
+  public TextTable(String... headings) {
+
     lines.add(List.of(headings));
   }
 
@@ -23,12 +22,11 @@ public final class TextTable {
   }
 
   void add(List<String> cells) {
-    lines.add(cells.stream().map(terminal::oneLine).toList());
+    lines.add(cells.stream().map(SafeText::oneLine).toList());
   }
 
-  /** The table, or what the terminal prints for an empty list. */
-  String textOr(String sentence) {
-    return lines.size() == 1 ? terminal.empty(sentence) : text();
+  String textUnlessEmpty() {
+    return lines.size() == 1 ? "" : text();
   }
 
   public String text() {
@@ -47,8 +45,7 @@ public final class TextTable {
   }
 
   private boolean isShown(int column) {
-    return terminal == Terminal.CONSOLE
-        || lines.stream().skip(1).anyMatch(line -> !line.get(column).isEmpty());
+    return lines.stream().skip(1).anyMatch(line -> !line.get(column).isEmpty());
   }
 
   private int width(int column) {

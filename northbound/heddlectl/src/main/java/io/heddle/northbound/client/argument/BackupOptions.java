@@ -2,8 +2,8 @@ package io.heddle.northbound.client.argument;
 
 import com.google.protobuf.ByteString;
 import io.heddle.northbound.authority.ClusterFolder;
-import io.heddle.northbound.command.BackupFile;
-import io.heddle.northbound.command.CommandFiles;
+import io.heddle.northbound.client.file.BackupFile;
+import io.heddle.northbound.client.file.CommandFiles;
 import io.heddle.northbound.failure.CommandFailure;
 import java.io.IOException;
 import java.io.PrintWriter;

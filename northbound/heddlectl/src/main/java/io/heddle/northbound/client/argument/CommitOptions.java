@@ -1,9 +1,9 @@
 package io.heddle.northbound.client.argument;
 
+import io.heddle.client.HeddleClient;
 import io.heddle.model.change.ConfirmationTime;
-import io.heddle.northbound.client.connection.HeddleClient;
+import io.heddle.northbound.client.change.ChangeCommands;
 import io.heddle.northbound.client.text.Warnings;
-import io.heddle.northbound.command.ChangeCommands;
 import io.heddle.v1.Receipt;
 import io.heddle.v1.api.Stage;
 import java.time.Duration;
@@ -84,7 +84,7 @@ public final class CommitOptions {
     var receipt = change.commit(commands(client, command), seconds);
     var took = Duration.ofNanos(System.nanoTime() - begun);
     try {
-      stage.ifPresent(s -> client.waitFor(receipt.getRevision(), s, timeout));
+      stage.ifPresent(s -> client.northbound().waitFor(receipt.getRevision(), s, timeout));
     } finally {
       Warnings.print(client, receipt, labels, took, command.getErr());
     }

@@ -1,13 +1,14 @@
 package io.heddle.northbound.client.argument;
 
-import io.heddle.northbound.client.connection.HeddleClient;
+import io.heddle.client.HeddleClient;
+import io.heddle.northbound.client.change.ChangeCommands;
 import io.heddle.northbound.client.connection.PageRelay;
-import io.heddle.northbound.command.ChangeCommands;
 import picocli.CommandLine;
 
 /**
- * Reaches the controller that the common options of {@code heddlectl} name. Commands in subpackages
- * use it, and end with a {@link io.heddle.northbound.failure.CommandFailure} if they fail.
+ * Reaches the controller: the one that the common options of {@code heddlectl} name, or the member
+ * of the console. Commands end with a {@link io.heddle.northbound.failure.CommandFailure} if they
+ * fail.
  */
 public interface Connector {
   /** Returns the connector of a command at any depth. */
@@ -17,6 +18,14 @@ public interface Connector {
 
   /** Returns the value of {@code --server}. */
   String server();
+
+  /** Returns the controller's name in messages. */
+  default String serverName() {
+    return server();
+  }
+
+  /** Whether the output goes to a terminal. */
+  boolean isTerminal();
 
   /** Returns a client with the user's credentials. The caller closes it. */
   default HeddleClient connect(CommandLine command) {
@@ -30,5 +39,8 @@ public interface Connector {
   PageRelay.Login login(CommandLine command);
 
   /** Returns the commands that commit or plan through this client, and print the result. */
-  ChangeCommands changes(HeddleClient client, CommandLine command, boolean json);
+  default ChangeCommands changes(HeddleClient client, CommandLine command, boolean json) {
+    return new ChangeCommands(
+        client, serverName(), text -> command.getOut().append(text).flush(), json);
+  }
 }

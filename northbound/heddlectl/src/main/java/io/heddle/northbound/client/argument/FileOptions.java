@@ -1,6 +1,6 @@
 package io.heddle.northbound.client.argument;
 
-import io.heddle.northbound.command.CommandFiles;
+import io.heddle.northbound.client.file.CommandFiles;
 import io.heddle.northbound.rowfile.FileChange;
 import io.heddle.northbound.rowfile.ResourceFile;
 import java.nio.file.Path;

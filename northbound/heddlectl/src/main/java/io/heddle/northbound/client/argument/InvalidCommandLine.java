@@ -36,7 +36,7 @@ public record InvalidCommandLine(Set<String> commands) implements IParameterExce
   public int handleParseException(ParameterException fault, String[] arguments) {
     var command = fault.getCommandLine();
     var err = command.getErr();
-    err.println("heddlectl: " + RowText.safe(message(fault)));
+    err.println(command.getCommandSpec().root().name() + ": " + RowText.safe(message(fault)));
     if (command.getParent() != null) {
       if (fault instanceof UnmatchedArgumentException unmatched
           && !unmatched.isUnknownOption()

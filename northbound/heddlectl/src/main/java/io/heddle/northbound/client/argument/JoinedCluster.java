@@ -1,9 +1,9 @@
 package io.heddle.northbound.client.argument;
 
+import io.heddle.client.ClientFolder;
 import io.heddle.northbound.authority.ClusterFolder;
 import io.heddle.tls.TlsFiles;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -17,8 +17,6 @@ import java.util.stream.Stream;
 public record JoinedCluster(List<String> members, TlsFiles tls) {
   /** The script heddlectl sets this property to the data folder. Without it, no files are read. */
   private static final String DATA = "heddle.data";
-
-  private static final String API = "grpc ";
 
   public static Optional<JoinedCluster> find() {
     var data = System.getProperty(DATA);
@@ -51,21 +49,10 @@ public record JoinedCluster(List<String> members, TlsFiles tls) {
   }
 
   private static Optional<JoinedCluster> ofClient() throws IOException {
-    var environment = System.getenv();
-    var configuration = environment.getOrDefault("XDG_CONFIG_HOME", "");
-    var folder =
-        configuration.isEmpty()
-            ? Path.of(environment.getOrDefault("HOME", "/root"), ".config", "heddle")
-            : Path.of(configuration, "heddle");
-    if (!Files.isReadable(folder.resolve("cluster"))) {
-      return Optional.empty();
-    }
-    var members =
-        Files.readAllLines(folder.resolve("cluster")).stream()
-            .filter(line -> line.startsWith(API))
-            .map(line -> line.substring(API.length()))
-            .toList();
-    return Optional.of(new JoinedCluster(members, new ClusterFolder(folder).tls()));
+    var folder = ClientFolder.ofUser();
+    return folder.exists()
+        ? Optional.of(new JoinedCluster(folder.members(), folder.tls()))
+        : Optional.empty();
   }
 
   public String servers() {

@@ -1,6 +1,6 @@
 package io.heddle.northbound.client.argument;
 
-import io.heddle.northbound.command.ChangeCommands;
+import io.heddle.northbound.client.change.ChangeCommands;
 import picocli.CommandLine.Option;
 
 /** The option of plans and commits that protects observed connections. */

@@ -1,10 +1,10 @@
 package io.heddle.northbound.client.argument;
 
 import io.grpc.StatusRuntimeException;
+import io.heddle.client.HeddleClient;
 import io.heddle.model.net.SimilarNames;
 import io.heddle.model.schema.Kind;
 import io.heddle.model.schema.Schema;
-import io.heddle.northbound.client.connection.HeddleClient;
 import io.heddle.northbound.client.text.RowText;
 import io.heddle.northbound.rowfile.KindNames;
 import io.heddle.v1.RowRef;
@@ -56,7 +56,8 @@ public final class KindParameter implements ITypeConverter<Kind>, Iterable<Strin
       return "";
     }
     try {
-      var names = client.list(kind.name(), List.of()).stream().map(RowText::name).toList();
+      var names =
+          client.northbound().list(kind.name(), List.of()).stream().map(RowText::name).toList();
       return SimilarNames.hint(name, names);
     } catch (StatusRuntimeException e) {
       return "";

@@ -1,6 +1,6 @@
 package io.heddle.northbound.client.argument;
 
-import io.heddle.northbound.command.CommandFiles;
+import io.heddle.northbound.client.file.CommandFiles;
 import io.heddle.northbound.failure.CommandFailure;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.heddle.northbound.client.argument;
 
-import io.heddle.northbound.client.connection.HeddleClient;
-import io.heddle.northbound.command.ChangeCommands;
+import io.heddle.client.HeddleClient;
+import io.heddle.northbound.client.change.ChangeCommands;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
@@ -34,7 +34,16 @@ public abstract class Subcommand implements Callable<Integer> {
 
   /** Returns a client with the user's credentials. The caller closes it. */
   protected final HeddleClient connect() {
-    return connector().connect(commandLine());
+    var client = connector().connect(commandLine());
+    var prefix = spec.root().name() + ": ";
+    client.onPlanProgress(
+        progress ->
+            err()
+                .println(
+                    prefix
+                        + ChangeCommands.firstPlanProgress(
+                            100L * progress.getDone() / progress.getTotal())));
+    return client;
   }
 
   /** See {@link Connector#changes}. */

@@ -1,6 +1,6 @@
 package io.heddle.northbound.client.argument;
 
-import io.heddle.northbound.client.connection.HeddleClient;
+import io.heddle.client.HeddleClient;
 import io.heddle.northbound.client.connection.PageRelay;
 import io.heddle.tls.Tls;
 import io.heddle.tls.TlsException;

@@ -1,6 +1,7 @@
 package io.heddle.northbound.client.connection;
 
 import com.google.protobuf.ByteString;
+import io.heddle.client.ServerAddresses;
 import io.heddle.northbound.http.HttpCall;
 import io.heddle.northbound.http.HttpListener;
 import io.heddle.northbound.http.HttpReply;

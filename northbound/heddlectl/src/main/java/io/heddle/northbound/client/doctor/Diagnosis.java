@@ -4,7 +4,7 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import io.heddle.northbound.client.text.RowText;
 import io.heddle.northbound.view.RowJson;
-import io.heddle.northbound.view.Terminal;
+import io.heddle.northbound.view.SafeText;
 import io.heddle.v1.api.MemberStatus;
 import io.heddle.v1.api.ProblemMessage;
 import java.util.Collection;
@@ -120,6 +120,6 @@ record Diagnosis(Map<Check, Result> results, List<String> unexamined) {
   }
 
   private static String line(String verdict, Object check, String text) {
-    return "%-4s  %-8s  %s\n".formatted(verdict, check, Terminal.HEDDLECTL.oneLine(text));
+    return "%-4s  %-8s  %s\n".formatted(verdict, check, SafeText.oneLine(text));
   }
 }

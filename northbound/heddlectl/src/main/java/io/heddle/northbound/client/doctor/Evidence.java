@@ -1,6 +1,6 @@
 package io.heddle.northbound.client.doctor;
 
-import io.heddle.northbound.client.connection.HeddleClient;
+import io.heddle.client.HeddleClient;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.DhcpOptions;
 import io.heddle.v1.HostActivity;
@@ -41,18 +41,18 @@ record Evidence(
     String ownVersion) {
 
   static Evidence collect(HeddleClient client, CommandSpec command) {
-    var status = client.status();
-    var cluster = client.members();
+    var status = client.northbound().status();
+    var cluster = client.cluster().members();
     var asked = Instant.now();
     long begun = System.nanoTime();
-    var activity = client.activity();
+    var activity = client.northbound().activity();
     var took = Duration.ofNanos(System.nanoTime() - begun);
     var version = command.root().version()[0].replaceFirst("^heddlectl ", "");
     return new Evidence(
         status,
         cluster,
         activity,
-        client.problems(),
+        client.northbound().problems(),
         Leases.read(client),
         SwitchRisks.read(client),
         asked,

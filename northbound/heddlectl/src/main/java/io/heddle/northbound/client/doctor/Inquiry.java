@@ -1,8 +1,8 @@
 package io.heddle.northbound.client.doctor;
 
 import io.grpc.StatusRuntimeException;
+import io.heddle.client.HeddleClient;
 import io.heddle.northbound.client.argument.Connector;
-import io.heddle.northbound.client.connection.HeddleClient;
 import io.heddle.runtime.BackgroundTasks;
 import java.util.LinkedHashMap;
 import java.util.Map;

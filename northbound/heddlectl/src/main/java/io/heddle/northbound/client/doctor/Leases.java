@@ -1,7 +1,7 @@
 package io.heddle.northbound.client.doctor;
 
 import io.grpc.StatusRuntimeException;
-import io.heddle.northbound.client.connection.HeddleClient;
+import io.heddle.client.HeddleClient;
 import io.heddle.northbound.client.text.RowText;
 import io.heddle.v1.DhcpOptions;
 import java.util.Comparator;
@@ -16,7 +16,7 @@ final class Leases {
   static Optional<List<DhcpOptions>> read(HeddleClient client) {
     try {
       return Optional.of(
-          client.listStale("DhcpOptions").stream()
+          client.northbound().listStale("DhcpOptions").stream()
               .map(row -> RowText.row(row).as(DhcpOptions.class))
               .toList());
     } catch (StatusRuntimeException unavailable) {

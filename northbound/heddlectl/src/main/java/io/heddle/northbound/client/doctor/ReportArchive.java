@@ -2,9 +2,9 @@ package io.heddle.northbound.client.doctor;
 
 import com.google.protobuf.Message;
 import io.grpc.StatusRuntimeException;
+import io.heddle.client.HeddleClient;
 import io.heddle.model.schema.Schema;
 import io.heddle.northbound.client.argument.Connector;
-import io.heddle.northbound.client.connection.HeddleClient;
 import io.heddle.northbound.client.text.ErrorMessages;
 import io.heddle.northbound.client.text.RowText;
 import io.heddle.northbound.rowfile.UnusableFile;
@@ -54,7 +54,7 @@ final class ReportArchive {
 
   void write(boolean withRows, List<Path> logs) throws IOException {
     try (var client = connector.connect(line)) {
-      var cluster = ask("all that the members know", connector.server(), client::members);
+      var cluster = ask("all that the members know", connector.server(), client.cluster()::members);
       if (cluster.isPresent()) {
         addRows(client, withRows);
         add("members.json", cluster::get);
@@ -83,7 +83,7 @@ final class ReportArchive {
           ask(
               "the rows from " + kind + " on",
               connector.server(),
-              () -> client.listStale(kind.name()));
+              () -> client.northbound().listStale(kind.name()));
       if (rows.isEmpty()) {
         break;
       }
@@ -100,14 +100,17 @@ final class ReportArchive {
   }
 
   private void addState(HeddleClient client) throws IOException {
-    add("status.json", client::status);
-    add("activity.json", client::activity);
+    add("status.json", client.northbound()::status);
+    add("activity.json", client.northbound()::activity);
     add(
         "problems.json",
-        () -> ListProblemsResponse.newBuilder().addAllProblems(client.problems()).build());
+        () ->
+            ListProblemsResponse.newBuilder()
+                .addAllProblems(client.northbound().problems())
+                .build());
     add(
         "audit.json",
-        () -> client.commits(ListCommitsRequest.newBuilder().setStaleOk(true).build()));
+        () -> client.audit().commits(ListCommitsRequest.newBuilder().setStaleOk(true).build()));
     var evidence = ask("doctor.txt", connector.server(), () -> Inquiry.of(client, line));
     if (evidence.isPresent()) {
       addText("doctor.txt", Diagnosis.of(evidence.get(), List.of()).text());
@@ -121,7 +124,7 @@ final class ReportArchive {
         Stream.of(connector.server().split(",")).filter(server -> !server.isBlank()).toList();
     for (var server : servers) {
       try (var client = connector.connect(line, server)) {
-        var log = ask("the log of " + server, server, () -> client.readLog(request));
+        var log = ask("the log of " + server, server, () -> client.cluster().readLog(request));
         if (log.isPresent() && read.add(log.get().getMember())) {
           var name = log.get().getMember().replaceAll("[^\\w.-]", "_");
           addText(

@@ -1,8 +1,8 @@
 package io.heddle.northbound.client.doctor;
 
 import io.heddle.northbound.client.argument.Subcommand;
+import io.heddle.northbound.client.file.CommandFiles;
 import io.heddle.northbound.client.text.RowText;
-import io.heddle.northbound.command.CommandFiles;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

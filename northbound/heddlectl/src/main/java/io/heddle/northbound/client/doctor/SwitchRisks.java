@@ -1,7 +1,7 @@
 package io.heddle.northbound.client.doctor;
 
 import io.grpc.StatusRuntimeException;
-import io.heddle.northbound.client.connection.HeddleClient;
+import io.heddle.client.HeddleClient;
 import io.heddle.northbound.client.text.RowText;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.HostActivity;
@@ -33,7 +33,7 @@ record SwitchRisks(Evidence evidence) {
   /** Empty if the member has no rows to show, which other checks report. */
   static List<Chassis> read(HeddleClient client) {
     try {
-      return client.listStale("Chassis").stream()
+      return client.northbound().listStale("Chassis").stream()
           .map(row -> RowText.row(row).as(Chassis.class))
           .toList();
     } catch (StatusRuntimeException unavailable) {

@@ -1,11 +1,11 @@
 package io.heddle.northbound.client.enrolment;
 
+import io.heddle.client.HeddleClient;
 import io.heddle.model.host.Admission;
 import io.heddle.model.net.Prefix;
 import io.heddle.model.schema.Row;
 import io.heddle.model.store.Edit;
 import io.heddle.northbound.client.argument.Subcommand;
-import io.heddle.northbound.client.connection.HeddleClient;
 import io.heddle.northbound.client.text.ListedRows;
 import io.heddle.northbound.client.text.RowText;
 import io.heddle.northbound.failure.CommandFailure;
@@ -54,7 +54,7 @@ public final class AdmitCommand extends Subcommand {
       throw new ParameterException(command.commandLine(), "--address needs exactly one host");
     }
     try (var client = connect()) {
-      var status = client.status();
+      var status = client.northbound().status();
       var hosts = ListedRows.list(client, Chassis.class);
       var operations = new ArrayList<Operation>();
       var labels = new ArrayList<String>();
@@ -67,7 +67,7 @@ public final class AdmitCommand extends Subcommand {
         out().println("no changes");
         return 0;
       }
-      long revision = client.commit(Edit.transaction(operations)).getRevision();
+      long revision = client.northbound().commit(Edit.transaction(operations)).getRevision();
       out()
           .println(
               RowText.safe(

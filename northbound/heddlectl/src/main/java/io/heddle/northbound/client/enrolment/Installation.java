@@ -1,11 +1,11 @@
 package io.heddle.northbound.client.enrolment;
 
 import io.grpc.StatusRuntimeException;
+import io.heddle.client.HeddleClient;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Snapshot;
 import io.heddle.northbound.authority.ClusterFolder;
 import io.heddle.northbound.client.argument.JoinedCluster;
-import io.heddle.northbound.client.connection.HeddleClient;
 import io.heddle.northbound.recovery.StoreSeed;
 import io.heddle.northbound.rowfile.UnusableFile;
 import io.heddle.tls.Tls;
@@ -120,7 +120,7 @@ record Installation(Path data, boolean service) {
     try (var client = new HeddleClient(HeddleClient.DEFAULT_SERVER)) {
       return Schema.rows().kinds().stream()
           .filter(kind -> !kind.observed() && kind.options().getMaxRows() != 1)
-          .anyMatch(kind -> !client.list(kind.name(), List.of()).isEmpty());
+          .anyMatch(kind -> !client.northbound().list(kind.name(), List.of()).isEmpty());
     } catch (StatusRuntimeException e) {
       return true;
     }
@@ -131,7 +131,7 @@ record Installation(Path data, boolean service) {
     var cluster = JoinedCluster.ofMember(folder());
     try (var client =
         new HeddleClient(cluster.servers(), new Tls(cluster.tls()), Optional.empty())) {
-      return !client.list("Identity", List.of()).isEmpty();
+      return !client.northbound().list("Identity", List.of()).isEmpty();
     } catch (StatusRuntimeException | TlsException e) {
       return false;
     }
@@ -144,10 +144,13 @@ record Installation(Path data, boolean service) {
     for (var server : cluster.members().subList(1, cluster.members().size())) {
       try (var client = new HeddleClient(server, new Tls(cluster.tls()), Optional.empty())) {
         var voters =
-            client.members().getMembersList().stream().filter(MemberStatus::getVotes).toList();
+            client.cluster().members().getMembersList().stream()
+                .filter(MemberStatus::getVotes)
+                .toList();
         long others =
             voters.stream().filter(one -> one.getLive() && !one.getName().equals(self)).count();
-        if (2 * others > voters.size() && !client.list("Identity", List.of()).isEmpty()) {
+        if (2 * others > voters.size()
+            && !client.northbound().list("Identity", List.of()).isEmpty()) {
           return true;
         }
       } catch (StatusRuntimeException | TlsException e) {

@@ -8,7 +8,7 @@ import io.heddle.model.store.StoreReader;
 import io.heddle.northbound.authority.ClusterFolder;
 import io.heddle.northbound.authority.RecoveredIdentities;
 import io.heddle.northbound.client.argument.PassphraseOption;
-import io.heddle.northbound.command.BackupFile;
+import io.heddle.northbound.client.file.BackupFile;
 import io.heddle.tls.Enrolled;
 import io.heddle.tls.Pem;
 import io.heddle.v1.Identity;

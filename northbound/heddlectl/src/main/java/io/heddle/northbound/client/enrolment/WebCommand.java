@@ -31,7 +31,7 @@ public final class WebCommand extends Subcommand {
   public Integer call() throws InterruptedException {
     // The API names a wrong certificate or a missing role more clearly than a browser would.
     try (var client = connect()) {
-      var unused = client.members();
+      var unused = client.cluster().members();
     }
     try (var relay =
         new PageRelay(connector().server(), webPort, connector().login(commandLine()), port)) {

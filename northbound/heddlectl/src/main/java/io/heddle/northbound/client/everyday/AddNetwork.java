@@ -1,6 +1,6 @@
 package io.heddle.northbound.client.everyday;
 
-import io.heddle.northbound.client.connection.ResourceClient;
+import io.heddle.client.ResourceClient;
 import io.heddle.northbound.resource.value.IpVersion;
 import io.heddle.v1.ResourceChange;
 import java.util.HashSet;

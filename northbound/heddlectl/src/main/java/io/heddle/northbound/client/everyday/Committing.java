@@ -1,9 +1,9 @@
 package io.heddle.northbound.client.everyday;
 
+import io.heddle.client.ResourceClient;
 import io.heddle.northbound.client.argument.CommitOptions;
 import io.heddle.northbound.client.argument.FileOptions;
 import io.heddle.northbound.client.argument.Subcommand;
-import io.heddle.northbound.client.connection.ResourceClient;
 import io.heddle.northbound.client.text.ErrorMessages;
 import io.heddle.northbound.rowfile.FileChange;
 import java.util.Optional;

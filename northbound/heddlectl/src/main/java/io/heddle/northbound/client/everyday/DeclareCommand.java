@@ -1,7 +1,7 @@
 package io.heddle.northbound.client.everyday;
 
+import io.heddle.client.ResourceClient;
 import io.heddle.northbound.client.argument.FileOptions;
-import io.heddle.northbound.client.connection.ResourceClient;
 import io.heddle.northbound.rowfile.FileChange;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -1,7 +1,7 @@
 package io.heddle.northbound.client.everyday;
 
+import io.heddle.client.ResourceClient;
 import io.heddle.model.net.AddressText;
-import io.heddle.northbound.client.connection.ResourceClient;
 import io.heddle.v1.GroupResource;
 import io.heddle.v1.Resource;
 import io.heddle.v1.ResourceChange;

@@ -1,6 +1,6 @@
 package io.heddle.northbound.client.everyday;
 
-import io.heddle.northbound.client.connection.ResourceClient;
+import io.heddle.client.ResourceClient;
 import io.heddle.v1.GuardResource;
 import io.heddle.v1.Resource;
 import io.heddle.v1.ResourceChange;

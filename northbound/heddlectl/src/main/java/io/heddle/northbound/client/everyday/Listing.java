@@ -3,7 +3,6 @@ package io.heddle.northbound.client.everyday;
 import com.google.common.collect.ObjectArrays;
 import com.google.gson.JsonObject;
 import io.heddle.northbound.client.argument.Subcommand;
-import io.heddle.northbound.view.Terminal;
 import io.heddle.northbound.view.TextTable;
 import io.heddle.v1.Resource;
 import java.util.Collection;
@@ -43,7 +42,7 @@ abstract class Listing extends Subcommand {
       if (json) {
         lines.forEach(cells -> out().println(object(cells)));
       } else if (!lines.isEmpty()) {
-        var table = new TextTable(Terminal.HEDDLECTL, headings);
+        var table = new TextTable(headings);
         lines.forEach(cells -> table.add(cells.toArray(String[]::new)));
         out().print(table.text());
       }

@@ -1,7 +1,7 @@
 package io.heddle.northbound.client.everyday;
 
+import io.heddle.client.ResourceClient;
 import io.heddle.northbound.client.argument.Subcommand;
-import io.heddle.northbound.client.connection.ResourceClient;
 import io.heddle.northbound.failure.CommandFailure;
 import io.heddle.v1.PortResource;
 import io.heddle.v1.Resource;

@@ -1,10 +1,10 @@
 package io.heddle.northbound.client.everyday;
 
+import io.heddle.client.ResourceClient;
 import io.heddle.northbound.client.argument.Subcommand;
-import io.heddle.northbound.client.connection.ResourceClient;
 import io.heddle.northbound.resource.rule.Rule;
 import io.heddle.northbound.resource.stored.Mark;
-import io.heddle.northbound.view.Terminal;
+import io.heddle.northbound.view.SafeText;
 import io.heddle.v1.Acl;
 import io.heddle.v1.FloatingResource;
 import io.heddle.v1.GroupResource;
@@ -231,7 +231,7 @@ final class ShowPort extends Subcommand {
   private void print(String heading, Stream<String> values) {
     var first = heading;
     for (var value : values.filter(own -> !own.isEmpty()).toList()) {
-      out().printf("%-14s %s%n", first, Terminal.HEDDLECTL.oneLine(value));
+      out().printf("%-14s %s%n", first, SafeText.oneLine(value));
       first = "";
     }
   }

@@ -1,7 +1,6 @@
 package io.heddle.northbound.client.text;
 
 import io.heddle.model.activity.ActivityLimits;
-import io.heddle.northbound.view.Terminal;
 import io.heddle.northbound.view.TextTable;
 import io.heddle.v1.HostActivity;
 import io.heddle.v1.MemberActivity;
@@ -70,8 +69,7 @@ public record ActivityText(Activity activity, Optional<Before> before, int most)
   }
 
   private String members() {
-    var table =
-        new TextTable(Terminal.HEDDLECTL, "MEMBER", "REVISION", "COMPILED", "COMPILING TAKES");
+    var table = new TextTable("MEMBER", "REVISION", "COMPILED", "COMPILING TAKES");
     for (var member : activity.getMembersList()) {
       table.add(
           member.getMember(),
@@ -113,15 +111,7 @@ public record ActivityText(Activity activity, Optional<Before> before, int most)
     }
     var table =
         new TextTable(
-            Terminal.HEDDLECTL,
-            "HOST",
-            "MEMBER",
-            "BEHIND",
-            "FLOWS",
-            "PACKETS",
-            "PER SECOND",
-            "DROPPED",
-            "LAST ERROR");
+            "HOST", "MEMBER", "BEHIND", "FLOWS", "PACKETS", "PER SECOND", "DROPPED", "LAST ERROR");
     senders.stream()
         .limit(most)
         .forEach(
@@ -177,9 +167,7 @@ public record ActivityText(Activity activity, Optional<Before> before, int most)
     if (senders.isEmpty()) {
       return "";
     }
-    var table =
-        new TextTable(
-            Terminal.HEDDLECTL, "PORT", "HOST", "REASON", "PACKETS", "PER SECOND", "DROPPED");
+    var table = new TextTable("PORT", "HOST", "REASON", "PACKETS", "PER SECOND", "DROPPED");
     senders.stream()
         .limit(most)
         .forEach(

@@ -7,7 +7,7 @@ import com.google.rpc.BadRequest.FieldViolation;
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
-import io.heddle.northbound.client.connection.UnusableServer;
+import io.heddle.client.UnusableServer;
 import io.heddle.northbound.view.AccessView;
 import io.heddle.northbound.view.PlanView;
 import io.heddle.tls.TlsFailure;

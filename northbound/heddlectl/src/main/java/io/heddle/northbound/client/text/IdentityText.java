@@ -1,6 +1,5 @@
 package io.heddle.northbound.client.text;
 
-import io.heddle.northbound.view.Terminal;
 import io.heddle.northbound.view.TextTable;
 import io.heddle.v1.Identity;
 import java.time.Instant;
@@ -12,14 +11,7 @@ public final class IdentityText {
 
   public static String table(List<Identity> rows, Instant now) {
     var table =
-        new TextTable(
-            Terminal.HEDDLECTL,
-            "NAME",
-            "TYPE",
-            "ROLE",
-            "STATE",
-            "CERTIFICATE UNTIL",
-            "INVITATION UNTIL");
+        new TextTable("NAME", "TYPE", "ROLE", "STATE", "CERTIFICATE UNTIL", "INVITATION UNTIL");
     for (var row : rows) {
       boolean invited = !row.getToken().isEmpty() && now.getEpochSecond() < row.getTokenExpires();
       table.add(

@@ -1,10 +1,10 @@
 package io.heddle.northbound.client.text;
 
 import com.google.protobuf.Message;
+import io.heddle.client.HeddleClient;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.RowSource;
 import io.heddle.model.schema.Schema;
-import io.heddle.northbound.client.connection.HeddleClient;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -31,7 +31,9 @@ public final class ListedRows implements RowSource {
 
   /** Reads all rows of a kind, in the server's order. */
   public static List<Row> list(HeddleClient client, Class<? extends Message> kind) {
-    return client.list(kind.getSimpleName(), List.of()).stream().map(RowText::row).toList();
+    return client.northbound().list(kind.getSimpleName(), List.of()).stream()
+        .map(RowText::row)
+        .toList();
   }
 
   @Override

@@ -1,6 +1,5 @@
 package io.heddle.northbound.client.text;
 
-import io.heddle.northbound.view.Terminal;
 import io.heddle.northbound.view.TextTable;
 import io.heddle.v1.api.MigrationReport;
 import io.heddle.v1.api.MigrationStatus;
@@ -26,8 +25,7 @@ public final class MigrationText {
     if (!status.getFault().isEmpty()) {
       line(text, "Fault:       " + status.getFault());
     }
-    var table =
-        new TextTable(Terminal.HEDDLECTL, "HOST", "CONTROLLER", "PORTS", "ADDRESS", "HOSTNAME");
+    var table = new TextTable("HOST", "CONTROLLER", "PORTS", "ADDRESS", "HOSTNAME");
     for (var host : status.getHostsList()) {
       table.add(
           host.getName(),

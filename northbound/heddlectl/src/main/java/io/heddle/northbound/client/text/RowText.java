@@ -10,7 +10,7 @@ import io.heddle.model.schema.Kind;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.Schema;
 import io.heddle.northbound.rowfile.KindNames;
-import io.heddle.northbound.view.Terminal;
+import io.heddle.northbound.view.SafeText;
 import io.heddle.v1.api.RowMessage;
 import java.util.List;
 import java.util.Map;
@@ -108,6 +108,6 @@ public final class RowText {
 
   /** Replaces control characters, so that names cannot send escape sequences to the terminal. */
   public static String safe(String text) {
-    return Terminal.HEDDLECTL.safe(text);
+    return SafeText.lines(text);
   }
 }

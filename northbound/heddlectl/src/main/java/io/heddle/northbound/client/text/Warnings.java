@@ -2,7 +2,7 @@ package io.heddle.northbound.client.text;
 
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
-import io.heddle.northbound.client.connection.HeddleClient;
+import io.heddle.client.HeddleClient;
 import io.heddle.v1.Receipt;
 import io.heddle.v1.api.ProblemMessage;
 import io.heddle.v1.api.Stage;
@@ -37,7 +37,7 @@ public final class Warnings {
       for (int i = 0; i < Math.min(labels.size(), receipt.getRowsCount()); i++) {
         places.put(receipt.getRows(i).getUuid(), labels.get(i));
       }
-      for (var problem : client.problems(receipt.getRowsList())) {
+      for (var problem : client.northbound().problems(receipt.getRowsList())) {
         var line = subject(problem, places) + ": " + problem.getMessage();
         err.println("warning: " + RowText.safe(line));
       }
@@ -56,7 +56,7 @@ public final class Warnings {
 
   private static void awaitCompiled(HeddleClient client, long revision, Duration patience) {
     try {
-      client.waitFor(revision, Stage.COMPILED, patience);
+      client.northbound().waitFor(revision, Stage.COMPILED, patience);
     } catch (StatusRuntimeException e) {
       if (e.getStatus().getCode() != Code.DEADLINE_EXCEEDED) {
         throw e;

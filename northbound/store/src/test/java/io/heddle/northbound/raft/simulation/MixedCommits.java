@@ -15,8 +15,8 @@ import io.heddle.model.relation.OperationMessages;
 import io.heddle.model.state.Difference;
 import io.heddle.model.state.Outcome;
 import io.heddle.model.state.Snapshot;
+import io.heddle.model.state.SnapshotFile;
 import io.heddle.model.store.Edit;
-import io.heddle.northbound.command.BackupFile;
 import io.heddle.northbound.raft.RaftStore;
 import io.heddle.northbound.raft.state.Checkpoints;
 import io.heddle.northbound.raft.state.Replica;
@@ -26,6 +26,7 @@ import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Transaction;
 import io.vavr.collection.HashMap;
+import java.io.ByteArrayOutputStream;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -183,7 +184,9 @@ final class MixedCommits {
   }
 
   private static Transaction restore(Snapshot rows) {
-    return Restoration.of(assertDoesNotThrow(() -> BackupFile.encode(rows)).toByteArray());
+    var backup = new ByteArrayOutputStream();
+    assertDoesNotThrow(() -> SnapshotFile.write(rows, backup));
+    return Restoration.of(backup.toByteArray());
   }
 
   /** At the end, no member suspects another, and the files of each one give the newest rows. */
