@@ -122,7 +122,7 @@ public final class TrackedConnections {
     var original = connection.original();
     var reply = connection.reply();
     return (use.protocol() == 0 || use.protocol() == original.protocol())
-        && original.destination().equals(use.service())
+        && (use.service().isZero() || original.destination().equals(use.service()))
         && (use.servicePort() == 0 || use.servicePort() == original.destinationPort())
         && reply.source().equals(use.backend())
         && (use.port() == 0 || use.port() == reply.sourcePort());

@@ -108,7 +108,7 @@ final class Backends {
   }
 
   static UUID decider(Offer offer, Reads network) {
-    return decider(network.related(Services.OFFERS, offer), network);
+    return decider(Services.offering(offer, network), network);
   }
 
   /** The load balancer that has a service if several rows contain it: the oldest. */

@@ -38,7 +38,7 @@ public record Offering(
           "OFFERINGS",
           new Facts<>(Domain.keys(ServiceScopes.SCOPES), OffersOf::new),
           (Offers offers) ->
-              offers.services().entrySet().stream()
+              offers.all().entrySet().stream()
                   .map(one -> new Pair<>(new Key(offers.scope(), one.getKey()), one.getValue()))
                   .toList());
 

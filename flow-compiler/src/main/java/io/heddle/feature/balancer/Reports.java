@@ -48,14 +48,14 @@ final class Reports {
 
   /** Reports load balancers whose service another one has in the same place. */
   static void emitRivals(Offer offer, Reads network, Emission.Sink out) {
-    var rivals = network.related(Services.OFFERS, offer);
+    var rivals = Services.offering(offer, network);
     var first = Backends.decider(rivals, network);
     var others = new TreeSet<>(rivals);
     if (offer.chassis().isPresent()) {
       // The service of a chassis replaces the one that all have.
       others.addAll(
-          network.related(
-              Services.OFFERS, new Offer(offer.source(), offer.frontend(), Optional.empty())));
+          Services.offering(
+              new Offer(offer.source(), offer.frontend(), Optional.empty()), network));
     }
     others.remove(first);
     // Incus has a row for TCP and one for UDP, each with the same service without a port.
@@ -66,7 +66,7 @@ final class Reports {
                 "LoadBalancer",
                 name(uuid, network),
                 on(offer.chassis(), network)
-                    + offer.frontend().endpoint()
+                    + offer.frontend().text()
                     + " has no effect: load balancer "
                     + name(first, network)
                     + " has it already; remove it from one of them"));
@@ -75,7 +75,7 @@ final class Reports {
   /** What a load balancer does with the connections to a service. */
   private static List<Object> service(UUID uuid, Offer offer, Reads network) {
     var row = network.get(LoadBalancer.class, uuid).orElseThrow();
-    var services = network.ask(new OffersOf(new Scope(uuid, offer.chassis()))).services();
+    var services = network.ask(new OffersOf(new Scope(uuid, offer.chassis()))).all();
     var backends = Optional.ofNullable(services.get(offer.frontend())).map(Offering::backends);
     return List.of(
         Set.copyOf(backends.orElse(List.of())),

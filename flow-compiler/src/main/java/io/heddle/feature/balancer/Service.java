@@ -84,7 +84,9 @@ record Service(
    * no other service has the packet's port, whatever source that has.
    */
   List<Match> sought() {
-    if (frontend.protocol() != 0) {
+    if (frontend.isAtSet()) {
+      return List.of(SetServices.sought(frontend, key, packets));
+    } else if (frontend.protocol() != 0) {
       return List.of(packets.and(Field.SERVICE_SOURCE, key));
     }
     var last = packets.and(Field.SERVICE_SOURCE, withoutPort(key));
@@ -98,7 +100,11 @@ record Service(
 
   /** The value of {@link Field#SERVICE} for a number of back ends, or for one of them. */
   long number(int backend) {
-    return (long) key << Action.Select.WIDTH | backend;
+    return (long) place() << Action.Select.WIDTH | backend;
+  }
+
+  private int place() {
+    return frontend.isAtSet() ? SetServices.key(frontend, key) : key;
   }
 
   /** Declares a back end whose connections end when it is removed. */
@@ -124,10 +130,14 @@ record Service(
     return new BackendUse(datapath(), protocol, service.ip(), service.port(), backend.ip(), port);
   }
 
-  /** Declares the service, so that clients that already send to its address get a back end. */
+  /**
+   * Declares the service, so that clients that already send to its address get a back end. For a
+   * set, that would end the connections to the port at all other addresses too.
+   */
   List<BackendUse> declarations() {
     var own = frontend.endpoint();
     return endless()
+        .filter(_ -> !frontend.isAtSet())
         .map(protocol -> BackendUse.ofService(datapath(), protocol, own.ip(), own.port()))
         .toList();
   }
@@ -143,7 +153,7 @@ record Service(
 
   /** Matches packets whatever back end was chosen for them. */
   Match chosen() {
-    return ofSource(key, packets);
+    return ofSource(place(), packets);
   }
 
   /** Restricts a match to packets for the services of a source with this key. */

@@ -45,14 +45,24 @@ public final class ServiceRow {
       String text, Optional<Frontend> frontend, List<Endpoint> backends, List<String> faults) {
     static Vip parse(LoadBalancer row, String key, String text) {
       var faults = new ArrayList<String>();
-      var parsed = Endpoint.parse(key);
+      int protocol = protocol(row.getProtocol());
+      var parsed =
+          SetServices.parse(key, protocol)
+              .or(
+                  () ->
+                      Endpoint.parse(key)
+                          .map(at -> new Frontend(at, at.port() == 0 ? 0 : protocol)));
+      if (parsed.filter(Frontend::isAtSet).isPresent() && !row.containsOptions(HAIRPIN)) {
+        faults.add(
+            key
+                + " has no address for the connections of a back end to itself; set options:"
+                + HAIRPIN);
+      }
       if (parsed.isEmpty()) {
         faults.add("vips: \"" + key + "\" is not IP or IP:PORT; write it in one of these forms");
       }
       var frontend =
-          parsed
-              .filter(at -> !Templates.is(row) || Templates.allows(row, at, faults))
-              .map(at -> new Frontend(at, at.port() == 0 ? 0 : protocol(row.getProtocol())));
+          parsed.filter(at -> !Templates.is(row) || Templates.allows(row, at.endpoint(), faults));
       var backends = frontend.map(one -> ServiceRow.backends(one, text, faults)).orElse(List.of());
       return new Vip(text, frontend, backends, List.copyOf(faults));
     }
@@ -111,8 +121,7 @@ public final class ServiceRow {
         faults.addAll(vip.faults());
         vip.frontend()
             .filter(frontend -> services.putIfAbsent(frontend, vip.backends()) != null)
-            .ifPresent(
-                twice -> faults.add("vips contain " + twice.endpoint() + " twice; remove one"));
+            .ifPresent(twice -> faults.add("vips contain " + twice.text() + " twice; remove one"));
       }
       return services;
     }

@@ -1,5 +1,6 @@
 package io.heddle.feature.balancer;
 
+import com.google.common.collect.Maps;
 import io.heddle.engine.Derivation;
 import io.heddle.engine.Domain;
 import io.heddle.engine.Facts;
@@ -25,6 +26,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
@@ -54,12 +56,28 @@ public final class Services {
    * The packets that clients send to a service.
    *
    * @param protocol 0 for all protocols, if the service has no port
+   * @param set the name of the address set with its addresses, or empty. With a set, the endpoint
+   *     has the unspecified address; see {@link SetServices}
    */
-  public record Frontend(Endpoint endpoint, int protocol) {
+  public record Frontend(Endpoint endpoint, int protocol, String set) {
+    public Frontend(Endpoint endpoint, int protocol) {
+      this(endpoint, protocol, "");
+    }
+
+    public boolean isAtSet() {
+      return !set.isEmpty();
+    }
+
+    /** As in {@code vips}. */
+    String text() {
+      var name = endpoint.ip().isIpv4() ? "$" + set : "[$" + set + "]";
+      return isAtSet() ? name + ":" + endpoint.port() : endpoint.toString();
+    }
+
     /** Adds the packets' headers to a match. */
     public Match in(Match here) {
       var ip = endpoint.ip();
-      var packets = here.andDestination(ip);
+      var packets = isAtSet() ? Family.of(ip).of(here) : here.andDestination(ip);
       return protocol == 0
           ? packets
           : packets.and(Field.IP_PROTO, protocol).and(port(false), endpoint.port());
@@ -112,7 +130,12 @@ public final class Services {
    * @param vips kept so that the next version of the row is parsed only where it differs
    */
   public record Offers(
-      Scope scope, Map<Frontend, Offering> services, List<String> faults, ServiceRow.Vips vips) {}
+      Scope scope, Map<Frontend, Offering> all, List<String> faults, ServiceRow.Vips vips) {
+    /** Those with an address of their own. */
+    public Map<Frontend, Offering> services() {
+      return Maps.filterKeys(all, frontend -> !frontend.isAtSet());
+    }
+  }
 
   public record OffersOf(Scope scope) implements Query<Offers> {
     @Override
@@ -134,6 +157,7 @@ public final class Services {
       if (LocalBackends.are(row)) {
         LocalBackends.check(row, services.values(), faults);
       }
+      SetServices.check(services.keySet(), network, faults);
       var options = ServiceOptions.of(row, services.keySet(), network, faults);
       var only = scope.chassis().filter(_ -> LocalBackends.are(row));
       var offerings = LinkedHashMap.<Frontend, Offering>newLinkedHashMap(services.size());
@@ -197,14 +221,24 @@ public final class Services {
       new Facts<>(Domain.keys(PLACED), offered -> offered);
 
   /** The load balancers that have a service, normally one. */
-  public static final Relation<Offer, UUID> OFFERS =
-      ofServices(
-          "OFFERS",
-          (offered, source, frontend) ->
-              Stream.of(
-                  new Pair<>(
-                      new Offer(source, frontend, offered.scope().chassis()),
-                      offered.scope().loadBalancer())));
+  public static final Relation<Offer, UUID> OFFERS = offers("OFFERS", false);
+
+  static Relation<Offer, UUID> offers(String name, boolean atSets) {
+    return ofServices(
+        name,
+        (offered, source, frontend) ->
+            frontend.isAtSet() != atSets || (atSets && source instanceof Source.OfRouter)
+                ? Stream.of()
+                : Stream.of(
+                    new Pair<>(
+                        new Offer(source, frontend, offered.scope().chassis()),
+                        offered.scope().loadBalancer())));
+  }
+
+  /** The load balancers that have a service of either kind. */
+  static Set<UUID> offering(Offer offer, Reads network) {
+    return network.related(offer.frontend().isAtSet() ? SetServices.OFFERS : OFFERS, offer);
+  }
 
   /** Numbers of back ends that services have, each mapped to itself. */
   public static final Relation<Integer, Integer> SIZES =
@@ -248,7 +282,7 @@ public final class Services {
       ofServices(
           "DATAGRAM_SERVICES",
           (offered, source, frontend) ->
-              frontend.protocol() == UDP
+              frontend.protocol() == UDP && !frontend.isAtSet()
                   ? Stream.of(
                       new Pair<>(
                           new DatagramAddress(

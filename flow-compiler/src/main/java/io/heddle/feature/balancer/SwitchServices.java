@@ -75,6 +75,7 @@ public final class SwitchServices implements Feature {
         Services.RELATIONS,
         BalancingRouters.RELATIONS,
         LocalBackends.RELATIONS,
+        SetServices.RELATIONS,
         ServiceNeeds.RELATIONS);
   }
 
@@ -111,7 +112,9 @@ public final class SwitchServices implements Feature {
             Rule.forEach(Hairpins.PORTS, Hairpins::emit),
             Rule.forEach(Domain.rows(LoadBalancer.class), Reports::emit),
             Rule.forEach(Domain.keys(ServiceScopes.SCOPES), Reports::emitScope));
-    return Stream.concat(rules.stream(), UnlistedHairpins.RULES.stream()).toList();
+    return Stream.of(rules, UnlistedHairpins.RULES, SetServices.RULES)
+        .flatMap(List::stream)
+        .toList();
   }
 
   @Override
@@ -216,11 +219,11 @@ public final class SwitchServices implements Feature {
     var sources = network.related(Services.SOURCES_IN, logicalSwitch);
     KnownRequests.emitSwitch(
         Match.of(Field.DATAPATH, datapath),
-        inSwitch(searching(withPort(sources, network))),
+        inSwitch(sources, searching(withPort(sources, network)), network),
         new Layer.Datapath(logicalSwitch),
         out);
     BackendPorts.emitSwitch(logicalSwitch, network, out);
-    var actions = inSwitch(lookUps(sources, network));
+    var actions = inSwitch(sources, lookUps(sources, network), network);
     for (var family : Family.values()) {
 
       out.flow(
@@ -230,9 +233,10 @@ public final class SwitchServices implements Feature {
     }
   }
 
-  private static List<Action> inSwitch(List<Action> lookUps) {
+  private static List<Action> inSwitch(Set<Source> sources, List<Action> lookUps, Reads network) {
     var actions =
         new ArrayList<>(List.of(load(Field.SERVICE, 0), Action.set(Flag.SWITCH_SEARCHES)));
+    SetServices.lookUps(sources, network).forEach(actions::add);
     actions.addAll(lookUps);
     actions.add(clear(Flag.SWITCH_SEARCHES));
     return actions;

@@ -218,6 +218,7 @@ public interface StatefulActions {
    * @param datapath tunnel_key of the switch or router that has the connections; for all with a
    *     load balancer group, the negative key of the group
    * @param protocol 0 for all protocols
+   * @param service the unspecified address for all addresses
    * @param servicePort the port that clients connect to; 0 for all ports
    * @param port the port of the back end; 0 for all ports
    * @param rule present if it declares a NAT rule instead

@@ -215,7 +215,9 @@ public final class EndedConnections {
 
   private static void ofBackend(BackendUse with, MessageBuffer out) {
     int original = begin(Protocol.NX_CT_ORIGINAL, out);
-    address(Protocol.NX_CT_TUPLE_DST, with.service(), out);
+    if (!with.service().isZero()) {
+      address(Protocol.NX_CT_TUPLE_DST, with.service(), out);
+    }
     port(Protocol.NX_CT_TUPLE_DST_PORT, with.servicePort(), out);
     out.setU16(original + 2, out.size() - original);
     int reply = begin(Protocol.NX_CT_REPLY, out);

@@ -9,7 +9,9 @@ import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.feature.balancer.ServiceRow;
 import io.heddle.feature.balancer.Services.Frontend;
+import io.heddle.feature.balancer.SetServices;
 import io.heddle.framework.budget.Budget;
+import io.heddle.framework.flow.Family;
 import io.heddle.framework.rule.Templates;
 import io.heddle.framework.topology.Endpoint;
 import io.heddle.model.schema.Row;
@@ -106,6 +108,15 @@ public record ServiceRewrites(Optional<RowIdentity> owner, List<String> groups)
     }
   }
 
+  /** The packets to the addresses of a set, which many services share. */
+  private record ToSet(String set) implements Query<PacketSet> {
+    @Override
+    public PacketSet answer(Reads network) {
+      return Packets.space(network)
+          .addresses(HeaderField.DESTINATION, network.ask(new SetServices.AddressesOf(set)));
+    }
+  }
+
   private record EntriesOf(UUID loadBalancer) implements Query<List<Entry<Optional<Rewrite>>>> {
     @Override
     public List<Entry<Optional<Rewrite>>> answer(Reads network) {
@@ -113,17 +124,24 @@ public record ServiceRewrites(Optional<RowIdentity> owner, List<String> groups)
       var entries = new ArrayList<Entry<Optional<Rewrite>>>();
       for (var service : network.ask(new ServicesOf(loadBalancer))) {
         var frontend = service.frontend();
-        var packets = space.address(HeaderField.DESTINATION, frontend.endpoint().ip());
+        var ip = frontend.endpoint().ip();
+        var packets =
+            frontend.isAtSet()
+                ? network.ask(new ToSet(frontend.set())).and(space.of(Family.of(ip)))
+                : space.address(HeaderField.DESTINATION, ip);
         if (frontend.protocol() != 0) {
           packets =
               packets
                   .and(space.number(HeaderField.PROTOCOL, frontend.protocol()))
                   .and(space.number(HeaderField.DESTINATION_PORT, frontend.endpoint().port()));
         }
+        // Routers ignore the services at address sets.
         entries.add(
             new Entry<>(
-                PRIORITY + (frontend.protocol() == 0 ? 0 : 1),
-                service.everywhere() ? Estimate.exactly(packets) : Estimate.atMost(packets),
+                PRIORITY + (frontend.protocol() == 0 ? 0 : frontend.isAtSet() ? 1 : 2),
+                service.everywhere() && !frontend.isAtSet()
+                    ? Estimate.exactly(packets)
+                    : Estimate.atMost(packets),
                 Optional.of(service.rewrite()),
                 service.rewrite().row()));
       }
