@@ -50,7 +50,7 @@ func TestTheFirstLivingNodeHoldsAnAddress(t *testing.T) {
 		c.pods.sh("ip address add %s", other)
 		await(t, "gave up the address "+address, log)
 		lacks(t, c.proxies(), address)
-		await(t, "heddle-kubernetes.", func() string { return c.options() + "." })
+		await(t, "false", func() string { return fmt.Sprint(strings.Contains(c.options(), "misses")) })
 
 		kill(daemon)
 		c.run(c.program, c.daemonArguments("--remove")...)

@@ -36,6 +36,7 @@ func join(db *ovsdb.Client, o options, probes floating.Status, e *encryption) er
 	present := roots[0].Map("external_ids")
 	wanted, settingsErr := settings(present, o, e)
 	wanted[cmsOptionsKey] = e.withKey(withMisses(wanted[cmsOptionsKey], probes), o)
+	wanted[cmsOptionsKey] = withFurtherAddresses(wanted[cmsOptionsKey], o)
 	operations := changeSettings(present, wanted)
 	targets, err := o.targets()
 	if err == nil {

@@ -78,8 +78,12 @@ func leave(db *ovsdb.Client) error {
 }
 
 func withoutOwnSettings(present map[string]string) map[string]string {
+	reports := present[cmsOptionsKey]
+	for _, prefix := range []string{cmsOption, missesOption, keyOption, furtherOption} {
+		reports = withElement(reports, prefix, "")
+	}
 	wanted := map[string]string{
-		cmsOptionsKey: withElement(withElement(withElement(present[cmsOptionsKey], cmsOption, ""), missesOption, ""), keyOption, ""),
+		cmsOptionsKey: reports,
 		mappingsKey:   withElement(present[mappingsKey], mappingPrefix, ""),
 	}
 	wanted["heddle-store"] = "" // The controller's mark would make another cluster wait for an administrator.

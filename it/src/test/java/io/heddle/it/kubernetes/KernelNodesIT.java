@@ -68,11 +68,12 @@ class KernelNodesIT {
       outside n1       30004 n1      outside
       outside n1       30005 n2      n1
       outside external 80    web2    n1-clients
-      client  n1       30002 web2    n1-clients
+      client  n1       30002 web2    client
+      client  n2       30001 web1    client
       n1      n1       30002 web2    n1-own
       outside n1       8000  web1    outside
-      client  n1       8000  web1    n1-clients
-      web1    n1       8000  web1    n1-clients
+      client  n1       8000  web1    client
+      web1    n1       8000  web1    hairpin
       n1      n1       8000  web1    n1-own
       client  unserved 80    refused
       n1      unserved 80    refused
@@ -90,6 +91,7 @@ class KernelNodesIT {
               "n1-heddle0", List.of("10.244.1.2", "fd00:0:0:1::2"),
               "n1-own", List.of("10.244.1.3", "fd00:0:0:1::3"),
               "n1-clients", List.of("10.244.1.4", "fd00:0:0:1::4"),
+              "hairpin", List.of("169.254.97.1", "fd68:6564:646c::1"),
               "n1-outside", List.of("203.0.113.1", "2001:db8:113::1"),
               "outside", List.of("203.0.113.9", "2001:db8:113::9"),
               "external", List.of("192.0.2.99", "2001:db8:2::99"),

@@ -169,7 +169,7 @@ class ServicesTest {
 
     traced.assertPasses("shop/c2 198.51.100.2 tcp 30080", "shop/w2");
     traced.assertPasses("shop/c1 198.51.100.1 tcp 30080", "shop/w2");
-    traced.assertPasses("shop/c1 198.51.100.2 tcp 30080", "k8s.node/n1");
+    traced.assertPasses("shop/c1 198.51.100.2 tcp 30080", "shop/w2");
     traced.assertPasses("shop/c1 shop/web tcp 80", "shop/w2");
 
     cluster.apply(node(2, "topology.kubernetes.io/zone: b").replace("100.2", "100.22"));

@@ -4,6 +4,7 @@ import static io.heddle.kubernetes.Manifests.annotated;
 import static io.heddle.kubernetes.Manifests.namespace;
 import static io.heddle.kubernetes.Manifests.network;
 import static io.heddle.kubernetes.Manifests.pod;
+import static io.heddle.kubernetes.Manifests.policy;
 import static io.heddle.kubernetes.Manifests.service;
 import static io.heddle.kubernetes.Manifests.slice;
 import static io.heddle.kubernetes.Manifests.tenant;
@@ -15,14 +16,16 @@ import com.google.gson.JsonParser;
 import io.heddle.kubernetes.cluster.Names;
 import io.heddle.kubernetes.object.Namespace;
 import io.heddle.kubernetes.object.Pod;
+import io.heddle.v1.ChassisTemplateVar;
 import io.heddle.v1.PortGroup;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Each form of service works in a tenant network, or has an event. */
+/** Each form of service works in a tenant network, unless its isolation forbids that. */
 class TenantServicesTest {
   private static final String INSIDE = "clusterIPs: [10.96.1.1], ports: [{port: 80}]";
   private static final String EXPOSED =
@@ -34,6 +37,16 @@ class TenantServicesTest {
   private void start(String topology) {
     cluster.apply(twoNodes() + tenant("red", topology) + pod("red/a", "n1", ""));
     cluster.apply(pod("red/b", "n2", "") + pod("red/c", "n1", "") + pod("shop/a", "n1", ""));
+  }
+
+  /** Gives pods the status that the kubelet writes. */
+  private void run() {
+    for (var name : List.of("a", "b", "c")) {
+      var ips = cluster.addresses("red/" + name + "/eth0").stream().map("{ip: '%s'}"::formatted);
+      cluster.apply(
+          pod("red/" + name, name.equals("b") ? "n2" : "n1", "name: " + name)
+              .replace("spec:", "status: {podIPs: " + ips.toList() + "}, spec:"));
+    }
   }
 
   private String endpoint(String name, String node) {
@@ -111,10 +124,7 @@ class TenantServicesTest {
       delimiter = '|',
       value = {
         "{addresses: [10.244.1.9], nodeName: n1} | does not reach the endpoint 10.244.1.9",
-        "{addresses: [10.244.2.9]} | does not reach the endpoint 10.244.2.9",
-        "{addresses: [198.51.100.2], nodeName: n2} | do not reach the endpoint 198.51.100.2",
-        "{addresses: [203.0.113.9]} | do not reach the endpoint 203.0.113.9",
-        "{addresses: [10.0.0.2], hints: {forZones: [{name: a}]}} | topology hints"
+        "{addresses: [10.244.2.9]} | does not reach the endpoint 10.244.2.9"
       })
   void anEndpointThatDoesNotWorkHasAnEvent(String endpoint, String fault) {
     start("Layer2");
@@ -123,27 +133,139 @@ class TenantServicesTest {
   }
 
   @Test
-  void otherFormsHaveAnEventOnlyInATenantNetwork() {
+  void aClusterIpOfAnotherVersionHasAnEvent() {
     cluster.apply(
         twoNodes()
             + namespace("red", "")
-            + service("red/headless", "clusterIPs: [None], selector: {app: db}")
-            + service("red/manual", "clusterIPs: [None]")
-            + service("red/dual", "clusterIPs: [10.96.1.1, 'fd00:96::9'], ports: [{port: 80}]")
-            + Manifests.object(
-                "Service",
-                "red/guarded",
-                "",
-                """
-                spec: {clusterIPs: [10.96.1.2], ports: [{port: 80}], loadBalancerSourceRanges: [10.0.0.0/8]},
-                status: {loadBalancer: {ingress: [{ip: 192.0.2.7}]}}"""));
+            + service("red/dual", "clusterIPs: [10.96.1.1, 'fd00:96::9'], ports: [{port: 80}]"));
     assertEquals(List.of(), cluster.faults());
     cluster.apply(
         namespace("red", Namespace.ISOLATED + ": ''")
             + network("red/net", "Layer2", "role: Primary, subnets: [10.0.0.0/16]"));
-    cluster.assertFault("red/headless: DNS gives");
     cluster.assertFault("red/dual: fd00:96::9 does not work");
-    cluster.assertFault("red/guarded: loadBalancerSourceRanges cannot admit");
-    assertEquals(3, cluster.faults().size(), cluster.faults()::toString);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"Layer2", "Layer3"})
+  void theAddressesOfAHeadlessServiceLeadToItsPods(String topology) {
+    start(topology);
+    run();
+    cluster.apply(tenant("blue", topology) + pod("blue/a", "n1", ""));
+    var unready = endpoint("c", "n1").replace("nodeName", "conditions: {ready: false}, nodeName");
+    var slice =
+        slice("red/db", endpoint("b", "n2"), unready)
+            .replace("labels: {", "labels: {service.kubernetes.io/headless: '', ");
+    cluster.apply(service("red/db", "clusterIPs: [None], selector: {app: db}") + slice);
+    cluster.apply(slice.replace("db", "same"));
+
+    for (int version : List.of(0, 1)) {
+      var source = cluster.addresses("red/a").get(version);
+      for (var name : List.of("red/b", "red/c")) {
+        var known = " " + cluster.addresses(name + "/eth0").get(version) + " tcp 5432";
+        assertEquals(
+            Optional.of(name + " from " + source),
+            traced.arrival("red/a" + known, Optional.empty()));
+        traced.assertFails("blue/a" + known, "dropped");
+        traced.assertFails("shop/a" + known, "only for probes");
+      }
+    }
+    assertEquals(List.of(), cluster.faults());
+    assertEquals(List.of(), traced.problems());
+    traced.assertRestartChangesNothing();
+    cluster.apply(policy("red/closed", "podSelector: {}"));
+    traced.assertFails("red/a " + cluster.addresses("red/b/eth0").get(0) + " udp 53", "red/closed");
+  }
+
+  @Test
+  void thePolicyLocalKeepsTheClientAndItsNode() {
+    start("Layer2");
+    run();
+    var client = Optional.of("203.0.113.7");
+    cluster.apply(
+        service("red/web", EXPOSED + ", externalTrafficPolicy: Local")
+            + slice("red/web", endpoint("b", "n2"), endpoint("c", "n1")));
+    var atSecond = byNodePort().replace("n1", "n2");
+    assertEquals(Optional.of("red/c/eth0 from 203.0.113.7"), traced.arrival(byNodePort(), client));
+    assertEquals(Optional.of("red/b/eth0 from 203.0.113.7"), traced.arrival(atSecond, client));
+    traced.assertFails(byNodePort().replace("k8s.node/n1", "shop/a"), "only for probes");
+    assertEquals("red/b", traced.receiver("red/a 198.51.100.2 tcp 30080"));
+    assertEquals(List.of(), cluster.faults());
+    assertEquals(List.of(), traced.problems());
+    traced.assertRestartChangesNothing();
+
+    var peers = "podSelector: {}, ingress: [{from: [{ipBlock: {cidr: 203.0.113.7/32}}]}]";
+    cluster.apply(policy("red/few", peers));
+    assertTrue(traced.arrival(byNodePort(), client).isPresent());
+    assertEquals(Optional.empty(), traced.arrival(byNodePort(), Optional.of("203.0.113.8")));
+
+    // A slice must not open the way to a pod of another network.
+    var foreign = cluster.addresses("shop/a").get(0);
+    var forged = "{addresses: [%s], nodeName: n1, targetRef: {name: c}}".formatted(foreign);
+    cluster.apply(slice("red/web", forged, endpoint("b", "n2")));
+    assertEquals(Optional.empty(), traced.arrival(byNodePort(), client));
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"{addresses: [203.0.113.9]}", "{addresses: [198.51.100.2], nodeName: n2}"})
+  void nodePortsReachEndpointsOutsideTheNetwork(String endpoint) {
+    start("Layer2");
+    var objects = service("red/web", EXPOSED) + slice("red/web", endpoint);
+    cluster.apply(
+        objects + objects.replace("web", "same").replace("1.1", "1.2").replace("30080", "30081"));
+
+    var arrival = traced.arrival(byNodePort(), Optional.of("10.244.1.4")).orElse("dropped");
+    assertTrue(arrival.matches("k8s.node/n. from 100.65.0.[0-9]+"), arrival);
+    assertEquals(List.of(), cluster.faults());
+    assertEquals(List.of(), traced.problems());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"Layer2", "Layer3"})
+  void clientsPreferTheBackEndsForTheirZoneOrNode(String topology) {
+    start(topology);
+    cluster.apply(pod("red/d", "n2", "") + service("red/web", EXPOSED));
+    for (var hint :
+        List.of(
+            "forZones: [{name: a}]|forZones: [{name: b}]",
+            "forNodes: [{name: n1}]|forNodes: [{name: n2}]")) {
+      var both = hint.split("\\|", -1);
+      cluster.apply(
+          slice(
+              "red/web",
+              endpoint("c", "n1").replace("nodeName", "hints: {" + both[0] + "}, nodeName"),
+              endpoint("b", "n2").replace("nodeName", "hints: {" + both[1] + "}, nodeName")));
+      for (var target : List.of(" 10.96.1.1 tcp 80", " 198.51.100.1 tcp 30080")) {
+        assertEquals("red/c", traced.receiver("red/a" + target));
+        assertEquals("red/b", traced.receiver("red/d" + target));
+      }
+      assertTrue(traced.receiver(byNodePort()).matches("red/[bc]"));
+      assertEquals(List.of(), cluster.faults());
+      assertEquals(List.of(), traced.problems());
+    }
+    traced.assertRestartChangesNothing();
+    cluster.delete(service("red/web", EXPOSED));
+    assertEquals(0, traced.store.snapshot().rows(ChassisTemplateVar.class).size());
+  }
+
+  @Test
+  void podsKeepTheirAddressAtTheExternalAddressesOfTheirOwnNetwork() {
+    start("Layer2");
+    cluster.apply(
+        annotated(
+            pod("red/b", "n2", "", "{containerPort: 8080, hostPort: 4317}"),
+            Pod.OPEN_PORTS,
+            "[{protocol: tcp, port: 8080}]"));
+    var ranges =
+        ", loadBalancerSourceRanges: [10.0.0.0/16]}, status: {loadBalancer: {ingress: [{ip: 192.0.2.7}]}";
+    cluster.apply(service("red/web", EXPOSED + ranges) + slice("red/web", endpoint("b", "n2")));
+
+    for (var way : List.of("192.0.2.7 tcp 80", "198.51.100.1 tcp 30080", "198.51.100.2 tcp 4317")) {
+      assertEquals(
+          Optional.of("red/b from " + cluster.addresses("red/a").get(0)),
+          traced.arrival("red/a " + way, Optional.empty()));
+    }
+    assertEquals(List.of(), cluster.faults());
+    assertEquals(List.of(), traced.problems());
   }
 }

@@ -7,14 +7,19 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.heddle.analysis.explain.Explainer;
 import io.heddle.analysis.explain.Explanation;
 import io.heddle.analysis.explain.Question;
+import io.heddle.analysis.trace.LearnedState;
 import io.heddle.analysis.trace.TracedNetwork;
+import io.heddle.analysis.trace.Tracer;
 import io.heddle.compiler.Network;
 import io.heddle.compiler.TestNetwork;
 import io.heddle.feature.Features;
+import io.heddle.framework.flow.Bits;
+import io.heddle.framework.flow.Family;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.analysis.KubernetesMarks;
 import io.heddle.model.analysis.Reachability;
 import io.heddle.model.host.PortClaims;
+import io.heddle.model.net.AddressText;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Outcome;
@@ -26,6 +31,7 @@ import io.heddle.v1.PortBinding;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 
 /** A cluster with simulated hosts that have plugged all ports. Packets pass the compiled flows. */
@@ -86,6 +92,36 @@ final class TracedCluster {
     var answer = trace(question);
     assertTrue(answer.works(), () -> describe(question, answer));
     return answer.legs().get(0).trace().arrivals().get(0).to().logicalPort();
+  }
+
+  /**
+   * Returns "PORT from ADDRESS" for the first packet of a connection; empty if it is dropped.
+   *
+   * @param source replaces the sender's address, as a node does for its external clients
+   */
+  Optional<String> arrival(String question, Optional<String> source) {
+    var answer = trace(question);
+    var first = answer.legs().getFirst().trace();
+    if (source.isPresent()) {
+      var ip = AddressText.address(source.get()).orElseThrow();
+      var start = first.hops().getFirst();
+      first =
+          Tracer.trace(
+              TracedNetwork.of(network.snapshot(), chassis -> network.plan(chassis).toList()),
+              LearnedState.NOTHING,
+              start.host().chassis(),
+              start.ofport(),
+              start.packet().with(Family.of(ip).source(), Bits.of(ip)));
+    } else {
+      assertEquals(!first.arrivals().isEmpty(), answer.works(), () -> describe(question, answer));
+    }
+    return first.arrivals().stream()
+        .map(
+            at ->
+                at.to().logicalPort()
+                    + " from "
+                    + at.packet().address(Family::source).orElseThrow())
+        .findFirst();
   }
 
   /** Returns what the compiler has to object to. */

@@ -1,6 +1,5 @@
 package io.heddle.kubernetes.cluster;
 
-import io.heddle.kubernetes.object.Node;
 import io.heddle.kubernetes.object.Policy;
 import io.heddle.kubernetes.store.OwnedRows;
 import io.heddle.kubernetes.store.Part;
@@ -12,13 +11,11 @@ import io.heddle.v1.AddressSet;
 import io.heddle.v1.LoadBalancerGroup;
 import io.heddle.v1.LogicalRouterPolicy;
 import io.heddle.v1.PortGroup;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -32,6 +29,14 @@ public final class ClusterRows {
           .toList();
 
   public static final String NODE_ADDRESSES = "k8s_node_addresses";
+
+  /** The set of the addresses behind which nodes hide external clients. */
+  public static final String CLIENT_SOURCES = "k8s_client_sources";
+
+  /** The set of the addresses with node ports, including the {@link FurtherAddresses}. */
+  public static final String NODE_PORTS = "k8s_node_ports";
+
+  public static final String POD_NETWORKS = "k8s_pod_networks";
 
   private static final List<String> ISOLATED =
       Stream.of(PolicyIsolation.values()).map(one -> Names.uuid(one.group()).toString()).toList();
@@ -85,14 +90,19 @@ public final class ClusterRows {
     return part;
   }
 
-  public static Part nodeAddresses(Collection<Node> nodes) {
-    var addresses = new TreeSet<String>();
-    nodes.stream().flatMap(NodeRows::ownAddresses).forEach(ip -> addresses.add(ip.toString()));
+  public static Part nodeAddresses(NodeRows nodes) {
     var part = Part.of("addresses of nodes");
-    part.add(
-        Names.uuid(NODE_ADDRESSES),
-        AddressSet.newBuilder().setName(NODE_ADDRESSES).addAllAddresses(addresses));
+    var own = nodes.all().stream().flatMap(NodeRows::ownAddresses).toList();
+    addSet(NODE_ADDRESSES, own.stream(), part);
+    addSet(NODE_PORTS, Stream.concat(own.stream(), nodes.further().all().stream()), part);
+    addSet(CLIENT_SOURCES, nodes.all().stream().flatMap(NodeRows::clientSources), part);
+    addSet(POD_NETWORKS, nodes.podNetworks(), part);
     return part;
+  }
+
+  private static void addSet(String name, Stream<?> addresses, Part part) {
+    var texts = addresses.map(Object::toString).distinct().sorted().toList();
+    part.add(Names.uuid(name), AddressSet.newBuilder().setName(name).addAllAddresses(texts));
   }
 
   /**

@@ -31,6 +31,7 @@ public final class NodeRows {
 
   private final Map<String, Node> nodes = new HashMap<>();
   private final Multiset<String> zones = HashMultiset.create();
+  private final FurtherAddresses further = new FurtherAddresses();
   private List<Prefix> fixedNetworks = List.of();
 
   /** Replaces a node, and returns the former one. */
@@ -72,12 +73,22 @@ public final class NodeRows {
     return !networks(name).isEmpty() && !nodes.get(name).isFormer();
   }
 
+  public FurtherAddresses further() {
+    return further;
+  }
+
   public List<Prefix> fixedNetworks() {
     return fixedNetworks;
   }
 
   public void setFixedNetworks(List<Prefix> networks) {
     fixedNetworks = networks;
+  }
+
+  /** Returns the networks of all pods. */
+  public Stream<Prefix> podNetworks() {
+    var ofNodes = nodes.values().stream().flatMap(node -> networks(node).stream());
+    return Stream.concat(ofNodes, fixedNetworks.stream());
   }
 
   /** Whether a pod of a node can have the address. */
@@ -94,6 +105,11 @@ public final class NodeRows {
   public static Stream<Address> ownAddresses(Node node) {
     var inPodNetworks = networks(node).stream().map(network -> network.at(NodeAddresses.NODE));
     return Stream.concat(node.addresses().stream(), inPodNetworks);
+  }
+
+  /** Returns the addresses that the node gives to external clients. */
+  public static Stream<Address> clientSources(Node node) {
+    return networks(node).stream().map(network -> network.at(NodeAddresses.CLIENT_SOURCE));
   }
 
   public static ObjectId id(String name) {
@@ -117,6 +133,7 @@ public final class NodeRows {
               .setName(Names.fit("k8s." + name))
               .addAllLoadBalancer(balancers)
               .addLoadBalancerGroup(ClusterRows.group(Scope.CLUSTER).toString())
+              .addLoadBalancerGroup(ClusterRows.group(Scope.HOST_PORTS).toString())
               .addLoadBalancerGroup(ClusterRows.group(Scope.zone(node.get().zone())).toString()));
       link(name, networks, machines, part);
       if (isConnected(name)) {

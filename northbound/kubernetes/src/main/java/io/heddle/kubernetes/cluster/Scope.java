@@ -12,6 +12,9 @@ public record Scope(Level level, String name) {
   /** The switches of all primary tenant networks. */
   public static final Scope TENANTS = new Scope(Level.TENANT, "");
 
+  /** All nodes, for host ports. A service may have the same port of a node's address. */
+  public static final Scope HOST_PORTS = new Scope(Level.CLUSTER, "host-ports");
+
   public enum Level {
     CLUSTER,
     /** The switches of a tenant network. */
@@ -32,6 +35,9 @@ public record Scope(Level level, String name) {
 
   @Override
   public String toString() {
-    return level == Level.CLUSTER ? "services" : level.name().toLowerCase(Locale.ROOT) + "/" + name;
+    if (level == Level.CLUSTER) {
+      return name.isEmpty() ? "services" : name;
+    }
+    return level.name().toLowerCase(Locale.ROOT) + "/" + name;
   }
 }

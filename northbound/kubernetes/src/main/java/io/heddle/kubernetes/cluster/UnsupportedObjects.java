@@ -1,12 +1,8 @@
 package io.heddle.kubernetes.cluster;
 
-import com.google.common.collect.HashBasedTable;
 import com.google.common.collect.Maps;
-import com.google.common.collect.Table;
 import io.heddle.kubernetes.object.ClusterObject;
-import io.heddle.kubernetes.object.Namespace;
 import io.heddle.kubernetes.object.ObjectId;
-import io.heddle.kubernetes.object.ObjectKind;
 import io.heddle.kubernetes.object.Unsupported;
 import io.heddle.kubernetes.store.DesiredRows;
 import io.heddle.kubernetes.store.Part;
@@ -22,10 +18,7 @@ public final class UnsupportedObjects {
   private final DesiredRows rows;
   private final ClusterSettings settings;
 
-  /** By namespace. */
-  private final Table<String, ObjectId, Unsupported> objects = HashBasedTable.create();
-
-  private final Set<String> isolated = new HashSet<>();
+  private final Set<ObjectId> reported = new HashSet<>();
 
   public UnsupportedObjects(DesiredRows rows, ClusterSettings settings) {
     this.rows = rows;
@@ -43,28 +36,13 @@ public final class UnsupportedObjects {
 
   private void set(ObjectId id, Optional<ClusterObject> object) {
     if (object.orElse(null) instanceof Unsupported one) {
-      objects.put(id.namespace(), id, one);
-      report(id, one);
-    } else if (objects.remove(id.namespace(), id) != null) {
+      var part = Part.about(id, one.uid(), owner(id));
+      part.faults().addAll(one.faults());
+      rows.replace(part);
+      reported.add(id);
+    } else if (reported.remove(id)) {
       rows.remove(owner(id));
     }
-    if (id.kind() == ObjectKind.NAMESPACE
-        && (rest(object).filter(one -> ((Namespace) one).isIsolated()).isPresent()
-            ? isolated.add(id.name())
-            : isolated.remove(id.name()))) {
-      objects.row(id.name()).forEach(this::report);
-    }
-  }
-
-  private void report(ObjectId id, Unsupported object) {
-    var part = Part.about(id, object.uid(), owner(id));
-    part.faults().addAll(object.faults());
-    if (object.headless() && isolated.contains(id.namespace())) {
-      part.faults()
-          .add(
-              "DNS gives the addresses of eth0 for a headless service, which the tenant network does not reach; use services with cluster IPs");
-    }
-    rows.replace(part);
   }
 
   private static Optional<ClusterObject> rest(Optional<ClusterObject> object) {

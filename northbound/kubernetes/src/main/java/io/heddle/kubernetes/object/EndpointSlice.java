@@ -10,8 +10,11 @@ import java.util.stream.Stream;
  * Some back ends of a service.
  *
  * @param service the name of the service, in the slice's namespace
+ * @param endpoints none if the service is headless
+ * @param pods the names of all its pods, also of those that cannot serve connections
  */
-public record EndpointSlice(String service, List<Port> ports, List<Endpoint> endpoints)
+public record EndpointSlice(
+    String service, List<Port> ports, List<Endpoint> endpoints, List<String> pods)
     implements ClusterObject {
   /** The port of the back ends for the service's port of this name. */
   public record Port(String name, Protocol protocol, int number) {}
@@ -32,17 +35,34 @@ public record EndpointSlice(String service, List<Port> ports, List<Endpoint> end
       String pod,
       List<String> forZones,
       List<String> forNodes) {
-    /** Returns the back end at another address, without hints. */
+    /** Returns the back end at another address. */
     public Endpoint at(Address other) {
-      return new Endpoint(other, ready, node, pod, List.of(), List.of());
+      return new Endpoint(other, ready, node, pod, forZones, forNodes);
     }
+
+    public Endpoint withoutHints() {
+      return new Endpoint(address, ready, node, pod, List.of(), List.of());
+    }
+  }
+
+  public EndpointSlice with(List<Port> otherPorts, List<Endpoint> otherEndpoints) {
+    return new EndpointSlice(service, otherPorts, otherEndpoints, pods);
   }
 
   static Optional<EndpointSlice> read(Fields object) {
     var labels = object.at("metadata", "labels");
     var service = labels.at("kubernetes.io/service-name").text();
-    if (service.isEmpty() || labels.at("service.kubernetes.io/headless").isPresent()) {
+    if (service.isEmpty()) {
       return Optional.empty();
+    }
+    var written = object.at("endpoints").list();
+    var pods =
+        written.stream()
+            .map(endpoint -> endpoint.at("targetRef", "name").text())
+            .filter(name -> !name.isEmpty())
+            .toList();
+    if (labels.at("service.kubernetes.io/headless").isPresent()) {
+      return Optional.of(new EndpointSlice(service, List.of(), List.of(), pods));
     }
     var ports = new ArrayList<Port>();
     for (var port : object.at("ports").list()) {
@@ -51,8 +71,8 @@ public record EndpointSlice(String service, List<Port> ports, List<Endpoint> end
           .filter(protocol -> number > 0)
           .ifPresent(protocol -> ports.add(new Port(port.at("name").text(), protocol, number)));
     }
-    var endpoints = object.at("endpoints").list().stream().flatMap(EndpointSlice::endpoint);
-    return Optional.of(new EndpointSlice(service, List.copyOf(ports), endpoints.toList()));
+    var endpoints = written.stream().flatMap(EndpointSlice::endpoint);
+    return Optional.of(new EndpointSlice(service, List.copyOf(ports), endpoints.toList(), pods));
   }
 
   /** Only the first address of an endpoint has a meaning. */

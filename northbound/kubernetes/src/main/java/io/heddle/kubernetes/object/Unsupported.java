@@ -9,11 +9,9 @@ import java.util.Set;
 /**
  * An object that asks for something without effect in Heddle.
  *
- * @param headless whether it is a headless service of pods, which tenant networks lack
  * @param rest its parts that rows depend on
  */
-public record Unsupported(
-    String uid, List<String> faults, boolean headless, Optional<ClusterObject> rest)
+public record Unsupported(String uid, List<String> faults, Optional<ClusterObject> rest)
     implements ClusterObject {
   private static final String PREFIX = "k8s.ovn.org/";
 
@@ -68,15 +66,10 @@ public record Unsupported(
         faults.add("the %s %s have no effect in Heddle; remove them".formatted(field, keys));
       }
     }
-    boolean headless =
-        kind == ObjectKind.SERVICE
-            && object.at("spec", "clusterIPs").texts().contains("None")
-            && !object.at("spec", "selector").map().isEmpty();
-    return faults.isEmpty() && !headless
+    return faults.isEmpty()
         ? rest
         : Optional.of(
-            new Unsupported(
-                object.at("metadata", "uid").text(), List.copyOf(faults), headless, rest));
+            new Unsupported(object.at("metadata", "uid").text(), List.copyOf(faults), rest));
   }
 
   private static String remedy(ObjectKind kind) {

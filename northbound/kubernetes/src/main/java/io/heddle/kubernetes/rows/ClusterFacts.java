@@ -56,6 +56,13 @@ final class ClusterFacts {
     return Stream.concat(settings.serviceNetworks().stream(), ofObjects).toList();
   }
 
+  /** Returns the cluster's own networks, except for the podCIDRs. */
+  List<Prefix> innerNetworks(NodeRows nodes) {
+    return Stream.of(serviceNetworks(), nodes.fixedNetworks(), settings.tenantLinks())
+        .flatMap(List::stream)
+        .toList();
+  }
+
   TenantInputs.Cluster forTenants(NodeRows nodes) {
     var inner = Stream.concat(serviceNetworks().stream(), nodes.fixedNetworks().stream()).toList();
     return new TenantInputs.Cluster(inner, !removals.isEmpty());

@@ -54,6 +54,11 @@ final class NodeKeys {
     outdated.add(name);
   }
 
+  /** Returns the nodes whose chassis may have another report than at the last {@link #settle}. */
+  Set<String> outdated() {
+    return outdated;
+  }
+
   void settle(Snapshot snapshot) {
     movedChassis.forEach(
         uuid -> snapshot.row(Chassis.class, uuid).ifPresent(row -> outdated.add(row.name())));

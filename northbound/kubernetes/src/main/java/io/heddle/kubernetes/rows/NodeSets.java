@@ -2,6 +2,7 @@ package io.heddle.kubernetes.rows;
 
 import com.google.common.collect.HashMultimap;
 import com.google.common.collect.SetMultimap;
+import io.heddle.kubernetes.cluster.HiddenClients;
 import io.heddle.kubernetes.cluster.Names;
 import io.heddle.kubernetes.cluster.NodeAddresses;
 import io.heddle.kubernetes.cluster.NodeRows;
@@ -12,9 +13,11 @@ import io.heddle.kubernetes.object.Policy.Peer;
 import io.heddle.kubernetes.store.DesiredRows;
 import io.heddle.kubernetes.store.Part;
 import io.heddle.model.net.Address;
+import io.heddle.model.net.Prefix;
 import io.heddle.v1.AddressSet;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -31,6 +34,8 @@ final class NodeSets {
   private final Set<Peer> outdated = new HashSet<>();
 
   private final Map<Peer, Boolean> needed = new HashMap<>();
+  private final Map<Policy.Block, HiddenClients> hidden = new HashMap<>();
+  private List<Prefix> innerNetworks = List.of();
   private final Consumer<ObjectId> outdatedPolicies;
 
   NodeSets(DesiredRows rows, NodeRows nodes, Consumer<ObjectId> outdatedPolicies) {
@@ -60,6 +65,23 @@ final class NodeSets {
     return Optional.of(peer).filter(this::isNeeded).map(NodeSets::name);
   }
 
+  /** The policy must also {@link #use} the block. */
+  HiddenClients hiddenClients(Policy.Block block) {
+    return hidden.computeIfAbsent(block, _ -> HiddenClients.of(block, nodes, innerNetworks));
+  }
+
+  /** Sets the cluster's own networks, except for the podCIDRs. */
+  void setInnerNetworks(List<Prefix> networks) {
+    innerNetworks = networks;
+    List.copyOf(hidden.keySet()).forEach(this::reconsider);
+  }
+
+  private void reconsider(Policy.Block block) {
+    if (hidden.remove(block) != hiddenClients(block)) {
+      policies.get(block).forEach(outdatedPolicies);
+    }
+  }
+
   private boolean isNeeded(Peer peer) {
     return peer instanceof Policy.Nodes
         || needed.computeIfAbsent(
@@ -76,6 +98,9 @@ final class NodeSets {
 
   /** Notes a node as it was before a change, or as it is afterwards. */
   void changed(Node node) {
+    List.copyOf(hidden.keySet()).stream()
+        .filter(block -> HiddenClients.dependOn(block, node))
+        .forEach(this::reconsider);
     for (var peer : policies.keySet()) {
       if (addresses(peer, node).findAny().isPresent()) {
         outdated.add(peer);
@@ -92,6 +117,7 @@ final class NodeSets {
       var part = Part.of(owner(peer));
       if (!policies.containsKey(peer)) {
         needed.remove(peer);
+        hidden.remove(peer);
       } else if (isNeeded(peer)) {
         var addresses =
             nodes.all().stream()

@@ -4,6 +4,8 @@ import com.google.common.collect.Iterables;
 import io.heddle.kubernetes.cluster.Names;
 import io.heddle.kubernetes.cluster.Notes;
 import io.heddle.kubernetes.cluster.Ports;
+import io.heddle.kubernetes.cluster.Scope;
+import io.heddle.kubernetes.cluster.SharedEntries;
 import io.heddle.kubernetes.object.AttachmentDefinition;
 import io.heddle.kubernetes.object.Machine;
 import io.heddle.kubernetes.object.Namespace;
@@ -11,6 +13,7 @@ import io.heddle.kubernetes.object.NetworkSelection;
 import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.object.Pod;
 import io.heddle.kubernetes.rows.PodNetworkPorts.Draft;
+import io.heddle.kubernetes.service.HostPorts;
 import io.heddle.kubernetes.store.Part;
 import io.heddle.kubernetes.tenant.ProbePort;
 import io.heddle.kubernetes.tenant.TenantRows;
@@ -38,6 +41,7 @@ final class PodRows {
   private static final String PROBED = Names.uuid(TenantRows.PROBED).toString();
 
   private final Topics topics;
+  private final SharedEntries attachments;
   private final SelfConnections self;
   private final EgressRows egress;
   private final ChosenAddresses chosen = new ChosenAddresses();
@@ -46,8 +50,14 @@ final class PodRows {
   private final Set<ObjectId> machines = new HashSet<>();
 
   PodRows(
-      Topics topics, SelfConnections self, Leases leases, FixedAddresses fixed, EgressRows egress) {
+      Topics topics,
+      SharedEntries attachments,
+      SelfConnections self,
+      Leases leases,
+      FixedAddresses fixed,
+      EgressRows egress) {
     this.topics = topics;
+    this.attachments = attachments;
     this.self = self;
     this.egress = egress;
     this.podNetwork = new PodNetworkPorts(topics, leases, fixed, chosen, egress);
@@ -97,19 +107,28 @@ final class PodRows {
             machine.map(Machine::pod).orElse(id), pod.map(Pod::uid).orElse(""), id.toString());
     var hostPorts =
         pod.filter(any -> !topics.settings().secondary())
-            .map(
-                one ->
-                    HostPorts.of(
-                        id,
-                        one,
-                        connect(id, one, snapshot, part),
-                        topics.settings().controllerPorts(),
-                        part));
-    topics.notes().replace(id, hostPorts.orElse(List.of()));
+            .flatMap(one -> hostPorts(id, one, connect(id, one, snapshot, part), part));
+    topics.notes().replace(id, hostPorts.map(HostPorts::notes).orElse(List.of()));
+    attachments.replace(id, hostPorts.map(HostPorts::attachments).orElse(List.of()));
     further.build(id, pod, snapshot, part);
     pod.ifPresent(one -> topics.tenantLeases().record(id, one, part));
     pod.ifPresent(one -> reportLostInterfaces(id, one, part));
     topics.rows().replace(part);
+  }
+
+  private Optional<HostPorts> hostPorts(ObjectId id, Pod pod, List<Address> addresses, Part part) {
+    if (!HostPorts.exist(pod)) {
+      return Optional.empty();
+    }
+    var ports = new HostPorts(id, pod, addresses, topics.settings().controllerPorts(), part);
+    ports.offer(Scope.HOST_PORTS, addresses, topics.nodes());
+    topics
+        .tenantLeases()
+        .seat(id, Pod.TENANT_INTERFACE)
+        .ifPresent(
+            seat ->
+                ports.offer(seat.tenant().scope(Scope.Level.TENANT), seat.ips(), topics.nodes()));
+    return Optional.of(ports);
   }
 
   private void reportLostInterfaces(ObjectId id, Pod pod, Part part) {

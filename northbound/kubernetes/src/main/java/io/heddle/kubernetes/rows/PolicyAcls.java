@@ -1,9 +1,12 @@
 package io.heddle.kubernetes.rows;
 
 import io.heddle.kubernetes.cluster.Acls;
+import io.heddle.kubernetes.cluster.ClusterRows;
+import io.heddle.kubernetes.cluster.HiddenClients;
 import io.heddle.kubernetes.cluster.IsolatingAcls;
 import io.heddle.kubernetes.cluster.Names;
 import io.heddle.kubernetes.object.ObjectId;
+import io.heddle.kubernetes.object.ObjectKind;
 import io.heddle.kubernetes.object.Policy;
 import io.heddle.kubernetes.object.Policy.Direction;
 import io.heddle.kubernetes.object.Policy.Peer;
@@ -30,6 +33,12 @@ import java.util.stream.Stream;
 final class PolicyAcls {
   private static final int ADMITS = Acls.ISOLATES + 1;
 
+  /** The priority that drops {@link HiddenClients}, so that no ipBlock for pods admits them. */
+  private static final int NO_PODS = ADMITS + 1;
+
+  /** The priority of the rules that admit them. */
+  private static final int ADMITS_HIDDEN = NO_PODS + 1;
+
   /** The priority of the first rule of a ClusterNetworkPolicy with priority 0. */
   private static final int FIRST = 30_000;
 
@@ -37,12 +46,16 @@ final class PolicyAcls {
   private final Policy policy;
   private final Function<Selection, List<Group>> groups;
   private final Function<Peer, Optional<String>> nodes;
+  private final Function<Policy.Block, HiddenClients> hidden;
   private final DomainRows domains;
   private final Part part;
   private final Set<String> persistent = new HashSet<>();
 
   /** Whether an earlier rule of a firewall has allowed a domain name. */
   private boolean afterDomain;
+
+  /** Whether an ipBlock contains the address of hidden clients, but does not mean them. */
+  private boolean mistakesClients;
 
   /**
    * @param groups returns the port groups of a selection
@@ -53,11 +66,13 @@ final class PolicyAcls {
       Policy policy,
       Function<Selection, List<Group>> groups,
       Function<Peer, Optional<String>> nodes,
+      Function<Policy.Block, HiddenClients> hidden,
       DomainRows domains) {
     this.id = id;
     this.policy = policy;
     this.groups = groups;
     this.nodes = nodes;
+    this.hidden = hidden;
     this.domains = domains;
     this.part = Part.of(id, policy.uid());
   }
@@ -88,22 +103,44 @@ final class PolicyAcls {
         add(rule, "", subject, peers(rule) + " && " + Acls.or(numbers));
       }
     }
+    if (mistakesClients) {
+      var clients = Acls.in("src", ClusterRows.CLIENT_SOURCES, ClusterRows.CLIENT_SOURCES);
+      var acl = acl(Direction.INGRESS, subject, "(" + clients + ")");
+      add("hidden clients", acl.setAction("drop").setPriority(NO_PODS));
+    }
     return part;
   }
 
-  /** Returns the rules, with one of its own for each domain name. */
+  /** Nodes hide no clients in secondary networks, whose pods may have the same addresses. */
+  private boolean meetsClients(Rule rule) {
+    return rule.direction() == Direction.INGRESS && id.kind() == ObjectKind.NETWORK_POLICY;
+  }
+
+  private boolean admitsHidden(Rule rule, Peer peer) {
+    return meetsClients(rule)
+        && peer instanceof Policy.Block block
+        && hidden.apply(block).areAdmitted();
+  }
+
+  /** Returns the rules, with one of its own for each domain name and for hidden clients. */
   private List<Rule> rules(Group subject) {
     var rules = new ArrayList<Rule>();
     for (var rule : policy.rules()) {
       var others = new ArrayList<Peer>();
+      var forClients = new ArrayList<Peer>();
       for (var peer : rule.peers()) {
-        if (!(peer instanceof Policy.Domain domain)) {
+        if (admitsHidden(rule, peer)) {
+          forClients.add(peer);
+        } else if (!(peer instanceof Policy.Domain domain)) {
           others.add(peer);
         } else if (domains.add(domain, subject.uuid(), rule.action(), part)) {
           rules.add(withPeers(rule, List.of(peer)));
         } else if (rule.action() == Policy.Action.DENY) {
           rules.add(withPeers(rule, List.of()));
         }
+      }
+      if (!forClients.isEmpty()) {
+        rules.add(withPeers(rule, forClients));
       }
       if (!others.isEmpty() || rule.peers().isEmpty()) {
         rules.add(withPeers(rule, others));
@@ -189,7 +226,17 @@ final class PolicyAcls {
             ? field + " == " + block.network()
             : "(%s == %s && %s != {%s})".formatted(field, block.network(), field, except);
     var ofNodes = side.equals("src") ? nodes.apply(block) : Optional.<String>empty();
-    return addresses + ofNodes.map(set -> " || " + field + " == $" + set).orElse("");
+    var meaning =
+        side.equals("src") && id.kind() == ObjectKind.NETWORK_POLICY
+            ? hidden.apply(block)
+            : HiddenClients.NONE;
+    mistakesClients |= meaning == HiddenClients.MISTAKEN;
+    var clients =
+        Optional.of(ClusterRows.CLIENT_SOURCES)
+            .filter(_ -> meaning == HiddenClients.ALL && !except.isEmpty());
+    return Stream.concat(ofNodes.stream(), clients.stream())
+        .map(set -> " || " + field + " == $" + set)
+        .collect(Collectors.joining("", addresses, ""));
   }
 
   private static String members(String side, Group group) {
@@ -213,9 +260,11 @@ final class PolicyAcls {
           case DENY -> "drop";
           case PASS -> "pass";
         };
+    boolean forClients =
+        rule.peers().isEmpty() ? meetsClients(rule) : admitsHidden(rule, rule.peers().getFirst());
     int priority =
         switch (policy.tier()) {
-          case NAMESPACE -> ADMITS;
+          case NAMESPACE -> forClients ? ADMITS_HIDDEN : ADMITS;
           case FIREWALL -> policy.priority() - rule.index();
           case ADMIN, BASELINE -> FIRST - policy.priority() * Policy.RULES - policy.rank(rule);
         };
@@ -233,7 +282,8 @@ final class PolicyAcls {
         add(acl.getMatch(), acl.putOptions("persist-established", "true"));
       }
     } else {
-      add(rule.direction().word() + " " + rule.index() + " " + variant, acl);
+      var key = rule.direction().word() + " " + rule.index() + " " + variant;
+      add(forClients && !rule.peers().isEmpty() ? key + " for clients" : key, acl);
     }
   }
 

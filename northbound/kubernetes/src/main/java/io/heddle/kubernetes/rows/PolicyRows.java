@@ -110,6 +110,7 @@ final class PolicyRows {
                 nodes.add(peer);
                 return nodeSets.use(peer, id);
               },
+              nodeSets::hiddenClients,
               domains);
       var part = acls.part(isolating);
       rows.replace(part);

@@ -2,13 +2,16 @@ package io.heddle.kubernetes.rows;
 
 import com.google.common.collect.Sets;
 import io.heddle.kubernetes.cluster.ClusterRows;
+import io.heddle.kubernetes.cluster.Names;
 import io.heddle.kubernetes.cluster.Scope;
 import io.heddle.kubernetes.cluster.SharedEntries;
 import io.heddle.kubernetes.object.Pod;
 import io.heddle.kubernetes.store.Part;
 import io.heddle.kubernetes.tenant.TenantRows;
 import io.heddle.model.net.Prefix;
+import io.heddle.v1.ChassisTemplateVar;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -17,11 +20,15 @@ import java.util.stream.Collectors;
 
 /** The rows to which many objects add load balancers or notes: those of nodes, and groups. */
 final class ScopeRows {
-  private final Set<Scope> outdatedBalancers = new HashSet<>(Set.of(Scope.CLUSTER));
+  /** Of two groups with the same VIP, the one that is created first has it. */
+  private final Set<Scope> outdatedBalancers =
+      new LinkedHashSet<>(List.of(Scope.CLUSTER, Scope.HOST_PORTS));
+
   private final Set<Scope> outdatedNotes = new HashSet<>(Set.of(Scope.CLUSTER));
 
   final SharedEntries attachments = new SharedEntries(outdatedBalancers::add);
   final SharedEntries notes = new SharedEntries(outdatedNotes::add);
+  final SharedEntries variables = new SharedEntries(outdatedBalancers::add);
 
   void balancersChanged(Scope scope) {
     outdatedBalancers.add(scope);
@@ -37,6 +44,7 @@ final class ScopeRows {
       if (scope.level() == Scope.Level.NODE) {
         var part = node(scope, topics);
         announced.addNetworks(scope.name(), part);
+        addVariables(scope, part);
         topics.rows().replace(part);
       } else if (outdatedBalancers.contains(scope)) {
         boolean exists =
@@ -68,6 +76,16 @@ final class ScopeRows {
     }
     outdatedBalancers.clear();
     outdatedNotes.clear();
+  }
+
+  private void addVariables(Scope node, Part part) {
+    if (!variables.of(node).isEmpty()) {
+      part.add(
+          Names.uuid("variables of " + node),
+          ChassisTemplateVar.newBuilder()
+              .setChassis(node.name())
+              .putAllVariables(variables.of(node)));
+    }
   }
 
   private Part node(Scope scope, Topics topics) {

@@ -1,14 +1,18 @@
 package io.heddle.kubernetes.rows;
 
-import io.heddle.kubernetes.cluster.NodeRows;
-import io.heddle.kubernetes.cluster.Scope;
+import com.google.common.collect.Sets;
 import io.heddle.kubernetes.cluster.SharedEntries;
 import io.heddle.kubernetes.object.EndpointSlice;
 import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.object.ObjectKind;
 import io.heddle.kubernetes.object.Service;
+import io.heddle.kubernetes.service.ServiceBalancers;
+import io.heddle.kubernetes.service.Site;
 import io.heddle.kubernetes.store.DesiredRows;
+import io.heddle.kubernetes.store.Part;
 import io.heddle.kubernetes.tenant.TenantEgress;
+import io.heddle.model.schema.FormatVersion;
+import io.heddle.model.state.Snapshot;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -24,14 +28,13 @@ import java.util.function.Predicate;
 /** Keeps the load balancers and notes of services up to date. */
 final class ServiceRows {
   private final DesiredRows rows;
-  private final NodeRows nodes;
   private final SharedEntries attachments;
+  private final SharedEntries variables;
   private final SharedEntries notes;
   private final AnnouncedRows announced;
   private final TenantServices ofTenants;
   private final PoolRows pools;
   private final ExternalIpClaims claims;
-  private final Set<Integer> controllerPorts;
   private final Map<ObjectId, Service> services = new HashMap<>();
   private final Map<ObjectId, ObjectId> serviceOfSlice = new HashMap<>();
 
@@ -42,20 +45,21 @@ final class ServiceRows {
   private final Set<ObjectId> placed = new HashSet<>();
 
   private final Set<ObjectId> outdated = new HashSet<>();
+  private Site podNetwork;
 
   ServiceRows(
       Topics topics,
-      SharedEntries attachments,
+      ScopeRows scopes,
       AnnouncedRows announced,
       PoolRows pools,
       ExternalIpClaims claims,
       TenantEgress wayOut) {
     this.rows = topics.rows();
-    this.nodes = topics.nodes();
     this.notes = topics.notes();
-    this.controllerPorts = topics.settings().controllerPorts();
+    this.podNetwork = Site.podNetwork(topics.nodes(), topics.settings(), false);
     this.ofTenants = new TenantServices(topics, wayOut);
-    this.attachments = attachments;
+    this.attachments = scopes.attachments;
+    this.variables = scopes.variables;
     this.announced = announced;
     this.pools = pools;
     this.claims = claims;
@@ -92,7 +96,9 @@ final class ServiceRows {
 
   /** Notes that the tenant networks of some namespaces may be others. */
   void namespacesChanged(Predicate<String> names) {
-    services.keySet().stream().filter(id -> names.test(id.namespace())).forEach(outdated::add);
+    Sets.union(services.keySet(), slices.keySet()).stream()
+        .filter(id -> names.test(id.namespace()))
+        .forEach(outdated::add);
   }
 
   void nodesChanged() {
@@ -110,7 +116,11 @@ final class ServiceRows {
         });
   }
 
-  void settle() {
+  void settle(Snapshot snapshot) {
+    if (!podNetwork.current() && FormatVersion.of(snapshot) >= FormatVersion.VERSION) {
+      podNetwork = Site.podNetwork(podNetwork.nodes(), podNetwork.settings(), true);
+      outdated.addAll(services.keySet());
+    }
     outdated.forEach(this::build);
     outdated.clear();
   }
@@ -119,21 +129,22 @@ final class ServiceRows {
     placed.remove(id);
     ofTenants.forget(id);
     var service = services.get(id);
+    var own = slices.getOrDefault(id, Collections.emptySortedMap()).values();
     if (service == null) {
-      rows.remove(id.toString());
-      attachments.replace(id, List.of());
+      var part = Part.of(id.toString());
+      attachments.replace(id, ofTenants.headless(id, own, part));
+      rows.replace(part);
+      variables.replace(id, List.of());
       notes.replace(id, List.of());
       return;
     }
-    var own = slices.getOrDefault(id, Collections.emptySortedMap()).values();
     var tenant = ofTenants.network(id, own);
     var balancers =
         tenant.isPresent()
-            ? ofTenants.translate(id, service, own, tenant.get())
-            : new ServiceBalancers(
-                id, service, own, nodes, controllerPorts, Scope.CLUSTER, List.of());
+            ? ofTenants.translate(id, service, own, tenant.get(), podNetwork)
+            : new ServiceBalancers(id, service, own, podNetwork);
     if (tenant.isEmpty()) {
-      ofTenants.share(id, service, own, balancers);
+      ofTenants.share(id, service, own, balancers, podNetwork);
     }
     balancers.part().faults().addAll(claims.faults(id));
     announced.addAddresses(id, service, own, pools::nextHops, balancers.part());
@@ -141,12 +152,16 @@ final class ServiceRows {
     allNotes.addAll(pools.attract(id, service, own, balancers.part()));
     rows.replace(balancers.part());
     attachments.replace(id, balancers.attachments());
+    variables.replace(id, balancers.variables());
     notes.replace(id, allNotes);
     boolean hinted =
         own.stream()
             .flatMap(slice -> slice.endpoints().stream())
             .anyMatch(endpoint -> !endpoint.forZones().isEmpty() || !endpoint.forNodes().isEmpty());
-    if (hinted || service.internalLocal() || service.externalLocal()) {
+    if (hinted
+        || service.internalLocal()
+        || service.externalLocal()
+        || !service.sourceRanges().isEmpty()) {
       placed.add(id);
     }
   }

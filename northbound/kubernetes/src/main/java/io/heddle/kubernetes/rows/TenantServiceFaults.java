@@ -1,6 +1,6 @@
 package io.heddle.kubernetes.rows;
 
-import io.heddle.kubernetes.object.Cidrs;
+import io.heddle.kubernetes.cluster.NodeRows;
 import io.heddle.kubernetes.object.EndpointSlice;
 import io.heddle.kubernetes.object.EndpointSlice.Endpoint;
 import io.heddle.kubernetes.object.Service;
@@ -17,17 +17,20 @@ import java.util.function.Function;
  * Finds the forms of a service that work in the pod network, but not in a tenant network.
  *
  * @param subnets those of the tenant network
- * @param exposed whether the service has node ports or external addresses
  */
-record TenantServiceFaults(Service service, List<Prefix> subnets, Topics topics, boolean exposed) {
+record TenantServiceFaults(Service service, List<Prefix> subnets, NodeRows nodes) {
   /**
    * @param address returns the address at which the tenant would reach a back end, if any
+   * @param hidden whether external clients lose their address in spite of the policy Local
    */
-  List<String> of(Collection<EndpointSlice> slices, Function<Endpoint, Optional<Address>> address) {
+  List<String> of(
+      Collection<EndpointSlice> slices,
+      Function<Endpoint, Optional<Address>> address,
+      boolean hidden) {
     var faults = new ArrayList<String>();
-    if (exposed && service.externalLocal()) {
+    if (hidden) {
       faults.add(
-          "clients of a tenant network lose their address in spite of externalTrafficPolicy Local; set Cluster, and use loadBalancerSourceRanges");
+          "clients of a VM in a tenant network lose their address in spite of externalTrafficPolicy Local; set Cluster, and use loadBalancerSourceRanges");
     }
     for (var ip : service.clusterAddresses()) {
       if (!hasVersion(ip)) {
@@ -36,55 +39,25 @@ record TenantServiceFaults(Service service, List<Prefix> subnets, Topics topics,
                 + " does not work, because the tenant network lacks that IP version; change ipFamilies");
       }
     }
-    var links = topics.settings().tenantLinks();
-    if (!service.balancerAddresses().isEmpty() && admits(subnets) && !admits(links)) {
-      faults.add(
-          "loadBalancerSourceRanges cannot admit a tenant's subnet, because its pods come from %s; let them use the cluster IP"
-              .formatted(links));
-    }
-    var endpoints = slices.stream().flatMap(slice -> slice.endpoints().stream()).toList();
-    if (endpoints.stream()
-        .anyMatch(one -> !one.forZones().isEmpty() || !one.forNodes().isEmpty())) {
-      faults.add(
-          "topology hints and trafficDistribution have no effect in a tenant network; remove them");
-    }
-    endpoints.stream()
+    slices.stream()
+        .flatMap(slice -> slice.endpoints().stream())
         .filter(one -> hasVersion(one.address()))
-        .flatMap(one -> fault(one, address.apply(one)).stream())
+        .filter(one -> address.apply(one).filter(ip -> !isInPodNetwork(ip)).isEmpty())
+        .map(
+            one ->
+                "the tenant network does not reach the endpoint %s in the pod network; name a pod of this namespace in its targetRef, or an address of the tenant network"
+                    .formatted(one.address()))
         .min(Comparator.naturalOrder())
         .ifPresent(faults::add);
     return faults;
   }
 
-  private Optional<String> fault(Endpoint endpoint, Optional<Address> address) {
-    if (address.filter(ip -> contains(subnets, ip)).isPresent()) {
-      return Optional.empty();
-    } else if (address.filter(ip -> !isInPodNetwork(ip)).isEmpty()) {
-      return Optional.of(
-          "the tenant network does not reach the endpoint %s in the pod network; name a pod of this namespace in its targetRef, or an address of the tenant network"
-              .formatted(endpoint.address()));
-    }
-    return Optional.of(
-            "node ports and external addresses do not reach the endpoint %s outside the tenant network; move the service to a namespace of the pod network"
-                .formatted(endpoint.address()))
-        .filter(any -> exposed);
-  }
-
   private boolean isInPodNetwork(Address ip) {
-    return topics.nodes().names().stream().anyMatch(node -> topics.nodes().isOfPod(node, ip));
+    return subnets.stream().noneMatch(subnet -> subnet.contains(ip))
+        && nodes.podNetworks().anyMatch(network -> network.contains(ip));
   }
 
   private boolean hasVersion(Address ip) {
     return subnets.stream().anyMatch(subnet -> subnet.isIpv6() == ip.isIpv6());
-  }
-
-  private boolean admits(List<Prefix> networks) {
-    return service.sourceRanges().stream()
-        .flatMap(text -> Cidrs.parse(text).stream())
-        .anyMatch(range -> networks.stream().anyMatch(range::overlaps));
-  }
-
-  private static boolean contains(List<Prefix> networks, Address ip) {
-    return networks.stream().anyMatch(network -> network.contains(ip));
   }
 }

@@ -2,16 +2,24 @@ package io.heddle.kubernetes.rows;
 
 import com.google.common.collect.HashMultimap;
 import com.google.common.collect.SetMultimap;
+import com.google.protobuf.Message;
 import io.heddle.kubernetes.cluster.Acls;
+import io.heddle.kubernetes.cluster.Names;
 import io.heddle.kubernetes.cluster.Scope;
-import io.heddle.kubernetes.cluster.SharedEntries;
+import io.heddle.kubernetes.cluster.SharedEntries.Entry;
 import io.heddle.kubernetes.object.EndpointSlice;
+import io.heddle.kubernetes.object.EndpointSlice.Endpoint;
 import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.object.ObjectKind;
 import io.heddle.kubernetes.object.OpenPorts;
 import io.heddle.kubernetes.object.Pod;
 import io.heddle.kubernetes.object.Service;
+import io.heddle.kubernetes.service.Aliases;
+import io.heddle.kubernetes.service.ServiceBalancers;
+import io.heddle.kubernetes.service.Site;
+import io.heddle.kubernetes.store.Part;
 import io.heddle.kubernetes.tenant.PodInterface;
+import io.heddle.kubernetes.tenant.ProbePort;
 import io.heddle.kubernetes.tenant.Tenant;
 import io.heddle.kubernetes.tenant.TenantEgress;
 import io.heddle.model.net.Address;
@@ -63,7 +71,7 @@ final class TenantServices {
     var owners =
         slices.stream()
             .flatMap(slice -> slice.endpoints().stream())
-            .map(endpoint -> owner(id, endpoint))
+            .map(endpoint -> owner(id, endpoint.pod()))
             .toList();
     var ofPods =
         owners.stream()
@@ -84,11 +92,18 @@ final class TenantServices {
 
   /**
    * Translates a service of a tenant. Nodes lead outside clients to its router, which has the load
-   * balancers too.
+   * balancers too. With the policy Local, they lead them to the pods' interfaces for probes.
    */
   ServiceBalancers translate(
-      ObjectId id, Service service, Collection<EndpointSlice> slices, Tenant tenant) {
-    var own = map(slices, endpoint -> address(id, endpoint, tenant));
+      ObjectId id,
+      Service service,
+      Collection<EndpointSlice> slices,
+      Tenant tenant,
+      Site podNetwork) {
+    // A VM that moved to another zone would lose its connections.
+    boolean hints = podNetwork.current() && !tenant.hasMachines();
+    var own =
+        map(slices, one -> address(id, one, tenant).map((hints ? one : one.withoutHints())::at));
     var opened = opened(id, slices);
     var openPorts =
         service.ports().stream()
@@ -97,79 +112,139 @@ final class TenantServices {
                     opened.stream()
                         .anyMatch(slice -> slice.ports().get(0).name().equals(port.name())))
             .toList();
+    boolean ofMachines = service.externalLocal() && hasMachines(id, slices);
+    boolean local = service.externalLocal() && !ofMachines;
+    var atNodes = local ? map(slices, one -> atNode(id, one, tenant)) : List.<EndpointSlice>of();
+    var site =
+        podNetwork.tenant(tenant.scope(Scope.Level.TENANT), tenant.subnets(), openPorts, atNodes);
     var balancers =
-        balancers(
-            id, service.withoutLocalPolicy(), own, tenant.scope(Scope.Level.TENANT), openPorts);
+        new ServiceBalancers(id, local ? service : service.withoutLocalPolicy(), own, site);
     var part = balancers.part();
     if (tenant.hasMachines()) {
-      part.rows().replaceAll((uuid, row) -> sameOnAllNodes((LoadBalancer) row));
+      part.rows().replaceAll((uuid, row) -> sameOnAllNodes(row));
     }
     part.faults()
         .addAll(
-            new TenantServiceFaults(service, tenant.subnets(), topics, balancers.isExposed())
-                .of(slices, one -> address(id, one, tenant)));
+            new TenantServiceFaults(service, tenant.subnets(), topics.nodes())
+                .of(slices, one -> address(id, one, tenant), ofMachines && balancers.isExposed()));
     if (balancers.isExposed()) {
-      part.rows()
-          .forEach(
-              (uuid, row) -> {
-                if (!((LoadBalancer) row).containsOptions("distributed")) {
-                  balancers
-                      .attachments()
-                      .add(
-                          new SharedEntries.Entry(
-                              tenant.scope(Scope.Level.ENTRANCE), uuid.toString(), ""));
-                }
-              });
+      var router = tenant.scope(Scope.Level.ENTRANCE);
+      balancers
+          .forRouter()
+          .forEach(uuid -> balancers.attachments().add(new Entry(router, uuid, "")));
       service.clusterAddresses().forEach(ip -> wayOut.expose(tenant, ip, part));
+      wayOut.relay(tenant, outside(own, tenant), part);
+      if (local) {
+        slices.forEach(slice -> admitClients(id, slice, tenant, part));
+      }
     }
-    var forPodNetwork = balancers(id, service.inside(openPorts), opened, Scope.CLUSTER, List.of());
+    var forPodNetwork = new ServiceBalancers(id, service.inside(openPorts), opened, podNetwork);
     part.rows().putAll(forPodNetwork.part().rows());
     balancers.attachments().addAll(forPodNetwork.attachments());
     return balancers;
   }
 
+  /** Adds the rows for the slices of a service without cluster IPs, and returns their groups. */
+  List<Entry> headless(ObjectId id, Collection<EndpointSlice> slices, Part part) {
+    if (topics.tenants().primaries(id.namespace()).isEmpty()) {
+      return List.of();
+    }
+    var aliases = new Aliases(id);
+    // Open connections must outlast a failed probe, so all pods count.
+    for (var name : slices.stream().flatMap(slice -> slice.pods().stream()).toList()) {
+      seat(id, name)
+          .ifPresent(
+              seat ->
+                  aliases.add(
+                      seat.tenant().scope(Scope.Level.TENANT),
+                      pod(id, name).map(Pod::addresses).orElse(List.of()),
+                      seat.ips()));
+    }
+    return aliases.finish(part);
+  }
+
   /** Adds the rows by which tenants reach a service of the pod network, if they may. */
   void share(
-      ObjectId id, Service service, Collection<EndpointSlice> slices, ServiceBalancers usual) {
+      ObjectId id,
+      Service service,
+      Collection<EndpointSlice> slices,
+      ServiceBalancers usual,
+      Site podNetwork) {
     if (!SHARED.contains(id) || !wayOut.exists()) {
       return;
     }
     var shared =
-        balancers(
+        new ServiceBalancers(
             id,
             service.withoutLocalPolicy(),
-            map(slices, one -> Optional.of(one.address())),
-            Scope.TENANTS,
-            List.of());
-    shared
-        .part()
-        .rows()
-        .forEach((uuid, row) -> usual.part().rows().put(uuid, sameOnAllNodes((LoadBalancer) row)));
+            map(slices, one -> Optional.of(one.withoutHints())),
+            podNetwork.tenant(Scope.TENANTS, List.of(), List.of(), List.of()));
+    shared.part().rows().forEach((uuid, row) -> usual.part().rows().put(uuid, sameOnAllNodes(row)));
     usual.attachments().addAll(shared.attachments());
     for (var slice : slices) {
-      var pods =
-          slice.endpoints().stream()
-              .filter(this::isPod)
-              .map(EndpointSlice.Endpoint::address)
-              .toList();
-      var ports =
-          slice.ports().stream()
-              .map(port -> port.protocol().word() + ".dst == " + port.number())
-              .toList();
+      var pods = slice.endpoints().stream().filter(this::isPod).map(Endpoint::address).toList();
+      var ports = slice.ports().stream().map(TenantServices::match).toList();
       if (!pods.isEmpty() && !ports.isEmpty()) {
         TenantEgress.open(Acls.any("dst", pods) + " && " + Acls.or(ports), usual.part());
       }
     }
   }
 
-  private ServiceBalancers balancers(
-      ObjectId id,
-      Service service,
-      List<EndpointSlice> slices,
-      Scope scope,
-      List<Service.Port> taken) {
-    return new ServiceBalancers(
-        id, service, slices, topics.nodes(), topics.settings().controllerPorts(), scope, taken);
+  /** Opens the interfaces for probes to the clients that their nodes pass on. */
+  private void admitClients(ObjectId service, EndpointSlice slice, Tenant tenant, Part part) {
+    var ports = slice.ports().stream().map(TenantServices::match).toList();
+    // Open connections must outlast a failed probe, so all pods count.
+    for (var name : ports.isEmpty() ? List.<String>of() : slice.pods()) {
+      var port = Names.podPort(podId(service, name), PodRows.PROBES);
+      seat(service, name)
+          .filter(seat -> seat.tenant().equals(tenant))
+          .flatMap(_ -> pod(service, name))
+          .filter(pod -> !pod.addresses().isEmpty() && topics.nodes().isConnected(pod.node()))
+          .ifPresent(pod -> ProbePort.admitClients(port, pod.node(), Acls.or(ports), part));
+    }
+  }
+
+  private static String match(EndpointSlice.Port port) {
+    return port.protocol().word() + ".dst == " + port.number();
+  }
+
+  /** Returns the addresses of the back ends outside a tenant's network. */
+  private static List<Address> outside(List<EndpointSlice> slices, Tenant tenant) {
+    return slices.stream()
+        .flatMap(slice -> slice.endpoints().stream())
+        .map(Endpoint::address)
+        .filter(ip -> !isInside(ip, tenant))
+        .distinct()
+        .toList();
+  }
+
+  private static boolean isInside(Address ip, Tenant tenant) {
+    return tenant.subnets().stream().anyMatch(subnet -> subnet.contains(ip));
+  }
+
+  /** The guest of a VM has no interface for probes. */
+  private boolean hasMachines(ObjectId service, Collection<EndpointSlice> slices) {
+    return slices.stream()
+        .flatMap(slice -> slice.pods().stream())
+        .anyMatch(name -> pod(service, name).flatMap(Pod::launcher).isPresent());
+  }
+
+  /**
+   * Returns a back end as its own node reaches it. The author of a slice can write any address into
+   * it, so a pod must have that address.
+   */
+  private Optional<Endpoint> atNode(ObjectId service, Endpoint endpoint, Tenant tenant) {
+    var ip = endpoint.address();
+    boolean own =
+        seat(service, endpoint.pod()).filter(seat -> seat.tenant().equals(tenant)).isPresent()
+            && pod(service, endpoint.pod()).filter(pod -> pod.addresses().contains(ip)).isPresent();
+    boolean ofNode =
+        topics
+            .nodes()
+            .get(endpoint.node())
+            .filter(node -> node.addresses().contains(ip))
+            .isPresent();
+    return Optional.of(endpoint).filter(_ -> own || ofNode);
   }
 
   /** Returns a slice for each port that pods have opened to the pod network, with these pods. */
@@ -180,30 +255,39 @@ final class TenantServices {
         var endpoints =
             slice.endpoints().stream()
                 .filter(one -> isPod(one) && opens(service, one, port))
-                .map(one -> one.at(one.address()))
+                .map(Endpoint::withoutHints)
                 .toList();
         if (!endpoints.isEmpty()) {
-          opened.add(new EndpointSlice(slice.service(), List.of(port), endpoints));
+          opened.add(slice.with(List.of(port), endpoints));
         }
       }
     }
     return opened;
   }
 
-  private boolean opens(
-      ObjectId service, EndpointSlice.Endpoint endpoint, EndpointSlice.Port port) {
-    return topics
-        .inventory()
-        .pod(new ObjectId(ObjectKind.POD, service.namespace(), endpoint.pod()))
+  private boolean opens(ObjectId service, Endpoint endpoint, EndpointSlice.Port port) {
+    return pod(service, endpoint.pod())
         .flatMap(pod -> pod.annotation(Pod.OPEN_PORTS))
         .map(OpenPorts::matches)
         .filter(open -> OpenPorts.has(open, port.protocol(), port.number()))
         .isPresent();
   }
 
+  private static ObjectId podId(ObjectId service, String name) {
+    return new ObjectId(ObjectKind.POD, service.namespace(), name);
+  }
+
+  private Optional<Pod> pod(ObjectId service, String name) {
+    return topics.inventory().pod(podId(service, name));
+  }
+
+  private Optional<PodInterface> seat(ObjectId service, String name) {
+    return topics.tenantLeases().seat(owner(service, name), Pod.TENANT_INTERFACE);
+  }
+
   /** Returns the pod or VM with the ports of a back end, and notes the dependency on it. */
-  private ObjectId owner(ObjectId service, EndpointSlice.Endpoint endpoint) {
-    var pod = new ObjectId(ObjectKind.POD, service.namespace(), endpoint.pod());
+  private ObjectId owner(ObjectId service, String name) {
+    var pod = podId(service, name);
     var owner =
         topics
             .inventory()
@@ -219,9 +303,8 @@ final class TenantServices {
   }
 
   /** Kubernetes knows only the address that a pod has for probes. */
-  private Optional<Address> address(
-      ObjectId service, EndpointSlice.Endpoint endpoint, Tenant tenant) {
-    var seat = topics.tenantLeases().seat(owner(service, endpoint), Pod.TENANT_INTERFACE);
+  private Optional<Address> address(ObjectId service, Endpoint endpoint, Tenant tenant) {
+    var seat = seat(service, endpoint.pod());
     return seat.isEmpty()
         ? Optional.of(endpoint.address()).filter(any -> !isPod(endpoint))
         : seat.get().ips().stream()
@@ -230,14 +313,14 @@ final class TenantServices {
             .findFirst();
   }
 
-  private boolean isPod(EndpointSlice.Endpoint endpoint) {
+  private boolean isPod(Endpoint endpoint) {
     return topics.nodes().isOfPod(endpoint.node(), endpoint.address());
   }
 
   /** With this hash, the new node of a VM chooses the back end that an open TCP connection has. */
-  private static LoadBalancer sameOnAllNodes(LoadBalancer row) {
-    return row.getProtocol().equals("tcp")
-        ? row.toBuilder()
+  private static Message sameOnAllNodes(Message row) {
+    return row instanceof LoadBalancer balancer && balancer.getProtocol().equals("tcp")
+        ? balancer.toBuilder()
             .clearSelectionFields()
             .addSelectionFields("ip_src")
             .addSelectionFields("tp_src")
@@ -245,19 +328,14 @@ final class TenantServices {
         : row;
   }
 
-  /** Also removes the hints, because a tenant's switch belongs to no zone. */
   private static List<EndpointSlice> map(
-      Collection<EndpointSlice> slices,
-      Function<EndpointSlice.Endpoint, Optional<Address>> address) {
+      Collection<EndpointSlice> slices, Function<Endpoint, Optional<Endpoint>> mapping) {
     return slices.stream()
         .map(
             slice ->
-                new EndpointSlice(
-                    slice.service(),
+                slice.with(
                     slice.ports(),
-                    slice.endpoints().stream()
-                        .flatMap(one -> address.apply(one).map(one::at).stream())
-                        .toList()))
+                    slice.endpoints().stream().map(mapping).flatMap(Optional::stream).toList()))
         .toList();
   }
 }

@@ -26,6 +26,7 @@ import io.heddle.kubernetes.object.Pod;
 import io.heddle.kubernetes.object.Policy;
 import io.heddle.kubernetes.object.Service;
 import io.heddle.kubernetes.object.TenantNetwork;
+import io.heddle.kubernetes.service.HostPorts;
 import io.heddle.kubernetes.store.DesiredRows;
 import io.heddle.kubernetes.store.Fault;
 import io.heddle.kubernetes.store.Grant;
@@ -41,6 +42,7 @@ import io.heddle.kubernetes.vm.GuestDhcp;
 import io.heddle.kubernetes.vm.Machines;
 import io.heddle.model.state.Change;
 import io.heddle.model.state.Snapshot;
+import io.heddle.v1.Chassis;
 import io.heddle.v1.LogicalSwitchPort;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -139,9 +141,9 @@ public final class Translation {
     this.external = new ExternalAddresses(rows, nodes, inventory, selections, announced, notes);
     this.refusedEgress = new RefusedEgress(rows, nodes, selections, external.egress(), notes);
     this.claims = new ExternalIpClaims(settings.controllerPorts());
-    this.pods = new PodRows(topics, self, leases, fixed, external.egress());
-    this.services =
-        new ServiceRows(topics, scopes.attachments, announced, external.pools(), claims, wayOut);
+    this.pods = new PodRows(topics, scopes.attachments, self, leases, fixed, external.egress());
+    this.services = new ServiceRows(topics, scopes, announced, external.pools(), claims, wayOut);
+    nodeSets.setInnerNetworks(cluster.innerNetworks(nodes));
     rows.replace(ClusterRows.rules(settings.controllerPorts()));
   }
 
@@ -319,6 +321,7 @@ public final class Translation {
         || !old.map(Node::addresses).equals(node.map(Node::addresses))) {
       services.nodesChanged();
       fixedNetworks.clusterChanged();
+      hostPortsChanged(name);
     }
     if (announced.dependOn(old, node)) {
       services.exposedChanged();
@@ -334,12 +337,27 @@ public final class Translation {
     }
   }
 
+  private void hostPortsChanged(String node) {
+    outdatedAddresses = true;
+    inventory.podsOn(node).stream()
+        .filter(pod -> inventory.pod(pod).filter(HostPorts::exist).isPresent())
+        .forEach(outdated::add);
+  }
+
   private void serviceNetworksChanged() {
     fixedNetworks.clusterChanged();
+    nodeSets.setInnerNetworks(cluster.innerNetworks(nodes));
     scopes.notesChanged(Scope.CLUSTER);
   }
 
   private void settle(Snapshot snapshot) {
+    for (var name : keys.outdated()) {
+      var chassis = nodes.get(name).flatMap(_ -> snapshot.rowByName(Chassis.class, name));
+      nodes
+          .further()
+          .set(name, chassis.map(row -> row.as(Chassis.class)))
+          .forEach(this::hostPortsChanged);
+    }
     var changedPods = new LinkedHashSet<ObjectId>();
     for (var id : List.copyOf(outdated)) {
       if (id.kind() == ObjectKind.POD) {
@@ -352,6 +370,8 @@ public final class Translation {
     if (fixedNetworks.settle(cluster.serviceNetworks())) {
       changedPods.addAll(fixed.pods());
       external.fixedNetworksChanged();
+      outdatedAddresses = true;
+      nodeSets.setInnerNetworks(cluster.innerNetworks(nodes));
       inputs.setCluster(cluster.forTenants(nodes));
       services.nodesChanged();
     }
@@ -361,13 +381,13 @@ public final class Translation {
       nodes.names().forEach(name -> scopes.notesChanged(Scope.node(name)));
     }
     external.settle(changedPods, cluster.serviceNetworks(), services, snapshot);
-    services.settle();
+    services.settle(snapshot);
     nodeSets.settle();
     keys.settle(snapshot);
     duties.settle(snapshot);
     scopes.settle(topics, announced, tenantRows, cluster.serviceNetworks());
     if (outdatedAddresses) {
-      rows.replace(ClusterRows.nodeAddresses(nodes.all()));
+      rows.replace(ClusterRows.nodeAddresses(nodes));
     }
     if (outdatedRouter) {
       rows.replace(RouterRows.part(snapshot));

@@ -11,6 +11,7 @@ import io.heddle.model.schema.Schema;
 import io.heddle.v1.Acl;
 import io.heddle.v1.AddressSet;
 import io.heddle.v1.BgpRoute;
+import io.heddle.v1.ChassisTemplateVar;
 import io.heddle.v1.DhcpOptions;
 import io.heddle.v1.DomainSet;
 import io.heddle.v1.GatewayChassis;
@@ -43,6 +44,7 @@ public final class OwnedRows {
   static final List<Kind> KINDS =
       Stream.<Class<? extends Message>>of(
               LogicalRouter.class,
+              ChassisTemplateVar.class,
               LoadBalancer.class,
               LoadBalancerGroup.class,
               LogicalSwitch.class,

@@ -1,6 +1,7 @@
 package io.heddle.kubernetes.tenant;
 
 import io.heddle.kubernetes.cluster.Acls;
+import io.heddle.kubernetes.cluster.ClusterRows;
 import io.heddle.kubernetes.cluster.Names;
 import io.heddle.kubernetes.cluster.NodeAddresses;
 import io.heddle.kubernetes.object.ObjectId;
@@ -52,6 +53,23 @@ public final class ProbePort {
           rule.setPriority(LOCK_PRIORITY + 2).setAction("allow-related"));
     }
     report(pod, open, part);
+  }
+
+  /**
+   * Opens ports to the external clients that the pod's node passes on. Policies still apply.
+   *
+   * @param port the name of the pod's port in the pod network
+   */
+  public static void admitClients(String port, String node, String ports, Part part) {
+    var outside = "ip4.src != $%1$s || ip6.src != $%1$s".formatted(ClusterRows.POD_NETWORKS);
+    var hidden = Acls.in("src", ClusterRows.CLIENT_SOURCES, ClusterRows.CLIENT_SOURCES);
+    var match = "outport == \"%s\" && %s && (%s || %s)".formatted(port, ports, outside, hidden);
+    part.add(
+        Names.uuid(part.owner() + port + ports),
+        Acls.ingress("external clients", match)
+            .addSwitches(Names.nodeSwitch(node).toString())
+            .setPriority(LOCK_PRIORITY + 1)
+            .setAction("pass"));
   }
 
   private static Acl.Builder rule(String name, LogicalSwitchPort.Builder port, String match) {

@@ -87,6 +87,27 @@ public final class TenantEgress {
         .ifPresent(link -> policy(ENTERS, Acls.any("dst", List.of(clusterIp)), link, part));
   }
 
+  /**
+   * Gives the network's link address to the external clients of back ends outside it. Otherwise the
+   * replies would bypass its router.
+   */
+  public void relay(Tenant tenant, List<Address> backends, Part part) {
+    for (var link :
+        in.placements.get(tenant.id).stream().flatMap(one -> one.links().stream()).toList()) {
+      var reached = backends.stream().filter(ip -> ip.bits() == link.bits()).sorted().toList();
+      if (!reached.isEmpty()) {
+        part.add(
+            Names.uuid(part.owner() + " relay " + link),
+            Nat.newBuilder()
+                .addRouters(tenant.router().toString())
+                .setType("snat")
+                .setLogicalIp(link.isIpv6() ? "::/0" : "0.0.0.0/0")
+                .setMatch(Acls.any("dst", reached))
+                .setExternalIp(link.toString()));
+      }
+    }
+  }
+
   /** Lets all tenants reach destinations in the pod network. */
   public static void open(String match, Part part) {
     policy(OPEN, LEAVING + " && " + match, "allow", part);

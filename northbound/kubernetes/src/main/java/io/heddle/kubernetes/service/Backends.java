@@ -1,4 +1,4 @@
-package io.heddle.kubernetes.rows;
+package io.heddle.kubernetes.service;
 
 import io.heddle.kubernetes.cluster.Scope;
 import io.heddle.kubernetes.object.EndpointSlice;

@@ -1,0 +1,63 @@
+package io.heddle.kubernetes.cluster;
+
+import io.heddle.kubernetes.object.Node;
+import io.heddle.kubernetes.object.Policy.Block;
+import io.heddle.model.net.Address;
+import io.heddle.model.net.Prefix;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * The meaning of an ipBlock for the external clients that nodes hide behind an address of their pod
+ * network. Such a client may have any address outside the cluster, so a block admits it only if it
+ * contains all of those.
+ */
+public enum HiddenClients {
+  /** The block contains all addresses outside the cluster. */
+  ALL,
+  /** It is just the address of one node's hidden clients. */
+  NAMED,
+  /** It contains such an address among those of pods, and must not admit it. */
+  MISTAKEN,
+  NONE;
+
+  /**
+   * @param inner the cluster's own networks, except for the podCIDRs
+   */
+  public static HiddenClients of(Block block, NodeRows nodes, List<Prefix> inner) {
+    if (block.network().length() == 0
+        && block.except().stream().allMatch(hole -> isOfCluster(hole, nodes, inner))) {
+      return ALL;
+    }
+    if (nodes.all().stream().flatMap(NodeRows::clientSources).noneMatch(ip -> has(block, ip))) {
+      return NONE;
+    }
+    return block.network().hostBits() == 0 ? NAMED : MISTAKEN;
+  }
+
+  /** Whether the meaning can change with a node. */
+  public static boolean dependOn(Block block, Node node) {
+    return block.network().length() == 0
+        || NodeRows.clientSources(node).anyMatch(block.network()::contains);
+  }
+
+  public boolean areAdmitted() {
+    return this == ALL || this == NAMED;
+  }
+
+  /**
+   * Kubernetes does not publish the whole pod network, but only the parts that nodes have. A
+   * network that contains a node's address has other machines too.
+   */
+  private static boolean isOfCluster(Prefix network, NodeRows nodes, List<Prefix> inner) {
+    return Stream.concat(nodes.podNetworks(), inner.stream()).anyMatch(network::overlaps)
+        && nodes.all().stream()
+            .flatMap(node -> node.addresses().stream())
+            .noneMatch(network::contains);
+  }
+
+  private static boolean has(Block block, Address ip) {
+    return block.network().contains(ip)
+        && block.except().stream().noneMatch(network -> network.contains(ip));
+  }
+}
