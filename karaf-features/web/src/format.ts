@@ -63,3 +63,21 @@ export function useNow(stopped = false): number {
 export function sentence(text: string): string {
   return text.charAt(0).toUpperCase() + text.slice(1);
 }
+
+const LETTERS = new Intl.Segmenter();
+const WIDE = /[\p{sc=Han}\p{sc=Hiragana}\p{sc=Katakana}\p{sc=Hangul}\p{Extended_Pictographic}\p{RI}\uff00-\uff60]/u;
+
+function fitting(letters: string[], room: number): string[] {
+  let used = 0;
+  return letters.filter((letter) => {
+    used += WIDE.test(letter) ? 2 : 1;
+    return used <= room;
+  });
+}
+
+/** Shortens a text to the width of so many Latin letters. `tail` of them are for its end. */
+export function cut(text: string, room: number, tail = 0): string {
+  const letters = Array.from(LETTERS.segment(text), ({ segment }) => segment);
+  if (fitting(letters, room).length === letters.length) return text;
+  return [...fitting(letters, room - tail - 1), "…", ...fitting(letters.toReversed(), tail).reverse()].join("");
+}

@@ -46,6 +46,19 @@ function get(path: string, signal: AbortSignal, tag = ""): Promise<Response> {
   return fetch(`data/${path}`, { headers, signal });
 }
 
+function parse<T>(text: string): T {
+  return JSON.parse(text.replace(TURNS_TEXT, "\uFFFD")) as T;
+}
+
+/** Loads data once; undefined if that fails. */
+export async function once<Name extends keyof Answers>(
+  name: Name,
+  parameters: Parameters,
+): Promise<Answers[Name] | undefined> {
+  const response = await get(name + query(parameters), AbortSignal.timeout(PULSE_TIMEOUT_MS)).catch(() => undefined);
+  return response?.ok ? parse(await response.text()) : undefined;
+}
+
 /** Sends this token from now on, until the tab is closed. */
 export function signIn(token: string): void {
   sessionStorage.setItem(TOKEN, token);
@@ -106,6 +119,7 @@ function due(seen: string, milliseconds: number | undefined, signal: AbortSignal
   });
 }
 
+/** With both fields, the data is the last that could be loaded. */
 export interface Loaded<T> {
   data?: T | undefined;
   error?: string | undefined;
@@ -140,13 +154,12 @@ export function useData<Name extends keyof Answers>(
       const response = await get(path, signal, tag);
       if (response.status === 304) return tag;
       if (response.ok) {
-        setState({ path, data: JSON.parse((await response.text()).replace(TURNS_TEXT, "\uFFFD")) as Answers[Name] });
+        setState({ path, data: parse(await response.text()) });
         return response.headers.get("ETag") ?? "";
       }
       const error = await response.text();
-      const passing = response.status === 503;
-      setState((last) => ({ path, error, data: passing && last.path === path ? last.data : undefined }));
-      if (passing) throw new Error(error);
+      if (response.status === 503) throw new Error(error);
+      setState({ path, error });
       return "";
     };
     void (async () => {
@@ -157,8 +170,10 @@ export function useData<Name extends keyof Answers>(
         let interval = every;
         try {
           tag = await load(tag);
-        } catch {
-          // The page reports a lost controller in one place.
+        } catch (failure) {
+          if (signal.aborted) return;
+          const error = failure instanceof TypeError ? "The request failed." : (failure as Error).message;
+          setState((last) => ({ path, error, data: last.path === path ? last.data : undefined }));
           tag = "";
           interval = RETRY_MS;
         }

@@ -1,15 +1,17 @@
 import { type ComponentType, render } from "preact";
 import { useEffect, useRef } from "preact/hooks";
-import { number, sentence } from "./format";
+import { count, number, sentence } from "./format";
 import { Icon, type IconName } from "./icons";
-import { type Contact, followPulse, signIn, useContact } from "./live";
-import { Card, Empty, Heading, type ViewProps } from "./parts";
-import { href, type Route, select, useRoute } from "./route";
+import { type Contact, followPulse, once, signIn, useContact } from "./live";
+import { Card, Empty, Heading, impactTone, type ViewProps } from "./parts";
+import { useScrolling } from "./place";
+import { href, type Route, rowHref, select, useRoute } from "./route";
 import { Bgp } from "./views/Bgp";
 import { Commits } from "./views/Commits";
 import { Connections } from "./views/Connections";
 import { Guards } from "./views/Guards";
 import { Hosts } from "./views/Hosts";
+import { ManualLink, NoManual } from "./views/Manual";
 import { Overview } from "./views/Overview";
 import { Problems } from "./views/Problems";
 import { Row } from "./views/Row";
@@ -32,6 +34,7 @@ const VIEWS = new Map<string, { view: ComponentType<ViewProps>; entry?: [string,
   ["commits", { view: Commits, entry: ["Commits", "commits"] }],
   ["search", { view: Search }],
   ["row", { view: Row }],
+  ["manual", { view: NoManual }],
 ]);
 
 const THEME = "heddle-theme";
@@ -60,10 +63,7 @@ function Menu({ route, problems }: { route: Route; problems: number }) {
             </a>
           ),
       )}
-      <a href="manual/" title="Manual" target="_blank" rel="noreferrer">
-        <Icon name="row" />
-        <span>Manual</span>
-      </a>
+      <ManualLink />
     </nav>
   );
 }
@@ -85,12 +85,19 @@ function SearchBox({ route }: { route: Route }) {
     if (!location.hash.startsWith(href("search"))) history.pushState(null, "", href("search"));
     select({ q });
   };
+  // The list may still show the hits of an earlier text.
+  const openFirst = async (q: string) => {
+    const row = (await once("search", { q }))?.hits[0]?.row;
+    if (!row || input.current?.value !== q) return;
+    input.current.blur();
+    location.hash = rowHref(row);
+  };
   const leave = (event: KeyboardEvent) => {
-    const first = document.querySelector<HTMLElement>("main .hit");
-    if (route.view === "search" && (event.key === "Enter" || event.key === "ArrowDown")) {
+    if (route.view !== "search" && !input.current?.value) return;
+    if (event.key === "Enter") void openFirst(input.current?.value ?? "");
+    if (event.key === "ArrowDown") {
       event.preventDefault();
-      first?.focus();
-      if (event.key === "Enter") first?.click();
+      document.querySelector<HTMLElement>("main .hit")?.focus();
     }
   };
   return (
@@ -101,7 +108,7 @@ function SearchBox({ route }: { route: Route }) {
         type="search"
         aria-label="Search"
         spellcheck={false}
-        placeholder="Search by name, IP address or MAC address"
+        placeholder="Search by name, IP address, MAC address or interface"
         value={route.view === "search" ? (route.parameters.q ?? "") : ""}
         onInput={(event) => search(event.currentTarget.value)}
         onKeyDown={leave}
@@ -117,6 +124,11 @@ function Status({ contact: { state, pulse } }: { contact: Contact }) {
     <span class={`status ${state}`}>
       <i />
       {text}
+      {state === "live" && pulse?.worst && (
+        <a class={`badge ${impactTone(pulse.worst)}`} href={href("problems")}>
+          {count(pulse.problems, "problem")}
+        </a>
+      )}
       {state === "live" && pulse && <span class="muted">revision {number(pulse.revision)}</span>}
     </span>
   );
@@ -175,8 +187,8 @@ function Page() {
   const main = useRef<HTMLElement>(null);
   const View = VIEWS.get(route.view)?.view ?? Unknown;
   const place = route.view === "row" ? route.parameters.id : route.view;
+  useScrolling(main, place);
   useEffect(() => {
-    main.current?.scrollTo(0, 0);
     // The link that was followed may be gone, and the keyboard would begin at the top again.
     if (place && document.activeElement === document.body) main.current?.focus();
   }, [place]);

@@ -7,7 +7,7 @@ import { useEffect } from "preact/hooks";
 import { kindName, number, sentence } from "./format";
 import { Icon, type IconName, kindIcon } from "./icons";
 import type { Loaded } from "./live";
-import { type Parameters, rowHref, select } from "./route";
+import { href, type Parameters, rowHref, select } from "./route";
 
 export interface ViewProps {
   parameters: Parameters;
@@ -64,7 +64,20 @@ export function Empty({ icon, title, children }: { icon: IconName; title: string
 
 /** Shows data once it is there, and else why it is not. */
 export function Await<T>({ loaded, children }: { loaded: Loaded<T>; children: (data: T) => ComponentChildren }) {
-  if (loaded.data !== undefined) return <>{children(loaded.data)}</>;
+  if (loaded.data !== undefined) {
+    return (
+      <>
+        {loaded.error && (
+          <p class="alert warn outdated" role="status">
+            <Icon name="problem" />
+            <strong>This may be outdated.</strong>
+            {sentence(loaded.error)}
+          </p>
+        )}
+        {children(loaded.data)}
+      </>
+    );
+  }
   return loaded.error ? <Empty icon="problem" title={sentence(loaded.error)} /> : <p class="loading">Loading…</p>;
 }
 
@@ -87,6 +100,7 @@ export function Table({ columns, name, children }: { columns: string[]; name: st
 
 export function RowLink({ row }: { row: NamedRow | undefined }) {
   if (!row) return null;
+  if (!row.uuid) return <span class="name">{row.name} (deleted)</span>;
   return (
     <a class="name" href={rowHref(row)} title={`${kindName(row.kind)} ${row.name}`}>
       {row.name}
@@ -146,28 +160,28 @@ const IMPACTS: Record<string, Tone> = {
   notice: "plain",
 };
 
-/** The last clause of a problem's message is its remedy. */
+export function impactTone(impact: string): Tone {
+  return IMPACTS[impact] ?? "plain";
+}
+
 export function ProblemList({ problems }: { problems: Problem[] }) {
   return (
     <ul class="list">
-      {problems.map((problem) => {
-        const [, fault = problem.message, remedy] = /^(.*); (.*)$/s.exec(problem.message) ?? [];
-        return (
-          <li class="problem" key={`${problem.kind} ${problem.name} ${problem.message}`}>
-            <Badge tone={IMPACTS[problem.impact] ?? "plain"}>{sentence(problem.impact)}</Badge>
-            <div>
-              <span class="muted">{kindName(problem.kind)}</span>{" "}
-              {problem.row ? <RowLink row={problem.row} /> : <span class="name">{problem.name}</span>}
-              <p>{fault}</p>
-              {remedy && (
-                <p class="remedy">
-                  <strong>Remedy</strong> {remedy}
-                </p>
-              )}
-            </div>
-          </li>
-        );
-      })}
+      {problems.map(({ impact, kind, name, row, fault, remedy }) => (
+        <li class="problem" key={`${kind} ${name} ${fault}`}>
+          <Badge tone={impactTone(impact)}>{sentence(impact)}</Badge>
+          <div>
+            <span class="muted">{kindName(kind)}</span> {row ? <RowLink row={row} /> : <span class="name">{name}</span>}
+            <p>{fault}</p>
+            {remedy && (
+              <p class="remedy">
+                <strong>Remedy</strong> {remedy}
+              </p>
+            )}
+            {kind === "Guard" && impact !== "notice" && <a href={href("trace", { guard: name })}>Trace an example</a>}
+          </div>
+        </li>
+      ))}
     </ul>
   );
 }
@@ -175,4 +189,20 @@ export function ProblemList({ problems }: { problems: Problem[] }) {
 export function PortState({ port }: { port: Port }) {
   const tone = port.state === "up" ? "good" : port.state === "down" ? "warn" : "plain";
   return <Badge tone={tone}>{sentence(port.state)}</Badge>;
+}
+
+export function Zoom({ by, showAll }: { by: (factor: number) => void; showAll: () => void }) {
+  return (
+    <div class="zoom">
+      <button class="button" type="button" aria-label="Zoom in" onClick={() => by(1.4)}>
+        <Icon name="plus" />
+      </button>
+      <button class="button" type="button" aria-label="Zoom out" onClick={() => by(1 / 1.4)}>
+        <Icon name="minus" />
+      </button>
+      <button class="button" type="button" aria-label="Show all" onClick={showAll}>
+        <Icon name="fit" />
+      </button>
+    </div>
+  );
 }

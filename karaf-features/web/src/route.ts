@@ -37,7 +37,7 @@ export function changed(parameters: Parameters): string {
 
 /** Changes parameters without an entry in the browser's history, as each typed letter does. */
 export function select(parameters: Parameters): void {
-  history.replaceState(null, "", changed(parameters));
+  history.replaceState(history.state, "", changed(parameters));
   dispatchEvent(new HashChangeEvent("hashchange"));
 }
 

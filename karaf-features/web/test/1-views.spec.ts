@@ -72,12 +72,15 @@ test("problems, hosts and guards are shown, also in the dark", async ({ page }) 
   await expect(holding).toContainText("Assumed: hosts and gateways work");
   const broken = page.getByRole("row").filter({ hasText: /Broken.*api-is-internal/ });
   await broken.getByRole("link", { name: "Trace an example" }).click();
-  await expect(page.getByRole("region", { name: "Verdict" })).toContainText("from laptop arrives");
+  await expect(page.getByRole("region", { name: "Verdict" })).toContainText(/is broken.*from laptop arrives/);
+  await expect(page.getByRole("region", { name: "Verdict" })).toHaveClass(/bad/);
+  await expect(page.getByLabel("Protocol")).toHaveValue("packet");
 });
 
 test("a new switch appears at once, as text, and moves nothing", async ({ page }) => {
   await page.goto("/#/topology");
   const shop = page.getByRole("link", { name: "router shop" });
+  await page.getByRole("button", { name: "Zoom out" }).click();
   const before = await shop.boundingBox();
   const name = "<img src=x onerror=alert(1)>";
   const link = ["lsp-add", name, "new-shop", "--", "lsp-set-type", "new-shop", "router"];

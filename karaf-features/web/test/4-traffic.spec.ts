@@ -6,7 +6,7 @@ test("an edge of the map leads to its rule and its trace", async ({ page }) => {
   await page.goto("/#/traffic");
   await expect(page.getByRole("link", { name: "Accepted from staff to storefront" })).toContainText("tcp/80");
   await expect(page.getByRole("link", { name: "Accepted from storefront to web" })).toContainText("tcp/8080");
-  await page.getByRole("link", { name: "Refused from web to db" }).locator("text").click();
+  await page.getByRole("link", { name: "Refused from web to db" }).locator("text").first().click();
   const lines = page.getByRole("region", { name: "Refused from web to db" });
   await expect(lines.getByRole("link", { name: "protect-db" })).toHaveAttribute("href", /kind=Acl/);
   await page.screenshot({ path: "../target/traffic.png" });
@@ -56,6 +56,7 @@ test("the map of 1,000 ports has few elements, and names stay text", async ({ pa
   await page
     .getByRole("link", { name: `Refused from ${hostile} to team-1`, exact: true })
     .locator("text")
+    .first()
     .click();
   await expect(page.getByRole("table", { name: "Connections" })).toContainText(/onerror.*no-telnet/);
   await expect(page.locator("main img")).toHaveCount(0);

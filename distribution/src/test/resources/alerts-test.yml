@@ -19,6 +19,27 @@ tests:
               summary: "Tunnels of host hv3 lose all packets"
               description: "heddlectl problems names the other hosts, and what to check between them."
 
+  - name: a service whose only backend fails
+    interval: 1m
+    input_series:
+      - {series: 'heddle_problems{instance="m1",kind="LoadBalancer",impact="failure",security="false"}', values: "1x10"}
+      - {series: 'heddle_problems{instance="m1",kind="Acl",impact="notice",security="false"}', values: "1x10"}
+      - {series: 'heddle_backend_up{instance="m1",port="web-1",address="10.0.0.1",check="tcp/80"}', values: "0x10"}
+      - {series: 'heddle_backend_up{instance="m1",port="db-1",address="10.0.0.2",check="tcp/80"}', values: "1x10"}
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: HeddleFailure
+        exp_alerts:
+          - exp_labels: {severity: warning, kind: LoadBalancer}
+            exp_annotations:
+              summary: "A port, rule or service (LoadBalancer) does not work: see heddlectl problems"
+      - eval_time: 6m
+        alertname: HeddleBackendDown
+        exp_alerts:
+          - exp_labels: {severity: warning, port: web-1, address: 10.0.0.1, check: tcp/80}
+            exp_annotations:
+              summary: "Backend web-1 fails its health check on 10.0.0.1, tcp/80"
+
   - name: a member that has diverged
     interval: 1m
     input_series:

@@ -2,6 +2,7 @@ import type { Difference, HistoryEntry } from "heddle/v1/changes";
 import { ago, kindName, number, sentence, useNow } from "../format";
 import { useData } from "../live";
 import { Await, Badge, Card, Empty, Heading, Shortened, type Tone, type ViewProps } from "../parts";
+import { useReveal } from "../place";
 import { changed, href, rowHref } from "../route";
 
 /** As many as the server sends at a time. */
@@ -86,6 +87,7 @@ function Changes({ revision }: { revision: string }) {
 
 export function Commits({ parameters: { revision, before } }: ViewProps) {
   const now = useNow();
+  const changes = useReveal(revision);
   return (
     <>
       <Heading title="Commits" text="Recent changes of the configuration, the newest first." />
@@ -113,7 +115,9 @@ export function Commits({ parameters: { revision, before } }: ViewProps) {
                   </footer>
                 )}
               </Card>
-              <Changes revision={open} />
+              <div ref={changes} tabIndex={-1} class={revision ? "revealed chosen" : "revealed"}>
+                <Changes revision={open} />
+              </div>
             </div>
           );
         }}

@@ -172,16 +172,24 @@ export function Connections({ parameters }: ViewProps) {
       </Heading>
       <Card>
         <div class="fields">
-          <Filter name="port" label="Port" hint="Name or number" parameters={parameters} />
+          <Filter name="port" label="Port" hint="Exact name or number" parameters={parameters} />
           <Filter name="address" label="Address" hint="10.0.0.0/24" parameters={parameters} />
           <Filter name="pod" label="Pod" hint="namespace/name" parameters={parameters} />
-          <Filter name="rule" label="Rule" hint="Name or UUID" parameters={parameters} />
-          <Filter name="network" label="Switch or router" hint="Name or UUID" parameters={parameters} />
+          <Filter name="rule" label="Rule" hint="Exact name or UUID" parameters={parameters} />
+          <Filter name="network" label="Switch or router" hint="Exact name or UUID" parameters={parameters} />
         </div>
         <Await loaded={loaded}>
           {(report) => (
             <>
-              <ConnectionTable report={report} none="No connection matches." paused={paused} />
+              <ConnectionTable
+                report={report}
+                none={
+                  port || pod || rule || network
+                    ? "No connection matches. These filters need whole names."
+                    : "No connection matches."
+                }
+                paused={paused}
+              />
               <Sampling report={report} />
             </>
           )}

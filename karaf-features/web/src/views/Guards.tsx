@@ -37,7 +37,7 @@ function Line({
       <td>{refuses ? "Refuses" : "Warns"}</td>
       <td>
         {example?.packet && (
-          <a class="button small" href={href("trace", { from: example.port, packet: example.packet })}>
+          <a class="button small" href={href("trace", { guard })}>
             Trace an example
           </a>
         )}

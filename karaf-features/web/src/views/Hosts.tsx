@@ -16,9 +16,9 @@ function State({ host }: { host: Host }) {
 }
 
 /** Hosts that do not work come first. */
-function HostTable({ hosts }: { hosts: Host[] }) {
+function HostTable({ hosts, none }: { hosts: Host[]; none: string }) {
   const shown = [...hosts].sort((one, other) => Number(works(one)) - Number(works(other))).slice(0, SHOWN);
-  if (hosts.length === 0) return <Empty icon="host" title="No hosts." />;
+  if (hosts.length === 0) return <Empty icon="host" title={none} />;
   return (
     <>
       <Table
@@ -80,7 +80,10 @@ export function Hosts({ parameters }: ViewProps) {
               <div class="fields">
                 <Filter name="q" label="Filter" hint="Name or address" parameters={parameters} />
               </div>
-              <HostTable hosts={hosts.filter((h) => `${h.row?.name} ${h.tunnels}`.toLowerCase().includes(text))} />
+              <HostTable
+                none={text ? "No host matches." : "No hosts."}
+                hosts={hosts.filter((h) => `${h.row?.name} ${h.tunnels}`.toLowerCase().includes(text))}
+              />
             </Card>
           </>
         )}

@@ -1,9 +1,11 @@
 import { number } from "../format";
 import { Icon, type IconName } from "../icons";
 import { useContact, useData } from "../live";
-import { Await, Card, Empty, Heading, ProblemList } from "../parts";
+import { Await, Card, Empty, Heading, ProblemList, Shortened } from "../parts";
 import { href } from "../route";
 import { ConnectionTable } from "./Connections";
+
+const PROBLEMS = 3;
 
 const TILES: [kind: string, label: string, icon: IconName, view: string][] = [
   ["Chassis", "Hosts", "host", "hosts"],
@@ -20,12 +22,26 @@ export function Overview() {
   const problems = useData("problems");
   return (
     <>
-      <Heading title="Overview" text="What the network refuses, and what needs attention.">
+      <Heading title="Overview" text="What needs attention, and what the network refuses.">
         <a class="button primary" href={href("trace")}>
           <Icon name="trace" />
           Trace a connection
         </a>
       </Heading>
+      <Card title="Problems" more={<a href={href("problems")}>All problems</a>}>
+        <Await loaded={problems}>
+          {({ problems, total }) =>
+            total === 0 ? (
+              <Empty icon="good" title="No problems." />
+            ) : (
+              <>
+                <ProblemList problems={problems.slice(0, PROBLEMS)} />
+                <Shortened shown={PROBLEMS} total={total} />
+              </>
+            )
+          }
+        </Await>
+      </Card>
       <div class="tiles">
         {TILES.map(([kind, label, icon, view]) => (
           <a key={kind} class="tile" href={href(view)}>
@@ -39,17 +55,6 @@ export function Overview() {
       </div>
       <Card title="Refused connections" more={<a href={href("connections")}>All connections</a>}>
         <Await loaded={refused}>{(report) => <ConnectionTable report={report} none="Nothing was refused." />}</Await>
-      </Card>
-      <Card title="Problems" more={<a href={href("problems")}>All problems</a>}>
-        <Await loaded={problems}>
-          {(list) =>
-            list.total === 0 ? (
-              <Empty icon="good" title="No problems." />
-            ) : (
-              <ProblemList problems={list.problems.slice(0, 5)} />
-            )
-          }
-        </Await>
       </Card>
     </>
   );

@@ -21,7 +21,7 @@ function Ports({ box, parameters }: { box: Box } & ViewProps) {
       <Await loaded={page}>
         {({ ports, total }) => (
           <>
-            {total === 0 && <Empty icon="port" title="No ports." />}
+            {total === 0 && <Empty icon="port" title={parameters.q ? "No port matches." : "No ports."} />}
             <ul class="list">
               {ports.map((port, i) => (
                 <Fragment key={port.row?.uuid}>

@@ -12,7 +12,8 @@ function connections({ kind, name, uuid }: NamedRow): Parameters | undefined {
   switch (kind) {
     case "LogicalSwitchPort":
     case "LoadBalancer":
-      return { port: name };
+      // The filter would take such a name for a TCP port, or strip its spaces.
+      return { port: /^\d*$|^\s|\s$/.test(name) ? uuid : name };
     case "LogicalSwitch":
     case "LogicalRouter":
       return { network: name };
@@ -24,6 +25,12 @@ function connections({ kind, name, uuid }: NamedRow): Parameters | undefined {
       return undefined;
   }
 }
+
+const TITLES: Record<string, string> = {
+  "Acl.": "ACLs of its switch and groups",
+  "Nat.logical_ip": "Floating IPs",
+  "PortBinding.chassis": "Ports",
+};
 
 interface RowProps {
   row: NamedRow;
@@ -140,7 +147,7 @@ export function Row({ parameters: { kind, id } }: ViewProps) {
             {data.related.map((related) => (
               <Card
                 key={related.kind + related.field}
-                title={related.field ? kindNames(related.kind) : "ACLs of its switch and groups"}
+                title={TITLES[`${related.kind}.${related.field}`] ?? kindNames(related.kind)}
                 more={<span class="muted">{number(related.total)}</span>}
               >
                 <Hits hits={related.hits} />

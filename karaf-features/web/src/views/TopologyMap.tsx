@@ -1,7 +1,9 @@
 // A map that can be moved and zoomed. Only the boxes in sight are elements, and only while they are few.
+
 import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
-import { count, number } from "../format";
+import { count, cut, number } from "../format";
 import { Icon } from "../icons";
+import { Zoom } from "../parts";
 import { href } from "../route";
 import type { Place } from "./layout";
 
@@ -39,10 +41,6 @@ interface Camera {
 }
 
 const middle = ({ place }: Box) => ({ x: place[0] * COLUMN, y: place[1] * ROW });
-
-function cut(text: string, length: number): string {
-  return text.length <= length ? text : `${text.slice(0, length - 1)}…`;
-}
 
 function curve(one: Box | undefined, other: Box | undefined): string {
   if (!one || !other) return "";
@@ -135,7 +133,10 @@ export function TopologyMap({ boxes, links, open }: { boxes: Box[]; links: [numb
     fitted.current = whole;
     setCamera(whole);
   };
-  // New boxes do not change the camera, so that the others stay where they are.
+  // New boxes change the camera only if they are out of sight and the user has not moved it.
+  useLayoutEffect(() => {
+    if (width > 0 && camera === fitted.current && boxes.some((box) => !inSight(box, -0.5))) showAll();
+  }, [boxes]);
   useLayoutEffect(() => {
     if (width === 0) return;
     const follows = camera === fitted.current;
@@ -230,17 +231,7 @@ export function TopologyMap({ boxes, links, open }: { boxes: Box[]; links: [numb
         </g>
       </svg>
       {!detailed && <p class="hint">Zoom in to see names, or search for a switch.</p>}
-      <div class="zoom">
-        <button class="button" type="button" aria-label="Zoom in" onClick={keys["+"]}>
-          <Icon name="plus" />
-        </button>
-        <button class="button" type="button" aria-label="Zoom out" onClick={keys["-"]}>
-          <Icon name="minus" />
-        </button>
-        <button class="button" type="button" aria-label="Show all" onClick={showAll}>
-          <Icon name="fit" />
-        </button>
-      </div>
+      <Zoom by={zoom} showAll={showAll} />
     </div>
   );
 }

@@ -1,5 +1,5 @@
 import type { Trace as TraceData } from "heddle/web/page";
-import { useEffect, useState } from "preact/hooks";
+import { useEffect, useMemo, useState } from "preact/hooks";
 import { kindName, sentence } from "../format";
 import { Icon, kindIcon } from "../icons";
 import { useData } from "../live";
@@ -7,7 +7,8 @@ import { Await, Card, Empty, Heading, type ViewProps } from "../parts";
 import { changed, href, type Parameters, rowHref } from "../route";
 import { Leg, Steps } from "./TracePath";
 
-const PROTOCOLS = ["icmp", "tcp", "udp", "sctp"];
+const PROTOCOLS = { icmp: "Ping", tcp: "TCP", udp: "UDP", sctp: "SCTP", packet: "Any packet" };
+const PACKET = "eth 0a:00:00:00:00:01 > ff:ff:ff:ff:ff:ff ip 10.0.0.1 > 255.255.255.255 udp 68 > 67";
 
 /** A field that suggests ports. */
 function EndField(props: { label: string; hint: string; value: string; set: (value: string) => void }) {
@@ -37,25 +38,49 @@ function EndField(props: { label: string; hint: string; value: string; set: (val
 function Form({ parameters }: ViewProps) {
   const [draft, setDraft] = useState(parameters);
   useEffect(() => setDraft(parameters), [parameters]);
-  const { from = "", to = "", protocol = "icmp", port = "" } = draft;
+  const { from = "", to = "", packet = "", protocol = packet ? "packet" : "icmp", port = "" } = draft;
+  const whole = protocol === "packet";
   const set = (values: Parameters) => setDraft((last) => ({ ...last, ...values }));
   const submit = (event: SubmitEvent) => {
     event.preventDefault();
-    location.hash = href("trace", { from, to, protocol, port: protocol === "icmp" ? "" : port });
+    location.hash = href(
+      "trace",
+      whole ? { from, packet } : { from, to, protocol, port: protocol === "icmp" ? "" : port },
+    );
   };
   return (
     <form class="fields" onSubmit={submit}>
       <EndField label="From" hint="Port or pod" value={from} set={(value) => set({ from: value })} />
-      <button class="button quiet" type="button" aria-label="Swap the ends" onClick={() => set({ from: to, to: from })}>
-        <Icon name="connections" />
-      </button>
-      <EndField label="To" hint="Port, pod, service or IP address" value={to} set={(value) => set({ to: value })} />
+      {whole ? (
+        <label class="field wide">
+          <span>Packet</span>
+          <input
+            required
+            spellcheck={false}
+            placeholder={PACKET}
+            value={packet}
+            onInput={(event) => set({ protocol, packet: event.currentTarget.value })}
+          />
+        </label>
+      ) : (
+        <>
+          <button
+            class="button quiet"
+            type="button"
+            aria-label="Swap the ends"
+            onClick={() => set({ from: to, to: from })}
+          >
+            <Icon name="connections" />
+          </button>
+          <EndField label="To" hint="Port, pod, service or IP address" value={to} set={(value) => set({ to: value })} />
+        </>
+      )}
       <label class="field narrow">
         <span>Protocol</span>
         <select value={protocol} onChange={(event) => set({ protocol: event.currentTarget.value })}>
-          {PROTOCOLS.map((name) => (
+          {Object.entries(PROTOCOLS).map(([name, label]) => (
             <option key={name} value={name}>
-              {name === "icmp" ? "Ping" : name.toUpperCase()}
+              {label}
             </option>
           ))}
         </select>
@@ -67,8 +92,8 @@ function Form({ parameters }: ViewProps) {
           min="1"
           max="65535"
           required
-          disabled={protocol === "icmp"}
-          value={protocol === "icmp" ? "" : port}
+          disabled={protocol === "icmp" || whole}
+          value={protocol === "icmp" || whole ? "" : port}
           onInput={(event) => set({ port: event.currentTarget.value })}
         />
       </label>
@@ -79,10 +104,18 @@ function Form({ parameters }: ViewProps) {
   );
 }
 
-function Verdict({ trace: { works, verdict, assumptions, refusing }, title }: { trace: TraceData; title: string }) {
+function Verdict({
+  trace: { verdict, assumptions, refusing },
+  title,
+  good,
+}: {
+  trace: TraceData;
+  title: string;
+  good: boolean;
+}) {
   return (
-    <section class={`verdict ${works ? "good" : "bad"}`} aria-label="Verdict">
-      <Icon name={works ? "good" : "bad"} />
+    <section class={`verdict ${good ? "good" : "bad"}`} aria-label="Verdict">
+      <Icon name={good ? "good" : "bad"} />
       <div>
         <h2>{title}</h2>
         <p>{verdict.replace(/^(the|router|no) /, sentence)}</p>
@@ -101,28 +134,39 @@ function Verdict({ trace: { works, verdict, assumptions, refusing }, title }: { 
   );
 }
 
+function title({ works, steps, down }: TraceData, { from, to, packet, guard }: Parameters): string {
+  if (packet) {
+    const fate = `packet from ${from} ${works ? "arrives" : "does not arrive"}`;
+    return guard ? `The guard ${guard} is broken: this ${fate}` : `This ${fate}`;
+  }
+  if (works) return "The connection works";
+  if (down) return `${down.name} is on no host`;
+  return steps.length === 0 ? "No packet was traced" : `${from} does not reach ${to}`;
+}
+
 function Result({ parameters }: ViewProps) {
-  const { from = "", to = "", protocol, port, packet, flows } = parameters;
+  const { from = "", to = "", protocol, port, packet, guard, flows } = parameters;
   return (
     <Await loaded={useData("trace", { from, to, protocol, port, packet })}>
       {(trace) => {
         const request = trace.steps.filter((step) => !step.reply);
         const reply = trace.steps.filter((step) => step.reply);
-        const title = packet
-          ? `This packet from ${from} ${trace.works ? "arrives" : "does not arrive"}`
-          : trace.works
-            ? "The connection works"
-            : request.length === 0
-              ? "No packet was traced"
-              : `${from} does not reach ${to}`;
+        const returns = trace.works || reply.some((step) => step.text.startsWith(`delivered to ${from} as `));
         return (
           <>
-            <Verdict trace={trace} title={title} />
+            <Verdict trace={trace} title={title(trace, parameters)} good={trace.works && !guard} />
             {request.length > 0 && (
               <>
                 <Card title="Path" more={packet && <code>{packet}</code>}>
-                  <Leg title="Request" from={from} to={to} steps={request} arrives={trace.works || reply.length > 0} />
-                  {reply.length > 0 && <Leg title="Reply" from={to} to={from} steps={reply} arrives={trace.works} />}
+                  <Leg
+                    title="Request"
+                    from={from}
+                    to={to}
+                    steps={request}
+                    arrives={trace.works || reply.length > 0}
+                    down={trace.down}
+                  />
+                  {reply.length > 0 && <Leg title="Reply" from={to} to={from} steps={reply} arrives={returns} />}
                 </Card>
                 <Card
                   title="Steps"
@@ -139,10 +183,9 @@ function Result({ parameters }: ViewProps) {
   );
 }
 
-export function Trace({ parameters }: ViewProps) {
+function Question({ parameters }: ViewProps) {
   return (
     <>
-      <Heading title="Trace" text="Follows a packet and its reply through the flows of all hosts. Nothing is sent." />
       <Card>
         <Form parameters={parameters} />
       </Card>
@@ -153,6 +196,39 @@ export function Trace({ parameters }: ViewProps) {
           Or pick one of the <a href={href("connections", { verdict: "refused" })}>refused connections</a>.
         </Empty>
       )}
+    </>
+  );
+}
+
+/** The guard's present example, so that an old link does not call a repaired guard broken. */
+function Example({ parameters: { guard, flows } }: ViewProps) {
+  const loaded = useData("guards");
+  const { verdict, example } = loaded.data?.guards.find((one) => one.guard === guard) ?? {};
+  const parameters = useMemo(
+    () => ({ guard, flows, from: example?.port, packet: example?.packet }),
+    [guard, flows, example?.port, example?.packet],
+  );
+  return (
+    <Await loaded={loaded}>
+      {() =>
+        verdict === "BROKEN" && example?.packet ? (
+          <Question parameters={parameters} />
+        ) : (
+          <Empty
+            icon="guard"
+            title={verdict === "HOLDS" ? `The guard ${guard} holds.` : "This guard has no example."}
+          />
+        )
+      }
+    </Await>
+  );
+}
+
+export function Trace({ parameters }: ViewProps) {
+  return (
+    <>
+      <Heading title="Trace" text="Follows a packet and its reply through the flows of all hosts. Nothing is sent." />
+      {parameters.guard ? <Example parameters={parameters} /> : <Question parameters={parameters} />}
     </>
   );
 }

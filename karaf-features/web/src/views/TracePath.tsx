@@ -1,5 +1,6 @@
 // Draws the way of a packet: one box for each host, with the switches, routers and rules that the packet passes there.
 
+import type { NamedRow } from "heddle/v1/observation";
 import type { Step } from "heddle/web/page";
 import { Fragment } from "preact";
 import { kindName, sentence } from "../format";
@@ -53,12 +54,13 @@ function stop(step: Step): Stop | undefined {
   }
 }
 
-function visits(from: string, steps: Step[], arrives: boolean): Visit[] {
+function visits(from: string, steps: Step[], lost: boolean): Visit[] {
   const all: Visit[] = [];
   let by = "";
   for (const step of steps) {
     let visit = all.at(-1);
-    if (visit?.host !== step.host) {
+    // A step without a host has happened on the host before.
+    if (!visit || (step.host && visit.host !== step.host)) {
       const sender: Stop[] = visit ? [] : [{ icon: "port", name: from, caption: "Sender", tone: "end" }];
       visit = { host: step.host, by, stops: sender };
       all.push(visit);
@@ -68,7 +70,7 @@ function visits(from: string, steps: Step[], arrives: boolean): Visit[] {
     if (next && (next.name !== last?.name || next.caption !== last.caption)) visit.stops.push(next);
     by = step.kind === "tunnel" ? (step.text.split(" ").at(-1) ?? "") : "";
   }
-  if (!arrives && !steps.some((step) => step.refuses)) {
+  if (lost && !steps.some((step) => step.refuses)) {
     all.at(-1)?.stops.push({ icon: "bad", name: "Ends here", caption: "", tone: "lost" });
   }
   return all;
@@ -87,12 +89,19 @@ function StopBox({ stop: { icon, name, caption, tone, step } }: { stop: Stop }) 
 }
 
 /** The reply is drawn from right to left. */
-export function Leg(props: { title: string; from: string; to: string; steps: Step[]; arrives: boolean }) {
+export function Leg(props: {
+  title: string;
+  from: string;
+  to: string;
+  steps: Step[];
+  arrives: boolean;
+  down?: NamedRow;
+}) {
   return (
     <figure class={props.steps[0]?.reply ? "leg back" : "leg"} aria-label={props.title}>
       <figcaption>{props.title}</figcaption>
       <div class="way">
-        {visits(props.from, props.steps, props.arrives).map((visit, i) => (
+        {visits(props.from, props.steps, !props.arrives && !props.down).map((visit, i) => (
           <Fragment key={i}>
             {i > 0 && <span class="tunnel">{sentence(visit.by)}</span>}
             <div class="visit">
@@ -106,7 +115,8 @@ export function Leg(props: { title: string; from: string; to: string; steps: Ste
             </div>
           </Fragment>
         ))}
-        {!props.arrives && props.to && (
+        {props.down && <StopBox stop={{ icon: "bad", name: props.down.name, caption: "On no host", tone: "lost" }} />}
+        {!props.arrives && !props.down && props.to && (
           <StopBox stop={{ icon: "port", name: props.to, caption: "Not reached", tone: "unreached" }} />
         )}
       </div>

@@ -62,6 +62,18 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "A host, a member of the cluster or many ports do not work: see heddlectl problems"
+      - alert: HeddleFailure
+        expr: max by (kind) (heddle_problems{impact="failure",kind!="BgpPeer",kind!="TLS"}) > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "A port, rule or service ({{ $labels.kind }}) does not work: see heddlectl problems"
+      - alert: HeddleBackendDown
+        expr: max by (port, address, check) (heddle_backend_up) == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Backend {{ $labels.port }} fails its health check on {{ $labels.address }}, {{ $labels.check }}"
       - alert: HeddleInsecure
         expr: max by (kind) (heddle_problems{security="true"}) > 0
         for: 1m

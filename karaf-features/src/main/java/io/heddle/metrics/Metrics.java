@@ -31,6 +31,7 @@ public final class Metrics implements AutoCloseable {
         List.of(
             new NetworkMetrics(sources, registry),
             new HostMetrics(sources, registry),
+            new BackendMetrics(sources, registry),
             new MemberMetrics(sources, registry),
             new LoopMetrics(registry),
             new KubernetesMetrics(registry),

@@ -2,6 +2,8 @@ package io.heddle.web;
 
 import com.google.protobuf.MapEntry;
 import io.heddle.model.host.RemoteChassis;
+import io.heddle.model.net.AddressText;
+import io.heddle.model.net.PortAddresses;
 import io.heddle.model.observation.RowNames;
 import io.heddle.model.schema.Column;
 import io.heddle.model.schema.Kind;
@@ -12,7 +14,10 @@ import io.heddle.model.state.Snapshot;
 import io.heddle.northbound.page.Page;
 import io.heddle.v1.Acl;
 import io.heddle.v1.DomainSet;
+import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitchPort;
+import io.heddle.v1.Nat;
+import io.heddle.v1.PortBinding;
 import io.heddle.v1.RowRef;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -21,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** One row with all that belongs to it. */
@@ -52,7 +58,10 @@ final class RowData {
                         port.stream()
                             .flatMap(
                                 found ->
-                                    Stream.of(acls(found, snapshot), domainSets(found, snapshot))),
+                                    Stream.of(
+                                        floatingIps(found, snapshot),
+                                        acls(found, snapshot),
+                                        domainSets(found, snapshot))),
                         referring(row, snapshot))
                     .filter(related -> related.getTotal() > 0)
                     .toList())
@@ -137,6 +146,39 @@ final class RowData {
                                 snapshot)));
   }
 
+  /** The NAT rules that lead to a port's addresses, in the routers of its switch. */
+  private static Page.Related floatingIps(Row row, Snapshot snapshot) {
+    var port = row.as(LogicalSwitchPort.class);
+    var own = PortAddresses.known(port).flatMap(known -> known.ips().stream()).toList();
+    var rules =
+        snapshot
+            .values(LogicalSwitchPort.class, "logical_switch", port.getLogicalSwitch())
+            .flatMap(
+                link ->
+                    Stream.ofNullable(link.getOptionsMap().get("router-port"))
+                        .flatMap(name -> snapshot.byName(LogicalRouterPort.class, name).stream()))
+            .flatMap(link -> snapshot.streamRows(Nat.class, "routers", link.getLogicalRouter()))
+            .filter(rule -> !rule.as(Nat.class).getType().equals("snat"))
+            .filter(
+                rule ->
+                    AddressText.address(rule.as(Nat.class).getLogicalIp())
+                        .filter(own::contains)
+                        .isPresent())
+            .map(Row::uuid)
+            .collect(Collectors.toSet());
+    return related(Schema.rows().kind(Nat.class), "logical_ip", rules, snapshot);
+  }
+
+  /** A binding stands for its port, if that exists. */
+  private static Page.Hit hit(Row row, Snapshot snapshot) {
+    if (row.value() instanceof PortBinding binding) {
+      var port =
+          named(Schema.rows().kind(LogicalSwitchPort.class), binding.getLogicalPort(), snapshot);
+      return Search.hit(port.orElse(row)).toBuilder().setDetail(binding.getInterface()).build();
+    }
+    return Search.hit(row);
+  }
+
   /** The ACLs of a port's switch and groups. */
   private static Page.Related acls(Row row, Snapshot snapshot) {
     var port = row.as(LogicalSwitchPort.class);
@@ -164,7 +206,7 @@ final class RowData {
             .flatMap(uuid -> snapshot.row(kind, uuid).stream())
             .sorted(order)
             .limit(WebLimits.PAGE)
-            .map(Search::hit)
+            .map(row -> hit(row, snapshot))
             .toList();
     return Page.Related.newBuilder()
         .setKind(kind.name())

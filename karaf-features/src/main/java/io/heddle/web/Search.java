@@ -35,7 +35,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Finds rows by a part of their name, UUID, IP address or MAC address, or by a network. */
+/**
+ * Finds rows by a part of their name, UUID, IP address, MAC address or interface, or by a network.
+ */
 final class Search {
   /**
    * @param words all that is searched, in lower case, each between line breaks
@@ -90,7 +92,22 @@ final class Search {
     var begun = "\n" + text;
     // An address is no part of a longer one.
     var sought = AddressText.address(typed).isPresent() ? whole : text;
-    Predicate<Entry> matches = network.map(Search::within).orElse(e -> e.words().contains(sought));
+    // Twelve digits may also be a part of a name or of a UUID.
+    var plain = typed.matches("\\p{XDigit}{12}") ? typed.toLowerCase(Locale.ROOT) : sought;
+    var plugged =
+        snapshot
+            .values(PortBinding.class)
+            .filter(binding -> binding.getInterface().toLowerCase(Locale.ROOT).contains(text))
+            .map(PortBinding::getLogicalPort)
+            .collect(Collectors.toSet());
+    Predicate<Entry> matches =
+        network
+            .map(Search::within)
+            .orElse(
+                entry ->
+                    entry.words().contains(sought)
+                        || entry.words().contains(plain)
+                        || (isEnd(entry.row()) && plugged.contains(entry.name())));
     boolean ends = !request.text("ends").isEmpty();
     var found =
         entries(snapshot).stream()
@@ -141,7 +158,9 @@ final class Search {
   }
 
   private static String canonical(String text) {
-    return AddressText.mac(text.replace('-', ':'))
+    var digits = text.matches("\\p{XDigit}{4}(\\.?\\p{XDigit}{4}){2}") ? text.replace(".", "") : "";
+    return AddressText.mac(
+            digits.isEmpty() ? text.replace('-', ':') : digits.replaceAll("..(?!$)", "$0:"))
         .or(() -> AddressText.address(text))
         .map(Address::toString)
         .orElse(text);

@@ -63,6 +63,7 @@ final class SystemData {
         .setCompiled(sources.progress().compiled())
         .addAllLacking(sources.readiness().lacking())
         .setProblems(all.size())
+        .setWorst(all.isEmpty() ? "" : all.getFirst().impact().text())
         .setProblemsTag(all.hashCode())
         .putAllRows(rows)
         .build();
@@ -99,12 +100,14 @@ final class SystemData {
                         .row()
                         .flatMap(uuid -> snapshot.row(kind, uuid))
                         .or(() -> RowData.named(kind, problem.name(), snapshot)));
+    var advice = problem.advice();
     var shown =
         Page.Problem.newBuilder()
             .setImpact(problem.impact().text())
             .setKind(problem.kind())
             .setName(problem.name())
-            .setMessage(problem.message());
+            .setFault(advice.fault())
+            .setRemedy(advice.remedy());
     row.map(RowNames::of).ifPresent(shown::setRow);
     return shown.build();
   }

@@ -1,12 +1,15 @@
 package io.heddle.web;
 
 import io.heddle.model.analysis.Reachability;
+import io.heddle.model.analysis.Reachability.StepKind;
 import io.heddle.model.observation.RowNames;
 import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
 import io.heddle.northbound.page.Page;
 import io.heddle.v1.Acl;
 import io.heddle.v1.LogicalRouterPolicy;
+import io.heddle.v1.LogicalSwitchPort;
+import io.heddle.v1.PortBinding;
 import io.heddle.v1.StaticRoute;
 import java.util.List;
 import java.util.Locale;
@@ -21,25 +24,88 @@ final class TraceData {
 
   /** Parameters: "from", and either "packet" or "to", "protocol" and "port". */
   static CompletableFuture<Page.Trace> of(WebSources sources, Request request) {
-    var packet = request.text("packet");
+    var snapshot = sources.store().snapshot();
+    var from = end(request.text("from"), snapshot);
+    var to = end(request.text("to"), snapshot);
+    var packet = request.text("packet").strip();
+    if (from.isEmpty() || (to.isEmpty() && packet.isEmpty())) {
+      throw new IllegalArgumentException("name the " + (from.isEmpty() ? "sender" : "receiver"));
+    }
+    if (!packet.isEmpty()) {
+      return sources
+          .reachability()
+          .trace(from, packet, List.of())
+          .thenApply(answer -> of(answer, answer.steps(), snapshot).build());
+    }
     var words =
-        Stream.of("from", "to", "protocol", "port")
-            .map(name -> request.text(name).strip())
+        Stream.of(from, to, request.text("protocol").strip(), request.text("port").strip())
             .filter(word -> !word.isEmpty())
             .toList();
-    return (packet.isEmpty()
-            ? sources.reachability().ask(words, Optional.empty())
-            : sources.reachability().trace(request.text("from"), packet, List.of()))
-        .thenApply(answer -> of(answer, sources.store().snapshot()));
+    return sources
+        .reachability()
+        .ask(words, Optional.empty())
+        .thenApply(answer -> between(from, to, answer, snapshot));
   }
 
-  private static Page.Trace of(Reachability.Answer answer, Snapshot snapshot) {
+  /** Spaces around a name are a slip, unless a port has exactly this name. */
+  private static String end(String typed, Snapshot snapshot) {
+    return snapshot.byName(LogicalSwitchPort.class, typed).isPresent() ? typed : typed.strip();
+  }
+
+  /** For a port on no host, the answer has the steps for an assumed host. No packet takes them. */
+  private static Page.Trace between(
+      String from, String to, Reachability.Answer answer, Snapshot snapshot) {
+    var request = answer.steps().stream().filter(step -> !step.reply()).toList();
+    var sender = down(from, snapshot);
+    var down =
+        sender
+            .or(() -> down(to, snapshot))
+            .or(() -> receiver(request).flatMap(name -> down(name, snapshot)));
+    if (answer.works() || down.isEmpty()) {
+      return of(answer, answer.steps(), snapshot).build();
+    }
+    var real = sender.isPresent() ? List.<Reachability.Step>of() : beforeLastHost(request);
+    return of(answer, real, snapshot).setDown(RowNames.of(down.get())).build();
+  }
+
+  private static Optional<Row> down(String name, Snapshot snapshot) {
+    return row("LogicalSwitchPort", name, snapshot)
+        .filter(
+            row -> {
+              var port = row.as(LogicalSwitchPort.class);
+              var carrier = port.getParentName().isEmpty() ? port.getName() : port.getParentName();
+              return port.getType().isEmpty()
+                  && !port.getUp()
+                  && snapshot.index(PortBinding.class, "logical_port", carrier).isEmpty();
+            });
+  }
+
+  private static Optional<String> receiver(List<Reachability.Step> steps) {
+    var delivered =
+        steps.stream()
+            .filter(step -> step.kind() == StepKind.DELIVERY)
+            .map(step -> step.text().replaceFirst("(?s)^delivered to (.*) as .*", "$1"))
+            .toList();
+    return delivered.size() == 1 ? Optional.of(delivered.getFirst()) : Optional.empty();
+  }
+
+  /** The steps up to the last switch before the last tunnel. */
+  private static List<Reachability.Step> beforeLastHost(List<Reachability.Step> steps) {
+    var kinds = steps.stream().map(Reachability.Step::kind).toList();
+    int tunnel = kinds.lastIndexOf(StepKind.TUNNEL);
+    var before = tunnel < 0 ? kinds : kinds.subList(0, tunnel);
+    return steps.subList(0, before.lastIndexOf(StepKind.SWITCH) + 1);
+  }
+
+  private static Page.Trace.Builder of(
+      Reachability.Answer answer, List<Reachability.Step> steps, Snapshot snapshot) {
     var trace =
         Page.Trace.newBuilder()
             .setWorks(answer.works())
-            .setVerdict(answer.verdict())
+            .setVerdict(
+                answer.verdict().replace("with --packet", "with the protocol \"Any packet\""))
             .addAllAssumptions(answer.assumptions());
-    for (var step : answer.steps()) {
+    for (var step : steps) {
       var row = row(step, snapshot);
       var refusing = row.filter(found -> !answer.works() && refuses(found));
       var shown =
@@ -54,7 +120,7 @@ final class TraceData {
       refusing.map(Search::hit).ifPresent(trace::setRefusing);
       trace.addSteps(shown);
     }
-    return trace.build();
+    return trace;
   }
 
   /** The row that decided, or the switch or router that the text names. */

@@ -1,5 +1,6 @@
 package io.heddle.web;
 
+import com.google.protobuf.Timestamp;
 import io.heddle.model.observation.Conversations;
 import io.heddle.model.observation.Entrances;
 import io.heddle.model.observation.Target;
@@ -66,15 +67,21 @@ final class TrafficData {
         && !(traffic.isCopy(line) && (line.getSource().hasRow() || !named));
   }
 
+  /** The connections of a line may have come through a service, directly, or in both ways. */
   private void add(ObservedConnection line, Request request) {
-    boolean refused = line.getVerdict() != ObservedConnection.Verdict.ACCEPTED;
-    var source =
+    var service =
         traffic.fronts(line).stream()
             .map(ObservedConnection::getDestination)
-            .filter(
-                end -> end.getRow().getKind().equals("LoadBalancer") && traffic.isIndirect(line))
-            .findFirst()
-            .orElse(line.getSource());
+            .filter(end -> end.getRow().getKind().equals("LoadBalancer"))
+            .findFirst();
+    service.ifPresent(end -> add(line, end, request));
+    if (service.isEmpty() || !traffic.isIndirect(line)) {
+      add(line, line.getSource(), request);
+    }
+  }
+
+  private void add(ObservedConnection line, ConnectionEnd source, Request request) {
+    boolean refused = line.getVerdict() != ObservedConnection.Verdict.ACCEPTED;
     var link = new Link(node(source, "from"), node(line.getDestination(), "to"), refused);
     var text = request.text("q").strip().toLowerCase(Locale.ROOT);
     var words =
@@ -198,11 +205,17 @@ final class TrafficData {
             .setPackets(packets(lines))
             .addServices(services.get(0))
             .setAllServices(services.size())
+            .setLast(
+                lines.stream()
+                    .map(ObservedConnection::getLast)
+                    .max(Comparator.comparingLong(Timestamp::getSeconds))
+                    .orElseThrow())
+            .setRepaired(link.refused() && lines.stream().allMatch(this::isRepaired))
             .setAllLines(lines.size());
     var listed = lines.stream().limit(selected ? WebLimits.EDGE_LINES : 0).toList();
     var entrances = new Entrances(listed, snapshot);
     for (var line : listed) {
-      var shown = edge.addLinesBuilder().setConnection(line);
+      var shown = edge.addLinesBuilder().setConnection(DeletedRows.unlinked(line, snapshot));
       if (!line.getSource().hasRow()
           && (line.getPort() != 0 || line.getProtocol().equals("icmp"))) {
         entrances.of(line, traffic.targetsOutside(line)).stream()
@@ -211,6 +224,10 @@ final class TrafficData {
       }
     }
     return edge;
+  }
+
+  private boolean isRepaired(ObservedConnection line) {
+    return traffic.isRepaired(line) || DeletedRows.has(line.getRow(), snapshot);
   }
 
   /** The first packet of a sender outside, from a MAC address for documentation (RFC 7042). */

@@ -96,7 +96,8 @@ final class WebData {
                 .setNetwork(request.text("network").strip())
                 .addAllVerdicts(ConnectionsView.verdicts(request.text("verdict")))
                 .setLimit((int) Math.min(request.number("limit"), Integer.MAX_VALUE))
-                .build());
+                .build())
+        .thenApply(report -> DeletedRows.unlinked(report, sources.store().snapshot()));
   }
 
   /** Commits wait for the same analysis, so all browsers share one answer for a configuration. */

@@ -23,6 +23,7 @@ import io.heddle.v1.BgpPaths;
 import io.heddle.v1.BgpSession;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.LogicalSwitch;
+import io.heddle.v1.ServiceMonitor;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -67,7 +68,19 @@ final class MeasuredController implements AutoCloseable {
   final UUID chassis;
 
   MeasuredController() {
-    store.commit(Edit.transaction(Edit.put(Chassis.newBuilder().setName("hv1").build()))).join();
+    store
+        .commit(
+            Edit.observation(
+                Edit.put(Chassis.newBuilder().setName("hv1").build()),
+                Edit.put(
+                    ServiceMonitor.newBuilder()
+                        .setLogicalPort("web-1")
+                        .setIp("10.0.0.1")
+                        .setPort(80)
+                        .setProtocol("tcp")
+                        .setStatus("offline")
+                        .build())))
+        .join();
     store
         .commit(
             Edit.transaction(

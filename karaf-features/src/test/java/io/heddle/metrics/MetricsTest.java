@@ -68,6 +68,8 @@ class MetricsTest {
     assertEquals(3, dropped(values, "output", "none"));
     assertEquals(2, values.get("heddle_host_broken_tunnels{host=\"hv1\",loses=\"all\"}"));
     assertEquals(1, values.get("heddle_host_broken_tunnels{host=\"hv1\",loses=\"long\"}"));
+    assertEquals(
+        0, values.get("heddle_backend_up{address=\"10.0.0.1\",check=\"tcp/80\",port=\"web-1\"}"));
     assertEquals(0, values.get("heddle_raft_member_up{member=\"m2\"}"));
     assertEquals(
         5,

@@ -25,7 +25,7 @@ class MonitoringTest {
   private static final Path PROMTOOL = Path.of("../.run/packages/usr/bin/promtool");
 
   private static final Pattern SAMPLE = Pattern.compile("(?m)^(\\w+)(?:\\{(.*)})? \\S+$");
-  private static final Pattern LABEL = Pattern.compile("(\\w+)=~?\"(?:[^\"\\\\]|\\\\.)*\"");
+  private static final Pattern LABEL = Pattern.compile("(\\w+)!?=~?\"(?:[^\"\\\\]|\\\\.)*\"");
   private static final Pattern RULE = Pattern.compile("(?m)^ +expr: (.*)$");
   private static final Pattern GROUPED = Pattern.compile("\\bby \\(([^)]*)\\)");
 

@@ -28,8 +28,11 @@ import io.heddle.tls.Tls;
 import io.heddle.v1.BgpPeer;
 import io.heddle.v1.DomainSet;
 import io.heddle.v1.LoadBalancer;
+import io.heddle.v1.LogicalRouter;
+import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
+import io.heddle.v1.Nat;
 import io.heddle.v1.Origin;
 import io.heddle.v1.PortGroup;
 import java.io.IOException;
@@ -195,6 +198,30 @@ class WebServerTest {
   }
 
   @Test
+  void aPortShowsItsFloatingIpButNotThatOfAnotherTenant() throws IOException {
+    var rule = Nat.newBuilder().setType("dnat_and_snat").setLogicalIp("10.0.0.5");
+    var port = LogicalSwitchPort.newBuilder().setLogicalSwitch("s");
+    commit(
+        LogicalSwitch.newBuilder().setName("s").build(),
+        LogicalRouter.newBuilder().setName("r").build(),
+        LogicalRouter.newBuilder().setName("other").build(),
+        LogicalRouterPort.newBuilder()
+            .setName("r-s")
+            .setLogicalRouter("r")
+            .setMac("0e:00:00:00:00:01")
+            .addNetworks("10.0.0.1/24")
+            .build(),
+        port.clone().setName("s-r").setType("router").putOptions("router-port", "r-s").build(),
+        port.clone().setName("p").addAddresses("0a:00:00:00:00:05 10.0.0.5").build(),
+        rule.clone().addRouters("r").setExternalIp("192.0.2.5").build(),
+        rule.clone().addRouters("other").setExternalIp("192.0.2.6").build());
+    try (var server = serve()) {
+      var page = send(server, "GET /data/row?kind=LogicalSwitchPort&id=p");
+      assertTrue(page.contains("192.0.2.5") && !page.contains("192.0.2.6"), page);
+    }
+  }
+
+  @Test
   void secretsAreHiddenEvenFromAdmins() throws IOException {
     var peer = BgpPeer.newBuilder().setName("leaf").setAddress("192.0.2.254").setLocalAs(65000);
     commit(peer.setPassword("sesame-1").putExternalIds("api-token", "sesame=2").build());
@@ -244,6 +271,8 @@ class WebServerTest {
     "fd00::/16, one vip",
     "fd00::80, vip",
     "0A-00-00-00-00-02, two",
+    "0a00.0000.0002, two",
+    "0a0000000002, two",
     "my+VM, two",
     "10.0.0.99, ''"
   })

@@ -48,7 +48,7 @@ final class Arrivals {
             .map(row -> "router " + row.getName())
             .findFirst()
             .orElse("a router");
-    return sentence(question.to(), router);
+    return sentence(question.to(), router, question.service());
   }
 
   /**
@@ -76,12 +76,23 @@ final class Arrivals {
     }
     return sentence(
         question.to(),
-        to.port().isPresent() ? destination.toString() : "port " + at.to().logicalPort());
+        to.port().isPresent() ? destination.toString() : "port " + at.to().logicalPort(),
+        question.service() + translated(at.packet()));
   }
 
-  private String sentence(String to, String what) {
+  /** Names the backend's port if it is not that of the service. */
+  private String translated(Packet packet) {
+    return Stream.of(Field.TCP_DST, Field.UDP_DST, Field.SCTP_DST)
+        .flatMap(field -> packet.get(field).stream())
+        .filter(port -> port.low() != question.port())
+        .map(port -> ", translated to " + port.low())
+        .findFirst()
+        .orElse("");
+  }
+
+  private String sentence(String to, String what, String service) {
     return "%s reaches %s (%s, %s), and replies return"
-        .formatted(question.from(), to, what, question.service());
+        .formatted(question.from(), to, what, service);
   }
 
   private String condition(Delivery at) {

@@ -14,6 +14,7 @@ import io.heddle.framework.packet.Packet;
 import io.heddle.model.analysis.Reachability.Step;
 import io.heddle.model.host.RemoteChassis;
 import io.heddle.model.net.Address;
+import io.heddle.model.net.AddressText;
 import io.heddle.model.state.Snapshot;
 import io.heddle.v1.PortBinding;
 import java.util.ArrayList;
@@ -236,9 +237,10 @@ public final class Explainer {
 
   private String mismatch(PortEnd from, Destination to) {
     boolean six = to.addresses().get(0).isIpv6();
-    return "%s has no %s address, but %s has only %s"
-        .formatted(
-            from.name(), six ? "IPv6" : "IPv4", question.to(), to.addresses().get(0).toString());
+    var lacks = "%s has no %s address".formatted(from.name(), six ? "IPv6" : "IPv4");
+    return AddressText.address(question.to()).isPresent()
+        ? lacks + ", so it cannot send to " + question.to()
+        : "%s, but %s has only %s".formatted(lacks, question.to(), to.addresses().get(0));
   }
 
   /**

@@ -95,7 +95,7 @@ public final class GuardWatch implements AutoCloseable {
             ? Impact.NOTICE
             : result.getStatement().contains(" always reaches ") ? Impact.FAILURE : Impact.SECURITY;
     var message =
-        "%s: %s, but %s; see heddlectl verify"
+        "%s: %s, but %s; change the network or the guard (heddlectl verify has details)"
             .formatted(
                 broken ? "is broken" : "is not decided", result.getStatement(), result.getReason());
     return new Problem(impact, "Guard", result.getGuard(), message);

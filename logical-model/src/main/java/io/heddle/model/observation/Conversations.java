@@ -157,6 +157,15 @@ public final class Conversations {
         .filter(other -> ConnectionFilter.lastMillis(other) >= last);
   }
 
+  /** Whether connections of a refused line have been accepted since, and none was refused. */
+  public boolean isRepaired(ObservedConnection line) {
+    long last = ConnectionFilter.lastMillis(line) + ConnectionFilter.SAME_PACKET;
+    return accepted.get(Key.of(line)).stream()
+        .anyMatch(
+            later ->
+                ConnectionFilter.lastMillis(later) > last && refusals(later).findAny().isEmpty());
+  }
+
   /** Whether the line looks like a part of a scan. */
   public boolean isScan(ObservedConnection line) {
     var fronts = fronts(line);

@@ -68,7 +68,7 @@ public final class Observations {
             .map(Sums.Sum::connection)
             .orElseGet(() -> names.describe(sample));
     // The keys of a deleted port may belong to another one now.
-    var same = before.map(Sums.Sum::connection).filter(old -> old.getId().equals(named.getId()));
+    var same = before.map(Sums.Sum::connection).filter(old -> rows(old).equals(rows(named)));
     var sum =
         named.toBuilder()
             .setFirst(same.map(ObservedConnection::getFirst).orElse(now))
@@ -80,6 +80,17 @@ public final class Observations {
       lastEviction = instant;
     }
     counters.setRecords(counters.getRecords() + 1);
+  }
+
+  /** The identity of a sum apart from its key. It has no names, so a rename keeps the count. */
+  private static List<String> rows(ObservedConnection sum) {
+    return List.of(
+        sum.getSource().getRow().getUuid(),
+        sum.getDestination().getRow().getUuid(),
+        sum.getDestination().getTranslatedAddress(),
+        sum.getRow().getUuid(),
+        sum.getNetwork().getUuid(),
+        sum.getCause());
   }
 
   private long recentlyEvicted() {

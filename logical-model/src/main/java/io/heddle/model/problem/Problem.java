@@ -44,6 +44,11 @@ public record Problem(String kind, String name, String message, Impact impact, O
     return impact == Impact.SECURITY;
   }
 
+  /** Returns the fault and its remedy separately. */
+  public Advice advice() {
+    return Advice.of(message);
+  }
+
   /** Returns the problems as plans show them. */
   public static List<PlannedProblem> planned(Collection<Problem> problems) {
     return problems.stream()

@@ -1,6 +1,7 @@
 package io.heddle.model.observation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -160,6 +161,27 @@ class ObservationsTest {
     assertEquals(List.of(), read(all().setAddress("fd00::/8")));
     assertTrue(report(all().setLimit(1), 1).getTruncated());
     assertThrows(IllegalArgumentException.class, () -> read(all().setAddress("vm1")));
+  }
+
+  @Test
+  void aRenamedRuleKeepsItsCount() {
+    sample(Cause.DROPPED_TO_PORT, "a2", 0, 22);
+    commit(Edit.update(ACL, Acl.newBuilder().setName("closed").build(), "name"));
+    sample(Cause.DROPPED_TO_PORT, "a2", 0, 22);
+    assertEquals(List.of("a/vm1 > a/vm2:22 dropped-to-port closed x2"), read(all()));
+  }
+
+  @Test
+  void aRefusalIsRepairedWhenLaterConnectionsPass() {
+    sample(Cause.ALLOWED_FROM_PORT, "a1", 0, 22);
+    sample(Cause.DROPPED_TO_PORT, "a2", 0, 22);
+    var before = new Conversations(traffic(), store.snapshot());
+    assertFalse(before.isRepaired(before.refused().getFirst()));
+
+    now = now.plusSeconds(10);
+    sample(Cause.ALLOWED_FROM_PORT, "a1", 0, 22);
+    var after = new Conversations(traffic(), store.snapshot());
+    assertTrue(after.isRepaired(after.refused().getFirst()));
   }
 
   @Test

@@ -16,6 +16,7 @@ public final class ProblemMessages {
         .setKind(problem.kind())
         .setName(problem.name())
         .setMessage(problem.message())
+        .setRemedy(problem.advice().remedy())
         .setSecurity(problem.security())
         .setImpact(ProblemMessage.Impact.valueOf(problem.impact().name()))
         .setUuid(problem.row().map(UUID::toString).orElse(""))
