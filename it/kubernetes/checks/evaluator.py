@@ -17,6 +17,7 @@ class End:
     labels: dict = None
     named_ports: dict = None  # (protocol, number) by name
     node_labels: dict = None
+    other_addresses: list = ()  # which it may have instead; an ipBlock must contain them all
 
 
 @dataclass
@@ -85,7 +86,10 @@ def policy_verdict(policies, direction, own, peer, connection):
 
 def policy_peer(entry, namespace, peer):
     if block := entry.get("ipBlock"):
-        return within(peer, block["cidr"]) and not any(within(peer, hole) for hole in block.get("except", []))
+        return all(
+            within(end, block["cidr"]) and not any(within(end, hole) for hole in block.get("except", []))
+            for end in (peer, *map(End, peer.other_addresses))
+        )
     if "namespaceSelector" in entry:
         in_namespace = selects(entry["namespaceSelector"], peer.namespace_labels)
     else:

@@ -99,7 +99,7 @@ class Services(unittest.TestCase):
                 cases.append(Case(client, *target, {"a1"}, OUT.addresses[family], note=kind))
             elif client is OUT:
                 cases.append(Case(client, *target, {DROPPED, REFUSED}, any_of=True, note=kind))
-            elif client.name in ("b1", "b2") and node == client.node:
+            elif client.name in ("b1", "b2"):
                 cases.append(Case(client, *target, {"a1"}, client.addresses[family], note=kind))
             elif (kind, node, client.node) != ("node port", "n2", "n1"):  # Kubernetes leaves that open.
                 cases.append(Case(client, *target, {"a1"}, note=kind))

@@ -141,6 +141,52 @@ class Primary(unittest.TestCase):
         wanted += [Case(b1, "udp", ip, 80, {DROPPED}) for ip in web.addresses]
         expect(wanted + [Case(OUT, p, N1.addresses[f], web.node_ports[p], {second.name}) for f, p in KINDS])
 
+    def test_headless_services(self):
+        """DNS gives the addresses in the EndpointSlices, which are those of eth0."""
+        (b1,), wanted = pods("b1"), []
+        for first, second in self.tenants:
+            spec = {"clusterIP": "None", "ipFamilyPolicy": "RequireDualStack", "selector": {"name": second.name}}
+            create(self, f"/api/v1/namespaces/{first.namespace}/services", {"metadata": {"name": "db"}, "spec": spec})
+            own = inside(first).addresses
+            wanted += [Case(first, p, second.addresses[f], 8080, {second.name}, own[f]) for f, p in KINDS]
+            for other in [b1] + [pod for pod, _ in self.tenants if pod != first]:
+                wanted += cases(other, second.addresses, 8080, DROPPED)
+        expect(wanted)
+
+    def test_external_traffic_policy_local(self):
+        (b1,), wanted = pods("b1"), []
+        for first, second in self.tenants:
+            spec = dict(namespace=first.namespace, type="NodePort", externalTrafficPolicy="Local")
+            ports, own = service(self, "local", {"name": second.name}, **spec).node_ports, inside(first).addresses
+            for f, p in KINDS:
+                wanted.append(Case(OUT, p, N2.addresses[f], ports[p], {second.name}, OUT.addresses[f]))
+                wanted.append(Case(OUT, p, N1.addresses[f], ports[p], {DROPPED}))
+                wanted.append(Case(b1, p, N1.addresses[f], ports[p], {second.name}))
+                wanted += [Case(first, p, n.addresses[f], ports[p], {second.name}, own[f]) for n in (N1, N2)]
+            wanted += cases(b1, second.addresses, 8080, DROPPED)
+        expect(wanted)
+
+    def test_node_ports_reach_endpoints_outside_the_network(self):
+        wanted = []
+        for (first, _), server in zip(self.tenants, (N2, OUT, N1)):
+            web = service(self, "beyond", servers=[server], namespace=first.namespace, type="NodePort")
+            wanted += cases(first, web.addresses, 80, server.name)
+            for node in (N1, N2):
+                wanted += [Case(OUT, p, node.addresses[f], web.node_ports[p], {server.name}) for f, p in KINDS]
+        expect(wanted)
+
+    def test_traffic_distribution(self):
+        wanted = []
+        for both in self.tenants[:2]:
+            for pod in both:
+                api("PATCH", pod.path, {"metadata": {"labels": {"app": "near"}}})
+            spec = dict(namespace=both[0].namespace, type="NodePort", trafficDistribution="PreferSameNode")
+            web = service(self, "near", {"app": "near"}, **spec)
+            wanted += [Case(pod, p, web.addresses[f], 80, {pod.name}, times=8) for pod in both for f, p in KINDS]
+            names = {pod.name for pod in both}
+            wanted += [Case(OUT, p, N1.addresses[f], web.node_ports[p], names, any_of=True) for f, p in KINDS]
+        expect(wanted)
+
     def test_further_subnets(self):
         path, more = f"{networks('elm')}/net", {"cidr": "10.7.0.0/16"}
         for subnets in ([more] + DIVIDED, DIVIDED[:1], [DIVIDED[0] | {"hostSubnet": 25}, DIVIDED[1], more]):

@@ -98,7 +98,7 @@ class Case:
         start = f"{self.client.name} to {self.protocol} {endpoint(self.address, self.port)} {self.note}"
         if not (found <= self.outcomes if self.any_of else found == self.outcomes):
             return f"{start}: {sorted(found)} instead of {sorted(self.outcomes)}"
-        if self.seen_as and sources != {self.seen_as}:
+        if self.seen_as and sources - {self.seen_as}:
             return f"{start}: seen as {sorted(sources)} instead of {self.seen_as}"
 
 

@@ -41,8 +41,10 @@ class Pod(Peer):
         until(f"end of pod {self.name}", lambda: not get(self.path), pause=0.2)
 
 
-def start_pod(name, node, namespace="red", labels=(), annotations=(), grace=1, web=8080, ports=(), **container):
-    """Creates a pod unless it exists. Its port "web" has this number."""
+def start_pod(
+    name, node, namespace="red", labels=(), annotations=(), grace=1, web=8080, ports=(), host_network=False, **container
+):
+    """Creates a pod unless it exists. Its port "web" has this number. With host_network, it is only a client."""
     pod = Pod(name, [], node, namespace, {"web": ("tcp", web), "dns": ("udp", 8080)})
     named = [{"name": n, "protocol": p.upper(), "containerPort": port} for n, (p, port) in pod.named_ports.items()]
     container.update(name="probe", image="probe:1", args=["serve", name, f"/probes/{name}.sock"])
@@ -55,6 +57,9 @@ def start_pod(name, node, namespace="red", labels=(), annotations=(), grace=1, w
         "containers": [container],
         "volumes": [{"name": "probes", "hostPath": {"path": "/run/cluster/probes"}}],
     }
+    if host_network:
+        spec["hostNetwork"] = True
+        container.update(args=["obey", f"/probes/{name}.sock"], ports=[])
     metadata = {"name": name, "labels": dict(labels, name=name), "annotations": dict(annotations)}
     if not get(pod.path):
         api("POST", f"/api/v1/namespaces/{namespace}/pods", {"metadata": metadata, "spec": spec})

@@ -2,6 +2,7 @@
 //
 //	probe                         does nothing; it is the pause container
 //	probe serve NAME [SOCKET]     serves TCP, UDP and SCTP on the ports 8080 to 8082, and takes orders on a Unix socket
+//	probe obey SOCKET             only takes orders
 //	probe tcp|udp ADDRESS:PORT    asks such a server for its name and the client's address
 //	probe relay ADDRESS:PORT      passes orders from another machine to the sockets in this folder
 //
@@ -33,6 +34,8 @@ func main() {
 		if identity := os.Getenv("WEBHOOK"); identity != "" {
 			go serveWebhook([]byte(identity))
 		}
+	case len(arguments) == 2 && arguments[0] == "obey":
+		go takeOrders(arguments[1])
 	case len(arguments) == 2 && arguments[0] == "relay":
 		relay(arguments[1])
 	case len(arguments) == 2:
