@@ -2,6 +2,7 @@ package io.heddle.framework.flow;
 
 import com.google.common.collect.ImmutableMap;
 import com.google.common.collect.Sets;
+import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -72,17 +73,17 @@ public final class Table
 
   /** All tables in the order of execution. */
   public static List<Table> all() {
-    return TableIndex.ALL;
+    return Index.ALL;
   }
 
   /** The table with which a stage begins. */
   public static Table first(Stage stage) {
-    return TableIndex.first(stage);
+    return Index.first(stage);
   }
 
   /** The table with an OpenFlow number, if there is one. */
   public static Optional<Table> of(int number) {
-    return TableIndex.withNumber(number);
+    return Index.withNumber(number);
   }
 
   /** The table's number in OpenFlow. */
@@ -92,7 +93,7 @@ public final class Table
 
   /** Its index in {@link #all}. */
   public int ordinal() {
-    return TableIndex.ordinal(this);
+    return Index.ordinal(this);
   }
 
   public Stage stage() {
@@ -167,7 +168,7 @@ public final class Table
   /** The name of its constant. */
   @Override
   public String toString() {
-    return TableIndex.name(this);
+    return Index.name(this);
   }
 
   /**
@@ -256,5 +257,51 @@ public final class Table
   private Table with(Trait trait) {
     return new Table(
         number, stage, matches, miss, Sets.union(traits, EnumSet.of(trait)), bands, drops);
+  }
+
+  /**
+   * Finds tables by number and stage, and the names of their constants. Declarations of tables must
+   * not use this class, because its initialisation needs them all.
+   */
+  static final class Index {
+    private static final Map<Table, String> NAMES = Table.constants(Table.class, Table.class);
+
+    static final List<Table> ALL = NAMES.keySet().stream().sorted().toList();
+
+    private static final Map<Stage, Table> FIRST = new EnumMap<>(Stage.class);
+
+    /** The index in {@link #ALL} plus one, by table number; 0 for free numbers. */
+    private static final int[] PLACES = new int[ALL.get(ALL.size() - 1).number() + 1];
+
+    static {
+      for (int i = 0; i < ALL.size(); i++) {
+        var table = ALL.get(i);
+        if (PLACES[table.number()] != 0) {
+          throw new IllegalStateException("two tables have the number " + table.number());
+        }
+        PLACES[table.number()] = i + 1;
+        FIRST.putIfAbsent(table.stage(), table);
+      }
+    }
+
+    private Index() {}
+
+    static Table first(Stage stage) {
+      return FIRST.get(stage);
+    }
+
+    static Optional<Table> withNumber(int number) {
+      return number < 0 || number >= PLACES.length || PLACES[number] == 0
+          ? Optional.empty()
+          : Optional.of(ALL.get(PLACES[number] - 1));
+    }
+
+    static int ordinal(Table table) {
+      return PLACES[table.number()] - 1;
+    }
+
+    static String name(Table table) {
+      return NAMES.get(table);
+    }
   }
 }

@@ -71,7 +71,8 @@ class TableTest {
       urls.add(Path.of(entry).toUri().toURL());
     }
     var types = new ArrayList<>(List.of(Table.class.getInterfaces()));
-    types.addAll(List.of(Table.class, TableIndex.class, Stage.class, Field.class, FieldSets.class));
+    types.addAll(
+        List.of(Table.class, Table.Index.class, Stage.class, Field.class, FieldSets.class));
     types.addAll(List.of(Flag.class, Register.class, Punt.class));
     for (var first : types) {
       try (var loader =
