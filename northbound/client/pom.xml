@@ -38,6 +38,11 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <!-- Detects the encoding of PEM files. -->
+    <dependency>
+      <groupId>org.snakeyaml</groupId>
+      <artifactId>snakeyaml-engine</artifactId>
+    </dependency>
     <!-- Generated messages need at least the version that wrote them, and gRPC names an older one. -->
     <dependency>
       <groupId>com.google.protobuf</groupId>

@@ -67,7 +67,7 @@ class ClientProgramsTest extends EnrolmentFixture {
     succeed(lines.getFirst());
     try (var jars = Files.list(top.resolve("target/dependency"))) {
       var expected =
-          "(heddle-client|logical-model|northbound-messages|grpc|netty|proto|guava|gson|perfmark|failureaccess|listenablefuture|jspecify|jsr305|.*annotations).*";
+          "(heddle-client|logical-model|northbound-messages|grpc|netty|proto|guava|gson|snakeyaml|perfmark|failureaccess|listenablefuture|jspecify|jsr305|.*annotations).*";
       assertEquals(
           List.of(), jars.filter(jar -> !jar.getFileName().toString().matches(expected)).toList());
     }
