@@ -161,7 +161,7 @@ class ConsoleIT {
   void traceFollowsAPacketToTheOtherHost() throws Exception {
     var answer = json("heddle:trace", "vm1", "'" + PACKET + "'").getAsJsonObject();
     assertTrue(answer.get("works").getAsBoolean(), answer.toString());
-    assertTrue(text(answer, "verdict").contains("vm2"), answer.toString());
+    assertEquals("the packet is delivered", text(answer, "verdict"));
     assertTrue(done("heddle:trace", "vm1", "'" + PACKET + "'").contains("hv2 vm2"));
 
     var unknown = heddle.console("heddle:trace", "nobody", "'" + PACKET + "'");

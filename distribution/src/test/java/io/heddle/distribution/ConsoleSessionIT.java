@@ -68,13 +68,14 @@ class ConsoleSessionIT {
   }
 
   @Test
- void aFailureNamesItsCause() throws Exception {
- var missing = heddle.console("heddle:get", "Nat", "nothing");
- assertEquals(1, missing.status());
- assertTrue(missing.output().startsWith("heddle-console: there is no Nat"), missing.output());
- }
+  void aFailureNamesItsCause() throws Exception {
+    var missing = heddle.console("heddle:get", "LogicalSwitch", "nothing");
+    assertEquals(1, missing.status());
+    assertTrue(missing.output().startsWith("heddle-console: there is no LogicalSwitch"), missing.output());
+  }
 
- @Test void commitsHaveTheOriginOfTheConsole() throws Exception {
+  @Test
+  void commitsHaveTheOriginOfTheConsole() throws Exception {
     var file = Files.writeString(folder.resolve("red.yaml"), "{kind: LogicalSwitch, name: red}");
     for (var command : List.of("heddle:apply " + file, "heddle:delete LogicalSwitch red")) {
       done(command.split(" "));
@@ -89,9 +90,9 @@ class ConsoleSessionIT {
     Files.writeString(own.resolve("blue.yaml"), "{kind: LogicalSwitch, name: blue}");
     var console = "cd '" + own + "' && " + Instance.HOME.resolve("bin/heddle-console");
     sh(console + " heddle:backup single");
-    sh(console + " 'heddle:plan blue.yaml --out saved; heddle:apply saved; heddle:backup line'");
+    sh(console + " 'heddle:plan blue.yaml --out saved; heddle:apply saved; heddle:report'");
     sh(console + " 'cat blue.yaml | heddle:apply -'");
-    assertEquals("blue.yaml\nline\nsaved\nsingle\n", sh("ls '" + own + "'"));
+    assertEquals("blue.yaml\nheddle-report.zip\nsaved\nsingle\n", sh("ls '" + own + "'"));
     assertTrue(done("heddle:show | grep blue").contains("blue"));
   }
 

@@ -15,7 +15,7 @@ final class FileArguments {
   private static final Set<String> FILES = Set.of("FILE", "DIRECTORY");
 
   /** Files, or addresses of servers. */
-  private static final Set<String> DATABASES = Set.of("NORTHBOUND", "SOUTHBOUND");
+  private static final Set<String> DATABASES = Set.of("NORTHBOUND", "SOUTHBOUND", "SOURCE");
 
   private FileArguments() {}
 
@@ -31,8 +31,12 @@ final class FileArguments {
   static void resolve(ParseResult parsed, Path directory, PrivateFolders hidden) {
     for (var command = parsed; command != null; command = command.subcommand()) {
       var line = command.commandSpec().commandLine();
-      for (var argument : Set.copyOf(command.matchedArgs())) {
-        if (isFile(argument)) {
+      if (command.isUsageHelpRequested() || command.isVersionHelpRequested()) {
+        return;
+      }
+      // Default values are paths too.
+      for (var argument : command.commandSpec().args()) {
+        if (isFile(argument) && argument.getValue() != null) {
           UnaryOperator<String> place =
               name -> isPath(name, argument) ? checked(directory, name, hidden) : name;
           try {
