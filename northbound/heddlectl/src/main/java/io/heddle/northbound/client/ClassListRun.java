@@ -7,6 +7,10 @@ import io.grpc.stub.StreamObserver;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.MemberActivity;
 import io.heddle.v1.Receipt;
+import io.heddle.v1.Resource;
+import io.heddle.v1.ResourceChange;
+import io.heddle.v1.ResourceList;
+import io.heddle.v1.ResourceResult;
 import io.heddle.v1.Transaction;
 import io.heddle.v1.api.Activity;
 import io.heddle.v1.api.GetActivityRequest;
@@ -18,6 +22,7 @@ import io.heddle.v1.api.ListRequest;
 import io.heddle.v1.api.ListResponse;
 import io.heddle.v1.api.NorthboundGrpc.NorthboundImplBase;
 import io.heddle.v1.api.ProblemMessage;
+import io.heddle.v1.api.ResourcesGrpc.ResourcesImplBase;
 import io.heddle.v1.api.RowChange;
 import io.heddle.v1.api.RowMessage;
 import io.heddle.v1.api.SystemStatus;
@@ -32,6 +37,7 @@ import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.List;
 
 /**
@@ -55,6 +61,10 @@ final class ClassListRun extends NorthboundImplBase {
           List.of("list", "LogicalSwitch", "--json"),
           List.of("get", "LogicalSwitch", "blue"),
           List.of("apply", "-"),
+          List.of("network", "add", "blue", "10.0.0.0/24"),
+          List.of("network", "list"),
+          List.of("port", "add", "blue", "vm1"),
+          List.of("port", "list"),
           List.of("problems"),
           List.of("top", "--once"),
           List.of("wait", "1"),
@@ -63,23 +73,55 @@ final class ClassListRun extends NorthboundImplBase {
 
   private ClassListRun() {}
 
-  public static void main(String... none) throws IOException {
-    var server =
-        NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
-            .addService(new ClassListRun())
-            .build()
-            .start();
+  /** The only argument is a folder with test certificates for the controller "heddle". */
+  public static void main(String... arguments) throws IOException {
+    var folder = Path.of(arguments[0]);
+    var certificate = folder.resolve("heddle.pem");
+    var key = folder.resolve("heddle-key.pem");
+    var plain = server().build().start();
+    var encrypted =
+        server().useTransportSecurity(certificate.toFile(), key.toFile()).build().start();
+    run(List.of("--server", "127.0.0.1:" + plain.getPort()));
+    // With several servers, the client checks their health.
+    run(
+        List.of(
+            "--server=127.0.0.1:%1$d,127.0.0.1:%1$d".formatted(encrypted.getPort()),
+            "--ca=" + folder.resolve("ca.pem"),
+            "--certificate=" + certificate,
+            "--key=" + key));
+    System.exit(0);
+  }
+
+  private static NettyServerBuilder server() {
+    return NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+        .addService(new ClassListRun())
+        .addService(new Resources());
+  }
+
+  private static void run(List<String> connection) {
     for (var command : COMMANDS) {
       System.setIn(new ByteArrayInputStream(ROWS.getBytes(StandardCharsets.UTF_8)));
       var words = new java.util.ArrayList<>(command);
-      words.addAll(List.of("--server", "127.0.0.1:" + server.getPort()));
+      words.addAll(connection);
       var output = new StringWriter();
       var writer = new PrintWriter(output);
       if (Heddlectl.run(writer, writer, words.toArray(String[]::new)) != 0) {
         throw new IllegalStateException(command + " failed: " + output);
       }
     }
-    System.exit(0);
+  }
+
+  private static final class Resources extends ResourcesImplBase {
+    @Override
+    public void changeResources(ResourceChange request, StreamObserver<ResourceResult> to) {
+      var result = ResourceResult.newBuilder().addAllResources(request.getResourcesList());
+      answer(to, result.setReceipt(Receipt.newBuilder().setRevision(1)).build());
+    }
+
+    @Override
+    public void listResources(Resource request, StreamObserver<ResourceList> to) {
+      answer(to, ResourceList.newBuilder().addResources(request).build());
+    }
   }
 
   private static <T extends Message> void answer(StreamObserver<T> to, T message) {
