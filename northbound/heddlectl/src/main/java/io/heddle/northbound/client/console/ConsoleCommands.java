@@ -3,7 +3,6 @@ package io.heddle.northbound.client.console;
 import io.heddle.northbound.client.Heddlectl;
 import io.heddle.northbound.client.text.ErrorMessages;
 import java.io.PrintWriter;
-import java.lang.ref.Reference;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
@@ -28,6 +27,9 @@ public final class ConsoleCommands {
   /** The user of the key that {@code heddle-console} logs in with. */
   private static final String USER = "heddle";
 
+  /** This reference keeps the logger and its level. */
+  private static final Logger GRPC = Logger.getLogger("io.grpc");
+
   private ConsoleCommands() {}
 
   /** Returns the names of all commands, with their scope. */
@@ -40,14 +42,12 @@ public final class ConsoleCommands {
   }
 
   public static void main(String... words) {
-    // The command prints failures itself. This reference keeps the logger and its level.
-    var grpc = Logger.getLogger("io.grpc");
-    grpc.setLevel(Level.OFF);
+    // The command prints failures itself.
+    GRPC.setLevel(Level.OFF);
     var out = new PrintWriter(System.out, true, StandardCharsets.UTF_8);
     var err = new PrintWriter(System.err, true, StandardCharsets.UTF_8);
     var data = Path.of(System.getProperty("heddle.data"));
     int status = run(data, USER, Path.of(""), false, List.of(words), out, err);
-    Reference.reachabilityFence(grpc);
     System.exit(status);
   }
 
