@@ -1,6 +1,8 @@
 package io.heddle.feature.fabric;
 
 import io.heddle.framework.punt.PacketSender;
+import io.heddle.model.progress.ConnectedHosts;
+import io.heddle.model.state.Snapshot;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -46,14 +48,16 @@ final class AbsentHosts {
 
   private final PacketSender switches;
   private final Random random;
+  private final LastContacts contacts;
 
   /** In the order of their turns. */
   private final LinkedHashMap<UUID, State> hosts = new LinkedHashMap<>();
 
   private final Map<Integer, UUID> byKey = new HashMap<>();
 
-  AbsentHosts(PacketSender switches, Random random) {
+  AbsentHosts(PacketSender switches, ConnectedHosts connected, Random random) {
     this.switches = switches;
+    this.contacts = new LastContacts(connected);
     this.random = random;
   }
 
@@ -64,7 +68,9 @@ final class AbsentHosts {
    * @param sources the connected chassis, ordered by key
    * @param exists whether there is a tunnel between two chassis
    */
-  void probe(Map<UUID, Integer> absent, List<UUID> sources, Predicate<ChassisPair> exists) {
+  void probe(
+      Map<UUID, Integer> absent, List<UUID> sources, Predicate<ChassisPair> exists, Snapshot rows) {
+    contacts.update(rows);
     hosts.keySet().retainAll(absent.keySet());
     hosts.values().forEach(State::endRound);
     byKey.clear();
@@ -76,14 +82,15 @@ final class AbsentHosts {
     for (var host : hosts.keySet().stream().limit(TunnelCheckLimits.PROBES).toList()) {
       var state = hosts.get(host);
       hosts.putLast(host, state);
-      for (var from : choose(state, sources, one -> exists.test(new ChassisPair(one, host)))) {
+      var peers = contacts.knownTo(host, rows).and(one -> exists.test(new ChassisPair(one, host)));
+      for (var from : choose(state, sources, peers)) {
         switches.inject(from, TunnelProbes.to(absent.get(host), TunnelProbes.SHORT, PROBE));
         switches.inject(from, TunnelProbes.echo(absent.get(host), ECHO));
       }
     }
   }
 
-  /** An absent host has no flows for newer peers, so the oldest peer always takes part. */
+  /** A host may have become a peer of an absent one later, so the oldest always takes part. */
   private List<UUID> choose(State state, List<UUID> sources, Predicate<UUID> isPeer) {
     var proven = state.heardBy.filter(sources::contains).filter(isPeer);
     if (proven.isPresent()) {

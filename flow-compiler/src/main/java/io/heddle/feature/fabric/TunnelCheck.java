@@ -110,7 +110,7 @@ final class TunnelCheck implements PacketInHandler {
     this.peers = services.peers();
     var random = new Random(services.scheduler().random().nextLong());
     this.longProbes = new LongProbes(random);
-    this.absentHosts = new AbsentHosts(switches, random);
+    this.absentHosts = new AbsentHosts(switches, services.progress().hosts(), random);
     this.lostHosts = new LostHostRows(services, loop);
     this.probedMtus = new ProbedMtus(services, loop, this::candidates, this::isMeasurable);
     this.early =
@@ -225,7 +225,7 @@ final class TunnelCheck implements PacketInHandler {
         });
     var oldestFirst = Comparator.<UUID>comparingInt(host -> chassis.get(host).getChassisKey());
     var from = absent.isEmpty() ? List.<UUID>of() : sources.stream().sorted(oldestFirst).toList();
-    absentHosts.probe(absent, from, this::exists);
+    absentHosts.probe(absent, from, this::exists, snapshot);
     lostHosts.update(absentHosts.forwarding(), absentHosts.silent(), snapshot);
   }
 

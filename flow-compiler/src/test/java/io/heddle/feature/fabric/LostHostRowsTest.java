@@ -61,30 +61,46 @@ class LostHostRowsTest {
   private boolean stalled;
 
   LostHostRowsTest() {
-    for (int i = 0; i < HOSTS; i++) {
-      int number = i;
-      var chassis = host(i).toString();
-      commit(
-          Edit.put(host(i), Chassis.newBuilder().setName("hv" + i).build()),
-          Edit.put(
-              Encap.newBuilder()
-                  .setChassis(chassis)
-                  .setType("geneve")
-                  .setIp("192.0.2." + (i + 1))
-                  .putOptions(Mtu.OPTION, "1500")
-                  .build()),
-          Edit.put(
-              PortBinding.newBuilder()
-                  .setChassis(chassis)
-                  .setLogicalPort("vm" + i)
-                  .setInterface("tap")
-                  .setOfport(1)
-                  .build()));
-      connections.add(probe -> carry(number, probe));
-      members.add(start(i));
-      connect(i);
-    }
+    IntStream.range(0, HOSTS).forEach(this::join);
     time.runFor(VERDICT);
+  }
+
+  private void join(int number) {
+    var chassis = host(number).toString();
+    commit(
+        Edit.put(host(number), Chassis.newBuilder().setName("hv" + number).build()),
+        Edit.put(
+            Encap.newBuilder()
+                .setChassis(chassis)
+                .setType("geneve")
+                .setIp("192.0.2." + (number + 1))
+                .putOptions(Mtu.OPTION, "1500")
+                .build()));
+    bind(number, 1);
+    connections.add(probe -> carry(number, probe));
+    members.add(start(number));
+    connect(number);
+  }
+
+  private void bind(int number, int ofport) {
+    commit(
+        Edit.put(
+            PortBinding.newBuilder()
+                .setChassis(host(number).toString())
+                .setLogicalPort("vm" + number + "-" + ofport)
+                .setInterface("tap" + ofport)
+                .setOfport(ofport)
+                .build()));
+  }
+
+  private void restartMembers() {
+    for (int i = 0; i < members.size(); i++) {
+      members.get(i).close();
+      members.set(i, start(i));
+      if (connected.contains(host(i))) {
+        connect(i);
+      }
+    }
   }
 
   @AfterEach
@@ -102,7 +118,7 @@ class LostHostRowsTest {
 
   private PacketInDispatcher start(int number) {
     var division = Division.newBuilder();
-    IntStream.range(0, HOSTS)
+    IntStream.rangeClosed(0, HOSTS)
         .forEach(i -> division.putShares("m" + i, 100).putOwners("hv" + i, "m" + i));
     var progress = new Progress();
     progress.hosts().listening(Protocol.OPENFLOW, connected);
@@ -130,7 +146,10 @@ class LostHostRowsTest {
 
   private void carry(int from, Injection probe) {
     long key = probe.registers().get(Field.CHASSIS).low();
-    int to = IntStream.range(0, HOSTS).filter(i -> row(host(i)).getChassisKey() == key).sum();
+    int to =
+        IntStream.range(0, connections.size())
+            .filter(i -> row(host(i)).getChassisKey() == key)
+            .sum();
     if (!stalled && (probe.stage() == Stage.TUNNEL_ARRIVAL || tunnels.test(from, to))) {
       var back =
           new PuntedPacket(new Action.Punt(Punt.TUNNEL_PROBE), probe.packet(), probe.registers());
@@ -187,6 +206,30 @@ class LostHostRowsTest {
     tunnels = (from, to) -> from == 1;
     disconnect(2);
     assertUnchanged();
+  }
+
+  @Test
+  void aHostThatHasJoinedLaterProvesNothing() {
+    IntStream.range(0, HOSTS).forEach(this::disconnect);
+    tunnels = (from, to) -> false;
+    join(HOSTS);
+    assertUnchanged();
+    restartMembers();
+    assertUnchanged();
+
+    connect(0);
+    assertEquals(List.of("hv1", "hv2"), lostAfter(VERDICT));
+    disconnect(0);
+    assertEquals(List.of("hv0", "hv1", "hv2"), lostAfter(VERDICT));
+  }
+
+  @Test
+  void theOldestHostIsLostAlsoIfNoMemberHasSeenIt() {
+    bind(0, 2);
+    tunnels = (from, to) -> to != 0;
+    disconnect(0);
+    restartMembers();
+    assertEquals(List.of("hv0"), lostAfter(VERDICT));
   }
 
   @Test

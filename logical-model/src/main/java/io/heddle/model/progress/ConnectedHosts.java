@@ -35,6 +35,11 @@ public final class ConnectedHosts {
     connected.remove(protocol);
   }
 
+  /** Whether the chassis is connected to the listener. */
+  public boolean has(Protocol protocol, UUID chassis) {
+    return connected.getOrDefault(protocol, Set.of()).contains(chassis);
+  }
+
   /** Whether the listener is open, and the chassis is not connected to it. */
   public boolean lacks(Protocol protocol, UUID chassis) {
     var there = connected.get(protocol);
