@@ -32,13 +32,11 @@ import io.heddle.framework.plan.Feature;
 import io.heddle.framework.plan.Feature.Rule;
 import io.heddle.framework.plan.Layer;
 import io.heddle.framework.topology.Addressing;
-import io.heddle.framework.topology.BoundPorts;
 import io.heddle.framework.topology.ConnectedDatapaths;
 import io.heddle.framework.topology.Presence;
 import io.heddle.framework.topology.Remotes;
 import io.heddle.framework.topology.Routing.RouterPort;
 import io.heddle.framework.topology.Routing.RouterPortOf;
-import io.heddle.framework.topology.Topology;
 import io.heddle.framework.topology.Topology.ChassisKey;
 import io.heddle.framework.topology.Topology.DatapathKey;
 import io.heddle.framework.topology.Topology.Port;
@@ -228,23 +226,21 @@ public final class GatewayPorts implements Feature {
     if (!Remotes.among(gateways, network)) {
       network
           .ask(new GatewayPeers.SeatsOf(list))
-          .forEach(seat -> emitEntrance(seat, to, gateways, network, out));
+          .forEach(seat -> emitEntrance(seat, gateways, network, out));
     }
   }
 
   /** Separates the frames that enter routers on a gateway by their origin. */
   private static void emitEntrance(
-      Seat seat, UUID logicalSwitch, List<UUID> gateways, Reads network, Emission.Sink out) {
+      Seat seat, List<UUID> gateways, Reads network, Emission.Sink out) {
     int own = gateways.indexOf(seat.chassis());
     var layer = seat.layer();
     var local = passOn(own, gateways, network);
     local.addAll(ReplacedGateways.elsewhereIfReplaced(seat, network));
-    // Not for the hairpins of routers: hosts use a new gateway before its sessions are up.
-    var site = new BoundPorts.Site(logicalSwitch, seat.chassis());
-    for (var vm : network.related(BoundPorts.PORTS_AT, site)) {
-      int key = network.ask(new Topology.PortOf(vm)).orElseThrow().key();
-      out.flow(layer, entering(FROM_OWN_PORTS, seat.packets().and(Field.INPORT, key), local));
-    }
+    // Not for packets that a router has got by tunnel: hosts use a new gateway before its sessions
+    // are up. The flag also excludes localports.
+    var fromHere = seat.packets().and(Field.TUNNEL_ID, 0).and(Flag.FROM_TUNNEL, false);
+    out.flow(layer, entering(FROM_OWN_PORTS, fromHere, local));
     // An earlier gateway that works in the physical network has got these frames there.
     var lent = passOn(own, gateways, network);
     lent.addAll(ReplacedGateways.elsewhereIfOverLink(seat.sessions(seat.earlier(), network), seat));
