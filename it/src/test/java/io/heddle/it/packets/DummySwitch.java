@@ -66,6 +66,7 @@ public final class DummySwitch implements TestSwitch, AutoCloseable {
   private Consumer<String> dumps = dump -> {};
   private int files;
   private boolean caches;
+  private boolean clockStopped;
 
   /**
    * @param number distinguishes switches: 1 to 254
@@ -131,8 +132,18 @@ public final class DummySwitch implements TestSwitch, AutoCloseable {
     bridges.clear();
     // Since 3.4, each address of a dummy device leaves a local route that no command removes. It
     // would be the source of tunnel packets to the next owner of that address.
-    if (control.call("ovs/route/show").lines().anyMatch(route -> route.endsWith(" local"))) {
+    if (clockStopped
+        || control.call("ovs/route/show").lines().anyMatch(route -> route.endsWith(" local"))) {
       restart();
+    }
+  }
+
+  @Override
+  public void stopClock() {
+    // A second call would set the clock to the real time.
+    if (!clockStopped) {
+      control.call("time/stop");
+      clockStopped = true;
     }
   }
 
@@ -141,6 +152,7 @@ public final class DummySwitch implements TestSwitch, AutoCloseable {
       control.close();
       folder.killLast("ovs-vswitchd");
       control = start();
+      clockStopped = false;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

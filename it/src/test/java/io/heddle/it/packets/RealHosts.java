@@ -7,6 +7,7 @@ import io.heddle.analysis.trace.TraceText;
 import io.heddle.analysis.trace.TracedNetwork;
 import io.heddle.compiler.CompileLoop;
 import io.heddle.feature.Features;
+import io.heddle.framework.flow.Action;
 import io.heddle.framework.flow.Table;
 import io.heddle.framework.packet.Packet;
 import io.heddle.framework.punt.Injection;
@@ -127,9 +128,30 @@ final class RealHosts implements TestScene.Witness, AutoCloseable {
   @Override
   public void sent(
       TestScene scene, TracedNetwork.Host from, int ofport, Packet packet, Trace trace) {
+    stopClocks(trace);
     var wire = (TracedNetwork.Wire.Interface) from.wires().get(ofport);
     var delivered = switches.send(scene, from.chassis(), wire.name(), ports.toReal(packet));
     compare(scene, from, ofport, packet, trace, delivered);
+  }
+
+  /** Learned flows never expire in the tracer, but gateways learn some for only a few seconds. */
+  private void stopClocks(Trace trace) {
+    for (var hop : trace.hops()) {
+      if (hop.allSteps().anyMatch(RealHosts::learnsBriefly)) {
+        switches.at(hop.host().chassis()).stopClock();
+      }
+    }
+  }
+
+  private static boolean learnsBriefly(Trace.Step step) {
+    return step instanceof Trace.Looked looked
+        && looked.hit().stream()
+            .flatMap(hit -> hit.actions().stream())
+            .anyMatch(
+                action ->
+                    action instanceof Action.Learn learn
+                        && learn.ageSeconds() > 0
+                        && learn.ageSeconds() < REPLY.toSeconds());
   }
 
   @Override

@@ -56,6 +56,9 @@ public interface TestSwitch {
   /** Announces that the datapath refuses to store one connection, about which it may warn. */
   default void expectClash() {}
 
+  /** Lets no learned flow expire, until the switch returns to its pool. */
+  default void stopClock() {}
+
   /** Injects a packet into a port and waits until it is processed. */
   void receive(String port, Packet packet);
 
