@@ -76,6 +76,15 @@ final class Situation {
         .count();
   }
 
+  /** Whether a host that is no gateway translates a floating IP. */
+  boolean translatesBesideGateways() {
+    var gateways = outerPorts().map(this::gateways).flatMap(List::stream).toList();
+    return store
+        .snapshot()
+        .values(Nat.class)
+        .anyMatch(nat -> nat.hasExternalMac() && !gateways.contains(host(nat)));
+  }
+
   /** The first gateway of each port that has several. */
   List<String> gatewaysWithStandby() {
     return outerPorts()

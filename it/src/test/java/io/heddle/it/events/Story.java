@@ -56,7 +56,8 @@ record Story(Cloud cloud, Equipment equipment, List<Event> events) {
             built ->
                 (!pair || built.sharingHosts() == 2)
                     && (equipment != Equipment.PROXY_ARP
-                        || built.routers() >= Presence.KNOWN_ROUTERS));
+                        || (built.routers() >= Presence.KNOWN_ROUTERS
+                            && built.translatesBesideGateways())));
     var rows = NbctlSteps.of(cloud);
     var events = new ArrayList<Event>();
     for (int i = 0; i < rows.size(); i++) {
@@ -95,7 +96,10 @@ record Story(Cloud cloud, Equipment equipment, List<Event> events) {
         .orElseThrow();
   }
 
-  /** Agents for routed networks exist for Neutron. Its clouds then have about 32 routers. */
+  /**
+   * Agents for routed networks exist for Neutron. Its clouds then have about 32 routers, and a host
+   * with floating IPs that is no gateway.
+   */
   private static Equipment equipment(Platform platform, Random random) {
     var choices = new ArrayList<>(List.of(Equipment.values()));
     if (platform == Platform.NEUTRON) {

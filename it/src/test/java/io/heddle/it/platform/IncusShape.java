@@ -81,7 +81,7 @@ public final class IncusShape {
         name);
     sketch.add("row HaChassisGroup name=%s", name);
     int priority = 3000;
-    for (var host : sketch.hosts(sketch.any(List.of(2, 3, 3)))) {
+    for (var host : sketch.some(Cloud.HOSTS, sketch.any(List.of(2, 3, 3)))) {
       sketch.add("row HaChassis groups=%s chassis_name=%s priority=%d", name, host, priority--);
     }
     var out =

@@ -51,7 +51,7 @@ final class KubernetesShape {
             CLUSTER, six ? "ip6" : "ip4", pods(six), to);
       }
     }
-    sketch.hosts(3).forEach(this::node);
+    sketch.some(Cloud.HOSTS, 3).forEach(this::node);
     services();
     var rule = policy();
     paths();

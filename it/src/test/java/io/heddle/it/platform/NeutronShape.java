@@ -34,6 +34,10 @@ final class NeutronShape {
 
   private final Sketch sketch;
   private final boolean distributed;
+
+  /** Mostly not all hosts, because only a host that is no gateway has to ask for routers. */
+  private final List<String> gatewayHosts;
+
   private final List<Guest> amphorae = new ArrayList<>();
   private final String amphoraeIp;
   private final String providerIp;
@@ -41,6 +45,7 @@ final class NeutronShape {
   NeutronShape(Sketch sketch) {
     this.sketch = sketch;
     this.distributed = sketch.chance(75);
+    this.gatewayHosts = sketch.some(Cloud.HOSTS, sketch.any(List.of(2, 2, 3)));
     this.amphoraeIp = PROVIDER.ip(false, sketch.external());
     this.providerIp = PROVIDER.ip(false, sketch.external());
   }
@@ -146,7 +151,7 @@ final class NeutronShape {
             sketch.mac(),
             Sketch.networks(PROVIDER, outer) + " options.gateway_mtu=1442",
             "addresses=router options.nat-addresses=router options.exclude-lb-vips-from-garp=true");
-    for (var host : sketch.hosts(gateways)) {
+    for (var host : sketch.some(gatewayHosts, gateways)) {
       sketch.add(
           "row GatewayChassis name=%s_%s router_ports=%s chassis_name=%s priority=%d",
           port, host, port, host, gateways--);

@@ -232,11 +232,11 @@ final class Sketch {
     return "0a:00:00:09:%02x:%02x".formatted(++numbers >> Byte.SIZE, numbers & 0xff);
   }
 
-  /** Some hosts, in a random order. */
-  List<String> hosts(int count) {
-    var hosts = new ArrayList<>(Cloud.HOSTS);
-    Collections.shuffle(hosts, random);
-    return hosts.subList(0, count);
+  /** At most so many of the choices, in a random order. */
+  <T> List<T> some(List<T> choices, int count) {
+    var all = new ArrayList<>(choices);
+    Collections.shuffle(all, random);
+    return all.stream().limit(count).toList();
   }
 
   boolean chance(int percent) {
