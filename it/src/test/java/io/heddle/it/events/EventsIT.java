@@ -49,13 +49,11 @@ class EventsIT {
   @BeforeAll
   static void start() throws Exception {
     second = Executors.newSingleThreadExecutor();
-    var ovn =
-        second.submit(
-            () -> new Site(new ControlPlane.Ovn(Files.createDirectory(folder.resolve("ovn")))));
-    var heddle = new Site(new ControlPlane.Heddle(folder.resolve("heddle")));
-    sites = new Both<>(ovn.get(), heddle);
+    var ovn = new Site(new ControlPlane.Ovn(Files.createDirectory(folder.resolve("ovn"))));
+    sites = new Both<>(ovn, new Site(new ControlPlane.Heddle(folder.resolve("heddle"))));
+    onBoth(Site::start);
     System.out.printf(
-        "The lab of OVN is %s, that of Heddle %s.%n", sites.ovn.labName(), heddle.labName());
+        "The lab of OVN is %s, that of Heddle %s.%n", sites.ovn.labName(), sites.heddle.labName());
   }
 
   @AfterAll

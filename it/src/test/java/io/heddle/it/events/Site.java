@@ -47,6 +47,11 @@ final class Site {
     this.control = control;
     lab = control.createLab();
     network = new ProviderNetwork(lab);
+    machines = new Machines(network.seat);
+  }
+
+  /** Starts the hosts. */
+  void start() {
     for (var name : Stream.concat(Stream.of(Story.IDLE_HOST), Cloud.HOSTS.stream()).toList()) {
       var underlay = "192.0.2." + (hosts.size() + 1);
       var host = lab.host(name, underlay, "--no-join");
@@ -55,7 +60,6 @@ final class Site {
       control.join(host, underlay);
       host.steady();
     }
-    machines = new Machines(network.seat);
     long millis = BFD_INTERVAL.toMillis();
     nbctl(
         List.of(
