@@ -1,5 +1,6 @@
 package io.heddle.it.events;
 
+import static java.util.function.Predicate.not;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -78,7 +79,11 @@ class EventsIT {
           "make events SEED=%d NETWORKS=1 repeats it. %s%nAfter %s".formatted(seed, story, event);
       var open = sites.ovn.situation().paths();
       var surviving =
-          event instanceof Change change ? change.step().surviving() : List.<Cloud.Path>of();
+          event instanceof Change change
+              ? change.step().surviving().stream()
+                  .filter(not(sites.ovn.situation()::excuses))
+                  .toList()
+              : List.<Cloud.Path>of();
       if (!surviving.isEmpty()) {
         onBoth(site -> site.attempt(/* keep= */ true));
       }
