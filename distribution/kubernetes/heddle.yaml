@@ -807,6 +807,7 @@ spec:
             - --encapsulation=geneve
             - --controllers-file=/var/lib/heddle-kubernetes/node/controllers
             - --tls=/var/lib/heddle-kubernetes/node
+            - --addresses=$(ADDRESS)
             - --health-port=10256
             - --cni-bin=/host/cni/bin
             - --cni-conf=/host/cni/conf

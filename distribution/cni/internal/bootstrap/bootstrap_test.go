@@ -135,6 +135,9 @@ func controllerWithPods(t *testing.T) *Controller {
 	server := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if path := r.URL.Path; path == "/api/v1/namespaces/own/pods" {
 			fmt.Fprintf(w, `{"items": [%s, %s, %s, %s]}`, pod('4'), pod('3'), pod('2'), pod('1'))
+		} else if path == kube.Nodes && r.FormValue("fieldSelector") == "metadata.name=n2" {
+			fmt.Fprint(w, `{"type": "MODIFIED", "object": {"status": {"addresses": [{"type": "ExternalIP", "address": "2001:db8::2"},
+				{"type": "InternalIP", "address": "192.0.2.2"}, {"type": "InternalIP", "address": "fd00::22"}]}}}`)
 		} else if strings.HasPrefix(path, "/api/v1/namespaces/own/pods/on-n") {
 			fmt.Fprint(w, pod(path[len(path)-1]))
 		} else {
@@ -175,6 +178,19 @@ func TestChoiceOfMembers(t *testing.T) {
 		all, err := c.choose(context.Background(), step.published)
 		if err == nil && all.String() != step.expected || err != nil && !strings.Contains(err.Error(), step.expected) {
 			t.Errorf("%+v gives %q, %v", step, all, err)
+		}
+	}
+}
+
+func TestTheControllerFollowsTheAddressOfItsNode(t *testing.T) {
+	for started, expected := range map[string]string{"fd00::2": "fd00::22", "2001:db8::2": "2001:db8::2", "192.0.2.9": "192.0.2.2"} {
+		c := controllerWithPods(t)
+		c.Address, c.Count = started, 1
+		check(t, c.followNode(context.Background()))
+		all, err := c.choose(context.Background(), "n2 "+started)
+		check(t, err)
+		if settings := string(c.settings(all)); all["n2"] != expected || !strings.Contains(settings, "OVSDB_ADDRESS="+expected+"\n") {
+			t.Errorf("%s becomes %v with %s", started, all, settings)
 		}
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"reflect"
 	"sort"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"heddle.io/cni/internal/kube"
@@ -27,13 +28,15 @@ type Controller struct {
 	API         *kube.Client
 	Folder      string
 	Node        string
-	Address     string
+	Address     string // at the start
 	Count       int
 	OVSDBPort   int
 	ClusterPort int
 	TLS         bool
 	Lifetime    time.Duration // of certificates
 	Started     time.Time
+
+	changedAddress atomic.Pointer[string]
 }
 
 // Run keeps the ConfigMap and the folder up to date and signs the nodes' certificates, until the context ends.
@@ -41,6 +44,7 @@ func (c *Controller) Run(ctx context.Context) {
 	if c.TLS {
 		go repeat(ctx, time.Second, c.signRequests)
 	}
+	go repeat(ctx, time.Second, c.followNode)
 	repeat(ctx, controllerInterval, c.reconcile)
 }
 
@@ -164,7 +168,7 @@ func (c *Controller) choose(ctx context.Context, published string) (members, err
 			return nil, fmt.Errorf("waiting %v for controllers of an earlier installation", claimTime)
 		}
 		first := len(all) == 0
-		all.fill(members{c.Node: c.Address}, c.Count)
+		all.fill(members{c.Node: c.address()}, c.Count)
 		all.fill(candidates, c.Count)
 		if first && len(all) < c.Count {
 			return nil, fmt.Errorf("%d controllers need as many nodes, but controller.nodeSelector matches only %s",
@@ -172,7 +176,7 @@ func (c *Controller) choose(ctx context.Context, published string) (members, err
 		}
 	}
 	if _, member := all[c.Node]; member {
-		all[c.Node] = c.Address
+		all[c.Node] = c.address()
 	}
 	return all, nil
 }
@@ -181,7 +185,7 @@ func (c *Controller) choose(ctx context.Context, published string) (members, err
 func (c *Controller) candidates(ctx context.Context) (members, error) {
 	var pods struct{ Items []kube.Pod }
 	err := c.API.Get(ctx, c.API.Path("pods?labelSelector="+url.QueryEscape(controllerLabel)), &pods)
-	found := members{c.Node: c.Address}
+	found := members{c.Node: c.address()}
 	for _, pod := range pods.Items {
 		if pod.Status.HostIP != "" && pod.Metadata.DeletionTimestamp == "" {
 			found[pod.Spec.NodeName] = pod.Status.HostIP
@@ -196,8 +200,8 @@ func (c *Controller) settings(all members) []byte {
 		"CLUSTER_MEMBER":    memberName(c.Node),
 		"CLUSTER_MEMBERS":   all.setting(c.ClusterPort),
 		// Heddle keeps pods from these ports at the nodes' addresses only.
-		"OPENFLOW_ADDRESS": c.Address,
-		"OVSDB_ADDRESS":    c.Address,
+		"OPENFLOW_ADDRESS": c.address(),
+		"OVSDB_ADDRESS":    c.address(),
 		"OVSDB_PORT":       fmt.Sprint(c.OVSDBPort),
 		"TLS_KEY":          filepath.Join(c.Folder, keyFile),
 		"TLS_CERTIFICATE":  filepath.Join(c.Folder, certificateFile),

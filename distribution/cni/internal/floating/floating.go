@@ -22,6 +22,7 @@ type Address struct {
 	Address netip.Addr
 	Nodes   []netip.Addr // their addresses in the pod network; the preferred node is first
 	Layer2  bool         // whether its holder replies to ARP and neighbour discovery
+	Former  []netip.Addr // the nodes that may still have its connections
 }
 
 // Plan is the controller's instructions for one node.
@@ -42,7 +43,7 @@ func (p Plan) peers() map[netip.Addr]bool {
 		}
 	}
 	for _, one := range p.Addresses {
-		for _, node := range one.Nodes {
+		for _, node := range slices.Concat(one.Nodes, one.Former) {
 			peers[node] = true
 		}
 	}

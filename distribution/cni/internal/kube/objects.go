@@ -5,6 +5,9 @@ package kube
 // SigningRequests is the path of all CertificateSigningRequests.
 const SigningRequests = "/apis/certificates.k8s.io/v1/certificatesigningrequests"
 
+// Nodes is the path of all Nodes.
+const Nodes = "/api/v1/nodes"
+
 // Metadata is ObjectMeta.
 type Metadata struct {
 	Name              string `json:"name,omitempty"`
@@ -35,6 +38,13 @@ type Pod struct {
 	Status struct {
 		HostIP string `json:"hostIP"`
 	} `json:"status"`
+}
+
+// Node has the addresses of a node.
+type Node struct {
+	Status struct {
+		Addresses []struct{ Type, Address string }
+	}
 }
 
 // SigningRequest is a CertificateSigningRequest. The API server fills in Username and Extra from the credentials of

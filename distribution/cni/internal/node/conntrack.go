@@ -1,17 +1,13 @@
 package node
 
 import (
-	"encoding/binary"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"hash/crc32"
 	"net/netip"
 	"slices"
 
-	"github.com/vishvananda/netlink/nl"
-	"golang.org/x/sys/unix"
-
+	"heddle.io/cni/internal/conntrack"
 	"heddle.io/cni/internal/linux"
 )
 
@@ -89,50 +85,22 @@ func flushEntries(before, after map[entryVersion]bool) error {
 	for _, address := range addresses {
 		local[address.Addr()] = true
 	}
-	// netlink.ConntrackDeleteFilters does not read the ports of SCTP.
-	connections, failed := conntrack(nl.IPCTNL_MSG_CT_GET, unix.NLM_F_DUMP, make([]byte, nl.SizeofNfgenmsg))
-	err = first(err, failed)
-	for _, connection := range connections {
-		to := destinationOf(connection)
-		if changed[to] || local[to.address] && changed[destination{unspecified(to.address), to.protocol, to.port}] {
-			if _, failed := conntrack(nl.IPCTNL_MSG_CT_DELETE, unix.NLM_F_ACK, connection); !errors.Is(failed, unix.ENOENT) {
-				err = first(err, failed)
-			}
-		}
-	}
+	err = first(err, conntrack.Delete(func(e conntrack.Entry) bool {
+		to := destinationOf(e)
+		return changed[to] || local[to.address] && changed[destination{unspecified(to.address), to.protocol, to.port}]
+	}))
 	if err != nil {
 		return fmt.Errorf("cannot flush UDP and SCTP connections from conntrack: %w", err)
 	}
 	return nil
 }
 
-func conntrack(operation, flags int, message []byte) ([][]byte, error) {
-	request := nl.NewNetlinkRequest(unix.NFNL_SUBSYS_CTNETLINK<<8|operation, flags)
-	request.AddRawData(message)
-	return request.Execute(unix.NETLINK_NETFILTER, 0)
-}
-
 // destinationOf returns the zero value unless the connection's protocol is endless.
-func destinationOf(connection []byte) destination {
-	tuple := attribute(connection[nl.SizeofNfgenmsg:], nl.CTA_TUPLE_ORIG)
-	ip, transport := attribute(tuple, nl.CTA_TUPLE_IP), attribute(tuple, nl.CTA_TUPLE_PROTO)
-	number, port := attribute(transport, nl.CTA_PROTO_NUM), attribute(transport, nl.CTA_PROTO_DST_PORT)
+func destinationOf(e conntrack.Entry) destination {
 	for _, protocol := range endless {
-		if slices.Equal(number, []byte{protocolNumbers[protocol]}) && len(port) == 2 {
-			address, _ := netip.AddrFromSlice(attribute(ip, nl.CTA_IP_V4_DST, nl.CTA_IP_V6_DST))
-			return destination{address, protocol, binary.BigEndian.Uint16(port)}
+		if e.Protocol == protocolNumbers[protocol] {
+			return destination{e.Original.Destination, protocol, e.Original.DestinationPort}
 		}
 	}
 	return destination{}
-}
-
-// attribute returns the value of the first netlink attribute with one of these types.
-func attribute(data []byte, types ...uint16) []byte {
-	all, _ := nl.ParseRouteAttr(data)
-	for _, one := range all {
-		if slices.Contains(types, one.Attr.Type&nl.NLA_TYPE_MASK) {
-			return one.Value
-		}
-	}
-	return nil
 }

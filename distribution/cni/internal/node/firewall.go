@@ -24,13 +24,13 @@ type firewall struct {
 	script  string                // as last applied
 	entries map[entryVersion]bool // the entries that conntrack agrees with; nil after a start
 	egress  []egress              // as last applied
-	links   linkOwners            // the owners that conntrack agrees with
+	owned   notes                 // with the owners that conntrack agrees with
 }
 
 func (f *firewall) apply(n notes, tunnelPorts []uint16) error {
-	unflushed := flushLinks(f.links, n.linkOwners, n.links)
+	unflushed := flushSources(f.owned, n)
 	if unflushed == nil {
-		f.links = n.linkOwners
+		f.owned = n
 	}
 	return first(f.applyRules(n, tunnelPorts), unflushed)
 }

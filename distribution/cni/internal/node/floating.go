@@ -12,11 +12,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/vishvananda/netlink"
-	"golang.org/x/sys/unix"
-
+	"heddle.io/cni/internal/conntrack"
 	"heddle.io/cni/internal/floating"
-	"heddle.io/cni/internal/linux"
 	"heddle.io/cni/internal/ovsdb"
 	"heddle.io/cni/internal/podport"
 )
@@ -42,6 +39,7 @@ func (n *notes) readFloating(text string) error {
 		Nodes     []netip.Addr
 		Layer2    bool
 		EgressMAC string
+		Former    []formerHolder
 	}
 	if err := json.Unmarshal([]byte(text), &all); err != nil {
 		return err
@@ -58,7 +56,17 @@ func (n *notes) readFloating(text string) error {
 			}
 			n.egress = append(n.egress, egress{mac.String(), one.Address})
 		}
-		n.floating = append(n.floating, floating.Address{Address: one.Address, Nodes: one.Nodes, Layer2: one.Layer2})
+		address := floating.Address{Address: one.Address, Nodes: one.Nodes, Layer2: one.Layer2}
+		for _, holder := range one.Former {
+			if !isPlain(holder.Node) || !isPlain(holder.Gateway) || holder.Gateway.Is4() != one.Address.Is4() {
+				return fmt.Errorf("%q cannot have held %v", holder.Gateway, one.Address)
+			}
+			address.Former = append(address.Former, holder.Node)
+		}
+		if len(one.Former) != 0 {
+			n.formerHolders[one.Address] = one.Former
+		}
+		n.floating = append(n.floating, address)
 	}
 	return nil
 }
@@ -143,7 +151,7 @@ func egressZones(all []egress) map[string]uint32 {
 
 // flushEgress deletes the connections that have a former egress address as their source.
 func flushEgress(before, after []egress) error {
-	former := sourceFilter{}
+	former := map[netip.Addr]bool{}
 	for _, one := range before {
 		former[one.Address] = true
 	}
@@ -153,17 +161,8 @@ func flushEgress(before, after []egress) error {
 	if len(former) == 0 {
 		return nil
 	}
-	for _, family := range []netlink.InetFamily{unix.AF_INET, unix.AF_INET6} {
-		if _, err := netlink.ConntrackDeleteFilters(netlink.ConntrackTable, family, former); err != nil {
-			return fmt.Errorf("cannot flush the connections of former egress addresses from conntrack: %w", err)
-		}
+	if err := conntrack.Delete(func(e conntrack.Entry) bool { return former[e.Reply.Destination] }); err != nil {
+		return fmt.Errorf("cannot flush the connections of former egress addresses from conntrack: %w", err)
 	}
 	return nil
-}
-
-type sourceFilter map[netip.Addr]bool
-
-// MatchConntrackFlow implements netlink.CustomConntrackFilter.
-func (f sourceFilter) MatchConntrackFlow(flow *netlink.ConntrackFlow) bool {
-	return f[linux.Addr(flow.Reverse.DstIP)]
 }

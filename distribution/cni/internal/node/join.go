@@ -12,6 +12,7 @@ import (
 	"strconv"
 	"strings"
 
+	"heddle.io/cni/internal/conntrack"
 	"heddle.io/cni/internal/floating"
 	"heddle.io/cni/internal/linux"
 	"heddle.io/cni/internal/ovsdb"
@@ -71,6 +72,10 @@ func settings(present map[string]string, o options, e *encryption) (map[string]s
 	}
 	propose("ovn-encap-ip", o.tunnelAddress.String())
 	propose("ovn-bridge-datapath-type", o.datapathType)
+	set("heddle-conntrack-settings", conntrack.Settings())
+	if cmp.Or(wanted["ovn-bridge-datapath-type"], present["ovn-bridge-datapath-type"]) != "netdev" {
+		propose("heddle-conntrack-size", conntrack.Size()) // Each port may use a share of it.
+	}
 	mtu, mtuErr := underlayMTU(cmp.Or(wanted["ovn-encap-ip"], present["ovn-encap-ip"]))
 	if o.encrypt {
 		mtu = e.mtu

@@ -2,51 +2,67 @@ package node
 
 import (
 	"encoding/json"
-	"errors"
 	"fmt"
 	"net/netip"
 	"slices"
+	"strings"
 
-	"github.com/vishvananda/netlink/nl"
-	"golang.org/x/sys/unix"
+	"heddle.io/cni/internal/conntrack"
 )
 
-// linkOwners has the UID of the tenant network for each link address. All connections that leave a network have this address
-// as their source, and their NAT entries last while the server sends. So the next owner of an address would get the replies.
-type linkOwners map[netip.Addr]string
+// owners has the UID of the owner of each source address that this node translates for other nodes: the link address of a
+// tenant network, or the address of a VM. NAT entries last while the server sends. So the next owner of an address would get
+// the replies.
+type owners map[netip.Addr]string
 
-func (owners linkOwners) read(uid, text string) error {
+func (o owners) read(uid, text string) error {
 	var addresses []netip.Addr
 	err := json.Unmarshal([]byte(text), &addresses)
 	for _, address := range addresses {
-		owners[address] = uid
+		o[address] = uid
 	}
 	return err
 }
 
-// flushLinks deletes the connections of the link addresses that have another owner, or none. That includes the addresses that
-// were given up while this program did not run.
-func flushLinks(before, after linkOwners, links []netip.Prefix) error {
-	changed := len(before) == 0 && len(after) != 0
-	for address, owner := range before {
-		changed = changed || after[address] != owner
-	}
-	if !changed {
-		return nil
-	}
-	connections, err := conntrack(nl.IPCTNL_MSG_CT_GET, unix.NLM_F_DUMP, make([]byte, nl.SizeofNfgenmsg))
-	for _, connection := range connections {
-		ip := attribute(attribute(connection[nl.SizeofNfgenmsg:], nl.CTA_TUPLE_ORIG), nl.CTA_TUPLE_IP)
-		source, _ := netip.AddrFromSlice(attribute(ip, nl.CTA_IP_V4_SRC, nl.CTA_IP_V6_SRC))
-		stale := after[source] == "" && slices.ContainsFunc(links, func(link netip.Prefix) bool { return link.Contains(source) })
-		if owner, known := before[source]; stale || known && owner != after[source] {
-			if _, failed := conntrack(nl.IPCTNL_MSG_CT_DELETE, unix.NLM_F_ACK, connection); !errors.Is(failed, unix.ENOENT) {
-				err = first(err, failed)
-			}
+// lost returns the addresses that have another owner afterwards, or none.
+func (o owners) lost(after owners) map[netip.Addr]bool {
+	lost := map[netip.Addr]bool{}
+	for address, owner := range o {
+		if after[address] != owner {
+			lost[address] = true
 		}
 	}
+	return lost
+}
+
+// endedSince returns the addresses of the pods with an EgressAddress that have ended between two versions of the notes. After a
+// start that is unknown, and later pods may have the addresses.
+func (n notes) endedSince(before notes) map[netip.Addr]bool {
+	ended := map[netip.Addr]bool{}
+	for _, one := range n.ended {
+		text, _, _ := strings.Cut(one, " ")
+		if address, err := netip.ParseAddr(text); err == nil && before.networks != nil && !slices.Contains(before.ended, one) {
+			ended[address] = true
+		}
+	}
+	return ended
+}
+
+// flushSources deletes the connections of the sources that have lost their owner. That includes the link addresses that were
+// given up while this program did not run.
+func flushSources(before, after notes) error {
+	sources, egress := before.sources.lost(after.sources), after.endedSince(before)
+	if len(sources)+len(egress) == 0 && (len(before.sources) != 0 || len(after.sources) == 0) {
+		return nil
+	}
+	err := conntrack.Delete(func(e conntrack.Entry) bool {
+		source := e.Original.Source
+		stale := after.sources[source] == "" && slices.ContainsFunc(after.links, func(link netip.Prefix) bool { return link.Contains(source) })
+		// Egress addresses have zones of one direction.
+		return e.Zone == 0 && (stale || sources[source] || egress[source] && e.Original.Zone != 0)
+	})
 	if err != nil {
-		return fmt.Errorf("cannot flush the connections of former tenant networks from conntrack: %w", err)
+		return fmt.Errorf("cannot flush the connections of former tenant networks, VMs and pods from conntrack: %w", err)
 	}
 	return nil
 }

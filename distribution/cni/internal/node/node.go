@@ -18,6 +18,7 @@ import (
 	"github.com/vishvananda/netlink"
 	"golang.org/x/sys/unix"
 
+	"heddle.io/cni/internal/conntrack"
 	"heddle.io/cni/internal/floating"
 	"heddle.io/cni/internal/ovsdb"
 	"heddle.io/cni/internal/podport"
@@ -44,12 +45,17 @@ var watches = map[string]ovsdb.Watch{
 type daemon struct {
 	options
 	firewall   firewall
+	handover   handover
 	encryption encryption
 	health     healthServers
 	floating   floating.Keeper
 	wake       chan struct{}
 	installed  bool
 	oldRuntime bool // at the last installation
+	tuned      bool // whether conntrack has got its settings
+
+	paths    nodePaths // as the routes were last set
+	pathsErr error
 
 	inspected time.Time
 	findings  []string        // of the last inspection
@@ -109,7 +115,8 @@ func (d *daemon) session() error {
 	defer db.Close()
 	d.inspected = time.Time{}
 	for err = db.Monitor(watches); err == nil; {
-		oldRuntime := nodeNotes(db.Rows("Interface"))[notePrefix+"old-runtime"] == "true"
+		ids := nodeNotes(db.Rows("Interface"))
+		oldRuntime, followErr := ids[notePrefix+"old-runtime"] == "true", d.followNode(ids)
 		encryptionErr := d.encryption.apply(db, d.options)
 		isolated, applyErr := d.encryption.isolate(d.options, oldRuntime)
 		joinErr := join(db, d.options, d.floating.Status(), &d.encryption)
@@ -117,7 +124,7 @@ func (d *daemon) session() error {
 		if !isolated && applyErr == nil {
 			warnings, applyErr = d.apply(db)
 		}
-		problem := first(encryptionErr, joinErr, applyErr)
+		problem := first(followErr, encryptionErr, joinErr, applyErr)
 		if problem == nil && !(d.installed && d.oldRuntime == oldRuntime && isInstalled(d.options)) {
 			problem = install(d.options, oldRuntime)
 			d.installed, d.oldRuntime = problem == nil, oldRuntime
@@ -147,6 +154,15 @@ func (d *daemon) apply(db *ovsdb.Client) (warnings []string, err error) {
 		return nil, err
 	}
 	n.routed = d.routed
+	if n.paths, err = newNodePaths(db, n, d.options); err != nil {
+		return nil, err
+	}
+	if !n.paths.equal(d.paths) || time.Since(d.inspected) >= inspectionInterval {
+		d.paths, d.pathsErr = n.paths, n.paths.setRoutes()
+	}
+	if d.pathsErr != nil {
+		n.faults = append(n.faults, d.pathsErr.Error())
+	}
 	if time.Since(d.inspected) >= inspectionInterval {
 		d.inspected, d.findings = time.Now(), d.firewall.inspect(n)
 		stale, err := podport.RemoveStale(db)
@@ -156,8 +172,13 @@ func (d *daemon) apply(db *ovsdb.Client) (warnings []string, err error) {
 			log.Print("removed the ports of pods that are gone: ", strings.Join(stale, " "))
 		}
 	}
+	if d.firewall.script == "" {
+		d.handover = handover{} // Its table may be gone too.
+	}
 	// The rules come first, so that no packet is forwarded without them.
 	if err = d.firewall.apply(n, ports); err == nil {
+		n.faults = append(n.faults, d.handover.apply(n, d.floating.Status().Missed)...)
+		d.tuneConntrack()
 		err = configureInterface(n)
 	}
 	d.floating.Follow(n.floatingPlan(d.tunnelAddress))
@@ -166,6 +187,17 @@ func (d *daemon) apply(db *ovsdb.Client) (warnings []string, err error) {
 	}
 	unanswered := d.health.serve(healthReplies(n, uint16(d.healthPort), err == nil))
 	return slices.Concat(n.faults, d.findings, unanswered), err
+}
+
+// tuneConntrack needs the rules, which load the kernel's module. It runs once, so kube-proxy and administrators have the last word.
+func (d *daemon) tuneConntrack() {
+	if !d.tuned {
+		if err := conntrack.Configure(); err != nil {
+			log.Print(err)
+		}
+		d.tuned = true
+		d.startRound() // to report the new values
+	}
 }
 
 func nodeNotes(interfaces []ovsdb.Row) map[string]string {

@@ -32,7 +32,12 @@ type notes struct {
 	routed   []netip.Prefix // from --no-masquerade
 	links    []netip.Prefix // the part of pods that has the sources of tenant networks
 
-	linkOwners linkOwners // of the tenant networks whose gateway this node is
+	sources owners   // of the tenant networks and VMs whose way out this node is
+	ended   []string // "ADDRESS PORT" of the latest pods with an EgressAddress that have ended
+
+	formerHolders map[netip.Addr][]formerHolder // of the addresses of pools; the latest is first
+	nodeAddresses []netip.Addr                  // of all Nodes
+	paths         nodePaths
 }
 
 // network is the node's own network of pods for one IP version.
@@ -73,7 +78,7 @@ var errUnknownNode = errors.New("waiting for the controller to configure this no
 
 // parseNotes fails only if the node's own note is missing or invalid. Any other invalid note affects only itself.
 func parseNotes(ids map[string]string, tunnelPorts []uint16) (notes, error) {
-	n := notes{checks: map[uint16]healthCheck{}, linkOwners: linkOwners{}}
+	n := notes{checks: map[uint16]healthCheck{}, sources: owners{}, formerHolders: map[netip.Addr][]formerHolder{}}
 	text, known := ids[notePrefix+"node"]
 	if !known {
 		return n, errUnknownNode
@@ -96,8 +101,14 @@ func parseNotes(ids map[string]string, tunnelPorts []uint16) (notes, error) {
 			if n.pods, err = appendNetworks(n.pods, ids[key]); name == "k8s.tenants:out" {
 				n.links, _ = appendNetworks(nil, ids[key])
 			}
-		case "link":
-			err = n.linkOwners.read(name, ids[key])
+		case "link", "exit":
+			err = n.sources.read(name, ids[key])
+		case "ended":
+			err = json.Unmarshal([]byte(ids[key]), &n.ended)
+		case "addresses":
+			var addresses []netip.Addr
+			addresses, err = parseAddresses(ids[key])
+			n.nodeAddresses = append(n.nodeAddresses, addresses...)
 		case "services":
 			n.services, err = appendNetworks(n.services, ids[key])
 		case "entry":

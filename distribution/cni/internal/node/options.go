@@ -46,7 +46,7 @@ func parseOptions(command string, arguments []string) (options, error) {
 	flags.UintVar(&o.healthPort, "health-port", 10256, "the `port` on which load balancers check the node, as with kube-proxy; 0 for none")
 	flags.BoolVar(&o.encrypt, "encrypt", false, "encrypt what pods send to other nodes, with WireGuard")
 	flags.UintVar(&o.wireguardPort, "wireguard-port", 6647, "the UDP `port` of WireGuard on all nodes")
-	flags.Func("addresses", "the Node's `addresses`, separated by commas; --encrypt covers the connections of pods to them", o.addAddresses)
+	flags.Func("addresses", "the Node's `addresses`, separated by commas; they follow the Node, and --encrypt covers the connections of pods to them", o.addAddresses)
 	flags.Func("no-masquerade", "a `network` that sees the pods' own addresses; can be repeated", func(text string) error {
 		network, err := netip.ParsePrefix(text)
 		o.routed = append(o.routed, network)

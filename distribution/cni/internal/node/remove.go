@@ -37,7 +37,7 @@ func remove(o options) error {
 	}
 	// The interface may still exist, and only the tables protect the loopback addresses from it.
 	return first(result, err, linux.SetSysctl(loopbackRouting, "0"), deleteTable(unix.NFPROTO_IPV4, "heddle"),
-		deleteTable(unix.NFPROTO_IPV6, "heddle"), removeForwardRules())
+		deleteTable(unix.NFPROTO_IPV6, "heddle"), removeHandover(), nodePaths{}.setRoutes(), removeForwardRules())
 }
 
 // deleteTable does without nft, which would read the sets of other tables; see rules.

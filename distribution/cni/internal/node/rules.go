@@ -82,6 +82,7 @@ func rules(n notes, tunnelPorts []uint16) (string, error) {
 		if err := parsed.Execute(&script, t); err != nil {
 			return "", err
 		}
+		script.WriteString(n.paths.rules(own.Gateway))
 	}
 	// nft 1.0.6 crashes when it reads a set that nft 1.1.2 or later has written. It reads the sets of all tables,
 	// unless the last command lists one.

@@ -126,6 +126,10 @@ func (a addition) connect(bridge string) (probes string, err error) {
 	if err == nil && probes != "" {
 		err = a.pair.rename(tenantInterface)
 	}
+	// The connections of a VM outlast its pod, and other networks may have the addresses of the pod network.
+	if err == nil && a.Switch+a.Tenant+note.Topology == "" && !note.Guest {
+		err = podport.RecordAddresses(a.db, name, note.Addresses)
+	}
 	if err == nil { // while the controller installs the flows
 		err = a.pair.configure(note)
 	}

@@ -4,6 +4,7 @@
 package podport
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"fmt"
 
@@ -59,17 +60,13 @@ func Select(marks map[string]string) ovsdb.Operation {
 	return ovsdb.Select("Interface", ovsdb.Marked(all), "name", "external_ids")
 }
 
-// Remove removes ports and their veth pairs, as far as they exist.
+// Remove removes ports with their veth pairs and connections, as far as they exist.
 func Remove(db *ovsdb.Client, names ...string) error {
-	var first error
+	ended, err := endingAddresses(db, names)
 	for _, name := range names {
-		for _, err := range []error{RemoveRows(db, name), linux.DeleteLink(name)} {
-			if first == nil {
-				first = err
-			}
-		}
+		err = cmp.Or(err, RemoveRows(db, name), linux.DeleteLink(name))
 	}
-	return first
+	return cmp.Or(err, forgetConnections(ended))
 }
 
 // RemoveStale removes the ports whose veth pairs are gone, as after a reboot, and returns their names.
@@ -81,15 +78,14 @@ func RemoveStale(db *ovsdb.Client) ([]string, error) {
 	var stale []string
 	for _, row := range found[0] {
 		link, err := linux.Link(row.String("name"))
-		if err == nil && link == nil {
-			stale = append(stale, row.String("name"))
-			err = RemoveRows(db, row.String("name"))
-		}
 		if err != nil {
 			return nil, err
 		}
+		if link == nil {
+			stale = append(stale, row.String("name"))
+		}
 	}
-	return stale, nil
+	return stale, Remove(db, stale...)
 }
 
 // RemoveRows removes a port from its bridge, if it exists.

@@ -64,6 +64,8 @@ spec:
             {{- with .Values.ports.wireguard }}
             - --wireguard-port={{ . }}
             {{- end }}
+            {{- else }}
+            - --addresses=$(ADDRESS)
             {{- end }}
             {{- range .Values.noMasquerade }}
             - --no-masquerade={{ . }}

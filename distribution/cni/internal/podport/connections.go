@@ -1,0 +1,69 @@
+package podport
+
+// A NAT entry lasts while a server outside sends. It would pass that stream to the next pod with the address.
+
+import (
+	"fmt"
+	"net/netip"
+	"strings"
+
+	"heddle.io/cni/internal/conntrack"
+	"heddle.io/cni/internal/ovsdb"
+)
+
+// addressesKey has a pod's addresses in the pod network. The controller removes its own note when the pod's object is deleted,
+// which may be before the pod ends.
+const addressesKey = "heddle-cni:addresses"
+
+// RecordAddresses notes the addresses whose connections end with a port.
+func RecordAddresses(db *ovsdb.Client, name string, addresses []netip.Prefix) error {
+	var texts []string
+	for _, address := range addresses {
+		texts = append(texts, address.Addr().String())
+	}
+	record := ovsdb.Map(map[string]string{addressesKey: strings.Join(texts, " ")})
+	_, err := db.Transact(ovsdb.Add("Interface", ovsdb.Equal("name", name), "external_ids", record))
+	return err
+}
+
+// endingAddresses returns the addresses of these ports, except those that a later pod has already.
+func endingAddresses(db *ovsdb.Client, names []string) (map[netip.Addr]bool, error) {
+	if len(names) == 0 {
+		return nil, nil
+	}
+	found, err := db.Transact(Select(nil))
+	if err != nil {
+		return nil, err
+	}
+	removed := map[string]bool{}
+	for _, name := range names {
+		removed[name] = true
+	}
+	ended, inUse := map[netip.Addr]bool{}, map[netip.Addr]bool{}
+	for _, row := range found[0] {
+		for text := range strings.FieldsSeq(row.Map("external_ids")[addressesKey]) {
+			if address, err := netip.ParseAddr(text); err == nil && removed[row.String("name")] {
+				ended[address] = true
+			} else if err == nil {
+				inUse[address] = true
+			}
+		}
+	}
+	for address := range inUse {
+		delete(ended, address)
+	}
+	return ended, nil
+}
+
+func forgetConnections(ended map[netip.Addr]bool) error {
+	if len(ended) == 0 {
+		return nil
+	}
+	err := conntrack.Delete(func(e conntrack.Entry) bool {
+		return e.Zone == 0 && (ended[e.Original.Source] || ended[e.Reply.Source])
+	})
+	if err != nil {
+		return fmt.Errorf("cannot flush the connections of ended pods from conntrack: %w", err)
+	}
+	return nil
+}
