@@ -17,7 +17,10 @@ import io.heddle.kubernetes.object.ObjectKind;
 import io.heddle.kubernetes.object.Pod;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
 
 /** Draws the edits of {@link RandomEditsTest}. All tenant networks have overlapping subnets. */
 final class RandomEdits {
@@ -30,12 +33,26 @@ final class RandomEdits {
   final List<String> story = new ArrayList<>();
 
   private final Random random;
+
+  /** Draws the maintenance, so that a seed keeps its other edits. */
+  private final Random upkeep;
+
   private final SimulatedApi api;
   private final StartedPods pods;
   private int names;
 
-  RandomEdits(Random random, SimulatedApi api, StartedPods pods) {
-    this.random = random;
+  /** How often each node has registered again with other networks, or has got another address. */
+  private final int[] registrations = new int[NODES + 1];
+
+  private final int[] moves = new int[NODES + 1];
+
+  /** The conditions of the load balancer's back ends, by their nodes. */
+  private final Map<Integer, String> backends = new TreeMap<>();
+
+  RandomEdits(long seed, SimulatedApi api, StartedPods pods) {
+    var seeds = new SplittableRandom(seed);
+    this.random = new Random(seeds.nextLong());
+    this.upkeep = new Random(seeds.nextLong());
     this.api = api;
     this.pods = pods;
   }
@@ -70,6 +87,69 @@ final class RandomEdits {
       case 16, 17 -> anyPod().forEach(this::editPod);
       default -> editOther(namespace);
     }
+    if (upkeep.nextInt(4) == 0) {
+      maintain(1 + upkeep.nextInt(NODES));
+    }
+  }
+
+  /** Returns a node with its present networks and address. */
+  String readyNode(int number, String labels) {
+    int network = number + 10 * registrations[number];
+    return PoolCluster.readyNode(number, labels)
+        .replace("10.244." + number, "10.244." + network)
+        .replace("0:" + number + "::", "0:" + network + "::")
+        .replace("198.51.100." + number, "198.51.100." + (number + 10 * (moves[number] % 20)));
+  }
+
+  private void maintain(int number) {
+    switch (upkeep.nextInt(8)) {
+      case 0, 1 -> {
+        delete(id(ObjectKind.NODE, "n" + number), false);
+        registrations[number] = Math.min(registrations[number] + 1, 24);
+        apply(readyNode(number, ""));
+      }
+      case 2 -> {
+        moves[number]++;
+        apply(readyNode(number, ""));
+      }
+      case 3 -> drain(number);
+      default -> rollOut(number);
+    }
+  }
+
+  private void drain(int number) {
+    apply(readyNode(number, "").replace("spec: {", "spec: {unschedulable: true, "));
+    pods.all.values().stream()
+        .filter(one -> one.node.equals("n" + number))
+        .toList()
+        .forEach(this::deletePod);
+  }
+
+  /** Replaces the back ends of a load balancer by one on a node. The old ones drain for a while. */
+  private void rollOut(int number) {
+    backends.values().removeIf(conditions -> !conditions.isEmpty() && upkeep.nextBoolean());
+    backends.replaceAll(
+        (node, _) -> "ready: false, terminating: true, serving: " + upkeep.nextBoolean());
+    if (upkeep.nextInt(4) != 0) {
+      backends.put(number, "");
+    }
+    var endpoints =
+        backends.entrySet().stream()
+            .map(
+                one ->
+                    "{addresses: [10.244.%1$d.200], nodeName: n%1$d, conditions: {%2$s}}"
+                        .formatted(one.getKey(), one.getValue()));
+    var policy = "externalTrafficPolicy: " + (upkeep.nextInt(4) == 0 ? "Cluster" : "Local");
+    apply(
+        Manifests.namespace("ingress", "")
+            + PoolCluster.pool("ingress", "addresses: [" + HolderHistory.ADDRESS + "]")
+            + PoolCluster.balancer("ingress/web", 200, policy)
+                .replace(
+                    "}\n",
+                    ", status: {conditions: [{type: k8s.heddle.io/Allocated}], loadBalancer: {ingress: [{ip: "
+                        + HolderHistory.ADDRESS
+                        + "}]}}}\n")
+            + Manifests.slice("ingress/web", endpoints.toArray(String[]::new)));
   }
 
   void deletePod(Workload one) {
@@ -181,7 +261,7 @@ final class RandomEdits {
   }
 
   private void editNode(int number) {
-    var ready = PoolCluster.readyNode(number, chance(5) ? GatewayHistory.LABEL + ": ''" : "");
+    var ready = readyNode(number, chance(5) ? GatewayHistory.LABEL + ": ''" : "");
     switch (random.nextInt(8)) {
       case 0 -> delete(id(ObjectKind.NODE, "n" + number), false);
       case 1, 2 -> apply(ready.replace("'True'", "'False'"));

@@ -12,16 +12,15 @@ import io.heddle.kubernetes.store.OwnedRows;
 import io.heddle.model.Seeds;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Random;
 import java.util.Set;
-import java.util.SplittableRandom;
 import java.util.stream.Collectors;
 import org.junit.jupiter.params.ParameterizedTest;
 
 /**
  * Creates, edits and deletes objects under running pods, while controllers restart, stores are lost
- * and nodes fail. A running pod keeps what it got at its start, no packet passes between tenants,
- * and a pod works or has an event. The model is {@link StartedPods} and {@link GatewayHistory}.
+ * and nodes fail, drain, change their addresses and register again. A running pod keeps what it got
+ * at its start, no packet passes between tenants, and a pod works or has an event. The model is
+ * {@link StartedPods}, {@link GatewayHistory} and {@link HolderHistory}.
  */
 class RandomEditsTest {
   private static final int STEPS = 50;
@@ -29,15 +28,18 @@ class RandomEditsTest {
   private final SimulatedApi api = new SimulatedApi();
   private final StartedPods pods = new StartedPods(api);
   private final GatewayHistory gateways = new GatewayHistory(api);
+  private final HolderHistory holders = new HolderHistory(api);
   private RandomEdits edits;
   private boolean followed;
 
   @ParameterizedTest
   @Seeds(
       value = 8,
-      kept = {65, 128, 160, 5031, 700086, 700105, 710096, 710802, 720466, 154621847, 154621864})
+      kept = {
+        65, 128, 160, 5031, 7001, 700086, 700105, 710096, 710802, 720466, 154621847, 154621864
+      })
   void runningPodsKeepTheirNetworks(long seed) {
-    edits = new RandomEdits(new Random(new SplittableRandom(seed).nextLong()), api, pods);
+    edits = new RandomEdits(seed, api, pods);
     try {
       api.settle();
       long rows = rows();
@@ -88,6 +90,7 @@ class RandomEditsTest {
         }
       }
       api.loseStore();
+      holders.forget();
       gateways.check(
           networks(before),
           network -> forgotten.contains(network) || !networks(before).contains(network));
@@ -102,6 +105,7 @@ class RandomEditsTest {
       gateways.check(networks(before), network -> false);
     }
     pods.check();
+    holders.check();
     api.settle();
     pods.checkFinalizers();
     var faults = api.traced.cluster.faults();
@@ -174,7 +178,7 @@ class RandomEditsTest {
     edits.delete(id(ObjectKind.NETWORK, "red/more"), false);
     api.settle();
     assertEquals("", api.uid(id(ObjectKind.NETWORK, "red/net")), "a network without pods remains");
-    edits.apply(Manifests.tenant("red", "Layer3") + PoolCluster.readyNode(1, ""));
+    edits.apply(Manifests.tenant("red", "Layer3") + edits.readyNode(1, ""));
     edits.addPlainPod("red", "n1");
     api.settle();
     pods.check();

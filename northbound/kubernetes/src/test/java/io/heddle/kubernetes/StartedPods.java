@@ -66,6 +66,9 @@ final class StartedPods {
     /** Whether both the store and Kubernetes may have lost what it got. */
     boolean forgotten;
 
+    /** Whether the store was lost while its Node was deleted, or had other networks. */
+    boolean orphaned;
+
     /** Whether a user has removed its record since the last check. */
     boolean unrecorded;
 
@@ -111,9 +114,11 @@ final class StartedPods {
   /** Notes the pods for which the objects alone no longer show what they got. */
   void storeIsLost() {
     for (var one : all.values()) {
+      one.orphaned |= one.running && !hasNode(one.node);
       one.forgotten |=
           one.running
-              && (one.specs.entrySet().stream()
+              && (isRenumbered(one)
+                  || one.specs.entrySet().stream()
                       .anyMatch(spec -> !spec.getValue().equals(spec(spec.getKey())))
                   || isEdited(one)
                   || (!one.specs.isEmpty() && annotation(one, Pod.INTERFACES).isEmpty()));
@@ -166,9 +171,12 @@ final class StartedPods {
 
   private void checkRunning(Workload one) {
     var now = observe(one);
-    // A node that is deleted and added again, or a lost store, ends no pod.
-    boolean excused = one.forgotten || !hasNode(one.node);
-    one.forgotten |= !hasNode(one.node) && (one.name.contains(":") || isEdited(one));
+    // A pod outlasts its Node or the store, but not both. A VM needs the Node of its pod.
+    boolean homeless = !hasNode(one.node) && (one.orphaned || one.name.contains(":"));
+    boolean excused = one.forgotten || homeless;
+    one.forgotten |= homeless && (one.name.contains(":") || isEdited(one));
+    one.forgotten |= one.orphaned && isRenumbered(one);
+    one.orphaned &= homeless;
     // Without its record and the label, it looks like any pod of the pod network.
     boolean ordinary =
         one.erased
@@ -188,8 +196,11 @@ final class StartedPods {
           } else if (!one.forgotten) {
             assertEquals(got, now.get(suffix), "the interface of running " + port);
           } else if (!one.specs.isEmpty() && !one.erased) {
+            // Only the lost store had the former gateway of a fixed address.
+            boolean unknowable = isRenumbered(one) && got.ips().equals(now.get(suffix).ips());
             assertTrue(
-                got.equals(now.get(suffix)) || (got.network.isEmpty() && hasEvent(one)),
+                got.equals(now.get(suffix))
+                    || (got.network.isEmpty() && (hasEvent(one) || unknowable)),
                 () -> "running " + port + " has moved to " + now.get(suffix));
           }
         });
@@ -289,6 +300,16 @@ final class StartedPods {
 
   boolean hasNode(String name) {
     return api.get(id(ObjectKind.NODE, name)).isPresent();
+  }
+
+  /** Whether the Node has other networks than those of the pod's gateways. */
+  private boolean isRenumbered(Workload one) {
+    var own = one.interfaces.getOrDefault(PROBES, one.interfaces.get(FIRST));
+    var network = own.note.getAsJsonArray("gateways").get(0).getAsString().replaceFirst("1$", "0/");
+    return own.network.isEmpty()
+        && api.get(id(ObjectKind.NODE, one.node))
+            .filter(node -> !node.toString().contains(network))
+            .isPresent();
   }
 
   /** Whether neither the node, the pod nor its namespace still explains the pod's status. */

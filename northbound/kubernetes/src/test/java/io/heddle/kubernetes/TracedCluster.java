@@ -18,6 +18,7 @@ import io.heddle.framework.flow.Family;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.analysis.KubernetesMarks;
 import io.heddle.model.analysis.Reachability;
+import io.heddle.model.host.HostNotes;
 import io.heddle.model.host.PortClaims;
 import io.heddle.model.net.AddressText;
 import io.heddle.model.problem.Problem;
@@ -31,6 +32,7 @@ import io.heddle.v1.PortBinding;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 
@@ -122,6 +124,11 @@ final class TracedCluster {
                     + " from "
                     + at.packet().address(Family::source).orElseThrow())
         .findFirst();
+  }
+
+  /** Returns the notes that the interface of a port gets. */
+  Map<String, String> notes(String port) {
+    return HostNotes.of(cluster.port(port).orElseThrow(), store.snapshot());
   }
 
   /** Returns what the compiler has to object to. */

@@ -41,6 +41,9 @@ public final class NodeAddresses {
   private final String node;
   private final List<Pool> pools;
 
+  /** Also has the networks that only running pods keep. Their addresses do not rest. */
+  private final List<Pool> allPools;
+
   /** The addresses of one network, as distances from its first one. */
   private static final class Pool {
     final Prefix network;
@@ -83,10 +86,15 @@ public final class NodeAddresses {
     }
   }
 
-  /** All addresses in the stored ports rest until their pods claim them. */
-  public NodeAddresses(String node, List<Prefix> networks, Snapshot snapshot) {
+  /**
+   * All addresses in the stored ports rest until their pods claim them.
+   *
+   * @param all the networks, and then those of {@link FormerNetworks}
+   */
+  public NodeAddresses(String node, List<Prefix> networks, List<Prefix> all, Snapshot snapshot) {
     this.node = node;
-    this.pools = networks.stream().map(Pool::new).toList();
+    this.allPools = all.stream().map(Pool::new).toList();
+    this.pools = allPools.subList(0, networks.size());
     restAsStored(snapshot);
   }
 
@@ -120,15 +128,36 @@ public final class NodeAddresses {
     if (wished.isEmpty()) {
       return Optional.empty();
     }
-    return take(pool -> pool.offset(wished).filter(offset -> !pool.used.get(offset)));
+    return claim(pools, wished);
+  }
+
+  /** Whether {@link #keep} can have another result than {@link #claim}. */
+  public boolean mayDiffer(List<Address> addresses) {
+    return allPools.size() != pools.size() || addresses.size() != pools.size();
+  }
+
+  /** Takes all addresses of a running pod, which may have had other networks at its start. */
+  public Optional<List<Address>> keep(List<Address> addresses) {
+    var own =
+        addresses.stream()
+            .flatMap(ip -> allPools.stream().filter(pool -> pool.network.contains(ip)))
+            .toList();
+    return own.isEmpty() || own.size() != addresses.size()
+        ? Optional.empty()
+        : claim(own, addresses);
+  }
+
+  private static Optional<List<Address>> claim(List<Pool> pools, List<Address> wished) {
+    return take(pools, pool -> pool.offset(wished).filter(offset -> !pool.used.get(offset)));
   }
 
   /** Takes a free address in each network; empty if a network has none. */
   public Optional<List<Address>> allocate() {
-    return take(Pool::free);
+    return take(pools, Pool::free);
   }
 
-  private Optional<List<Address>> take(Function<Pool, Optional<Integer>> choice) {
+  private static Optional<List<Address>> take(
+      List<Pool> pools, Function<Pool, Optional<Integer>> choice) {
     var offsets = pools.stream().flatMap(pool -> choice.apply(pool).stream()).toList();
     if (offsets.size() < pools.size()) {
       return Optional.empty();
@@ -144,7 +173,7 @@ public final class NodeAddresses {
   }
 
   public void release(List<Address> addresses) {
-    pools.forEach(pool -> pool.offset(addresses).ifPresent(pool::rest));
+    allPools.forEach(pool -> pool.offset(addresses).ifPresent(pool::rest));
   }
 
   public static String owner(String node) {

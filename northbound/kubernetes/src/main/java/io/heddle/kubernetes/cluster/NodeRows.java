@@ -26,6 +26,9 @@ import java.util.stream.Stream;
  * own. Packets that are for no pod go to the sender's node.
  */
 public final class NodeRows {
+  /** The option of a router port that has the name of its node. */
+  static final String ROUTE_TABLE = "route_table";
+
   /** The node's interface in its switch. */
   private static final String INTERFACE = "heddle0";
 
@@ -68,6 +71,17 @@ public final class NodeRows {
     return get(name).map(NodeRows::networks).orElse(List.of());
   }
 
+  /** Also returns the networks that only its older pods have. */
+  public List<Prefix> allNetworks(String name) {
+    return networks(name).isEmpty() ? List.of() : nodes.get(name).allNetworks();
+  }
+
+  /** Returns the ports of the router in a node's switch. */
+  public List<String> routerPorts(String name) {
+    var further = nodes.get(name).kept().further().stream().map(networks -> link(name, networks));
+    return Stream.concat(Stream.of(name), further).map(Names::routerPort).toList();
+  }
+
   /** Whether the node has a port in the pod network. */
   public boolean isConnected(String name) {
     return !networks(name).isEmpty() && !nodes.get(name).isFormer();
@@ -75,6 +89,14 @@ public final class NodeRows {
 
   public FurtherAddresses further() {
     return further;
+  }
+
+  /** Returns the notes that all nodes get about one. */
+  public List<SharedEntries.Entry> sharedNotes(String name) {
+    var networks = allNetworks(name);
+    return networks.isEmpty()
+        ? List.of()
+        : List.of(Notes.podNetworks(name, networks), Notes.addresses(name, nodes.get(name)));
   }
 
   public List<Prefix> fixedNetworks() {
@@ -87,13 +109,13 @@ public final class NodeRows {
 
   /** Returns the networks of all pods. */
   public Stream<Prefix> podNetworks() {
-    var ofNodes = nodes.values().stream().flatMap(node -> networks(node).stream());
+    var ofNodes = nodes.keySet().stream().flatMap(name -> allNetworks(name).stream());
     return Stream.concat(ofNodes, fixedNetworks.stream());
   }
 
   /** Whether a pod of a node can have the address. */
   public boolean isOfPod(String name, Address address) {
-    return Stream.concat(networks(name).stream(), fixedNetworks.stream())
+    return Stream.concat(allNetworks(name).stream(), fixedNetworks.stream())
         .anyMatch(network -> network.contains(address));
   }
 
@@ -135,7 +157,12 @@ public final class NodeRows {
               .addLoadBalancerGroup(ClusterRows.group(Scope.CLUSTER).toString())
               .addLoadBalancerGroup(ClusterRows.group(Scope.HOST_PORTS).toString())
               .addLoadBalancerGroup(ClusterRows.group(Scope.zone(node.get().zone())).toString()));
-      link(name, networks, machines, part);
+      addLink(name, name, networks, machines, part);
+      node.get()
+          .kept()
+          .further()
+          .forEach(kept -> addLink(name, link(name, kept), kept, machines, part));
+      networks.forEach(network -> addDefaultRoute(name, network, part));
       if (isConnected(name)) {
         port(name, node.get(), notes, part);
         rules(name, networks, part);
@@ -160,9 +187,12 @@ public final class NodeRows {
     if (get(name).isPresent()) {
       part.add(
           Names.nodeSwitch(name), LogicalSwitch.newBuilder().setName(Names.fit("k8s." + name)));
+      var addresses = Notes.addresses(name, nodes.get(name));
       part.add(
           Names.uuid("node port " + name),
-          ownPort(name).addAddresses(Names.hashedMac(name).toString()));
+          ownPort(name)
+              .addAddresses(Names.hashedMac(name).toString())
+              .putExternalIds(addresses.key(), addresses.value()));
     }
     return part;
   }
@@ -176,33 +206,39 @@ public final class NodeRows {
         .putOptions("requested-chassis", name);
   }
 
-  private static void link(String name, List<Prefix> networks, boolean machines, Part part) {
-    var router = Names.uuid(Names.ROUTER).toString();
-    var routerPort = Names.routerPort(name);
+  private static String link(String node, List<Prefix> kept) {
+    return node + "/" + kept.get(0);
+  }
+
+  private static void addLink(
+      String node, String link, List<Prefix> networks, boolean machines, Part part) {
+    var routerPort = Names.routerPort(link);
     var port =
         LogicalRouterPort.newBuilder()
             .setName(routerPort)
-            .setLogicalRouter(router)
+            .setLogicalRouter(Names.uuid(Names.ROUTER).toString())
             .setMac(Names.mac(networks.get(0).at(NodeAddresses.ROUTER)))
-            .putOptions("route_table", name);
-    for (var network : networks) {
-      port.addNetworks(network.at(NodeAddresses.ROUTER) + "/" + network.length());
-      var all = network.isIpv6() ? "::/0" : "0.0.0.0/0";
-      part.add(
-          Names.uuid("route " + name + " " + all),
-          StaticRoute.newBuilder()
-              .setLogicalRouter(router)
-              .setRouteTable(name)
-              .setIpPrefix(all)
-              .setNexthop(network.at(NodeAddresses.NODE).toString()));
-    }
+            .putOptions(ROUTE_TABLE, node);
+    networks.forEach(
+        network -> port.addNetworks(network.at(NodeAddresses.ROUTER) + "/" + network.length()));
     if (machines) {
       Ports.advertise(port);
     }
-    part.add(Names.routerPortUuid(name), port);
+    part.add(Names.routerPortUuid(link), port);
     part.add(
-        Names.uuid("link " + name),
-        Ports.link("k8s.link/" + name, Names.nodeSwitch(name), routerPort));
+        Names.uuid("link " + link),
+        Ports.link("k8s.link/" + link, Names.nodeSwitch(node), routerPort));
+  }
+
+  private static void addDefaultRoute(String node, Prefix network, Part part) {
+    var all = network.isIpv6() ? "::/0" : "0.0.0.0/0";
+    part.add(
+        Names.uuid("route " + node + " " + all),
+        StaticRoute.newBuilder()
+            .setLogicalRouter(Names.uuid(Names.ROUTER).toString())
+            .setRouteTable(node)
+            .setIpPrefix(all)
+            .setNexthop(network.at(NodeAddresses.NODE).toString()));
   }
 
   private static void port(String name, Node node, Map<String, String> notes, Part part) {

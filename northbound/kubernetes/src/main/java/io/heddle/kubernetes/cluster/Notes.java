@@ -5,6 +5,7 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.heddle.kubernetes.cluster.SharedEntries.Entry;
+import io.heddle.kubernetes.object.Cidrs;
 import io.heddle.kubernetes.object.Fields;
 import io.heddle.kubernetes.object.Node;
 import io.heddle.kubernetes.object.ObjectId;
@@ -20,6 +21,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Stream;
 
 /**
  * The notes that {@code heddle-cni} reads from the interfaces of pods and nodes ({@link
@@ -56,6 +59,21 @@ public final class Notes {
    * @param program its address and port
    */
   public record Program(Protocol protocol, Address to, int toPort, String program) {}
+
+  /**
+   * The nodes that get the packets for an address. Each is named by its address in the pod network.
+   *
+   * @param candidates the preferred one is first
+   * @param former those that may still have its connections; the latest holder is first
+   */
+  public record Holding(List<Address> candidates, List<FormerHolder> former) {
+    public static final Holding NONE = new Holding(List.of(), List.of());
+  }
+
+  /**
+   * @param gateway the Node's own address, to which other nodes pass packets
+   */
+  public record FormerHolder(Address node, Address gateway) {}
 
   public static void putPod(
       LogicalSwitchPort.Builder port, String mac, List<String> addresses, List<?> gateways) {
@@ -101,6 +119,25 @@ public final class Notes {
 
   public static Entry podNetworks(String node, List<Prefix> networks) {
     return new Entry(Scope.CLUSTER, HostNotes.PREFIX + "pods:" + node, texts(networks).toString());
+  }
+
+  /** Has a Node's addresses, the internal ones first. */
+  public static Entry addresses(String name, Node node) {
+    var all = Stream.concat(node.internalAddresses().stream(), node.addresses().stream());
+    var key = HostNotes.PREFIX + "addresses:" + name;
+    return new Entry(Scope.CLUSTER, key, texts(all.distinct().toList()).toString());
+  }
+
+  /** Names a VM to the node that has the NAT entries of its addresses, which end with the note. */
+  public static Entry exit(String node, UUID port, List<Address> addresses) {
+    var key = HostNotes.PREFIX + "exit:" + port;
+    return new Entry(Scope.node(node), key, texts(addresses).toString());
+  }
+
+  /** Returns the gateways that a pod's port gives it. */
+  public static List<Address> gateways(LogicalSwitchPort port) {
+    var note = Fields.parse(port.getExternalIdsOrDefault(HostNotes.PREFIX + "pod", "{}"));
+    return Cidrs.addresses(note.at("gateways").texts());
   }
 
   public static Entry healthCheck(ObjectId service, int port) {
@@ -182,28 +219,44 @@ public final class Notes {
       String node,
       ObjectId object,
       Address address,
-      List<Address> nodes,
+      Holding holding,
       boolean layer2,
       Optional<String> egressMac) {
     var one = new JsonObject();
     one.addProperty("address", address.toString());
-    one.add("nodes", texts(nodes));
+    one.add("nodes", texts(holding.candidates));
     one.addProperty("layer2", layer2);
     egressMac.ifPresent(mac -> one.addProperty("egressMac", mac));
+    if (!holding.former.isEmpty()) {
+      var former = new JsonArray();
+      for (var holder : holding.former) {
+        var element = new JsonObject();
+        element.addProperty("node", holder.node.toString());
+        element.addProperty("gateway", holder.gateway.toString());
+        former.add(element);
+      }
+      one.add("former", former);
+    }
     var key = "floating:" + Names.uuid(object + " " + address);
     return new Entry(Scope.node(node), HostNotes.PREFIX + key, "[" + one + "]");
   }
 
-  /** Returns the addresses that a node's port is a candidate for, each with all candidates. */
-  public static Map<Address, List<Address>> floating(LogicalSwitchPort port) {
-    var all = new HashMap<Address, List<Address>>();
+  /** Returns the addresses that a node's port may hold, or has held. */
+  public static Map<Address, Holding> floating(LogicalSwitchPort port) {
+    var all = new HashMap<Address, Holding>();
     for (var note : port.getExternalIdsMap().entrySet()) {
       if (note.getKey().startsWith(HostNotes.PREFIX + "floating:")) {
         for (var one : Fields.parse(note.getValue()).list()) {
-          var nodes =
-              one.at("nodes").texts().stream().flatMap(ip -> AddressText.address(ip).stream());
-          AddressText.address(one.at("address").text())
-              .ifPresent(ip -> all.put(ip, nodes.toList()));
+          var former =
+              one.at("former").list().stream()
+                  .map(
+                      holder ->
+                          Cidrs.addresses(
+                              List.of(holder.at("node").text(), holder.at("gateway").text())))
+                  .filter(pair -> pair.size() == 2)
+                  .map(pair -> new FormerHolder(pair.get(0), pair.get(1)));
+          var holding = new Holding(Cidrs.addresses(one.at("nodes").texts()), former.toList());
+          AddressText.address(one.at("address").text()).ifPresent(ip -> all.put(ip, holding));
         }
       }
     }

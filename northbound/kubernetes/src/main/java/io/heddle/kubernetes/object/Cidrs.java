@@ -20,7 +20,7 @@ public final class Cidrs {
     return texts.stream().flatMap(text -> parse(text).stream()).toList();
   }
 
-  static List<Address> addresses(List<String> texts) {
+  public static List<Address> addresses(List<String> texts) {
     return texts.stream().flatMap(text -> AddressText.address(text).stream()).distinct().toList();
   }
 

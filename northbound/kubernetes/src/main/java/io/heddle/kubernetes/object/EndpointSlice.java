@@ -2,8 +2,11 @@ package io.heddle.kubernetes.object;
 
 import io.heddle.model.net.Address;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -12,10 +15,40 @@ import java.util.stream.Stream;
  * @param service the name of the service, in the slice's namespace
  * @param endpoints none if the service is headless
  * @param pods the names of all its pods, also of those that cannot serve connections
+ * @param closing the terminating back ends that serve only their open connections
  */
 public record EndpointSlice(
-    String service, List<Port> ports, List<Endpoint> endpoints, List<String> pods)
+    String service,
+    List<Port> ports,
+    List<Endpoint> endpoints,
+    List<String> pods,
+    List<Endpoint> closing)
     implements ClusterObject {
+  /** Returns the back ends of an IP version that may have connections. */
+  public static List<Endpoint> inUse(Collection<EndpointSlice> slices, Address like) {
+    return slices.stream()
+        .flatMap(slice -> Stream.concat(slice.endpoints.stream(), slice.closing.stream()))
+        .filter(one -> one.address.bits() == like.bits())
+        .toList();
+  }
+
+  /**
+   * Returns the nodes of the ready back ends among some, or else of serving ones, or else of all.
+   */
+  public static Stream<String> preferredNodes(
+      Collection<EndpointSlice> slices, List<Endpoint> some) {
+    var closing =
+        slices.stream().flatMap(slice -> slice.closing.stream()).collect(Collectors.toSet());
+    return Stream.<Predicate<Endpoint>>of(Endpoint::ready, one -> !closing.contains(one))
+        .map(wanted -> some.stream().filter(wanted).toList())
+        .filter(chosen -> !chosen.isEmpty())
+        .findFirst()
+        .orElse(some)
+        .stream()
+        .map(Endpoint::node)
+        .distinct();
+  }
+
   /** The port of the back ends for the service's port of this name. */
   public record Port(String name, Protocol protocol, int number) {}
 
@@ -46,7 +79,7 @@ public record EndpointSlice(
   }
 
   public EndpointSlice with(List<Port> otherPorts, List<Endpoint> otherEndpoints) {
-    return new EndpointSlice(service, otherPorts, otherEndpoints, pods);
+    return new EndpointSlice(service, otherPorts, otherEndpoints, pods, List.of());
   }
 
   static Optional<EndpointSlice> read(Fields object) {
@@ -62,7 +95,7 @@ public record EndpointSlice(
             .filter(name -> !name.isEmpty())
             .toList();
     if (labels.at("service.kubernetes.io/headless").isPresent()) {
-      return Optional.of(new EndpointSlice(service, List.of(), List.of(), pods));
+      return Optional.of(new EndpointSlice(service, List.of(), List.of(), pods, List.of()));
     }
     var ports = new ArrayList<Port>();
     for (var port : object.at("ports").list()) {
@@ -71,18 +104,25 @@ public record EndpointSlice(
           .filter(protocol -> number > 0)
           .ifPresent(protocol -> ports.add(new Port(port.at("name").text(), protocol, number)));
     }
-    var endpoints = written.stream().flatMap(EndpointSlice::endpoint);
-    return Optional.of(new EndpointSlice(service, List.copyOf(ports), endpoints.toList(), pods));
+    var endpoints = new ArrayList<Endpoint>();
+    var closing = new ArrayList<Endpoint>();
+    for (var endpoint : written) {
+      var conditions = endpoint.at("conditions");
+      boolean ready = conditions.at("ready").isTrue(true);
+      if (ready || conditions.at("terminating").isTrue(false)) {
+        var list = ready || conditions.at("serving").isTrue(true) ? endpoints : closing;
+        endpoint(endpoint, ready).forEach(list::add);
+      }
+    }
+    return Optional.of(
+        new EndpointSlice(
+            service, List.copyOf(ports), List.copyOf(endpoints), pods, List.copyOf(closing)));
   }
 
   /** Only the first address of an endpoint has a meaning. */
-  private static Stream<Endpoint> endpoint(Fields endpoint) {
-    var conditions = endpoint.at("conditions");
-    boolean ready = conditions.at("ready").isTrue(true);
-    boolean draining =
-        conditions.at("serving").isTrue(true) && conditions.at("terminating").isTrue(false);
+  private static Stream<Endpoint> endpoint(Fields endpoint, boolean ready) {
     return Cidrs.addresses(endpoint.at("addresses").texts()).stream()
-        .limit(ready || draining ? 1 : 0)
+        .limit(1)
         .map(
             address ->
                 new Endpoint(

@@ -21,9 +21,9 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /**
  * The routes that BGP announces if the options of the router ask for them: the pod networks of
@@ -63,7 +63,7 @@ final class AnnouncedRows {
   /** A node's pods are nowhere else, so their route stays while the node is not ready. */
   void addNetworks(String node, Part part) {
     if (announces(RouteKind.CONNECTED)) {
-      for (var network : nodes.networks(node)) {
+      for (var network : nodes.allNetworks(node)) {
         add(
             "node " + node,
             network.toString(),
@@ -84,7 +84,9 @@ final class AnnouncedRows {
       Part part) {
     for (var address : announces(RouteKind.LB) ? service.balancerAddresses() : List.<Address>of()) {
       var candidates =
-          service.externalLocal() ? withEndpoints(slices, address) : nodes.names().stream();
+          service.externalLocal()
+              ? EndpointSlice.preferredNodes(slices, EndpointSlice.inUse(slices, address))
+              : nodes.names().stream();
       // Rendezvous hashing: a node that comes or goes moves no other one.
       var chosen =
           candidates
@@ -96,6 +98,15 @@ final class AnnouncedRows {
                       NEXT_HOPS, Comparator.<Address>comparingLong(hop -> rank(hop, address))));
       add(id.path(), Prefix.host(address).toString(), chosen, part);
     }
+  }
+
+  /** Whether {@link #addAddresses} has chosen a node. */
+  boolean isNextHop(ObjectId id, Address address, String node, Part part) {
+    return part.rows().get(uuid(id.path(), Prefix.host(address).toString()))
+            instanceof BgpRoute route
+        && address(node, address.isIpv6())
+            .filter(ip -> route.getNexthopsList().contains(ip.toString()))
+            .isPresent();
   }
 
   void addEgress(ObjectId id, Address address, String node, Part part) {
@@ -128,14 +139,6 @@ final class AnnouncedRows {
         && !NodeRows.networks(node).isEmpty();
   }
 
-  private static Stream<String> withEndpoints(Collection<EndpointSlice> slices, Address like) {
-    return slices.stream()
-        .flatMap(slice -> slice.endpoints().stream())
-        .filter(endpoint -> endpoint.ready() && endpoint.address().isIpv6() == like.isIpv6())
-        .map(endpoint -> endpoint.node())
-        .distinct();
-  }
-
   private Optional<Address> address(String node, boolean ipv6) {
     return nodes.get(node).stream()
         .flatMap(one -> one.addresses().stream())
@@ -152,10 +155,14 @@ final class AnnouncedRows {
         .asLong();
   }
 
+  private static UUID uuid(String owner, String prefix) {
+    return Names.uuid("announced " + owner + " " + prefix);
+  }
+
   private static void add(String owner, String prefix, List<Address> nextHops, Part part) {
     if (!nextHops.isEmpty()) {
       part.add(
-          Names.uuid("announced " + owner + " " + prefix),
+          uuid(owner, prefix),
           BgpRoute.newBuilder()
               .setName(Names.fit(owner))
               .setLogicalRouter(Names.uuid(Names.ROUTER).toString())

@@ -79,7 +79,12 @@ final class EgressChain {
       exemptReplies(selected, names, part);
     }
     for (var node : names) {
-      var match = "inport == \"%1$s\" && outport == \"%1$s\"".formatted(Names.routerPort(node));
+      var senders = nodes.routerPorts(node).stream().map(port -> '"' + port + '"').toList();
+      var match =
+          "inport == %s && outport == %s"
+              .formatted(
+                  senders.size() == 1 ? senders.get(0) : "{" + String.join(", ", senders) + "}",
+                  senders.get(0));
       part.add(
           Names.uuid("egress of " + node),
           policy(1, match).clearChain().setAction("jump").setJumpChain(CHAIN));

@@ -1,6 +1,8 @@
 package io.heddle.kubernetes.rows;
 
+import com.google.common.collect.HashMultimap;
 import com.google.common.collect.Iterables;
+import com.google.common.collect.SetMultimap;
 import io.heddle.kubernetes.cluster.ClusterRows;
 import io.heddle.kubernetes.cluster.Names;
 import io.heddle.kubernetes.cluster.NodeAddresses;
@@ -56,6 +58,9 @@ final class EgressRows {
   private final SharedEntries notes;
   private final Map<ObjectId, List<Share>> objects =
       new TreeMap<>(Comparator.comparing(ObjectId::name));
+
+  /** The candidates for the addresses of each port group's pods, as last built. */
+  private final SetMultimap<String, String> candidatesOfGroups = HashMultimap.create();
 
   EgressRows(
       DesiredRows rows,
@@ -118,6 +123,10 @@ final class EgressRows {
     return shares().flatMap(share -> share.addresses.stream());
   }
 
+  SetMultimap<String, String> candidatesOfGroups() {
+    return candidatesOfGroups;
+  }
+
   /** Returns the groups of all selected pods. */
   List<Selections.Group> groups() {
     return shares().flatMap(share -> group(share).stream()).distinct().toList();
@@ -128,6 +137,7 @@ final class EgressRows {
    * @param taken the addresses of nodes and services
    */
   void build(List<Prefix> inner, Set<Address> taken) {
+    candidatesOfGroups.clear();
     var users = new HashMap<Address, Share>();
     int priority = MOST;
     for (var shares : objects.values()) {
@@ -177,6 +187,7 @@ final class EgressRows {
           .ifPresent(node -> announced.addEgress(id, address, node, part));
     }
     candidates.forEach(node -> link(id, node, mac, part));
+    group(share).ifPresent(group -> candidatesOfGroups.putAll(group.reference(), candidates));
     for (var version : share.pods.isPresent() ? List.of("ip4", "ip6") : List.<String>of()) {
       steer(share, version, priority, holder, part);
     }

@@ -1,6 +1,7 @@
 package io.heddle.kubernetes.rows;
 
 import com.google.common.collect.Sets;
+import io.heddle.kubernetes.cluster.EndedSources;
 import io.heddle.kubernetes.cluster.Inventory;
 import io.heddle.kubernetes.cluster.NodeRows;
 import io.heddle.kubernetes.cluster.SharedEntries;
@@ -33,6 +34,7 @@ final class ExternalAddresses {
   private final PoolRows pools;
   private final EgressRows egress;
   private final EgressChain chain;
+  private final EndedSources sources;
 
   /** Whether an object existed in the last round. */
   private boolean used;
@@ -52,6 +54,7 @@ final class ExternalAddresses {
     this.holders = new Holders(rows, nodes, notes);
     this.pools = new PoolRows(rows, nodes, inventory, holders, announced);
     this.egress = new EgressRows(rows, nodes, selections, holders, announced, notes);
+    this.sources = new EndedSources(notes);
     this.chain = new EgressChain(rows, nodes, inventory, selections);
   }
 
@@ -84,6 +87,7 @@ final class ExternalAddresses {
   }
 
   void changed(Change change) {
+    sources.changed(change);
     outdatedPlaces |= used && (Holders.dependOn(change) || RouterRows.dependsOn(change));
   }
 
@@ -97,6 +101,7 @@ final class ExternalAddresses {
       ServiceRows services,
       Snapshot snapshot) {
     changedPods.forEach(chain::podChanged);
+    sources.settle();
     if (!outdatedPlaces && !outdatedShares) {
       return;
     }
@@ -105,7 +110,7 @@ final class ExternalAddresses {
     inner.addAll(nodes.fixedNetworks());
     var ofNodes = new HashSet<Address>();
     for (var node : used ? nodes.all() : List.<Node>of()) {
-      inner.addAll(node.networks());
+      inner.addAll(node.allNetworks());
       ofNodes.addAll(node.addresses());
     }
     if (outdatedPlaces) {
@@ -121,6 +126,8 @@ final class ExternalAddresses {
         Set.copyOf(Sets.intersection(ofEgress, Sets.union(ofNodes, pools.addressesOfServices())));
     if (outdatedPlaces || !contested.equals(before)) {
       egress.build(inner, contested);
+      sources.setCandidates(egress.candidatesOfGroups(), snapshot);
+      sources.settle();
     }
     outdatedPlaces = false;
     outdatedShares = false;

@@ -180,7 +180,7 @@ final class FixedNetworks {
             .flatMap(
                 node ->
                     Stream.concat(
-                        node.networks().stream(), node.addresses().stream().map(Prefix::host)));
+                        node.allNetworks().stream(), node.addresses().stream().map(Prefix::host)));
     return overlap(network, ofNodes, "of a node")
         .or(() -> overlap(network, services.stream(), "of services"))
         .or(

@@ -6,6 +6,8 @@ import io.heddle.kubernetes.cluster.Names;
 import io.heddle.kubernetes.cluster.NodeAddresses;
 import io.heddle.kubernetes.cluster.NodeRows;
 import io.heddle.kubernetes.cluster.Notes;
+import io.heddle.kubernetes.cluster.Notes.FormerHolder;
+import io.heddle.kubernetes.cluster.Notes.Holding;
 import io.heddle.kubernetes.cluster.SharedEntries;
 import io.heddle.kubernetes.object.Node;
 import io.heddle.kubernetes.object.ObjectId;
@@ -24,6 +26,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -35,6 +38,9 @@ import java.util.stream.Stream;
 final class Holders {
   /** The most nodes that can take an address without a controller. */
   static final int CANDIDATES = 4;
+
+  /** The most former holders of a pool's address that keep their connections. */
+  static final int FORMER = 4;
 
   private static final Pattern MISSES = Pattern.compile("(?:^|,)heddle-misses=([^,]*)");
 
@@ -48,8 +54,11 @@ final class Holders {
   /** Each silent node with one that misses it. */
   private Map<String, String> silent = Map.of();
 
-  /** The candidates of each address, as the stored notes or the last choice have them. */
-  private final Map<Address, List<Address>> chosen = new HashMap<>();
+  /** The nodes of each address, as the stored notes or the last choice have them. */
+  private final Map<Address, Holding> chosen = new HashMap<>();
+
+  /** The nodes by their addresses in the pod network, while they watch each other. */
+  private final Map<Address, String> names = new HashMap<>();
 
   Holders(DesiredRows rows, NodeRows nodes, SharedEntries notes) {
     this.rows = rows;
@@ -72,7 +81,7 @@ final class Holders {
    * @param needed whether nodes must watch each other
    */
   void follow(boolean needed, Snapshot snapshot) {
-    var names = new HashMap<Address, String>();
+    names.clear();
     if (needed) {
       selected(Selector.ALL).forEach(node -> names.put(address(node), node));
     }
@@ -85,7 +94,7 @@ final class Holders {
     notes.replace(
         ALL, names.values().stream().map(node -> Notes.peer(node, address(node))).toList());
     silent.keySet().forEach(node -> rows.remove(owner(node)));
-    silent = needed ? silent(names, snapshot) : Map.of();
+    silent = needed ? silent(snapshot) : Map.of();
     silent.forEach(this::report);
   }
 
@@ -101,18 +110,66 @@ final class Holders {
    * plane comes late, so that one failure does not take both the address and the controller.
    */
   List<String> candidates(Stream<String> eligible, Address address) {
-    var former = chosen.getOrDefault(address, List.of());
-    var candidates =
-        eligible.collect(
-            Comparators.least(
-                CANDIDATES,
-                Comparator.comparing((String name) -> !node(name).ready() || node(name).leaving())
-                    .thenComparing(name -> !former.contains(address(name)))
-                    .thenComparingInt(name -> former.indexOf(address(name)))
-                    .thenComparing(name -> node(name).isControlPlane())
-                    .thenComparingLong(name -> AnnouncedRows.rank(address(name), address))));
-    chosen.put(address, candidates.stream().map(this::address).toList());
+    var candidates = order(eligible, address, node -> false);
+    chosen.put(address, new Holding(candidates.stream().map(this::address).toList(), List.of()));
     return candidates;
+  }
+
+  /**
+   * The same for the address of a pool, whose former holders keep serving their TCP connections.
+   *
+   * @param drains whether the address leaves a cordoned node, so that its connections can end there
+   */
+  List<String> handOver(Stream<String> eligible, Address address, boolean drains) {
+    var before = chosen.getOrDefault(address, Holding.NONE);
+    var candidates =
+        order(
+            eligible,
+            address,
+            node -> drains && node(node).cordoned() && gateway(node, address).isPresent());
+    var last =
+        holder(before.candidates().stream().filter(names::containsKey).map(names::get).toList());
+    var earlier =
+        before.former().stream().map(FormerHolder::node).filter(names::containsKey).map(names::get);
+
+    var first = candidates.stream().findFirst();
+    var former =
+        Stream.concat(
+                last.stream().filter(node -> !holder(candidates).equals(Optional.of(node))),
+                earlier)
+            .filter(node -> !first.equals(Optional.of(node)));
+    chosen.put(
+        address,
+        new Holding(candidates.stream().map(this::address).toList(), former(former, address)));
+    return candidates;
+  }
+
+  private List<String> order(Stream<String> eligible, Address address, Predicate<String> drained) {
+    var former = chosen.getOrDefault(address, Holding.NONE).candidates();
+    return eligible.collect(
+        Comparators.least(
+            CANDIDATES,
+            Comparator.comparing((String name) -> !node(name).ready() || node(name).leaving())
+                .thenComparing(drained::test)
+                .thenComparing(name -> !former.contains(address(name)))
+                .thenComparingInt(name -> former.indexOf(address(name)))
+                .thenComparing(name -> node(name).isControlPlane())
+                .thenComparingLong(name -> AnnouncedRows.rank(address(name), address))));
+  }
+
+  private List<FormerHolder> former(Stream<String> holders, Address address) {
+    return holders
+        .distinct()
+        .flatMap(
+            node -> gateway(node, address).map(ip -> new FormerHolder(address(node), ip)).stream())
+        .limit(FORMER)
+        .toList();
+  }
+
+  private Optional<Address> gateway(String name, Address like) {
+    return Stream.concat(node(name).internalAddresses().stream(), node(name).addresses().stream())
+        .filter(ip -> ip.bits() == like.bits())
+        .findFirst();
   }
 
   Optional<String> holder(List<String> candidates) {
@@ -123,24 +180,43 @@ final class Holders {
     return !silent.containsKey(node);
   }
 
-  /** Returns the notes that tell the candidates of an address. */
+  /** Returns the notes for the candidates and former holders of an address. */
   List<SharedEntries.Entry> notes(
       ObjectId owner,
       Address address,
       List<String> candidates,
       boolean layer2,
       Optional<String> egressMac) {
-    var order = candidates.stream().map(this::address).toList();
-    return candidates.stream()
-        .map(node -> Notes.floating(node, owner, address, order, layer2, egressMac))
+    var former = egressMac.isPresent() ? List.<FormerHolder>of() : chosen.get(address).former();
+    var holding = new Holding(candidates.stream().map(this::address).toList(), former);
+    return receivers(candidates.stream(), holding)
+        .map(node -> Notes.floating(node, owner, address, holding, layer2, egressMac))
         .toList();
+  }
+
+  /** Returns the notes by which next hops of BGP pass connections to nodes that were some. */
+  List<SharedEntries.Entry> passOn(
+      ObjectId owner, Address address, Stream<String> nextHops, Stream<String> draining) {
+    var likely =
+        Comparator.comparingLong(
+            (String node) ->
+                gateway(node, address).map(ip -> AnnouncedRows.rank(ip, address)).orElse(0L));
+    var holding = new Holding(List.of(), former(draining.sorted(likely), address));
+    return receivers(holding.former().isEmpty() ? Stream.empty() : nextHops, holding)
+        .map(node -> Notes.floating(node, owner, address, holding, false, Optional.empty()))
+        .toList();
+  }
+
+  private Stream<String> receivers(Stream<String> present, Holding holding) {
+    return Stream.concat(present, holding.former().stream().map(one -> names.get(one.node())))
+        .distinct();
   }
 
   /**
    * A silent node's own report does not count. Of two nodes that miss each other, the one that
    * misses more is cut off; or else the one with the older report has died after it.
    */
-  private Map<String, String> silent(Map<Address, String> names, Snapshot snapshot) {
+  private Map<String, String> silent(Snapshot snapshot) {
     var reports =
         snapshot.rows(Chassis.class).values().stream()
             .filter(

@@ -2,6 +2,7 @@ package io.heddle.kubernetes.rows;
 
 import com.google.common.collect.HashMultimap;
 import com.google.common.collect.SetMultimap;
+import io.heddle.kubernetes.cluster.FormerNetworks;
 import io.heddle.kubernetes.cluster.Inventory;
 import io.heddle.kubernetes.cluster.Names;
 import io.heddle.kubernetes.cluster.NodeAddresses;
@@ -52,7 +53,7 @@ final class Leases {
   }
 
   /** Replaces the networks of a node. Its pods lose their leases, and must be updated. */
-  void setNetworks(String node, List<Prefix> networks, Snapshot snapshot) {
+  void setNetworks(String node, List<Prefix> networks, List<Prefix> all, Snapshot snapshot) {
     inventory.podsOn(node).forEach(leases::remove);
     waiting.removeAll(node);
     nodes.remove(node);
@@ -60,7 +61,7 @@ final class Leases {
     stored.forEach(byRow::remove);
     if (!networks.isEmpty()) {
       stored.forEach(uuid -> byRow.put(uuid, node));
-      nodes.put(node, new NodeAddresses(node, networks, snapshot));
+      nodes.put(node, new NodeAddresses(node, networks, all, snapshot));
     }
     changed.add(node);
   }
@@ -122,7 +123,7 @@ final class Leases {
         (named.isPresent() ? uncertain : asking).add(id);
       }
     }
-    asking.removeIf(id -> begin(id, (node, pod) -> node.claim(stored(id, pod, snapshot))));
+    asking.removeIf(id -> begin(id, (node, pod) -> claimStored(node, id, pod, snapshot)));
     asking.removeIf(id -> begin(id, (node, pod) -> node.claim(pod.addresses())));
     uncertain.forEach(id -> begin(id, (node, pod) -> node.claim(pod.addresses())));
     if (allocates) {
@@ -180,6 +181,19 @@ final class Leases {
       nodes.get(lease.node).release(lease.addresses);
       begin(id, (node, pod) -> node.claim(status).or(() -> node.claim(lease.addresses)));
     }
+  }
+
+  private static Optional<List<Address>> claimStored(
+      NodeAddresses node, ObjectId id, Pod pod, Snapshot snapshot) {
+    return snapshot
+        .get(LogicalSwitchPort.class, Names.podPortUuid(id, pod))
+        .flatMap(
+            port -> {
+              var stored = PortAddresses.listed(port);
+              return node.mayDiffer(stored) && FormerNetworks.hasStarted(pod, port)
+                  ? node.keep(stored).or(() -> node.claim(stored))
+                  : node.claim(stored);
+            });
   }
 
   static List<Address> stored(ObjectId id, Pod pod, Snapshot snapshot) {

@@ -71,7 +71,7 @@ final class NodeDuties {
   void settle(Snapshot snapshot) {
     if (outdated && !open.isEmpty()) {
       var used =
-          Stream.concat(nodes.all().stream().map(Node::networks), open.values().stream())
+          Stream.concat(nodes.all().stream().map(Node::allNetworks), open.values().stream())
               .flatMap(List::stream)
               .toList();
       var free = podNetworks.stream().map(network -> free(network, used)).toList();
@@ -84,7 +84,9 @@ final class NodeDuties {
     var node = nodes.get(name).orElseThrow();
     var part = Part.about(NodeRows.id(name), node.uid(), owner(name));
     if (lacksNetworks(node)) {
-      if (open.get(name).isEmpty() && free.stream().allMatch(Iterator::hasNext)) {
+      if (open.get(name).isEmpty() && isOurs(node.networks())) {
+        open.put(name, node.networks()); // Its running pods have them.
+      } else if (open.get(name).isEmpty() && free.stream().allMatch(Iterator::hasNext)) {
         open.put(name, free.stream().map(Iterator::next).toList());
       }
       assign(open.get(name).stream().map(Prefix::toString).toList(), part);
@@ -119,7 +121,15 @@ final class NodeDuties {
   }
 
   private boolean lacksNetworks(Node node) {
-    return node.networks().isEmpty() && !podNetworks.isEmpty();
+    return (node.networks().isEmpty() || node.kept().own())
+        && !node.uid().isEmpty()
+        && !podNetworks.isEmpty();
+  }
+
+  private boolean isOurs(List<Prefix> networks) {
+    return networks.size() == podNetworks.size()
+        && IntStream.range(0, networks.size())
+            .allMatch(i -> podNetworks.get(i).contains(networks.get(i)));
   }
 
   private static String owner(String node) {

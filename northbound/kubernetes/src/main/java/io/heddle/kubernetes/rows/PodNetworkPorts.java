@@ -6,6 +6,7 @@ import com.google.common.collect.HashBiMap;
 import io.heddle.kubernetes.cluster.Acls;
 import io.heddle.kubernetes.cluster.Attachment;
 import io.heddle.kubernetes.cluster.ClusterRows;
+import io.heddle.kubernetes.cluster.FormerNetworks;
 import io.heddle.kubernetes.cluster.Names;
 import io.heddle.kubernetes.cluster.NodeAddresses;
 import io.heddle.kubernetes.cluster.Notes;
@@ -169,7 +170,7 @@ final class PodNetworkPorts {
 
   private Optional<Attachment> attach(
       ObjectId id, Pod pod, List<Address> ips, Snapshot snapshot, Part part) {
-    var networks = topics.nodes().networks(pod.node());
+    var networks = FormerNetworks.of(id, pod, ips, topics.nodes(), snapshot);
     var first = ips.get(0);
     var usual =
         networks.get(0).contains(first) ? Names.mac(first) : Names.fixedMac(first).toString();

@@ -18,6 +18,7 @@ import io.heddle.kubernetes.store.Part;
 import io.heddle.kubernetes.tenant.ProbePort;
 import io.heddle.kubernetes.tenant.TenantRows;
 import io.heddle.kubernetes.vm.GuestRows;
+import io.heddle.kubernetes.vm.Machines;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.Quoted;
 import io.heddle.model.state.Change;
@@ -92,7 +93,9 @@ final class PodRows {
   private void build(ObjectId id, Snapshot snapshot) {
     podNetwork.forget(id);
     self.release(id);
-    machines.remove(id);
+    if (machines.remove(id)) {
+      topics.notes().replace(id.variant("exit"), List.of());
+    }
     // Without the labels of its namespace, the pod's policies are unknown.
     var pod =
         topics
@@ -237,6 +240,12 @@ final class PodRows {
       return false;
     }
     pod.machine().ifPresent(machine -> GuestRows.awaitClients(draft.port(), machine, part));
+    if (draft.port().containsExternalIds(Machines.EXIT)) {
+      var exit = draft.port().getExternalIdsOrThrow(Machines.EXIT);
+      topics
+          .notes()
+          .replace(id.variant("exit"), List.of(Notes.exit(exit, draft.uuid(), draft.addresses())));
+    }
     part.add(draft.uuid(), draft.port().addAllPortGroups(self.groups(id, pod, draft.addresses())));
     return true;
   }

@@ -194,9 +194,17 @@ final class PoolRows {
       var serving = service.externalLocal() ? serving(slices, address, eligible, part) : eligible;
       var place = "by BGP";
       if (pool.spec().attraction().layer2()) {
-        var candidates = holders.candidates(serving.stream(), address);
+        var candidates = holders.handOver(serving.stream(), address, drains(service));
         notes.addAll(holders.notes(id, address, candidates, true, Optional.empty()));
         place = "at " + holders.holder(candidates).orElse("no node");
+      } else if (service.externalLocal()) {
+        var draining =
+            EndpointSlice.inUse(slices, address).stream()
+                .map(EndpointSlice.Endpoint::node)
+                .filter(node -> eligible.contains(node) && !serving.contains(node));
+        var nextHops =
+            serving.stream().filter(node -> announced.isNextHop(id, address, node, part));
+        notes.addAll(holders.passOn(id, address, nextHops, draining));
       }
       places.add("%s %s (AddressPool %s)".formatted(address, place, pool.name()));
     }
@@ -204,6 +212,14 @@ final class PoolRows {
       part.rows().replaceAll((uuid, row) -> described(row, String.join(", ", places)));
     }
     return notes;
+  }
+
+  /**
+   * Each node has its own session affinity, and services with one address must agree on its node.
+   */
+  private static boolean drains(Service service) {
+    return service.affinitySeconds() == 0
+        && service.request().flatMap(AddressRequest::sharing).isEmpty();
   }
 
   private static Message described(Message row, String places) {
@@ -215,11 +231,7 @@ final class PoolRows {
   /** Returns the eligible nodes with ready endpoints, or else those with terminating ones. */
   private static Set<String> serving(
       Collection<EndpointSlice> slices, Address address, Set<String> eligible, Part part) {
-    var all =
-        slices.stream()
-            .flatMap(slice -> slice.endpoints().stream())
-            .filter(one -> one.address().bits() == address.bits())
-            .toList();
+    var all = EndpointSlice.inUse(slices, address);
     var usable = all.stream().filter(one -> eligible.contains(one.node())).toList();
     if (usable.isEmpty() && !all.isEmpty()) {
       part.faults()
@@ -227,11 +239,7 @@ final class PoolRows {
               address
                   + " is not announced: externalTrafficPolicy is Local, but no endpoint is on a node of its AddressPool");
     }
-    boolean ready = usable.stream().anyMatch(EndpointSlice.Endpoint::ready);
-    return usable.stream()
-        .filter(one -> one.ready() == ready)
-        .map(EndpointSlice.Endpoint::node)
-        .collect(Collectors.toSet());
+    return EndpointSlice.preferredNodes(slices, usable).collect(Collectors.toSet());
   }
 
   private Stream<String> eligible(AddressPool pool) {

@@ -71,7 +71,7 @@ final class ReservedAddresses {
     }
     var networks =
         owner instanceof Node node
-            ? node.networks().stream()
+            ? node.allNetworks().stream()
             : Splitter.on(',').splitToList(((Namespace) owner).fixedNetworks()).stream()
                 .flatMap(text -> Cidrs.parse(text).stream());
     return networks.anyMatch(network -> network.contains(ip));

@@ -6,11 +6,11 @@ import com.google.common.collect.Sets;
 import io.heddle.kubernetes.cluster.Claims;
 import io.heddle.kubernetes.cluster.ClusterRows;
 import io.heddle.kubernetes.cluster.ClusterSettings;
+import io.heddle.kubernetes.cluster.FormerNetworks;
 import io.heddle.kubernetes.cluster.Inventory;
 import io.heddle.kubernetes.cluster.IsolatingAcls;
 import io.heddle.kubernetes.cluster.Names;
 import io.heddle.kubernetes.cluster.NodeRows;
-import io.heddle.kubernetes.cluster.Notes;
 import io.heddle.kubernetes.cluster.Scope;
 import io.heddle.kubernetes.cluster.SecondaryOnly;
 import io.heddle.kubernetes.cluster.UnsupportedObjects;
@@ -74,6 +74,7 @@ public final class Translation {
   private final NodeRows nodes = new NodeRows();
   private final AnnouncedRows announced = new AnnouncedRows(nodes);
   private final ScopeRows scopes = new ScopeRows();
+  private final FormerNetworks former = new FormerNetworks(inventory);
   private final Machines machines = new Machines();
   private final TenantInputs inputs = new TenantInputs();
   private final Memberships memberships = new Memberships(inputs);
@@ -155,6 +156,7 @@ public final class Translation {
     external.changed(change);
     keys.changed(change);
     duties.changed(change);
+    former.changed(change);
     machines.changed(change);
     topics.dhcp().changed(change);
   }
@@ -166,7 +168,10 @@ public final class Translation {
    */
   public void update(Map<ObjectId, Optional<ClusterObject>> written, Snapshot snapshot) {
     var changes = cluster.filter(unsupported.filter(written));
-    var relevant = settings.secondary() ? SecondaryOnly.filter(changes) : firewalls.filter(changes);
+    var relevant =
+        settings.secondary()
+            ? SecondaryOnly.filter(changes)
+            : former.filter(firewalls.filter(changes), snapshot);
     var objects = claims.filter(machines.filter(relevant, snapshot), cluster.serviceNetworks());
     objects.forEach(external::set);
     var byKind = Multimaps.index(objects.entrySet(), change -> change.getKey().kind());
@@ -303,20 +308,20 @@ public final class Translation {
 
   private void setNode(ObjectId id, Optional<Node> node, Snapshot snapshot) {
     var name = id.name();
-    var before = nodes.networks(name);
+    var before = List.of(nodes.networks(name), nodes.allNetworks(name));
     var old = nodes.set(name, node);
     if (old.equals(node)) {
       return;
     }
-    var networks = nodes.networks(name);
-    if (!networks.equals(before) || old.isEmpty() || node.isEmpty()) {
-      leases.setNetworks(name, networks, snapshot);
+    var networks = nodes.allNetworks(name);
+    boolean renumbered = !before.equals(List.of(nodes.networks(name), networks));
+    if (renumbered || old.isEmpty() || node.isEmpty()) {
+      leases.setNetworks(name, nodes.networks(name), networks, snapshot);
       outdated.addAll(inventory.podsOn(name));
       outdated.addAll(pods.machines());
-      scopes.notes.replace(
-          id, networks.isEmpty() ? List.of() : List.of(Notes.podNetworks(name, networks)));
     }
-    if (!networks.equals(before)
+    scopes.notes.replace(id, nodes.sharedNotes(name));
+    if (renumbered
         || !old.map(Node::zone).equals(node.map(Node::zone))
         || !old.map(Node::addresses).equals(node.map(Node::addresses))) {
       services.nodesChanged();

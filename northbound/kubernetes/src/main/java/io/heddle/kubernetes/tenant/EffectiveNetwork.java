@@ -126,7 +126,7 @@ record EffectiveNetwork(TenantInputs in, ClusterSettings settings, ObjectId id)
     var all = new ArrayList<>(in.cluster().innerNetworks());
     all.addAll(settings.podNetworks());
     for (var node : in.nodes.all().values()) {
-      all.addAll(node.networks());
+      all.addAll(node.allNetworks());
       node.addresses().forEach(ip -> all.add(Prefix.host(ip)));
     }
     return all;

@@ -154,10 +154,10 @@ public final class Machines {
 
   private boolean setNode(String name, Optional<Node> node) {
     var old = Optional.ofNullable(nodes.remove(name));
-    old.ifPresent(one -> one.networks().forEach(network -> homes.remove(network, name)));
+    old.ifPresent(one -> one.allNetworks().forEach(network -> homes.remove(network, name)));
     if (node.isPresent()) {
       nodes.put(name, node.get());
-      node.get().networks().forEach(network -> homes.put(network, name));
+      node.get().allNetworks().forEach(network -> homes.put(network, name));
     }
     return !old.equals(node);
   }
