@@ -79,7 +79,8 @@ plugged_ports() {
 disconnect_host() {
   rows=$(dialling_managers)
   for row in $rows; do set -- "$@" -- remove Open_vSwitch . manager_options "$row"; done
-  vsctl del-ssl "$@" -- remove Open_vSwitch . external_ids heddle-host-version heddle-kept-flows heddle-conntrack-size heddle-store
+  vsctl del-ssl "$@" -- remove Open_vSwitch . external_ids heddle-host-version heddle-kept-flows heddle-conntrack-size \
+    heddle-conntrack-settings heddle-store
   ! belongs_to_ovn || return 0
   # The patch ports in the bridges of provider networks.
   set --

@@ -1,14 +1,21 @@
 # shellcheck shell=sh disable=SC2154,SC2034 # the parts of heddle-join share their variables
-# Reports the size of the conntrack table. Before version 3.3, Open vSwitch does not take the limits of zones from its database,
+# Reports the size and settings of the conntrack table. Before version 3.3, Open vSwitch does not take the limits of zones from its database,
 # so this part passes them on.
 
 limits_key=external_ids:heddle-zone-limits
 
-report_table_size() {
+kernel_setting() { cat "/proc/sys/net/netfilter/nf_conntrack_$1"; }
+
+# The userspace datapath does not use the kernel's settings.
+report_table() {
+  settings=''
   case $datapath in
-    system@*) size=$(cat /proc/sys/net/netfilter/nf_conntrack_max) ;;
+    system@*)
+      size=$(kernel_setting max) &&
+        settings=tcp_loose=$(kernel_setting tcp_loose),tcp_timeout_established=$(kernel_setting tcp_timeout_established)
+      ;;
     *) size=$(appctl dpctl/ct-get-maxconns "$datapath") ;;
-  esac && vsctl --no-wait set Open_vSwitch . "external_ids:heddle-conntrack-size=$size"
+  esac && vsctl --no-wait set Open_vSwitch . "external_ids:heddle-conntrack-size=$size" ${settings:+"external_ids:heddle-conntrack-settings=\"$settings\""}
 }
 
 # apply_limits RANGES: as in "1-31=65536,40=9". The file "zones" lists those that have a limit from here.
@@ -43,7 +50,7 @@ apply_and_await_change() {
 
 follow_limits() {
   trap 'kill $! 2>/dev/null; exit 0' TERM
-  until report_table_size; do retry_later; done
+  until report_table; do retry_later; done
   ! vsctl --columns=limit list CT_Zone >/dev/null 2>&1 || return 0
   while :; do apply_and_await_change || retry_later; done
 }

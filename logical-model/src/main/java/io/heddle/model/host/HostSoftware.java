@@ -20,5 +20,11 @@ public final class HostSoftware {
    */
   public static final String CONNTRACK_SIZE = "heddle-conntrack-size";
 
+  /**
+   * Settings of the kernel's connection tracking, such as
+   * "tcp_loose=1,tcp_timeout_established=86400". heddle-cni reports them too.
+   */
+  public static final String CONNTRACK_SETTINGS = "heddle-conntrack-settings";
+
   private HostSoftware() {}
 }

@@ -77,7 +77,10 @@ record OtherConfig(Map<String, String> entries, List<String> faults) {
   private static Map<String, String> software(HostState host) {
     var told = new TreeMap<String, String>();
     host.root().ifPresent(root -> told.putAll(root.externalIds()));
-    told.keySet().retainAll(List.of(HostSoftware.VERSION, HostSoftware.KEPT_FLOWS));
+    told.keySet()
+        .retainAll(
+            List.of(
+                HostSoftware.VERSION, HostSoftware.KEPT_FLOWS, HostSoftware.CONNTRACK_SETTINGS));
     return told;
   }
 

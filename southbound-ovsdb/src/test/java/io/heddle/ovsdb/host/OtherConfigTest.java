@@ -82,7 +82,9 @@ class OtherConfigTest {
     assertNull(told().get("heddle-host-version"), "the host was set up by hand");
 
     host.externalId("heddle-host-version", "0.5.0");
+    host.externalId("heddle-conntrack-settings", "tcp_loose=0");
     observe();
+    assertEquals("tcp_loose=0", told().get("heddle-conntrack-settings"));
     assertEquals("0.5.0", told().get("heddle-host-version"));
   }
 

@@ -14,6 +14,7 @@ enum Check {
   VERSIONS,
   HOSTS,
   FLOWS,
+  KERNEL,
   MTU,
   TUNNELS,
   LEASES,

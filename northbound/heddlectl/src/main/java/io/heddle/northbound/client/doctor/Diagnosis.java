@@ -59,6 +59,7 @@ record Diagnosis(Map<Check, Result> results, List<String> unexamined) {
       case VERSIONS -> cluster.versions();
       case HOSTS -> cluster.hosts();
       case FLOWS -> new HostSoftwareChecks(evidence).flows();
+      case KERNEL -> new HostSoftwareChecks(evidence).kernel();
       case MTU -> cluster.mtu();
       case TUNNELS -> new Result("none is known to lose its probes", List.of());
       case LEASES -> Leases.check(evidence.dhcp());

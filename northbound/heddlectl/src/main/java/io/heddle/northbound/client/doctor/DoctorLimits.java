@@ -12,5 +12,8 @@ final class DoctorLimits {
   static final int LIVE_HEAP_PERCENT = 70;
   static final Duration BACKUP_DELAY = Duration.ofMinutes(10);
 
+  /** RFC 5382 asks for this time, because TCP sends its first keepalive after two hours. */
+  static final Duration IDLE_CONNECTION = Duration.ofMinutes(124);
+
   private DoctorLimits() {}
 }

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -103,6 +104,27 @@ class DiagnosisTest {
     assertEquals(
         "2 of 6 hosts report a copy; without a member, ovs-ctl restart loses the flows of by-hand if they have rate limits, observation, search_connections or over 300 shared router ports",
         diagnosis().results().get(Check.FLOWS).summary());
+  }
+
+  @Test
+  void theConntrackSettingsOfHosts() {
+    Map.of(
+            "usual", "tcp_loose=1,tcp_timeout_established=432000",
+            "strict", "tcp_loose=0,tcp_timeout_established=7440",
+            "hasty", "tcp_loose=1,tcp_timeout_established=600",
+            "userspace", "",
+            "garbled", "tcp_loose=,=,later=0")
+        .forEach(
+            (name, settings) ->
+                chassis.add(
+                    Chassis.newBuilder()
+                        .setName(name)
+                        .putOtherConfig("heddle-conntrack-settings", settings)
+                        .build()));
+    assertFindings("kernel hasty", "kernel strict");
+    assertEquals(
+        "set the sysctl net.netfilter.nf_conntrack_tcp_timeout_established to at least 7440",
+        diagnosis().results().get(Check.KERNEL).findings().get(0).remedy());
   }
 
   private void reports(String name, String version, String copy) {
