@@ -244,7 +244,8 @@ final class Attempts {
     }
 
     private void exchange(PortBinding from, long mac, Hop hop) throws Obstacle, Departure {
-      int tag = sender.map(PortEnd::tag).orElseGet(this::vlan);
+      // The provider bridge removes the VLAN tag of a frame from outside.
+      int tag = sender.map(PortEnd::tag).orElse(0);
       var request =
           protocol.isPresent()
               ? Probe.request(question, mac, hop.mac(), tag, source, destination)
@@ -286,13 +287,6 @@ final class Attempts {
             "it leaves without SNAT, so replies need a route to %s outside"
                 .formatted(source.toString()));
       }
-    }
-
-    private int vlan() {
-      return snapshot
-          .byName(LogicalSwitchPort.class, entrance.orElseThrow().port())
-          .map(LogicalSwitchPort::getTag)
-          .orElse(0);
     }
 
     private LearnedState reply(Arrival request, Hop hop, Start client) throws Obstacle, Departure {

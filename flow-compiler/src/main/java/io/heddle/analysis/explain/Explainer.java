@@ -7,7 +7,6 @@ import io.heddle.analysis.explain.PacketPath.Departure;
 import io.heddle.analysis.explain.PacketPath.Start;
 import io.heddle.analysis.trace.LearnedState;
 import io.heddle.analysis.trace.Trace;
-import io.heddle.analysis.trace.TraceText;
 import io.heddle.analysis.trace.TracedNetwork;
 import io.heddle.framework.flow.Family;
 import io.heddle.framework.packet.Packet;
@@ -27,9 +26,9 @@ import java.util.UUID;
 import java.util.function.Predicate;
 
 /**
- * Explains whether a port reaches another one. Sends two packets of a connection and their replies
- * through the compiled flows, with the packets that both VMs need first, and describes what happens
- * to them.
+ * Explains whether a port, or a machine outside, reaches a port or an address. Sends two packets of
+ * a connection and their replies through the compiled flows, with the packets that both VMs need
+ * first, and describes what happens to them.
  */
 public final class Explainer {
   private final Snapshot snapshot;
@@ -115,7 +114,7 @@ public final class Explainer {
             () ->
                 trace.drops().stream()
                     .findFirst()
-                    .map(drop -> what + " is " + TraceText.drop(network, drop)))
+                    .map(drop -> DropWords.of(what, drop, Optional.empty())))
         .or(
             () ->
                 trace.handovers().stream()
@@ -131,6 +130,11 @@ public final class Explainer {
 
   private String connect() throws Obstacle, Departure {
     var names = new Names(snapshot);
+    var outside = names.outside(question.from());
+    if (outside.isPresent()) {
+      return new OutsideClient(snapshot, network, question, outside.get(), legs, assumptions)
+          .connect();
+    }
     var from = names.sender(question.from());
     var binding = from.binding(snapshot);
     if (RemoteChassis.is(chassis(binding), snapshot)) {
@@ -138,7 +142,7 @@ public final class Explainer {
           "%s is on the remote chassis %s; trace its packets with the controller of that host"
               .formatted(from.name(), network.host(chassis(binding)).name()));
     }
-    var to = names.destination(question, from);
+    var to = names.destination(question, Optional.of(from));
     var receiver = Optional.<UUID>empty();
     if (to.port().isPresent()) {
       receiver = Optional.of(chassis(to.port().get().binding(snapshot)));
@@ -155,7 +159,20 @@ public final class Explainer {
         Probe.request(
             question, source.mac(), hop.mac(), from.tag(), source.ip(), route.destination());
     var start = new Start(chassis(binding), binding.getOfport(), LearnedState.NOTHING);
-    var arrived = send(false, hop, start, request, to.port(), receiver);
+    Arrival arrived;
+    try {
+      arrived = send(false, hop, start, request, to.port(), receiver);
+    } catch (Obstacle obstacle) {
+      var unlinked = missingLink(to, route.destination());
+      if (to.port().isPresent() && unlinked.isPresent()) {
+        throw new Obstacle(unlinked.get());
+      }
+      unlinked.ifPresent(cause -> networks += "; " + cause);
+      throw obstacle;
+    }
+    if (physical.of(arrived.at()).isPresent()) {
+      missingLink(to, route.destination()).ifPresent(cause -> networks += "; " + cause);
+    }
     if (arrived.answered(from)) {
       return arrivals.answered(route.destination());
     }
@@ -185,6 +202,17 @@ public final class Explainer {
       throw new Obstacle(verdict);
     }
     return verdict;
+  }
+
+  /** An address may also belong to a machine outside, so for an address this is only a remark. */
+  private Optional<String> missingLink(Destination to, Address destination) {
+    return to.port()
+        .or(
+            () ->
+                Optional.of(new Names(snapshot).holders(destination))
+                    .filter(ports -> ports.size() == 1)
+                    .map(List::getFirst))
+        .flatMap(port -> new MissingLink(snapshot, places).to(port, destination, legs));
   }
 
   /** Follows the reply to a packet, and returns what the switches know afterwards. */

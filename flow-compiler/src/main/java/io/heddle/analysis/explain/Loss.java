@@ -5,7 +5,6 @@ import io.heddle.analysis.trace.Trace;
 import io.heddle.analysis.trace.Trace.Drop;
 import io.heddle.analysis.trace.Trace.Handover;
 import io.heddle.analysis.trace.Trace.Looked;
-import io.heddle.analysis.trace.TraceText;
 import io.heddle.analysis.trace.TracedNetwork;
 import io.heddle.analysis.trace.Tracer;
 import io.heddle.framework.flow.Bits;
@@ -143,11 +142,7 @@ final class Loss {
   }
 
   private String plainly(Drop drop, Map<Field, Bits> registers) {
-    return "%s is %s%s"
-        .formatted(
-            what,
-            TraceText.drop(network, drop),
-            places.datapath(registers).map(place -> ", in the " + place).orElse(""));
+    return DropWords.of(what, drop, places.datapath(registers));
   }
 
   private Optional<String> security(Drop drop, Map<Field, Bits> registers, Field key, String verb) {
@@ -249,7 +244,8 @@ final class Loss {
     };
   }
 
-  private static String next(Map<Field, Bits> registers) {
+  /** The address of the next hop. */
+  static String next(Map<Field, Bits> registers) {
     return registers.containsKey(Field.NEXTHOP_IPV4)
             && !registers.get(Field.NEXTHOP_IPV4).equals(Field.NEXTHOP_IPV4.all())
         ? Family.IPV4.address(registers.get(Field.NEXTHOP_IPV4)).toString()

@@ -7,6 +7,7 @@ import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
 import io.heddle.model.net.Prefix;
 import io.heddle.model.net.SimilarNames;
+import io.heddle.model.schema.DerivedIndexes;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Snapshot;
@@ -16,6 +17,7 @@ import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
+import io.heddle.v1.Nat;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -35,11 +37,34 @@ final class Names {
     this.snapshot = snapshot;
   }
 
+  /** The sender's address, if the name is an address that no port has. */
+  Optional<Address> outside(String name) throws Obstacle {
+    var address =
+        AddressText.address(name).filter(ip -> port(name).isEmpty() && holders(ip).isEmpty());
+    if (address.isPresent()) {
+      var ip = address.get();
+      if (ip.isMulticast() || ip.isAllOnes() || ip.isLoopback() || ip.isZero()) {
+        throw new Obstacle(name + " cannot be the address of a sender");
+      } else if (!snapshot.rows(Nat.class, DerivedIndexes.ADDRESS, ip.toString()).isEmpty()
+          || !snapshot
+              .rows(LogicalRouterPort.class, DerivedIndexes.ADDRESS, ip.toString())
+              .isEmpty()) {
+        throw new Obstacle(
+            name
+                + " is an address of a router or its NAT; name the port that sends, or an address outside");
+      }
+    }
+    return address;
+  }
+
   /** The port of the VM that sends. */
   PortEnd sender(String name) throws Obstacle {
     var exact = port(name);
     if (exact.isEmpty() && AddressText.address(name).isPresent()) {
-      throw new Obstacle(name + " is an address; name the port that sends" + holders(name));
+      var holders = holders(AddressText.address(name).orElseThrow()).stream().map(PortEnd::name);
+      throw new Obstacle(
+          "%s is an address; name the port that sends (%s has it)"
+              .formatted(name, some(holders.sorted().toList())));
     }
     var port = exact.isPresent() ? exact : called(name).or(() -> machine(name));
     if (port.isEmpty()) {
@@ -60,20 +85,17 @@ final class Names {
         || port.getType().equals("external");
   }
 
-  private String holders(String address) {
-    var ip = AddressText.address(address).orElseThrow();
-    var names =
-        ports()
-            .filter(
-                port -> PortEnd.of(snapshot, port).held().stream().anyMatch(h -> h.ip().equals(ip)))
-            .map(LogicalSwitchPort::getName)
-            .sorted()
-            .toList();
-    return names.isEmpty() ? "" : " (" + some(names) + " has it)";
+  /** The ports with an address. */
+  List<PortEnd> holders(Address ip) {
+    return ports().map(port -> PortEnd.of(snapshot, port)).filter(port -> port.has(ip)).toList();
   }
 
-  /** The port, address, router's port, name in DNS or load balancer to which packets go. */
-  Destination destination(Question question, PortEnd from) throws Obstacle {
+  /**
+   * The port, address, router's port, name in DNS or load balancer to which packets go.
+   *
+   * @param from empty for a machine outside, which sees no names in DNS
+   */
+  Destination destination(Question question, Optional<PortEnd> from) throws Obstacle {
     var name = question.to();
     var port = port(name);
     if (port.isPresent()) {
@@ -88,7 +110,7 @@ final class Names {
     if (!ofRouter.isEmpty()) {
       return Destination.of(ofRouter);
     }
-    var resolved = resolved(name, from);
+    var resolved = from.isPresent() ? resolved(name, from.get()) : List.<Address>of();
     if (!resolved.isEmpty()) {
       return Destination.of(resolved);
     }
@@ -104,7 +126,8 @@ final class Names {
     if (machine.isPresent()) {
       return destination(machine.get());
     }
-    var answered = ResolvedNames.addresses(snapshot, from, name);
+    var answered =
+        from.isPresent() ? ResolvedNames.addresses(snapshot, from.get(), name) : List.<Address>of();
     if (!answered.isEmpty()) {
       return Destination.of(answered);
     }

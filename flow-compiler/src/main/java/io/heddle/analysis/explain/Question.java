@@ -8,6 +8,7 @@ import java.util.Optional;
 /**
  * Whether one logical port reaches another one.
  *
+ * @param from a logical port, or the IP address of a machine outside
  * @param to a logical port, an IP address, a name in DNS or a load balancer
  * @param port 0 for a ping
  * @param size length of the packets in bytes, with their IP headers; 0 for short packets

@@ -11,6 +11,7 @@ import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.PortBinding;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -33,9 +34,12 @@ public final class UnboundPorts {
   public List<LogicalSwitchPort> ends(Question question) {
     try {
       var names = new Names(snapshot);
-      var from = names.sender(question.from());
+      var from =
+          names.outside(question.from()).isPresent()
+              ? Optional.<PortEnd>empty()
+              : Optional.of(names.sender(question.from()));
       var to = names.destination(question, from).port();
-      return unbound(Stream.concat(Stream.of(from), to.stream()).map(PortEnd::port));
+      return unbound(Stream.concat(from.stream(), to.stream()).map(PortEnd::port));
     } catch (Obstacle unknown) {
       return List.of();
     }

@@ -1,6 +1,7 @@
 package io.heddle.model.observation;
 
 import io.heddle.model.host.ProviderPort;
+import io.heddle.model.host.VirtualPort;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.AddressText;
 import io.heddle.model.net.PortAddresses;
@@ -47,9 +48,14 @@ public final class Entrances {
 
   /** Reads the rows only if one of these lines comes from outside. */
   public Entrances(List<ObservedConnection> lines, Snapshot snapshot) {
-    boolean inside =
-        lines.stream().map(ObservedConnection::getSource).allMatch(Conversations::isPort);
-    this.snapshot = inside ? Snapshot.empty() : snapshot.valid();
+    this(
+        lines.stream().map(ObservedConnection::getSource).allMatch(Conversations::isPort)
+            ? Snapshot.empty()
+            : snapshot.valid());
+  }
+
+  private Entrances(Snapshot valid) {
+    this.snapshot = valid;
     for (var link : ProviderPort.all(this.snapshot)) {
       var own = this.snapshot.byName(LogicalSwitchPort.class, link.name()).orElseThrow();
       this.snapshot
@@ -63,6 +69,14 @@ public final class Entrances {
       snapshot
           .byName(LogicalRouterPort.class, port.getOptionsOrDefault("router-port", ""))
           .ifPresent(gate -> add(link, gate));
+    } else if (VirtualPort.is(port)) {
+      VirtualPort.holder(port, snapshot).stream()
+          .flatMap(vm -> PortAddresses.known(vm.as(LogicalSwitchPort.class)).limit(1))
+          .forEach(
+              vm ->
+                  VirtualPort.address(port)
+                      .ifPresent(
+                          ip -> add(Prefix.host(ip), new Hop(link, Address.mac(vm.mac()), ""))));
     } else {
       PortAddresses.known(port)
           .forEach(
@@ -137,6 +151,17 @@ public final class Entrances {
         .flatMap(target -> hops(target).map(hop -> Map.entry(hop, target)))
         .sorted(Comparator.comparing(way -> !routers.contains(way.getKey().router())))
         .map(way -> new Entrance(way.getKey().port(), way.getKey().mac(), way.getValue()))
+        .distinct()
+        .limit(MOST)
+        .toList();
+  }
+
+  /** The entrances for an address, that with the longest prefix first. */
+  public static List<Entrance> to(Address destination, Snapshot snapshot) {
+    var target = new Target(destination.toString(), "", 0);
+    return new Entrances(snapshot.valid())
+        .hops(target)
+        .map(hop -> new Entrance(hop.port(), hop.mac(), target))
         .distinct()
         .limit(MOST)
         .toList();

@@ -31,7 +31,10 @@ final class TraceCommand extends Subcommand {
 
   private static final int SECONDS = 3;
 
-  @Parameters(index = "0", paramLabel = "FROM", description = "the port that sends")
+  @Parameters(
+      index = "0",
+      paramLabel = "FROM",
+      description = "the port that sends, or the IP address of a machine outside")
   private String from;
 
   @Parameters(
