@@ -246,7 +246,13 @@ final class AccessDifference {
               at,
               network ->
                   Sentences.of(
-                      type, mode, changed, ends -> senders(ends, mode), translations, network));
+                      type,
+                      mode,
+                      changed,
+                      ends -> senders(ends, mode),
+                      translations,
+                      at == before ? after : before,
+                      network));
       changes.addAll(sentences.getChangesList());
       truncated |= sentences.getTruncated();
     }

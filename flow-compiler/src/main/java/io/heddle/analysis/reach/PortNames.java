@@ -5,8 +5,11 @@ import io.heddle.analysis.reach.network.Party;
 import io.heddle.analysis.reach.network.PortClass;
 import io.heddle.analysis.reach.network.PortEnd;
 import io.heddle.engine.Reads;
+import io.heddle.model.schema.Row;
 import io.heddle.model.schema.RowIdentity;
+import io.heddle.model.state.Snapshot;
 import io.heddle.v1.LogicalSwitch;
+import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.PortGroup;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -27,9 +30,15 @@ final class PortNames {
   record Name(String text, Set<UUID> ports) {}
 
   private final Reads network;
+  private final Snapshot other;
   private final Map<RowIdentity, Name> known = new HashMap<>();
+  private final Map<RowIdentity, Boolean> replaced = new HashMap<>();
 
-  PortNames(Reads network) {
+  /**
+   * @param other the snapshot on the other side of the change
+   */
+  PortNames(Reads network, Snapshot other) {
+    this.other = other;
     this.network = network;
   }
 
@@ -50,9 +59,10 @@ final class PortNames {
       }
     }
     var vms = Set.copyOf(left);
-    // "group" sorts before "switch", so a group names the ports that fill both.
+    // "group" and "network" sort before "switch", so they name the ports that fill both.
     var filled =
         containers.stream()
+            .filter(row -> !replaced.computeIfAbsent(row, this::isReplaced))
             .map(row -> known.computeIfAbsent(row, this::container))
             .filter(
                 name ->
@@ -81,6 +91,22 @@ final class PortNames {
       result.add(new Name("outside", outside));
     }
     return result;
+  }
+
+  /**
+   * Whether the change gives a group or switch only other ports, as after a renamed port. Its name
+   * would then both gain and lose the same access.
+   */
+  private boolean isReplaced(RowIdentity id) {
+    var column = id.kind().type() == PortGroup.class ? "port_groups" : "logical_switch";
+    var others =
+        other
+            .streamRows(LogicalSwitchPort.class, column, id.uuid().toString())
+            .filter(row -> row.as(LogicalSwitchPort.class).getType().isEmpty())
+            .map(Row::uuid)
+            .toList();
+    return !others.isEmpty()
+        && others.stream().noneMatch(known.computeIfAbsent(id, this::container).ports()::contains);
   }
 
   private Name container(RowIdentity id) {

@@ -20,7 +20,7 @@ import io.heddle.analysis.reach.sets.Header;
 import io.heddle.analysis.reach.sets.HeaderField;
 import io.heddle.analysis.reach.sets.PacketSet;
 import io.heddle.engine.Reads;
-import io.heddle.model.net.Prefix;
+import io.heddle.model.state.Snapshot;
 import io.heddle.v1.AccessChange;
 import io.heddle.v1.AccessReport;
 import java.util.ArrayList;
@@ -41,7 +41,7 @@ import java.util.stream.Collectors;
 /** Puts changes of access into words, in the snapshot that has the access. */
 final class Sentences {
   /** Number of translated addresses that are named for two parties. */
-  private static final int ADDRESSES = 10;
+  static final int ADDRESSES = 10;
 
   /** The packets by which some ports reach others. */
   private record Access(
@@ -54,13 +54,19 @@ final class Sentences {
   private final AccessChange.Type type;
   private final Mode mode;
   private final Function<Ends, List<Party>> senders;
+  private final Snapshot other;
   private final Reads network;
   private final Packets packets;
   private final List<Access> all = new ArrayList<>();
   private boolean truncated;
 
   private Sentences(
-      AccessChange.Type type, Mode mode, Function<Ends, List<Party>> senders, Reads network) {
+      AccessChange.Type type,
+      Mode mode,
+      Function<Ends, List<Party>> senders,
+      Snapshot other,
+      Reads network) {
+    this.other = other;
     this.senders = senders;
     this.type = type;
     this.mode = mode;
@@ -72,6 +78,7 @@ final class Sentences {
    * @param mode {@link Mode#CONVERSATION} for changes that concern only replies
    * @param senders the senders that each pair stands for
    * @param translations those of destinations in both snapshots
+   * @param other the snapshot that lacks the access
    */
   static AccessReport of(
       AccessChange.Type type,
@@ -79,8 +86,9 @@ final class Sentences {
       Map<Ends, PacketSet> changes,
       Function<Ends, List<Party>> senders,
       List<Rewrites> translations,
+      Snapshot other,
       Reads network) {
-    var sentences = new Sentences(type, mode, senders, network);
+    var sentences = new Sentences(type, mode, senders, other, network);
     var everTranslated =
         Suppliers.memoize(
             () ->
@@ -114,16 +122,13 @@ final class Sentences {
     }
     // Further addresses are named like translated ones, if they are single.
     var further =
-        packets.space.subnets(
-            HeaderField.DESTINATION,
-            receivers.stream()
-                .flatMap(port -> port.further().stream())
-                .filter(one -> one.equals(Prefix.host(one.address())))
-                .toList());
-    if (type != AccessChange.Type.NOT_DECIDED
-        && open.isEmpty()
-        && direct.within(further)
-        && receivers.size() == 1) {
+        packets.space.addresses(
+            HeaderField.DESTINATION, receivers.stream().flatMap(AddressWords::single).toList());
+    if (type != AccessChange.Type.NOT_DECIDED && open.isEmpty() && direct.within(further)) {
+      if (receivers.size() > 1) {
+        addFurther(ends, receivers, direct);
+        changed = changed.minus(direct);
+      }
       direct = packets.space.none();
     }
     if (!direct.isEmpty()) {
@@ -151,15 +156,45 @@ final class Sentences {
   }
 
   private void add(Ends ends, Set<UUID> to, String address, PacketSet changed) {
+    var words = new AddressWords(network);
+    var versions = words.versions(changed);
+    if (versions.size() == 2
+        && type != AccessChange.Type.NOT_DECIDED
+        && !ServiceText.of(versions.getFirst(), packets)
+            .equals(ServiceText.of(versions.getLast(), packets))) {
+      versions.forEach(some -> add(ends, to, address, some));
+      return;
+    }
     var from = having(senders(ends), HeaderField.SOURCE, changed);
     if (!from.isEmpty() && !to.isEmpty() && !(from.size() == 1 && from.equals(to))) {
+      var addresses =
+          (address.isEmpty() ? outside(" at ", to, HeaderField.DESTINATION, changed) : address)
+              + outside(" from ", from, HeaderField.SOURCE, changed)
+              + words.furtherSources(from, changed);
       var services =
           ServiceText.of(changed, packets)
-              + (address.isEmpty()
-                  ? outside(" at ", to, HeaderField.DESTINATION, changed)
-                  : address)
-              + outside(" from ", from, HeaderField.SOURCE, changed);
+              + (addresses.isEmpty()
+                      && versions.size() == 1
+                      && type != AccessChange.Type.NOT_DECIDED
+                  ? words.version(from, to, changed)
+                  : addresses);
       all.add(new Access(ends.to(), from, to, services, changed));
+    }
+  }
+
+  /** Several ports may share a virtual IP. */
+  private void addFurther(Ends ends, List<PortEnd> receivers, PacketSet changed) {
+    var destinations = changed.only(HeaderField.DESTINATION);
+    var addresses =
+        receivers.stream()
+            .flatMap(AddressWords::single)
+            .distinct()
+            .filter(ip -> destinations.has(HeaderField.DESTINATION, ip))
+            .toList();
+    truncated |= addresses.size() > ADDRESSES;
+    for (var address : addresses.subList(0, Math.min(ADDRESSES, addresses.size()))) {
+      var some = changed.and(packets.space.address(HeaderField.DESTINATION, address));
+      add(ends, having(receivers, HeaderField.DESTINATION, some), " at " + address, some);
     }
   }
 
@@ -182,7 +217,7 @@ final class Sentences {
 
   /** Joins the senders with the same access, and then their receivers. */
   private AccessReport report() {
-    var names = new PortNames(network);
+    var names = new PortNames(network, other);
     var lines = MultimapBuilder.linkedHashKeys().arrayListValues().<Line, Access>build();
     for (var column :
         Multimaps.index(all, one -> new Column(one.services(), one.to())).asMap().values()) {

@@ -47,8 +47,9 @@ class ConversationsTest extends GuardedNetwork {
         "app1 does not reach db1 on TCP 22, because ACL x drops the ARP reply that comes first",
         report.getGuards(0));
     var sentences = report.getChangesList().stream().map(AccessChange::getSentence).toList();
-    says("switch front no longer gets replies from group db on TCP, UDP, SCTP, ping", sentences);
-    says("group db can no longer reach switch front on all protocols", sentences);
+    says("port app1 no longer gets replies from group db on TCP, UDP, SCTP, ping", sentences);
+    says("group db can no longer reach port app1 on all protocols", sentences);
+    says("group db can no longer reach group web on all protocols over IPv4", sentences);
     holds("rule=always-reaches from=group:web to=group:db match=ip6");
     scene.perform(
         "row Acl port_groups=db direction=to-lport priority=2 match=arp.op==2&&!eth.mcast action=allow");
@@ -197,7 +198,7 @@ class ConversationsTest extends GuardedNetwork {
     scene.perform("port static on front at hv1 addresses 0a:14");
     scene.perform("set LogicalSwitchPort static \"port_security=0a:00:00:00:00:14 10.0.1.14\"");
     says(
-        "port static can no longer reach group db on all protocols",
+        "port static can no longer reach group db on all protocols over IPv4",
         sentences(
             "row LogicalRouterPolicy logical_router=r priority=1 match=ip4.src==10.0.1.14 action=drop"));
   }

@@ -35,7 +35,7 @@ class GuardsTest extends GuardedNetwork {
             "row LogicalRouterPolicy logical_router=r priority=1 match=tcp.dst==5432&&outport==\"r-back\" action=drop"));
     assertEquals(
         List.of(
-            "group web can no longer reach outside on all protocols except TCP 80, 443",
+            "group web can no longer reach outside on all protocols except TCP 80, 443 over IPv4",
             "outside may gain or lose the replies of group web on TCP, UDP, SCTP, ping, because router port r-pub has neither NAT nor BGP for its destination, so the physical network may have no route there"),
         sentences(
             "row Acl port_groups=web direction=from-lport priority=1 action=drop match=inport==@web&&ip4&&ip4.dst!=10.0.0.0/8&&(!tcp||tcp.dst!={80,443})"));

@@ -19,6 +19,12 @@ public final class ExternalIds {
   /** The key with the name of a port of the everyday commands. */
   public static final String PORT = "heddle-port";
 
+  /** The same for a group. */
+  public static final String GROUP = "heddle-group";
+
+  /** The same for a network. */
+  public static final String NETWORK = "heddle-network";
+
   private static final ClassValue<Function<Message, Map<String, String>>> GETTERS =
       new ClassValue<>() {
         @Override

@@ -5,6 +5,7 @@ import com.google.protobuf.Message;
 import io.heddle.analysis.reach.sets.Estimate;
 import io.heddle.analysis.reach.sets.PacketSet;
 import io.heddle.engine.Reads;
+import io.heddle.model.schema.ExternalIds;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.RowIdentity;
 import io.heddle.model.schema.Schema;
@@ -12,6 +13,7 @@ import io.heddle.v1.Acl;
 import io.heddle.v1.DhcpOptions;
 import io.heddle.v1.LogicalRouterPolicy;
 import io.heddle.v1.Nat;
+import io.heddle.v1.PortGroup;
 import io.heddle.v1.RowId;
 import io.heddle.v1.StaticRoute;
 import java.util.UUID;
@@ -80,6 +82,10 @@ public record Cause(Role role, RowIdentity row, String text) {
       return "DHCP for " + options.getCidr();
     } else if (value instanceof Nat nat) {
       return String.join(" ", "NAT", nat.getType(), nat.getExternalIp(), nat.getLogicalIp());
+    } else if (value instanceof PortGroup group && group.containsExternalIds(ExternalIds.GROUP)) {
+      return "group " + group.getExternalIdsOrThrow(ExternalIds.GROUP);
+    } else if (value instanceof PortGroup group && group.containsExternalIds(ExternalIds.NETWORK)) {
+      return "network " + group.getExternalIdsOrThrow(ExternalIds.NETWORK);
     }
     var kind =
         switch (row.kind().name()) {
