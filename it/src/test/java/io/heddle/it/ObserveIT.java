@@ -122,6 +122,6 @@ class ObserveIT extends LabTest {
     Northbound.await(
         "the meter's count",
         PATIENCE,
-        () -> observe("--once").matches("(?s).*Lost records: 0; packets over the rate: [1-9].*"));
+        () -> observe("--once").matches("(?s).*\\. [1-9]\\d* packets were not sampled, [^;]*"));
   }
 }

@@ -40,7 +40,10 @@ final class PortNames {
 
   String of(PortPackets.Source source) {
     var datapath = datapaths.get(source.datapath());
-    if (datapath == null) {
+    if (source.datapath() == 0) {
+      // No switch or router has this key. The host's own probes of its tunnels have it.
+      return "(the host)";
+    } else if (datapath == null) {
       return "deleted (%d in %d)".formatted(source.port(), source.datapath());
     }
     var name = ports.computeIfAbsent(datapath.uuid(), uuid -> ports(datapath)).get(source.port());

@@ -42,6 +42,7 @@ class PortNamesTest {
     assertEquals("vm", names.of(source(s, vm.as(LogicalSwitchPort.class).getTunnelKey())));
     assertEquals("r-s", names.of(source(r, link.as(LogicalRouterPort.class).getTunnelKey())));
     assertEquals("s", names.of(source(s, 0)));
+    assertEquals("(the host)", names.of(source(0, 0)));
     assertEquals("deleted (99 in s)", names.of(source(s, 99)));
     assertEquals("deleted (1 in 999)", names.of(source(999, 1)));
   }

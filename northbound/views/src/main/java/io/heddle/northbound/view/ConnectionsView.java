@@ -10,6 +10,9 @@ import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Observed connections as text. */
 public final class ConnectionsView {
@@ -76,15 +79,28 @@ public final class ConnectionsView {
   /** What is missing in a report. */
   public static String losses(ConnectionReport report) {
     var sampling = report.getSampling();
-    return "Lost records: %d; packets over the rate: %d; evicted sums: %d.%s%s"
+    var missing =
+        Stream.of(
+                count(
+                    sampling.getOverRate(),
+                    "packets were not sampled, because they exceeded that rate"),
+                count(sampling.getLost(), "samples were lost between the hosts and the controller"),
+                count(
+                    sampling.getEvicted(),
+                    "old connections were forgotten, because the table was full"))
+            .flatMap(Optional::stream)
+            .collect(Collectors.joining("; "));
+    return "%s.%s%s"
         .formatted(
-            sampling.getLost(),
-            sampling.getOverRate(),
-            sampling.getEvicted(),
+            missing.isEmpty() ? "No sample is missing" : missing,
             caution(sampling),
             report.getSilentMembersCount() == 0
                 ? ""
                 : " No answer from " + String.join(", ", report.getSilentMembersList()) + ".");
+  }
+
+  private static Optional<String> count(long number, String what) {
+    return Optional.of(number + " " + what).filter(_ -> number != 0);
   }
 
   private static String caution(Sampling sampling) {
