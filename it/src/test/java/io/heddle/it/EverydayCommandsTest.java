@@ -685,7 +685,7 @@ class EverydayCommandsTest {
         1 | network add x 10.0.5.0/24 --mtu 1500 | carry at most 1442
         1 | network connect web public | has the uplink public already
         1 | network remove web | still has ports: vm1, vm2
-        1 | network remove public | created in another way
+        1 | network remove public | public is an uplink
         1 | port add wbe x | similar names: web
         1 | port add web t1 | t1 exists already
         1 | port add web x 10.0.1.2 | belongs to port vm1

@@ -7,6 +7,7 @@ import io.heddle.model.schema.Column;
 import io.heddle.model.schema.ExternalIds;
 import io.heddle.model.schema.Kind;
 import io.heddle.model.schema.ModelLimits;
+import io.heddle.model.schema.OwnerMarks;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.RowIdentity;
 import io.heddle.model.schema.Schema;
@@ -39,6 +40,9 @@ import java.util.stream.Stream;
  * Makes the puts of a transaction the whole truth for the rows of its owner. It marks the written
  * rows, finds the existing rows that puts without a name mean, and deletes the owner's other rows.
  * No index has the marks, because every commit would pay for it, so this reads all rows.
+ *
+ * <p>This is the only pruning of rows. The state machine runs it for {@code Transaction.owner}, and
+ * a member runs it for the rows of a file.
  */
 public final class Pruning {
   private final Snapshot before;
@@ -152,7 +156,7 @@ public final class Pruning {
   }
 
   private void mark(int index, Put put, Kind kind, Message value) {
-    var marked = owner.isEmpty() ? value : ExternalIds.with(value, ExternalIds.OWNER, owner);
+    var marked = OwnerMarks.mark(value, owner);
     operations.set(
         index, Operation.newBuilder().setPut(put.toBuilder().setRow(Any.pack(marked))).build());
     var ref =
@@ -171,17 +175,11 @@ public final class Pruning {
 
   private static void refuseOtherOwner(
       Row row, int index, String owner, Consumer<Violation> faults) {
-    var present = ownerOf(row);
-    if (!present.isEmpty() && !present.equals(owner)) {
-      var why =
-          "belongs to the owner \"%s\", not to \"%s\"; use that owner, or write the row once without an owner";
-      faults.accept(
-          new Violation(index, Configuration.describe(row), "", why.formatted(present, owner)));
-    }
-  }
-
-  private static String ownerOf(Row row) {
-    return ExternalIds.of(row.value()).getOrDefault(ExternalIds.OWNER, "");
+    var remedy = "; use that owner, or write the row once without an owner";
+    OwnerMarks.conflict(OwnerMarks.of(row), owner)
+        .ifPresent(
+            why ->
+                faults.accept(new Violation(index, Configuration.describe(row), "", why + remedy)));
   }
 
   /** Returns the rows of an owner, oldest first, because all members must choose the same. */
@@ -190,7 +188,7 @@ public final class Pruning {
         .flatMap(
             kind ->
                 before.rows(kind).values().stream()
-                    .filter(row -> ownerOf(row).equals(of) && eligible.test(row))
+                    .filter(row -> OwnerMarks.of(row).equals(of) && eligible.test(row))
                     .sorted(Row.OLDEST_FIRST))
         .toList();
   }

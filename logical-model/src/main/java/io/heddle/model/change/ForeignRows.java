@@ -1,6 +1,6 @@
 package io.heddle.model.change;
 
-import io.heddle.model.schema.ExternalIds;
+import io.heddle.model.schema.OwnerMarks;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Change;
@@ -23,7 +23,10 @@ public final class ForeignRows {
   private ForeignRows() {}
 
   static Difference of(Snapshot snapshot, String owner) {
-    return of(snapshot, row -> belongsTo(row, owner), row -> !belongsTo(row, owner));
+    return of(
+        snapshot,
+        row -> OwnerMarks.of(row).equals(owner),
+        row -> !OwnerMarks.of(row).equals(owner));
   }
 
   /** Ports come last, because a platform may add thousands of them. */
@@ -56,11 +59,6 @@ public final class ForeignRows {
     return Schema.rows().kinds().stream()
         .filter(kind -> !kind.observed())
         .flatMap(kind -> snapshot.rows(kind).values().stream());
-  }
-
-  private static boolean belongsTo(Row row, String owner) {
-    return ExternalIds.existIn(row.kind())
-        && owner.equals(ExternalIds.of(row.value()).get(ExternalIds.OWNER));
   }
 
   /** The rows of clients in a snapshot that these later changes edit or delete. */

@@ -13,7 +13,7 @@ final class NewerFields {
   private static final Map<String, Set<String>> BY_MESSAGE =
       Map.of(
           "ResourceChange",
-          Set.of("pruned_owners", "save_plan"),
+          Set.of("pruned_owners", "save_plan", "mistake"),
           "Resource",
           Set.of("guard", "row"),
           "NetworkResource",

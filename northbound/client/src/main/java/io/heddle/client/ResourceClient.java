@@ -1,6 +1,9 @@
 package io.heddle.client;
 
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.rpc.BadRequest;
 import com.google.rpc.ErrorInfo;
+import com.google.rpc.Status;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
@@ -19,7 +22,6 @@ import java.util.List;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
-import java.util.stream.Stream;
 
 /** Calls the service {@code heddle.v1.Resources}. Its own refusals are {@link CommandFailure}s. */
 public final class ResourceClient {
@@ -109,14 +111,27 @@ public final class ResourceClient {
     var status = StatusProto.fromStatusAndTrailers(failure.getStatus(), failure.getTrailers());
     boolean own = status.getDetailsList().stream().anyMatch(detail -> detail.is(ErrorInfo.class));
     return switch (failure.getStatus().getCode()) {
-      case INVALID_ARGUMENT -> own ? each(status.getMessage(), CommandFailure::invalid) : failure;
-      case FAILED_PRECONDITION, NOT_FOUND ->
-          own ? each(status.getMessage(), CommandFailure::refused) : failure;
+      case INVALID_ARGUMENT -> own ? each(status, CommandFailure::invalid) : failure;
+      case FAILED_PRECONDITION, NOT_FOUND -> own ? each(status, CommandFailure::refused) : failure;
       default -> failure;
     };
   }
 
-  private static CommandFailure each(String lines, Function<String, CommandFailure> failure) {
-    return CommandFailure.all(Stream.of(lines.split("\n", -1)).map(failure).toList());
+  /** The details have the mistakes that are too long for the message. */
+  private static CommandFailure each(Status status, Function<String, CommandFailure> failure) {
+    var lines = List.of(status.getMessage().split("\n", -1));
+    for (var detail : status.getDetailsList()) {
+      try {
+        if (detail.is(BadRequest.class)) {
+          lines =
+              detail.unpack(BadRequest.class).getFieldViolationsList().stream()
+                  .map(BadRequest.FieldViolation::getDescription)
+                  .toList();
+        }
+      } catch (InvalidProtocolBufferException _) {
+        // The message has the first mistake.
+      }
+    }
+    return CommandFailure.all(lines.stream().map(failure).toList());
   }
 }

@@ -139,6 +139,36 @@ final class GrpcErrors {
   }
 
   /**
+   * The error for a refused change of resources. If its mistakes are too long for the message, a
+   * {@link BadRequest} has as many as fit into the trailers.
+   */
+  StatusRuntimeException ofMistakes(Code code, List<String> mistakes, String reason) {
+    var message = String.join("\n", mistakes);
+    if (message.length() <= MESSAGE_LENGTH) {
+      return withInfo(code, message, reason, Map.of());
+    }
+    var listed = BadRequest.newBuilder();
+    int room = errorBytes;
+    for (var mistake : mistakes) {
+      var violation =
+          FieldViolation.newBuilder().setDescription(shorten(mistake, 2 * MESSAGE_LENGTH)).build();
+      room -= violation.getSerializedSize() + 4;
+      if (room < 0) {
+        int left = mistakes.size() - listed.getFieldViolationsCount();
+        listed.addFieldViolationsBuilder().setDescription(left + " more mistakes are not listed");
+        break;
+      }
+      listed.addFieldViolations(violation);
+    }
+    return error(
+        code,
+        shorten(mistakes.getFirst(), SUMMARY_LENGTH)
+            + (mistakes.size() == 1 ? "" : " (" + mistakes.size() + " mistakes)"),
+        ErrorInfo.newBuilder().setDomain(DOMAIN).setReason(reason).build(),
+        listed.build());
+  }
+
+  /**
    * Contains as many violations as fit into the trailers. The message contains their total number.
    */
   private StatusRuntimeException badRequest(Code code, List<FieldViolation> violations) {

@@ -27,7 +27,6 @@ import io.heddle.v1.api.PlanRequest;
 import io.heddle.v1.api.ResourcesGrpc;
 import io.heddle.v1.api.SuggestRulesRequest;
 import io.heddle.v1.api.SuggestRulesResponse;
-import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -180,7 +179,7 @@ final class ResourceService extends ResourcesGrpc.ResourcesImplBase {
   /**
    * @param refused the code if the present rows do not allow the request
    */
-  private static <T> void answer(
+  private <T> void answer(
       StreamObserver<T> client, Code refused, Supplier<CompletableFuture<T>> work) {
     UnaryCalls.answerLater(
         client,
@@ -192,16 +191,15 @@ final class ResourceService extends ResourcesGrpc.ResourcesImplBase {
                     }));
   }
 
-  private static StatusRuntimeException error(Throwable failure, Code refused) {
+  private StatusRuntimeException error(Throwable failure, Code refused) {
     if (failure.getCause() instanceof CommandFailure fault) {
-      return GrpcErrors.withInfo(
+      return refusals.ofMistakes(
           fault.isRefused() ? refused : Code.INVALID_ARGUMENT,
-          fault.getMessage(),
+          fault.lines(),
           switch (fault.reason()) {
             case INVALID, OTHER -> "RESOURCE";
             default -> "RESOURCE_" + fault.reason();
-          },
-          Map.of());
+          });
     }
     return failure.getCause() instanceof CancellationException
         ? GrpcErrors.plain(Code.CANCELLED, "the client has cancelled the call")

@@ -2,6 +2,7 @@ package io.heddle.northbound.resource;
 
 import com.google.protobuf.Message;
 import io.heddle.model.change.ForeignRows;
+import io.heddle.model.schema.OwnerMarks;
 import io.heddle.model.state.Change;
 import io.heddle.northbound.failure.CommandFailure;
 import io.heddle.northbound.failure.CommandFailure.Reason;
@@ -53,7 +54,7 @@ final class Declaration implements WholeChange {
   private final ImpliedRows implied;
   private final List<Change> earlier = new ArrayList<>();
 
-  private final Mistakes mistakes = new Mistakes();
+  private final Mistakes mistakes;
 
   /** The resources that the change writes, removes or follows. */
   private final Map<Draft, Resources.Typed<?>> resources = new LinkedHashMap<>();
@@ -62,6 +63,7 @@ final class Declaration implements WholeChange {
 
   Declaration(Request request, Rows base, Supplier<UUID> uuids) {
     this.request = request;
+    this.mistakes = request.mistakes();
     this.base = base;
     this.rows = base.copy();
     this.edits = new Edits(base, rows, uuids);
@@ -126,8 +128,8 @@ final class Declaration implements WholeChange {
     if (exists && action == Action.CREATE_IF_MISSING) {
       var why = kind.name(wanted) + " exists with other settings; --update changes them";
       frozen = Optional.of(CommandFailure.refused(Reason.EXISTS, why));
-    } else if (owner.isEmpty() && !former.isEmpty() && !takesOver) {
-      frozen = Optional.of(owned(resource.subject(), former));
+    } else if (owner.isEmpty()) {
+      frozen = owned(resource.subject(), former, owner);
     }
     boolean rebuilds =
         entry.replaces() || (!owner.isEmpty() && (owner.equals(former) || takesOver));
@@ -178,9 +180,11 @@ final class Declaration implements WholeChange {
 
   @Override
   public void checkOwner(String subject, String former, String owner) {
-    if (!former.isEmpty() && !former.equals(owner) && !request.change().getTakeOver()) {
-      throw owned(subject, former);
-    }
+    owned(subject, former, owner)
+        .ifPresent(
+            refusal -> {
+              throw refusal;
+            });
   }
 
   private Draft draft(Resources.Typed<?> resource, String label, Draft.Rights rights) {
@@ -189,11 +193,14 @@ final class Declaration implements WholeChange {
     return draft;
   }
 
-  private static CommandFailure owned(String subject, String owner) {
-    return CommandFailure.refused(
-        Reason.OWNED,
-        "%s belongs to the owner \"%s\"; change it in that owner's file, or give --take-over"
-            .formatted(subject, owner));
+  private Optional<CommandFailure> owned(String subject, String former, String owner) {
+    return OwnerMarks.conflict(former, owner)
+        .filter(_ -> !request.change().getTakeOver())
+        .map(
+            why ->
+                CommandFailure.refused(
+                    Reason.OWNED,
+                    subject + " " + why + "; change it in that owner's file, or give --take-over"));
   }
 
   @Override
@@ -218,7 +225,7 @@ final class Declaration implements WholeChange {
             edits.changes(),
             base.unrecorded(),
             rows.snapshot(),
-            row -> edits.isRaw(row.uuid()) || owners.contains(OtherClients.owner(row)),
+            row -> edits.isRaw(row.uuid()) || owners.contains(OwnerMarks.of(row)),
             force));
   }
 
@@ -234,30 +241,33 @@ final class Declaration implements WholeChange {
       if (first.getKey() != previous) {
         rows.forget();
         previous = first.getKey();
-        if (previous.compareTo(Phase.ROWS) >= 0) {
-          // From here on, steps need the rows of all resources.
-          mistakes.report();
-        }
       }
-      if (!failed.contains(step.draft) && !succeeds(step)) {
+      // Implied rows need all resources, and have no mistakes of their own.
+      boolean useless = mistakes.any() && previous == Phase.IMPLIED;
+      if (!useless && !failed.contains(step.draft) && !succeeds(step, previous)) {
         failed.add(step.draft);
       }
     }
     mistakes.report();
   }
 
-  private boolean succeeds(Step step) {
+  private boolean succeeds(Step step, Phase phase) {
     try {
       step.work.run();
       edits.flush();
       return true;
     } catch (CommandFailure failure) {
       edits.discard();
-      var placed = failure.at(step.draft.label());
-      if (!step.draft.rights().follows()) {
-        mistakes.add(placed, resources.get(step.draft));
-      } else if (!mistakes.any()) {
-        mistakes.add(placed);
+      var resource = resources.get(step.draft);
+      if (step.draft.rights().follows()) {
+        if (!mistakes.any()) {
+          mistakes.add(failure.at(step.draft.label()));
+        }
+      } else if (phase.compareTo(Phase.ROWS) < 0) {
+        mistakes.add(failure.at(step.draft.label()), resource);
+      } else if (!mistakes.any()
+          || (failure.reason() != Reason.NOT_FOUND && !mistakes.concern(resource))) {
+        mistakes.addConsequence(failure, step.draft.label());
       }
       return false;
     }

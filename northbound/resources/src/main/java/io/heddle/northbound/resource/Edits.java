@@ -1,5 +1,6 @@
 package io.heddle.northbound.resource;
 
+import com.google.common.collect.Sets;
 import com.google.protobuf.Message;
 import io.heddle.model.apply.StateMachine;
 import io.heddle.model.schema.Column;
@@ -18,6 +19,7 @@ import io.heddle.v1.Operation;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -47,6 +49,9 @@ final class Edits {
   /** The operations of the request's own rows. They keep their hidden passwords and their keys. */
   private final Map<UUID, Operation> verbatim = new LinkedHashMap<>();
 
+  /** The rows to which the request adds settings. */
+  private final Set<UUID> amended = new LinkedHashSet<>();
+
   Edits(Rows base, Rows rows, Supplier<UUID> uuids) {
     this.base = base;
     this.rows = rows;
@@ -63,6 +68,15 @@ final class Edits {
     difference(uuid, Optional.<Message>of(old.row()).filter(any -> old.exists()), row)
         .ifPresent(pending::add);
     return uuid.toString();
+  }
+
+  /** Writes a row with {@link AddedSettings} at once. */
+  void amend(Row old, Message row) {
+    put(new Stored<>(old.uuid().toString(), old.value()), row);
+    flush();
+    if (!creates(old.uuid().toString())) {
+      amended.add(old.uuid());
+    }
   }
 
   void delete(Stored<?> old) {
@@ -158,7 +172,7 @@ final class Edits {
 
   /** The changes of the request's own rows. */
   Stream<Change> rawChanges() {
-    return verbatim.keySet().stream()
+    return Sets.union(verbatim.keySet(), amended).stream()
         .map(
             uuid ->
                 new Change(
@@ -187,6 +201,6 @@ final class Edits {
   }
 
   boolean isRaw(UUID row) {
-    return verbatim.containsKey(row);
+    return verbatim.containsKey(row) || amended.contains(row);
   }
 }

@@ -18,6 +18,7 @@ import io.heddle.northbound.resource.stored.Mark;
 import io.heddle.northbound.resource.stored.Port;
 import io.heddle.northbound.resource.stored.Rows;
 import io.heddle.northbound.resource.stored.Stored;
+import io.heddle.northbound.resource.stored.VirtualIp;
 import io.heddle.northbound.resource.topology.ReleasedAddresses;
 import io.heddle.v1.Acl;
 import io.heddle.v1.LoadBalancer;
@@ -149,8 +150,10 @@ final class ImpliedRows {
         case Acl acl when DefaultDeny.is(acl) -> targets.add(DefaultDeny.of(acl));
         case Nat nat when !Mark.PORT.in(nat).isEmpty() -> {
           names.addAll(List.of(Mark.PORT.in(nat), Mark.NETWORK.in(nat)));
-          rows.marked(LogicalSwitchPort.class, Mark.PORT, Mark.PORT.in(nat))
-              .forEach(port -> addGroups(port.row()));
+          for (var port : VirtualIp.ports(Mark.PORT.in(nat), rows)) {
+            names.add(port.name());
+            addGroups(port.stored().row());
+          }
         }
         case LogicalSwitchPort port when !Mark.PORT.in(port).isEmpty() -> {
           addGroups(port);

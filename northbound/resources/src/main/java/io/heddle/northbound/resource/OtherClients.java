@@ -3,6 +3,7 @@ package io.heddle.northbound.resource;
 import com.google.protobuf.Message;
 import io.heddle.model.change.ForeignRows;
 import io.heddle.model.schema.ExternalIds;
+import io.heddle.model.schema.OwnerMarks;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Change;
@@ -46,8 +47,8 @@ final class OtherClients {
             .collect(Collectors.toSet());
     return ForeignRows.of(
         rows.snapshot(),
-        row -> owners.contains(owner(row)) || routers.contains(row.uuid().toString()),
-        row -> !owners.contains(owner(row)) && !isShared(row, rows));
+        row -> owners.contains(OwnerMarks.of(row)) || routers.contains(row.uuid().toString()),
+        row -> !owners.contains(OwnerMarks.of(row)) && !isShared(row, rows));
   }
 
   /**
@@ -116,10 +117,6 @@ final class OtherClients {
   static boolean hasMark(Message row) {
     return ExternalIds.existIn(Schema.rows().kind(row))
         && Stream.of(Mark.values()).anyMatch(mark -> ExternalIds.of(row).containsKey(mark.key()));
-  }
-
-  static String owner(Row row) {
-    return ids(row).getOrDefault(ExternalIds.OWNER, "");
   }
 
   private static Map<String, String> ids(Row row) {

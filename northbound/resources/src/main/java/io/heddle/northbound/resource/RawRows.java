@@ -4,6 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.heddle.model.apply.Pruning;
 import io.heddle.model.change.ForeignRows;
+import io.heddle.model.schema.OwnerMarks;
 import io.heddle.model.schema.Row;
 import io.heddle.model.schema.Schema;
 import io.heddle.model.schema.SelectedRows;
@@ -18,6 +19,7 @@ import io.heddle.northbound.resource.value.Claims;
 import io.heddle.v1.Guard;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Nat;
+import io.heddle.v1.NbGlobal;
 import io.heddle.v1.Operation;
 import io.heddle.v1.Put;
 import io.heddle.v1.RowRef;
@@ -75,7 +77,7 @@ final class RawRows {
   }
 
   /** Empty for an invalid row, which the state machine reports. */
-  private static Optional<Message> value(Entry entry) {
+  static Optional<Message> value(Entry entry) {
     var kind = Schema.rows().kind(entry.put.getRow());
     try {
       return kind.isPresent()
@@ -93,8 +95,13 @@ final class RawRows {
     }
     var owners = new TreeSet<>(request.prunedOwners());
     request.rows().forEach(entry -> owners.add(entry.owner));
+    var added = new AddedSettings(whole, mistakes);
+    var plain =
+        request.rows().stream().filter(entry -> copiesResources || !added.takes(entry)).toList();
+    int earlier = mistakes.count();
     var pruned = new ArrayList<RowRef>();
-    owners.forEach(owner -> pruned.addAll(write(owner)));
+    owners.forEach(owner -> pruned.addAll(write(owner, plain)));
+    pruned.removeIf(ref -> mistakes.mayBeUnread(find(ref).orElseThrow().name()));
     request.refuseRunning(
         pruned.stream()
             .map(ref -> find(ref).orElseThrow())
@@ -114,16 +121,29 @@ final class RawRows {
         }
       }
     }
-    if (!mistakes.any() && !operations.isEmpty()) {
-      whole.edits().apply(operations).forEach(fault -> refuse(fault, labels));
+    if (mistakes.count() == earlier && !operations.isEmpty()) {
+      // The further faults of a row often follow from its first one.
+      var faulty = new HashSet<Integer>();
+      whole.edits().apply(operations).stream()
+          .filter(fault -> fault.operation() < 0 || faulty.add(fault.operation()))
+          .forEach(fault -> refuse(fault, labels));
+    }
+    if (mistakes.count() > earlier) {
+      plain.stream()
+          .flatMap(entry -> value(entry).stream())
+          .flatMap(row -> Configuration.name(row).stream())
+          .forEach(mistakes::addName);
+    }
+    if (!copiesResources) {
+      added.write();
     }
   }
 
   /** Returns the rows that the owner loses. */
-  private List<RowRef> write(String owner) {
-    var entries = request.rows().stream().filter(entry -> entry.owner.equals(owner)).toList();
+  private List<RowRef> write(String owner, List<Entry> plain) {
+    var entries = plain.stream().filter(entry -> entry.owner.equals(owner)).toList();
     var puts =
-        entries.stream().map(entry -> Operation.newBuilder().setPut(entry.put).build()).toList();
+        entries.stream().map(entry -> Operation.newBuilder().setPut(whole(entry)).build()).toList();
     var expanded =
         new Pruning(
                 whole.rows().snapshot(),
@@ -141,6 +161,13 @@ final class RawRows {
         .filter(any -> request.prunedOwners().contains(owner))
         .map(Operation::getDelete)
         .toList();
+  }
+
+  /** The mask of NbGlobal is only for {@link AddedSettings}. */
+  private static Put whole(Entry entry) {
+    return entry.put.getRow().is(NbGlobal.class) && entry.put.getUuid().isEmpty()
+        ? entry.put.toBuilder().clearUpdateMask().build()
+        : entry.put;
   }
 
   /** Gives each put a UUID, because those that the store derives depend on the revision. */
@@ -209,7 +236,7 @@ final class RawRows {
             Reason.EXISTS,
             "a resource has this row, and would lose its settings; change that resource");
       }
-      whole.checkOwner(Configuration.describe(row), OtherClients.owner(row), entry.owner);
+      whole.checkOwner(Configuration.describe(row), OwnerMarks.of(row), entry.owner);
     } catch (CommandFailure failure) {
       mistakes.add(failure.at(entry.label));
     }
@@ -220,11 +247,10 @@ final class RawRows {
         fault.operation() >= 0
             && fault.operation() < places.size()
             && !places.get(fault.operation()).isEmpty();
-    mistakes.add(
+    mistakes.addConsequence(
         placed
-            ? CommandFailure.refused(fault.message())
-                .at(fault.field())
-                .at(places.get(fault.operation()))
-            : CommandFailure.refused(fault.toString()));
+            ? CommandFailure.refused(fault.message()).at(fault.field())
+            : CommandFailure.refused(fault.toString()),
+        placed ? places.get(fault.operation()) : "");
   }
 }

@@ -36,7 +36,7 @@ final class Request {
 
   private final List<RawRows.Entry> rows = new ArrayList<>();
   private final Set<String> prunedGuards = new TreeSet<>();
-  private final Mistakes mistakes = new Mistakes();
+  private final Mistakes mistakes;
 
   /** The names of the pruned ports that are up. */
   private final List<String> pruned = new ArrayList<>();
@@ -50,6 +50,7 @@ final class Request {
   Request(ResourceChange change, Rows base) {
     this.change = change;
     this.base = base;
+    this.mistakes = new Mistakes(change);
     check();
     var action = change.getAction();
     if (deletes(change)) {
@@ -58,7 +59,6 @@ final class Request {
       read("resources", FloatingIps.withVersions(change.getResourcesList(), base), this::write);
     }
     read("absent", change.getAbsentList(), one -> remove(one, false));
-    mistakes.report();
     if (!prunedOwners().isEmpty() && !RawRows.copyResources(rows)) {
       Resources.kinds().flatMap(kind -> kind.remains(base)).forEach(this::prune);
     }
@@ -69,10 +69,19 @@ final class Request {
    * @param ports those that pruning would remove although they are up
    */
   void refuseRunning(Stream<String> ports) {
-    Dependents.refuse(
-        "pruning would remove ports that are up",
-        ports.filter(any -> !change.getForce()),
-        "check the file's owner, and list them in absent or give --force");
+    try {
+      Dependents.refuse(
+          "pruning would remove ports that are up",
+          ports.filter(any -> !change.getForce()),
+          "check the file's owner, and list them in absent or give --force");
+    } catch (CommandFailure failure) {
+      mistakes.add(failure);
+    }
+  }
+
+  /** The mistakes so far. The later steps of the change add theirs. */
+  Mistakes mistakes() {
+    return mistakes;
   }
 
   static boolean deletes(ResourceChange change) {
@@ -103,6 +112,7 @@ final class Request {
     for (int i = 0; i < resources.size(); i++) {
       var one = resources.get(i);
       var label = Fields.given(one.getSource()).orElse(alone ? "" : field + "[" + i + "]");
+      var name = "";
       try {
         if (one.hasRow() && change.getAction() == Action.DECLARE) {
           rows.add(new RawRows.Entry(one.getRow(), label, owner(one), field.equals("absent")));
@@ -110,9 +120,11 @@ final class Request {
         }
         var typed = Resources.typed(one);
         label = label.isEmpty() ? "" : label + " (" + typed.called() + ")";
+        name = Mistakes.name(typed);
         reader.accept(new Entry(typed, label, owner(one), false));
       } catch (CommandFailure failure) {
         mistakes.add(failure.at(label));
+        mistakes.addName(name);
       }
     }
   }
@@ -187,7 +199,7 @@ final class Request {
   private void prune(Resources.Typed<?> present) {
     var subject = present.subject();
     var owner = names(subject) ? "" : present.owner(base.unrecorded());
-    if (prunedOwners().contains(owner)) {
+    if (prunedOwners().contains(owner) && !mistakes.mayBeUnread(Mistakes.name(present))) {
       removed.put(subject, new Entry(present, "pruning " + subject, owner, false));
       if (present.wanted() instanceof PortResource port && port.getUp()) {
         pruned.add(port.getName());

@@ -17,13 +17,21 @@ public sealed interface FileChange {
   record Declared(ResourceChange change) implements FileChange {}
 
   /**
+   * Files with mistakes.
+   *
+   * @param rest the entries that could be read; a plan of them fails with their mistakes
+   */
+  record Faulty(List<String> faults, ResourceChange rest) implements FileChange {}
+
+  /**
    * @param path a file or directory; empty for standard input
-   * @throws RowFile.MalformedException with the mistakes of all files
+   * @throws RowFile.MalformedException if mistakes leave no entry that can be read
    */
   static FileChange read(Optional<Path> path, ResourceFile.Options options)
       throws RowFile.MalformedException {
     var faults = new ArrayList<String>();
     var files = new ArrayList<ResourceFile>();
+    boolean whole = true;
     var called = path.map(Path::toString).orElse("standard input");
     try {
       if (path.isPresent() && !called.isEmpty() && Files.isDirectory(path.get())) {
@@ -34,6 +42,7 @@ public sealed interface FileChange {
                     file.toString(), RowFile.values(file.toString(), FileText.read(file)), faults));
           } catch (RowFile.MalformedException e) {
             faults.addAll(e.faults());
+            whole = false;
           }
         }
       } else {
@@ -45,14 +54,26 @@ public sealed interface FileChange {
         if (!owners
             && values.stream().anyMatch(RowFile::isRow)
             && values.stream().noneMatch(ResourceFile::isEntry)) {
-          return new Plain(RowFile.of(called, values));
+          try {
+            return new Plain(RowFile.of(called, values));
+          } catch (RowFile.MalformedException e) {
+            if (e.rest().isEmpty() || !values.stream().allMatch(RowFile::isRow)) {
+              throw e;
+            }
+          }
         }
         files.add(new ResourceFile(called, values, faults));
       }
     } catch (IOException e) {
       throw new RowFile.MalformedException("cannot read " + called + ": " + UnusableFile.why(e));
     }
-    return new Declared(FileOwners.combine(files, options, faults));
+    var change = FileOwners.combine(files, options, faults);
+    if (faults.isEmpty()) {
+      return new Declared(change);
+    } else if (change.getResourcesCount() + change.getAbsentCount() == 0) {
+      throw new RowFile.MalformedException(faults);
+    }
+    return new Faulty(faults, whole ? change : change.toBuilder().addUnread("").build());
   }
 
   /** Leaves out subdirectories, and hidden files such as those of editors. */
@@ -81,8 +102,11 @@ public sealed interface FileChange {
 
   /** The same change with or without {@code --force}. */
   default FileChange forcing(boolean force) {
-    return this instanceof Declared declared
-        ? new Declared(declared.change().toBuilder().setForce(force).build())
-        : this;
+    return switch (this) {
+      case Declared(var change) -> new Declared(change.toBuilder().setForce(force).build());
+      case Faulty(var faults, var rest) ->
+          new Faulty(faults, rest.toBuilder().setForce(force).build());
+      case Plain _ -> this;
+    };
   }
 }

@@ -1,5 +1,6 @@
 package io.heddle.northbound.rowfile;
 
+import com.google.common.base.Ascii;
 import com.google.common.collect.Multimaps;
 import io.heddle.v1.Resource;
 import io.heddle.v1.ResourceChange;
@@ -12,10 +13,14 @@ import java.util.stream.Stream;
  * file needs its own.
  */
 final class FileOwners {
+  /** The controller repeats so many characters of the first mistake. */
+  private static final int ECHOED = 100;
+
   private FileOwners() {}
 
   /**
-   * @param faults the mistakes that are known already
+   * @param faults the mistakes that are known already; gets the others
+   * @return after a mistake, the rest of the files as a change that the controller refuses
    */
   static ResourceChange combine(
       List<ResourceFile> files, ResourceFile.Options options, List<String> faults)
@@ -68,7 +73,12 @@ final class FileOwners {
               own.forEach(file -> add(file, owner, several, options.absent(), change));
             });
     if (!faults.isEmpty()) {
-      throw new RowFile.MalformedException(faults);
+      change.setMistake(Ascii.truncate(faults.getFirst(), ECHOED, "…").replace('\n', ' '));
+      files.forEach(file -> change.addAllUnread(file.unread()));
+      if (files.stream().anyMatch(ResourceFile::isDoubtful)) {
+        // A wrong owner, or rules without a name, would otherwise make all resources fail.
+        change.setTakeOver(true).setPrune(true).clearPrunedOwners().setOwner("(unknown)");
+      }
     }
     return change.build();
   }

@@ -40,6 +40,7 @@ final class FileRows {
   }
 
   RowFile read(List<FileValue> values) throws MalformedException {
+    var read = new ArrayList<String>();
     for (var value : values) {
       var label = file + " row " + (labels.size() + 1) + describe(value);
       labels.add(label);
@@ -54,6 +55,7 @@ final class FileRows {
                   + " MiB (RowFile.LENGTH)");
         }
         transaction.addOperations(Operation.newBuilder().setPut(put));
+        read.add(label);
       } catch (FaultException e) {
         faults.add(label + ": " + e.getMessage());
       }
@@ -62,7 +64,7 @@ final class FileRows {
       faults.add(file + ": no rows");
     }
     if (!faults.isEmpty()) {
-      throw new MalformedException(faults);
+      throw new MalformedException(faults, Optional.of(new RowFile(read, transaction.build())));
     }
     return new RowFile(List.copyOf(labels), transaction.build());
   }

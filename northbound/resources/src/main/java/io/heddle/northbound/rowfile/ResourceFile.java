@@ -4,15 +4,19 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.heddle.model.net.SimilarNames;
 import io.heddle.model.store.Edit;
 import io.heddle.northbound.rowfile.FileValue.Mapping;
+import io.heddle.northbound.rowfile.FileValue.Scalar;
 import io.heddle.northbound.rowfile.FileValue.Sequence;
 import io.heddle.northbound.rowfile.MessageReader.FaultException;
+import io.heddle.v1.NbGlobal;
 import io.heddle.v1.Operation;
 import io.heddle.v1.Resource;
 import io.heddle.v1.ResourceChange;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -33,7 +37,11 @@ public final class ResourceFile {
   private final List<FileValue> resources = new ArrayList<>();
   private final List<FileValue> absent = new ArrayList<>();
   private final ResourceChange.Builder settings = ResourceChange.newBuilder();
+  private final Set<String> unread = new LinkedHashSet<>();
   private boolean listsResources;
+
+  /** Whether its owner or its pruning may differ from what was read. */
+  private boolean doubtful;
 
   /** The rows of a file that is a transaction. */
   private Optional<RowFile> operations = Optional.empty();
@@ -76,8 +84,15 @@ public final class ResourceFile {
   public static ResourceChange parse(String called, String text, Options options)
       throws RowFile.MalformedException {
     var faults = new ArrayList<String>();
-    return FileOwners.combine(
-        List.of(new ResourceFile(called, RowFile.values(called, text), faults)), options, faults);
+    var change =
+        FileOwners.combine(
+            List.of(new ResourceFile(called, RowFile.values(called, text), faults)),
+            options,
+            faults);
+    if (!faults.isEmpty()) {
+      throw new RowFile.MalformedException(faults);
+    }
+    return change;
   }
 
   /** Whether an entry is a resource, or describes a file of them. */
@@ -108,14 +123,29 @@ public final class ResourceFile {
     return listsResources || !resources.isEmpty();
   }
 
+  /** Reports a mistake of the whole file. */
   void fault(String fault) {
+    doubtful = true;
     faults.add(called + ": " + fault);
+  }
+
+  boolean isDoubtful() {
+    return doubtful;
+  }
+
+  /** As ResourceChange.unread, once the resources are read. */
+  Set<String> unread() {
+    return unread;
   }
 
   private void describe(String key, FileValue value) {
     var name = KindNames.plain(key);
     try {
       if (!OF_FILE.contains(name)) {
+        if (!(value instanceof Scalar)) {
+          unread.add(
+              value instanceof Mapping fields ? RowFields.text(fields, "name").orElse("") : "");
+        }
         var known =
             Stream.concat(OF_FILE.stream(), KINDS.stream().filter(kind -> !kind.equals("row")))
                 .toList();
@@ -129,6 +159,7 @@ public final class ResourceFile {
             value.line());
       } else if (name.equals("resources") || name.equals("absent")) {
         if (!(value instanceof Sequence list)) {
+          unread.add("");
           throw new FaultException(name, "must be a list, such as []", value.line());
         }
         listsResources |= name.equals("resources");
@@ -166,15 +197,54 @@ public final class ResourceFile {
       if (!(value instanceof Mapping mapping)) {
         fault("write a resource such as {network: {name: web}} (line " + value.line() + ")");
       } else if (!RowFile.isRow(mapping)) {
-        ResourceFields.read(mapping, called, owned, removed, faults).ifPresent(all::add);
+        ResourceFields.read(mapping, called, owned, removed, faults)
+            .ifPresentOrElse(all::add, () -> addUnread(mapping));
       }
     }
     Optional.of(values.stream().filter(RowFile::isRow).toList())
         .filter(rows -> !rows.isEmpty())
         .flatMap(this::rows)
         .map(this::wrapped)
-        .ifPresent(all::addAll);
+        .stream()
+        .flatMap(List::stream)
+        .map(row -> withIpsec(row, values))
+        .forEach(all::add);
     return all;
+  }
+
+  /** A row cannot tell "ipsec: false" from a missing field, which leaves the setting as it is. */
+  private static Resource withIpsec(Resource row, List<FileValue> values) {
+    boolean given =
+        row.getRow().getRow().is(NbGlobal.class)
+            && row.getRow().getUuid().isEmpty()
+            && values.stream()
+                .anyMatch(
+                    value ->
+                        value instanceof Mapping fields
+                            && RowFields.text(fields, "ipsec").isPresent());
+    var marked = row.toBuilder();
+    if (given) {
+      marked.getRowBuilder().getUpdateMaskBuilder().addPaths("ipsec");
+    }
+    return marked.build();
+  }
+
+  /** No other entry can name a rule, a floating IP or a guard. */
+  private void addUnread(Mapping entry) {
+    entry
+        .fields()
+        .forEach(
+            (kind, value) -> {
+              var name =
+                  value instanceof Mapping fields
+                      ? RowFields.text(fields, "name")
+                      : Optional.<String>empty();
+              if (name.isPresent()
+                  || !Set.of("rule", "floating", "guard", "owner")
+                      .contains(KindNames.plain(kind))) {
+                unread.add(name.orElse(""));
+              }
+            });
   }
 
   private Optional<RowFile> rows(List<FileValue> values) {
@@ -182,7 +252,10 @@ public final class ResourceFile {
       return Optional.of(RowFile.of(called, values));
     } catch (RowFile.MalformedException e) {
       faults.addAll(e.faults());
-      return Optional.empty();
+      values.stream()
+          .flatMap(row -> RowFields.text((Mapping) row, "name").stream())
+          .forEach(unread::add);
+      return e.rest();
     }
   }
 

@@ -37,9 +37,21 @@ public record RowFile(List<String> labels, Transaction transaction) {
   public static final class MalformedException extends Exception {
     private final transient List<String> faults;
 
+    /** The rows without a fault. */
+    private final transient Optional<RowFile> rest;
+
     MalformedException(List<String> faults) {
+      this(faults, Optional.empty());
+    }
+
+    MalformedException(List<String> faults, Optional<RowFile> rest) {
       super(String.join("\n", faults));
       this.faults = List.copyOf(faults);
+      this.rest = rest;
+    }
+
+    Optional<RowFile> rest() {
+      return rest;
     }
 
     MalformedException(String fault) {

@@ -107,6 +107,15 @@ public final class RandomFile {
       }
     }
     routers.keySet().forEach(this::extendNetwork);
+    virtualIps.forEach(
+        (port, address) -> {
+          if (connected.contains(router(port))
+              && rarely(2)
+              && facts.add("the outside reaches " + address)) {
+            lines.add("floating: {port: %s/%s}".formatted(ports.get(port), address));
+          }
+        });
+    routers.keySet().forEach(this::addSettings);
     for (int i = 0; i < 8; i++) {
       if (random.nextInt(4) > 0) {
         rule("r" + i);
@@ -194,6 +203,24 @@ public final class RandomFile {
     }
     if (!fields.isEmpty()) {
       lines.add("network: {name: " + name + fields + "}");
+    }
+  }
+
+  /** Rows that add settings to those of a network and its router. */
+  private void addSettings(String network) {
+    if (rarely(4)) {
+      var key = pick(List.of("mcast_idle_timeout", "mcast_query_interval"));
+      int seconds = 100 + pick(2);
+      facts.add("switch %s has %s=%d".formatted(network, key, seconds));
+      lines.add(
+          "{kind: LogicalSwitch, name: %s, other_config: {%s: \"%d\"}}"
+              .formatted(network, key, seconds));
+    }
+    if (rarely(4) && network.equals(routers.get(network))) {
+      facts.add("router " + network + " ages its neighbours");
+      lines.add(
+          "{kind: LogicalRouter, name: %s, options: {mac_binding_age_threshold: \"300\"}}"
+              .formatted(network));
     }
   }
 

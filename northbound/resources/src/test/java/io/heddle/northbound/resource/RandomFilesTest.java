@@ -3,13 +3,17 @@ package io.heddle.northbound.resource;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.google.protobuf.Message;
 import io.heddle.model.Seeds;
 import io.heddle.model.schema.ExternalIds;
 import io.heddle.model.schema.Row;
 import io.heddle.model.store.Edit;
+import io.heddle.northbound.failure.CommandFailure;
 import io.heddle.northbound.resource.value.Addresses;
+import io.heddle.northbound.rowfile.FileChange;
+import io.heddle.northbound.rowfile.ResourceFile;
 import io.heddle.v1.Acl;
 import io.heddle.v1.AddressSet;
 import io.heddle.v1.DhcpOptions;
@@ -25,6 +29,8 @@ import io.heddle.v1.Qos;
 import io.heddle.v1.Resource;
 import io.heddle.v1.StaticRoute;
 import io.heddle.v1.Transaction;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -33,9 +39,11 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 
 /** After any earlier file and any drift, pruning leaves the network that the file describes. */
@@ -95,8 +103,38 @@ public class RandomFilesTest {
     cluster.assertUnchanged(cluster.exportedFile());
     var rebuilt = new TestCluster();
     rebuilt.declare(cluster.exportedFile());
+    // It has no rows.
+    var rows = second.text().lines().filter(line -> line.startsWith("- {kind")).toList();
+    if (!rows.isEmpty()) {
+      rebuilt.declare("- owner: team\n" + String.join("\n", rows));
+    }
     assertEquals(List.of(), only(cluster, rebuilt), "left over");
     assertEquals(List.of(), only(rebuilt, cluster), "missing");
+  }
+
+  /** Other resources may name the one with the mistake, and are not reported for that. */
+  @ParameterizedTest
+  @Seeds(value = 20, quick = 2)
+  void oneMistakeIsReportedOnce(long seed, @TempDir Path folder) throws Exception {
+    var random = new Random(seed * 0x9e3779b97f4a7c15L);
+    var newer = Optional.of(new Random(~seed * 0x9e3779b97f4a7c15L));
+    cluster.declare(new RandomFile(random, newer).text());
+    var lines = new ArrayList<>(new RandomFile(random, newer).text().lines().toList());
+    int broken = 3 + random.nextInt(lines.size() - 3);
+    lines.set(broken, lines.get(broken).replaceFirst("\\{", "{colour: red, "));
+    var text = String.join("\n", lines);
+    var file =
+        (FileChange.Faulty)
+            FileChange.read(
+                    Optional.of(Files.writeString(folder.resolve("f.yaml"), text)),
+                    ResourceFile.Options.NONE)
+                .forcing(true);
+    var refusal =
+        assertThrows(
+            CommandFailure.class,
+            () -> ResourceCommit.of(file.rest(), cluster.rows(), UUID::randomUUID));
+    assertEquals(1, file.faults().size(), file.faults()::toString);
+    assertEquals(List.of(file.rest().getMistake()), refusal.lines(), text);
   }
 
   /** The rows that one cluster has and another lacks. Of two like names, the later has a suffix. */

@@ -14,6 +14,7 @@ import io.heddle.v1.Guard;
 import io.heddle.v1.LogicalRouter;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
+import io.heddle.v1.Nat;
 import io.heddle.v1.Qos;
 import io.heddle.v1.StaticRoute;
 import java.util.Set;
@@ -28,6 +29,12 @@ record StoredFacts(Snapshot rows, Set<String> facts) {
         .filter(port -> !port.getName().startsWith("their"))
         .forEach(stored::add);
     rows.values(LogicalSwitch.class).forEach(stored::add);
+    rows.values(LogicalRouter.class)
+        .filter(router -> router.containsOptions("mac_binding_age_threshold"))
+        .forEach(router -> stored.add("router %s ages its neighbours", router.getName()));
+    rows.values(Nat.class)
+        .filter(nat -> nat.getLogicalIp().matches("10\\.\\d\\.1\\.15\\d"))
+        .forEach(nat -> stored.add("the outside reaches %s", nat.getLogicalIp()));
     rows.values(Qos.class)
         .forEach(
             limit ->
@@ -87,6 +94,11 @@ record StoredFacts(Snapshot rows, Set<String> facts) {
   }
 
   private void add(LogicalSwitch network) {
+    network.getOtherConfigMap().entrySet().stream()
+        .filter(option -> option.getKey().startsWith("mcast_"))
+        .forEach(
+            option ->
+                add("switch %s has %s=%s", network.getName(), option.getKey(), option.getValue()));
     network.getDnsRecordsList().stream()
         .flatMap(uuid -> get(Dns.class, uuid).getRecordsMap().entrySet().stream())
         .filter(entry -> !entry.getKey().endsWith(".arpa"))

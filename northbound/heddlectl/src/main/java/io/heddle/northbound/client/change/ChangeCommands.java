@@ -23,6 +23,7 @@ import io.heddle.v1.UnconfirmedCommit;
 import io.heddle.v1.api.ListHistoryRequest;
 import io.heddle.v1.api.PlanRequest;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -68,6 +69,7 @@ public record ChangeCommands(
     return switch (file) {
       case FileChange.Plain(var rows) -> commit(rows, within, ReceiptView::written);
       case FileChange.Declared(var change) -> change(change, within);
+      case FileChange.Faulty faulty -> throw mistakes(faulty);
     };
   }
 
@@ -99,6 +101,7 @@ public record ChangeCommands(
             saver.ifPresent(own -> own.accept(response.getSaved()));
             yield response.getPlan();
           }
+          case FileChange.Faulty faulty -> throw mistakes(faulty);
           case FileChange.Declared(var change) -> {
             var plan =
                 client
@@ -113,6 +116,21 @@ public record ChangeCommands(
           }
         },
         withRows);
+  }
+
+  /** Adds the mistakes that only the controller can find, if it answers. */
+  private CommandFailure mistakes(FileChange.Faulty file) {
+    var all = new ArrayList<>(file.faults());
+    try {
+      client.resources().plan(file.rest());
+    } catch (CommandFailure refusal) {
+      if (refusal.lines().getFirst().equals(file.rest().getMistake())) {
+        all.addAll(refusal.lines().subList(1, refusal.lines().size()));
+      }
+    } catch (RuntimeException _) {
+      // The file's mistakes matter more than an absent controller.
+    }
+    return CommandFailure.invalid(all);
   }
 
   private PlanView shown(ChangePlan plan, boolean withRows) {

@@ -29,7 +29,10 @@ import picocli.CommandLine.Parameters;
 public final class FloatingCommand {
   @Command(name = "add", description = "Gives a port an address of its network's uplink.")
   static final class Add extends Change.Adding {
-    @Parameters(index = "0", paramLabel = "PORT", description = "the name of the port")
+    @Parameters(
+        index = "0",
+        paramLabel = "PORT",
+        description = "the name of the port, or a virtual IP as NETWORK/ADDRESS")
     private String name;
 
     @Parameters(

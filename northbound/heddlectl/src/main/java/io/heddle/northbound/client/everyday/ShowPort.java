@@ -68,7 +68,12 @@ final class ShowPort extends Subcommand {
       print(
           "floating IPs",
           all(api, Resource.Builder::getFloatingBuilder, Resource::getFloating)
-              .filter(one -> one.getPort().equals(name))
+              .filter(
+                  one ->
+                      one.getPort().equals(name)
+                          || port.getVirtualIpsList().stream()
+                              .anyMatch(
+                                  shared -> one.getPort().equals(port.getNetwork() + "/" + shared)))
               .map(FloatingResource::getAddress));
       print(
           "backend of",

@@ -3,6 +3,7 @@ package io.heddle.northbound.resource.draft;
 import com.google.common.collect.ArrayListMultimap;
 import com.google.protobuf.Message;
 import io.heddle.model.schema.ExternalIds;
+import io.heddle.model.schema.OwnerMarks;
 import io.heddle.model.schema.Schema;
 import io.heddle.northbound.failure.CommandFailure;
 import io.heddle.northbound.resource.stored.Implied;
@@ -76,10 +77,7 @@ public final class Draft {
 
   /** Like {@link #saveShared}, for a row that gets the owner's mark. */
   public String save(Stored<?> old, Message.Builder wanted) {
-    var row = wanted.build();
-    var owner = rights.owner;
-    boolean marked = owner.isEmpty() || owner.equals(ExternalIds.of(row).get(ExternalIds.OWNER));
-    return write(old, marked ? row : ExternalIds.with(row, ExternalIds.OWNER, owner));
+    return write(old, OwnerMarks.mark(wanted.build(), rights.owner));
   }
 
   /** Creates a row with an unused name, or updates it if it differs. Returns its UUID. */
@@ -171,8 +169,7 @@ public final class Draft {
       Stored<?> old =
           same.isEmpty() ? new Stored<>("", row.getDefaultInstanceForType()) : same.removeFirst();
       // A file with the export of all rows gives these an owner too.
-      write(
-          old, old.owner().isEmpty() ? row : ExternalIds.with(row, ExternalIds.OWNER, old.owner()));
+      write(old, OwnerMarks.mark(row, old.owner()));
     }
     byKey.values().forEach(this::delete);
   }

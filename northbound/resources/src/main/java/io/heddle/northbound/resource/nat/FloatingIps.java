@@ -16,6 +16,7 @@ import io.heddle.northbound.resource.stored.Mark;
 import io.heddle.northbound.resource.stored.Port;
 import io.heddle.northbound.resource.stored.Rows;
 import io.heddle.northbound.resource.stored.Stored;
+import io.heddle.northbound.resource.stored.VirtualIp;
 import io.heddle.northbound.resource.topology.AddressBook;
 import io.heddle.northbound.resource.topology.Network;
 import io.heddle.northbound.resource.topology.Router;
@@ -35,7 +36,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The addresses at which the outside reaches ports. */
+/** The addresses at which the outside reaches ports and virtual IPs. */
 public final class FloatingIps implements ResourceKind<FloatingResource> {
   @Override
   public Phase phase() {
@@ -44,11 +45,19 @@ public final class FloatingIps implements ResourceKind<FloatingResource> {
 
   @Override
   public String name(FloatingResource wanted) {
+    if (wanted.getPort().contains("/")) {
+      return port(wanted);
+    }
     boolean ipv6 =
         wanted.getAddress().isEmpty() ? wanted.getIpv6() : wanted.getAddress().contains(":");
     return wanted.getPort().isEmpty()
         ? AddressText.canonical(wanted.getAddress()).orElse(wanted.getAddress())
         : wanted.getPort() + (ipv6 ? " for IPv6" : "");
+  }
+
+  /** The name of the port, or the canonical one of the virtual IP. */
+  private static String port(FloatingResource wanted) {
+    return VirtualIp.parse(wanted.getPort()).map(VirtualIp::toString).orElse(wanted.getPort());
   }
 
   /** Asks for IPv6 where a port will have nothing else, so that {@link #name} needs no rows. */
@@ -65,7 +74,7 @@ public final class FloatingIps implements ResourceKind<FloatingResource> {
     var completed = new ArrayList<Resource>();
     for (var one : resources) {
       var port = one.getFloating().getPort();
-      if (port.isEmpty() || !one.getFloating().getAddress().isEmpty()) {
+      if (port.isEmpty() || port.contains("/") || !one.getFloating().getAddress().isEmpty()) {
         completed.add(one);
         continue;
       }
@@ -107,18 +116,19 @@ public final class FloatingIps implements ResourceKind<FloatingResource> {
   @Override
   public Optional<FloatingResource> find(FloatingResource wanted, Rows rows) {
     var place =
-        wanted.getPort().isEmpty() || rows.marked(Nat.class, Mark.PORT, wanted.getPort()).isEmpty()
+        wanted.getPort().isEmpty() || rows.marked(Nat.class, Mark.PORT, port(wanted)).isEmpty()
             ? wanted
-            : wanted.toBuilder()
-                .clearAddress()
-                .setIpv6(isIpv6(wanted, Port.read(rows, wanted.getPort())))
-                .build();
+            : wanted.toBuilder().clearAddress().setIpv6(isIpv6(wanted, rows)).build();
     return Reservations.find(wanted, rows)
         .or(() -> matching(place, rows).findFirst().map(FloatingIps::describe));
   }
 
-  private static boolean isIpv6(FloatingResource wanted, Port port) {
-    return address(wanted).map(Address::isIpv6).orElse(wanted.getIpv6() || port.lacksIpv4());
+  private static boolean isIpv6(FloatingResource wanted, Rows rows) {
+    return VirtualIp.parse(wanted.getPort())
+        .map(VirtualIp::address)
+        .or(() -> address(wanted))
+        .map(Address::isIpv6)
+        .orElseGet(() -> wanted.getIpv6() || Port.read(rows, wanted.getPort()).lacksIpv4());
   }
 
   private static Optional<Address> address(FloatingResource wanted) {
@@ -129,12 +139,15 @@ public final class FloatingIps implements ResourceKind<FloatingResource> {
   private static Stream<Stored<Nat>> matching(FloatingResource wanted, Rows rows) {
     return address(wanted)
         .map(own -> rows.where(Nat.class, DerivedIndexes.ADDRESS, own.toString()))
-        .orElseGet(() -> rows.marked(Nat.class, Mark.PORT, wanted.getPort()))
+        .orElseGet(() -> rows.marked(Nat.class, Mark.PORT, port(wanted)))
         .stream()
         .filter(nat -> nat.row().containsExternalIds(Mark.PORT.key()))
+        .filter(nat -> wanted.getPort().isEmpty() || describe(nat).getPort().equals(port(wanted)))
         .filter(
-            nat -> wanted.getPort().isEmpty() || describe(nat).getPort().equals(wanted.getPort()))
-        .filter(nat -> !wanted.hasIpv6() || describe(nat).getIpv6() == wanted.getIpv6());
+            nat ->
+                !wanted.hasIpv6()
+                    || wanted.getPort().contains("/")
+                    || describe(nat).getIpv6() == wanted.getIpv6());
   }
 
   private static FloatingResource describe(Stored<Nat> stored) {
@@ -163,7 +176,7 @@ public final class FloatingIps implements ResourceKind<FloatingResource> {
   }
 
   private List<Stored<Nat>> translations(FloatingResource wanted, Rows rows) {
-    return rows.marked(Nat.class, Mark.PORT, wanted.getPort()).stream()
+    return rows.marked(Nat.class, Mark.PORT, port(wanted)).stream()
         .filter(nat -> name(key(nat)).equals(name(wanted)))
         .toList();
   }
@@ -174,7 +187,7 @@ public final class FloatingIps implements ResourceKind<FloatingResource> {
         Reason.EXISTS,
         wanted.getPort().isEmpty()
             ? wanted.getAddress() + " is reserved already"
-            : "port " + wanted.getPort() + " has a floating IP already; remove it first");
+            : called(wanted.getPort()) + " has a floating IP already; remove it first");
   }
 
   @Override
@@ -189,8 +202,13 @@ public final class FloatingIps implements ResourceKind<FloatingResource> {
       return;
     }
     var rows = draft.rows();
-    var name = wanted.getPort();
-    var port = Port.read(rows, name);
+    var name = port(wanted);
+    var virtual = VirtualIp.parse(name);
+    var ports =
+        virtual
+            .map(shared -> sharing(shared, wanted, rows))
+            .orElseGet(() -> List.of(Port.read(rows, name)));
+    var port = ports.getFirst();
     var router = Router.read(rows, Network.read(rows, port.network()).neededRouter());
     var book = router.uplink(rows).book(rows);
     var old = Stored.first(translations(wanted, rows), Nat.getDefaultInstance());
@@ -208,17 +226,59 @@ public final class FloatingIps implements ResourceKind<FloatingResource> {
     var outside =
         asked
             .or(() -> present.filter(book::fits))
-            .orElseGet(() -> book.free(wanted.getIpv6(), draft));
-    var inside = port.address(outside.isIpv6()).toString();
+            .orElseGet(
+                () ->
+                    book.free(
+                        virtual.isPresent() ? isIpv6(wanted, rows) : wanted.getIpv6(), draft));
+    var inside =
+        virtual.map(VirtualIp::address).orElseGet(() -> port.address(outside.isIpv6())).toString();
     draft.save(
         old,
         rule(old, router.uuid(), "dnat_and_snat", outside, inside, draft)
             .putExternalIds(Mark.PORT.key(), name)
             .putExternalIds(Mark.NETWORK.key(), port.network()));
-    Consent.checkPorts(List.of(name), draft);
+    Consent.checkPorts(ports.stream().map(Port::name).toList(), draft);
     if (!present.equals(Optional.of(outside))) {
-      draft.note("port " + name + " has the floating IP " + outside);
+      draft.note(called(name) + " has the floating IP " + outside);
     }
+  }
+
+  private static String called(String name) {
+    return (name.contains("/") ? "virtual IP " : "port ") + name;
+  }
+
+  /** The ports that have the virtual IP of a floating IP. */
+  private static List<Port> sharing(VirtualIp shared, FloatingResource wanted, Rows rows) {
+    Network.read(rows, shared.network());
+    var ports = shared.ports(rows);
+    if (ports.isEmpty()) {
+      throw CommandFailure.refused(
+          Reason.NOT_FOUND,
+          "no port of network %s has the virtual IP %s"
+              .formatted(shared.network(), shared.address()));
+    } else if (address(wanted)
+            .map(Address::isIpv6)
+            .orElse(wanted.getIpv6() || shared.address().isIpv6())
+        != shared.address().isIpv6()) {
+      throw CommandFailure.invalid("the floating IP needs the IP version of " + shared.address());
+    }
+    return ports;
+  }
+
+  /** Removes the floating IPs of the virtual IPs that a port had, if no port keeps them. */
+  public static void releaseVirtual(Port former, Draft draft) {
+    VirtualIp.of(former)
+        .forEach(
+            shared ->
+                draft.later(
+                    Phase.GROUPS,
+                    () -> {
+                      for (var nat : shared.translations(draft.rows())) {
+                        if (shared.ports(draft.rows()).isEmpty()) {
+                          draft.deleteOther("the floating IP " + nat.row().getExternalIp(), nat);
+                        }
+                      }
+                    }));
   }
 
   /** Lets an update move the address away from a port whose floating IP the change leaves out. */
@@ -232,8 +292,8 @@ public final class FloatingIps implements ResourceKind<FloatingResource> {
       if (!nat.id(Mark.PORT).isEmpty() && !request.writes("floating " + name(key(nat)))) {
         draft.deleteOther("the floating IP " + address, nat);
         draft.note(
-            "the floating IP %s moves from port %s to %s"
-                .formatted(address, nat.id(Mark.PORT), port));
+            "the floating IP %s moves from %s to %s"
+                .formatted(address, called(nat.id(Mark.PORT)), port));
       }
     }
   }

@@ -426,7 +426,9 @@ public final class Services implements ResourceKind<ServiceResource> {
   private static AddressBook pool(Rows rows, Router router) {
     if (router.uplinkName().isEmpty()) {
       throw CommandFailure.refused(
-          "router " + router.name() + " has no uplink; give an --address in one of its networks");
+          "router "
+              + router.name()
+              + " has no uplink; give the service an address in one of its networks");
     }
     return router.uplink(rows).book(rows);
   }

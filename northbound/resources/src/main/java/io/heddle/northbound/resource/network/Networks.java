@@ -1,6 +1,7 @@
 package io.heddle.northbound.resource.network;
 
 import io.heddle.northbound.failure.CommandFailure;
+import io.heddle.northbound.failure.CommandFailure.Reason;
 import io.heddle.northbound.resource.draft.Dependents;
 import io.heddle.northbound.resource.draft.Draft;
 import io.heddle.northbound.resource.draft.Phase;
@@ -309,7 +310,10 @@ public final class Networks implements ResourceKind<NetworkResource> {
       var router =
           rows.only(LogicalRouter.class, LogicalRouter.getDefaultInstance(), Mark.ROUTER, name);
       if (!router.exists() && !createsRouter(wanted)) {
-        throw rows.absent(LogicalRouter.class, Mark.ROUTER, name);
+        throw CommandFailure.refused(
+            Reason.NOT_FOUND,
+            rows.absent(LogicalRouter.class, Mark.ROUTER, name).getMessage()
+                + "; a network without \"router\" gets a router with its own name, and in a file \"create_router: true\" creates this one");
       }
       Mark.ROUTER.checkName(name);
       // A network joins others only if the request says so.

@@ -38,11 +38,11 @@ final class Snat {
     var uplink = outside.id(Mark.UPLINK);
     if (!wanted.getUplink().isEmpty() && !wanted.getUplink().equals(uplink)) {
       throw CommandFailure.refused(
-          "router %s has the uplink %s; leave out --uplink or --router"
+          "router %s has the uplink %s; leave out the network's uplink, or give it another router"
               .formatted(router.name(), uplink));
     }
     if (!outside.exists() && !routed(wanted.getRoutedList()).isEmpty()) {
-      throw CommandFailure.invalid("--routed needs --uplink");
+      throw CommandFailure.invalid("a routed network needs an uplink");
     }
     var before = draft.base().first(LogicalSwitch.getDefaultInstance(), Mark.NETWORK, name);
     var routed = routed(outside.exists() ? routed(wanted, before, router, draft) : List.of());

@@ -307,7 +307,7 @@ public final class Uplinks implements ResourceKind<UplinkResource> {
             .toList();
     if (hosts.isEmpty() && connected.isEmpty()) {
       throw CommandFailure.refused(
-          "no host has the provider network %s; set %s on a host, or give --physical"
+          "no host has the provider network %s; set %s on a host, or give the uplink its name as \"physical\""
               .formatted(network, setting));
     }
     var names = all.stream().map(Chassis::getName).toList();

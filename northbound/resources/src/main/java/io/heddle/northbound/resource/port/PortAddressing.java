@@ -121,7 +121,7 @@ record PortAddressing(String name, Port present, Network network, String recorde
         Reason.EXISTS,
         mac + " belongs to another port",
         users.filter(counts),
-        "give another --mac");
+        "give the port another MAC address");
   }
 
   /**

@@ -18,6 +18,7 @@ import io.heddle.northbound.resource.stored.Mark;
 import io.heddle.northbound.resource.stored.Port;
 import io.heddle.northbound.resource.stored.Rows;
 import io.heddle.northbound.resource.stored.Stored;
+import io.heddle.northbound.resource.stored.VirtualIp;
 import io.heddle.northbound.resource.topology.Network;
 import io.heddle.northbound.resource.value.Addresses;
 import io.heddle.northbound.resource.value.Claims;
@@ -216,6 +217,7 @@ public final class Ports implements ResourceKind<PortResource> {
     if (new Port(new Stored<>(draft.save(old, port), port.build())).impliesRows()) {
       draft.whole().implyPorts(networkName);
     }
+    FloatingIps.releaseVirtual(present, draft);
     boolean readdressed = !port.getAddressesList().equals(old.row().getAddressesList());
     if (readdressed) {
       draft.note("port " + name + " has " + Addresses.text(lease));
@@ -308,6 +310,9 @@ public final class Ports implements ResourceKind<PortResource> {
     Rules.follow(draft, rows.marked(Acl.class, Mark.PORT, name));
     Rules.follow(draft, Rules.naming(rows, name));
     rows.marked(Nat.class, Mark.PORT, name).forEach(nat -> draft.follow(FloatingIps.key(nat)));
+    VirtualIp.of(present)
+        .flatMap(shared -> shared.translations(rows).stream())
+        .forEach(nat -> draft.follow(FloatingIps.key(nat)));
     Services.using(present, draft.base())
         .forEach(service -> draft.follow(ServiceResource.newBuilder().setName(service).build()));
     Groups.of(present.stored().row(), rows)
@@ -348,6 +353,7 @@ public final class Ports implements ResourceKind<PortResource> {
     Rules.deleteWithTarget(draft, rows.marked(Acl.class, Mark.PORT, name));
     rows.marked(Nat.class, Mark.PORT, name)
         .forEach(nat -> draft.deleteOther("the floating IP " + nat.row().getExternalIp(), nat));
+    FloatingIps.releaseVirtual(port, draft);
     draft.delete(port.stored());
   }
 }

@@ -43,7 +43,7 @@ public final class AddedAccess {
         var port = new Port(stored);
         var gateway =
             rows.first(LogicalRouterPort.getDefaultInstance(), Mark.NETWORK, port.network());
-        port.addresses()
+        Stream.concat(port.addresses().stream(), port.virtualIps().stream())
             .forEach(own -> byAddress.put(List.of(gateway.row().getLogicalRouter(), own), port));
       }
     }

@@ -9,6 +9,7 @@ import io.heddle.northbound.resource.stored.Mark;
 import io.heddle.northbound.resource.stored.Port;
 import io.heddle.northbound.resource.stored.Rows;
 import io.heddle.northbound.resource.stored.Stored;
+import io.heddle.northbound.resource.stored.VirtualIp;
 import io.heddle.northbound.resource.value.Addresses;
 import io.heddle.v1.Acl;
 import io.heddle.v1.AddressSet;
@@ -143,7 +144,11 @@ public final class NameAcls {
     Stream<Stored<Nat>> rules;
     if (party.sort() == Mark.GROUP) {
       var ports = Party.ports(Mark.GROUP, party.name(), rows);
-      var names = ports.stream().map(Port::name).collect(Collectors.toSet());
+      var names =
+          Stream.concat(
+                  ports.stream().map(Port::name),
+                  ports.stream().flatMap(VirtualIp::of).map(VirtualIp::toString))
+              .collect(Collectors.toSet());
       rules =
           ports.stream()
               .map(Port::network)
@@ -151,7 +156,12 @@ public final class NameAcls {
               .flatMap(network -> rows.marked(Nat.class, Mark.NETWORK, network).stream())
               .filter(nat -> names.contains(nat.id(Mark.PORT)));
     } else {
-      rules = rows.marked(Nat.class, party.sort(), party.name()).stream();
+      var ofVirtual =
+          party.sort() == Mark.PORT
+              ? VirtualIp.of(Port.read(rows, party.name()))
+                  .flatMap(shared -> shared.translations(rows).stream())
+              : Stream.<Stored<Nat>>empty();
+      rules = Stream.concat(rows.marked(Nat.class, party.sort(), party.name()).stream(), ofVirtual);
     }
     return rules.filter(nat -> !nat.id(Mark.PORT).isEmpty()).map(nat -> nat.row().getExternalIp());
   }

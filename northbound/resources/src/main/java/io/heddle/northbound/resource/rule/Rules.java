@@ -140,7 +140,7 @@ public final class Rules implements ResourceKind<RuleResource> {
   public CommandFailure taken(RuleResource wanted) {
     return CommandFailure.refused(
         Reason.EXISTS,
-        "the rule " + name(wanted) + " exists already; give a different rule another --name");
+        "the rule " + name(wanted) + " exists already; give a different rule another name");
   }
 
   /** The ACLs whose other end has this name. */
@@ -215,6 +215,9 @@ public final class Rules implements ResourceKind<RuleResource> {
     spare.forEach(draft::delete);
     if (present.isEmpty()) {
       draft.note("the rule is called " + name);
+    }
+    if (draft.changed() && !draft.rights().follows()) {
+      draft.later(Phase.CHECKS, () -> Overrides.note(name, draft));
     }
     Fields.split("target", wanted.getTarget())
         .forEach(target -> Consent.checkTarget(target, draft));
@@ -340,7 +343,9 @@ public final class Rules implements ResourceKind<RuleResource> {
   private List<Acl.Builder> acls(RuleResource wanted, Rows rows, Draft draft) {
     if (wanted.hasFrom() && wanted.hasTo()) {
       throw CommandFailure.invalid(
-          "give --from or --to, because " + wanted.getTarget() + " is the other end");
+          "a rule has either \"from\" or \"to\", because its target "
+              + wanted.getTarget()
+              + " is the other end");
     }
     var rule = rule(wanted);
     var name = name(wanted);

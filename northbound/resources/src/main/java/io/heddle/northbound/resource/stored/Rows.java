@@ -225,18 +225,38 @@ public final class Rows {
 
   public CommandFailure absent(Class<? extends Message> type, Mark mark, String name) {
     var column = Schema.rows().kind(type).column("name");
-    var names = all(type).stream().map(one -> column.text(one.row())).distinct().toList();
+    var rows = all(type);
+    var namesake =
+        rows.stream()
+            .filter(one -> !name.isEmpty() && column.text(one.row()).equals(name))
+            .findFirst();
+    var names = rows.stream().map(one -> column.text(one.row())).distinct().toList();
     return CommandFailure.refused(
         Reason.NOT_FOUND,
         "there is no "
             + mark
             + " "
             + (name.isEmpty() ? "without a name" : name)
-            + (!name.isEmpty() && names.contains(name)
-                ? ": the "
-                    + type.getSimpleName()
-                    + " of that name was created in another way, so use heddlectl apply or delete"
-                : SimilarNames.hint(name, names)));
+            + namesake
+                .map(one -> ": " + explain(one, mark, name))
+                .orElseGet(() -> SimilarNames.hint(name, names)));
+  }
+
+  /** Describes the row that has the name of a missing resource. */
+  private static String explain(Stored<?> row, Mark wanted, String name) {
+    var type = row.row().getDescriptorForType().getName();
+    if (wanted == Mark.NETWORK && row.id(Mark.UPLINK).equals(name)) {
+      return name + " is an uplink; VMs need a network behind it, or in one of its VLANs";
+    } else if (wanted == Mark.UPLINK && row.id(Mark.NETWORK).equals(name)) {
+      return name + " is a network; heddlectl uplink list shows the uplinks";
+    }
+    return "the %s of that name is %s"
+        .formatted(
+            type,
+            Implied.has(row.row())
+                    || Stream.of(Mark.values()).anyMatch(other -> !row.id(other).isEmpty())
+                ? "a part of another resource"
+                : "a plain row, as ovn-nbctl and other clients write them, so change it with heddlectl apply or delete");
   }
 
   /** Refuses a name that a row of this kind has. */
