@@ -33,6 +33,7 @@ nav:
           - how-to/static-routes.md
           - how-to/peer-routers.md
           - how-to/virtual-ip.md
+          - how-to/vms-in-vlan.md
           - how-to/vlan-trunk.md
           - how-to/limit-bandwidth.md
           - how-to/declare-networks.md
@@ -99,6 +100,7 @@ nav:
       - Networks:
           - everyday.md
           - files.md
+          - from-ovn-nbctl.md
           - switches.md
           - routing.md
           - firewall.md

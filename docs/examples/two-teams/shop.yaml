@@ -25,6 +25,7 @@ resources:
 # The first entry keeps the address for the shop, also while no port has it.
 - floating: {address: 198.51.100.50}
 - floating: {port: web1, address: 198.51.100.50}
+- floating: {port: web/10.0.1.99, address: 198.51.100.51}
 - service: {name: www, port: 80, backends: [web1, web2], health_check: true}
 
 # No resource marks packets, so this is a row.

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import io.heddle.distribution.Guide.Step;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -19,7 +20,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The how-tos about networks work as they are printed. They run one after the other on the networks
- * of "Getting started". The test provides their prerequisites, and checks some further claims.
+ * of "Getting started", in a created cluster with TLS and without ovn-nbctl. The test provides
+ * their prerequisites, and checks some further claims.
  */
 @Tag("long")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -28,7 +30,9 @@ class NetworkHowTosIT {
 
   /** The host of each VM. */
   private static final Map<String, String> HOSTS =
-      Map.of("vm1", "hv1", "vm2", "hv2", "fw1", "hv1", "fw2", "hv2", "lb1", "hv1", "lb2", "hv2");
+      Map.of(
+          "vm1", "hv1", "vm2", "hv2", "fw1", "hv1", "fw2", "hv2", "lb1", "hv1", "lb2", "hv2", "vm3",
+          "gw1");
 
   private Site site;
 
@@ -40,14 +44,15 @@ class NetworkHowTosIT {
     site.host("hv2", "192.0.2.2");
     site.host("gw1", "192.0.2.3");
     site.host("gw2", "192.0.2.4");
-    for (var step : Guide.steps("getting-started.md")) {
-      if (step.commands().startsWith("heddlectl rule add")) {
-        break;
-      } else if (!step.commands().startsWith("make demo")) {
-        run(step);
-      }
+    run("controller", "cd /tmp; heddle create 192.0.2.10; ovn-nbctl() { false; }");
+    site.join("controller", "hv1", "hv2", "gw1", "gw2");
+    var tutorial =
+        Guide.steps("getting-started.md").stream()
+            .dropWhile(step -> !step.commands().startsWith("heddlectl network add"))
+            .takeWhile(step -> !step.commands().startsWith("heddlectl rule add"));
+    for (var step : tutorial.toList()) {
+      run(step);
     }
-    run("controller", "export OVN_NB_DB=tcp:127.0.0.1:6641 OVN_SB_DB=tcp:127.0.0.1:6642; cd /tmp");
     addProviderNetwork();
     addVms();
   }
@@ -67,16 +72,8 @@ class NetworkHowTosIT {
     for (int n = 1; n <= 2; n++) {
       site.lab().call("wire", "gw" + n, "outside");
       run("outside", "ip link set to-gw%d master lan".formatted(n));
-      run(
-          "gw" + n,
-          """
-          ip link set to-outside down; ip link set to-outside name eth1 up
-          ovs-vsctl set-manager tcp:192.0.2.10:6640 -- set Open_vSwitch . external_ids:system-id=gw%d \\
-            external_ids:ovn-encap-type=geneve external_ids:ovn-encap-ip=192.0.2.%d
-          """
-              .formatted(n, n + 2));
+      run("gw" + n, "ip link set to-outside down; ip link set to-outside name eth1 up");
     }
-    run("controller", "heddlectl admit gw1 gw2");
   }
 
   private void addVms() throws Exception {
@@ -115,15 +112,58 @@ class NetworkHowTosIT {
         page("static-routes.md"),
         page("virtual-ip.md"),
         dynamicTest("the virtual IP moves", this::moveVirtualIp),
+        page("vms-in-vlan.md", this::addVlan),
         page("vlan-trunk.md", this::addPhysicalSwitch),
         page("limit-bandwidth.md"),
         page("port-mirror.md", () -> run("vm1", "ping 10.0.2.10 >/dev/null 2>&1 &")),
-        page("connect-zones.md"),
+        dynamicTest(
+            "the capture ends",
+            () ->
+                run(
+                    "controller",
+                    "heddlectl declare --absent mirror.yaml; ! heddlectl list Mirror | grep capture")),
+        page(
+            "connect-zones.md",
+            () ->
+                run(
+                    "controller",
+                    site.invitation("controller", "client zones --role write")
+                        + " --folder client")),
+        page("peer-routers.md"),
         page("security-groups.md"),
         page("log-dropped-packets.md"),
         page("add-a-guard.md"),
         page("allow-domain-names.md"),
-        page("declare-networks.md"));
+        page("declare-networks.md"),
+        dynamicTest("the controller's steps for BGP, EVPN and IPsec", this::withoutPeers));
+  }
+
+  /** Other tests give these pages their routers and kernels, and send packets. */
+  private void withoutPeers() throws Exception {
+    run("controller", "heddlectl port remove vm9; heddlectl network remove red");
+    run(
+        "controller",
+        "heddlectl apply " + Path.of("../docs/examples/bgp/tenant.yaml").toAbsolutePath());
+    for (var page :
+        List.of("bgp-floating-ips.md", "bgp-routed-links.md", "evpn-layer-2.md", "evpn-vrf.md")) {
+      for (var step : Guide.steps(page)) {
+        if (step.machine().equals("controller")) {
+          run(step);
+        }
+      }
+    }
+    run(Guide.steps("ipsec.md", "Turn encryption on").getFirst());
+  }
+
+  /** An interface of gw2 with the tag plays the server, because kernels may lack VLAN devices. */
+  private void addVlan() throws Exception {
+    run("gw1", Guide.steps("getting-started.md", "5. Plug in two VMs").getFirst().commands());
+    run(
+        "gw2",
+"""
+ovs-vsctl add-port br-ex server tag=30 -- set Interface server type=internal
+ip address add 10.30.0.9/24 dev server; ip link set server up
+""");
   }
 
   private DynamicTest page(String name) {
@@ -181,6 +221,7 @@ class NetworkHowTosIT {
     run("lb1", "ip address del 10.0.2.99/24 dev lb1");
     run("lb2", "ip address add 10.0.2.99/24 dev lb2; busybox arping -U -c 1 -I lb2 10.0.2.99");
     awaitPing("vm1", "10.0.2.99");
+    awaitPing("outside", "198.51.100.29");
   }
 
   /** A plain bridge on hv2 plays the physical switch, because kernels may lack VLAN devices. */

@@ -37,7 +37,7 @@ class OperationHowTosIT {
         "ovs-vsctl del-manager");
 
     site.follow("find-drops.md");
-    site.follow("peer-routers.md");
+
     site.follow("change-tunnels.md");
     site.follow("host-interface.md");
     site.follow("set-mtu.md");
@@ -48,8 +48,8 @@ class OperationHowTosIT {
     site.controller("m1", "192.0.2.11");
     site.host("hv1", "192.0.2.21");
     site.on("m1").succeed("cd /tmp; heddle create 192.0.2.11");
-    site.on("hv1").succeed("mkdir -p \"$OVS_SYSCONFDIR/openvswitch\" /etc/prometheus");
-    site.on("hv1").succeed(invitation("host hv1"));
+    site.on("hv1").succeed("mkdir -p /etc/prometheus");
+    site.join("m1", "hv1");
     // With the lab's OVS_SYSCONFDIR, a join creates no link in /usr/local/sbin.
     site.on("hv1").succeed("PATH=$PATH:$OVS_SYSCONFDIR/openvswitch/heddle");
 
@@ -59,7 +59,9 @@ class OperationHowTosIT {
     assertNotEquals(former, site.on("m1").succeed(ca));
 
     site.on("hv1")
-        .succeed(invitation("client prometheus --role read") + " --folder /etc/prometheus/heddle");
+        .succeed(
+            site.invitation("m1", "client prometheus --role read")
+                + " --folder /etc/prometheus/heddle");
     var rules = Instance.HOME.resolve("monitoring/heddle-alerts.yml");
     site.on("hv1").succeed("cp " + rules + " /etc/prometheus/");
     site.on("hv1").succeed("PATH=$PATH:" + Path.of("../.run/packages/usr/bin").toAbsolutePath());
@@ -78,10 +80,5 @@ class OperationHowTosIT {
             ln -s "$OVS_SYSCONFDIR/openvswitch" /etc/; set -o physical
             """);
     site.follow("own-ca.md");
-  }
-
-  private String invitation(String arguments) throws Exception {
-    return site.on("m1").succeed("heddlectl invite " + arguments + " 2>/dev/null").strip()
-        + " --timer no";
   }
 }

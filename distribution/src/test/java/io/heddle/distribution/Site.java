@@ -87,6 +87,27 @@ final class Site implements AutoCloseable {
                 .formatted(name));
   }
 
+  /** Joins hosts to a created cluster at the same time, by invitations of a member. */
+  void join(String member, String... hosts) throws Exception {
+    on(member)
+        .succeed(
+            "for host in %s; do heddlectl invite host $host >/tmp/$host.join 2>/dev/null & done; wait"
+                .formatted(String.join(" ", hosts)));
+    for (var host : hosts) {
+      var command = on(member).succeed("cat /tmp/" + host + ".join").strip();
+      on(host).succeed("mkdir -p \"$OVS_SYSCONFDIR/openvswitch\"; (" + command + " --timer no) &");
+    }
+    for (var host : hosts) {
+      on(host).succeed("wait $!");
+    }
+  }
+
+  /** The command that an invitation prints. The machines have no systemd for its timer. */
+  String invitation(String member, String arguments) throws Exception {
+    return on(member).succeed("heddlectl invite " + arguments + " 2>/dev/null").strip()
+        + " --timer no";
+  }
+
   LabHosts lab() {
     return lab;
   }

@@ -8,11 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.base.Splitter;
 import com.google.gson.JsonParser;
-import io.heddle.it.lab.Command;
 import io.heddle.it.lab.Frr;
 import io.heddle.it.lab.Host;
 import io.heddle.it.lab.Vm;
 import io.heddle.model.ManualPages;
+import io.heddle.model.SourceTree;
 import io.heddle.v1.LearnedNextHops;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -42,23 +42,6 @@ class BgpIT extends LabTest {
   private static final String FLOATING = "203.0.113.10";
   private static final String ROUTE = FLOATING + "/32";
   private static final String CLIENT = "100.64.9.2";
-
-  /** The network of docs/gateways.md. */
-  private static final String NETWORK =
-      """
-      - {kind: LogicalSwitch, name: s1}
-      - {kind: LogicalSwitch, name: pub}
-      - {kind: LogicalSwitchPort, name: p1, logical_switch: s1, addresses: ["02:00:00:00:00:01 10.0.0.1"]}
-      - {kind: LogicalSwitchPort, name: pub-phys, logical_switch: pub, type: localnet, addresses: [unknown], options: {network_name: phys}}
-      - {kind: LogicalRouter, name: r}
-      - {kind: LogicalRouterPort, name: r-s1, logical_router: r, mac: "0e:00:00:00:00:01", networks: [10.0.0.254/24]}
-      - {kind: LogicalRouterPort, name: r-pub, logical_router: r, mac: "0e:00:00:00:00:09", networks: [198.51.100.1/24]}
-      - {kind: LogicalSwitchPort, name: s1-r, logical_switch: s1, type: router, addresses: [router], options: {router-port: r-s1}}
-      - {kind: LogicalSwitchPort, name: pub-r, logical_switch: pub, type: router, addresses: [router], options: {router-port: r-pub}}
-      - {kind: GatewayChassis, name: first, router_ports: [r-pub], chassis_name: gw1, priority: 20}
-      - {kind: StaticRoute, logical_router: r, ip_prefix: 0.0.0.0/0, nexthop: 198.51.100.254}
-      - {kind: Nat, routers: [r], type: snat, external_ip: 198.51.100.1, logical_ip: 10.0.0.0/24}
-      """;
 
   private final Deque<String> blocks = new ArrayDeque<>();
   private final List<Frr> routers = new ArrayList<>();
@@ -119,7 +102,7 @@ class BgpIT extends LabTest {
         "ip address add 100.64.8.2/30 dev to-bgpleaf1; ip route add 100.64.1.0/30 via 100.64.8.1; ip route add 100.64.9.0/30 via 100.64.8.1");
     link(gw1, leaf1);
     link(gw2, leaf2);
-    names.put("gw$n", "$([ $n = 1 ] && echo " + gw1.name() + " || echo " + gw2.name() + ")");
+    names.put("gw2", gw2.name());
     names.put("gw1", gw1.name());
     names.put("192.0.2.0/24", lab.controllerAddress() + "/32");
     names.put("192.0.2.254", leaf1.managementAddress());
@@ -145,15 +128,15 @@ class BgpIT extends LabTest {
     leaf.run("sh", "-ec", "for f in /proc/sys/net/ipv4/conf/*/rp_filter; do echo 0 >$f; done");
   }
 
-  private void fromAFlatNetwork() {
+  private void fromAFlatNetwork() throws IOException {
     map(gw1, "phys");
     leaf1.run("ip", "address", "add", "198.51.100.254/24", "dev", "to-" + gw1.name());
-    northbound.commit(local(NETWORK));
+    northbound.commit(local(Files.readString(SourceTree.path("docs/examples/bgp/tenant.yaml"))));
     northbound.awaitUp("p1");
     configuration = next();
     frr = start(leaf1, configuration);
     northbound.commit(next());
-    shell(next());
+    apply(next());
     console(next());
     becomes(List.of("198.51.100.1"), () -> frr.installed(ROUTE));
     client.awaitReaches(FLOATING, PATIENCE);
@@ -184,9 +167,8 @@ class BgpIT extends LabTest {
         "set ip next-hop 100.64.1.1");
     start(leaf2, configuration.replace("198.51.100.254", "100.64.2.1"));
     northbound.commit(next());
-    shell(next());
-    shell(next());
-    shell(next());
+    apply(next());
+    apply(next());
     console(next());
     becomes(List.of("100.64.1.2 100", "100.64.2.2 1000"), () -> frr.paths(ROUTE));
     becomes(List.of("100.64.1.2"), () -> frr.installed(ROUTE));
@@ -287,11 +269,8 @@ class BgpIT extends LabTest {
     return text;
   }
 
-  private void shell(String script) {
-    Command.run(
-        List.of("sh", "-ec", script),
-        Map.of("OVN_NB_DB", "tcp:127.0.0.1:" + controller.ports().northbound()),
-        PATIENCE);
+  private void apply(String block) {
+    PrintedFile.apply(block, controller.ports().grpc());
   }
 
   /** Waits until each command of a block prints what follows it. */

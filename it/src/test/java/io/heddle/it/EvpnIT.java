@@ -31,7 +31,7 @@ class EvpnIT extends LabTest {
     northbound.commit(EvpnPage.NETWORK);
     try (var frr = new Frr(leaf, page.block("bgp listen"))) {
       northbound.commit(page.block("kind: BgpPeer"));
-      page.run("dynamic-routing-vni=100");
+      page.run("evpn.yaml");
       awaitVm1At("192.0.2.1");
       vm1.awaitReaches(SERVER, PATIENCE);
       server.assertReaches("10.0.1.1");

@@ -1,6 +1,5 @@
 package io.heddle.it;
 
-import io.heddle.it.lab.Command;
 import io.heddle.model.ManualPages;
 import io.heddle.northbound.client.Heddlectl;
 import java.io.IOException;
@@ -8,8 +7,6 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.time.Duration;
-import java.util.List;
-import java.util.Map;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
@@ -53,10 +50,11 @@ record EvpnPage(ControllerProcess controller, String peerAddress, String vtepAdd
         .replace("192.0.2.200", vtepAddress);
   }
 
-  /** Runs a block with commands of ovn-nbctl. */
+  /** Applies the file of a block. The router of {@link #NETWORK} has another name. */
   void run(String text) throws IOException {
-    var database = Map.of("OVN_NB_DB", "tcp:127.0.0.1:" + controller.ports().northbound());
-    Command.run(List.of("sh", "-ec", block(text)), database, PATIENCE);
+    PrintedFile.apply(
+        block(text).replaceAll("(Router, name|logical_router): blue", "$1: r"),
+        controller.ports().grpc());
   }
 
   /** Waits until heddlectl prints a line that matches. */

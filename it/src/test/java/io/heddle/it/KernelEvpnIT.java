@@ -61,7 +61,7 @@ class KernelEvpnIT extends LabTest {
     var vm1 = vm(1, hv1, "10.0.1.1/24,fd00:1::1/64", "10.0.1.254", "fd00:1::fe");
     var vm2 = vm(2, hv2, "10.0.2.2/24", "10.0.2.254");
     northbound.commit(EvpnPage.NETWORK + page.block("kind: BgpPeer"));
-    page.run("dynamic-routing-vni=5000");
+    page.run("vrf.yaml");
 
     Supplier<String> routes = () -> leaf.run("ip", "route", "show", "vrf", "red");
     EvpnPage.await("(?s)10.0.1.0/24 .*via 192.0.2.1 dev br5000", routes);

@@ -64,6 +64,7 @@ class TwoTeamsIT extends LabTest {
       holder.run("ip", "address", "add", "10.0.1.99/24", "dev", "eth0");
       holder.tryRun("busybox", "arping", "-U", "-c", "1", "-I", "eth0", "10.0.1.99");
       vpn.awaitReaches("10.0.1.99", PATIENCE);
+      router.awaitReaches("198.51.100.51", PATIENCE);
       holder.run("ip", "address", "del", "10.0.1.99/24", "dev", "eth0");
     }
 

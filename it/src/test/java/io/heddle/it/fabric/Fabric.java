@@ -115,7 +115,12 @@ final class Fabric {
     }
     var environment = new HashMap<>(lab.environment());
     environment.put("MEMBERS_FOLDER", folder.toString());
-    var script = "ovn-nbctl() { \"$0\" nbctl \"$@\"; }\n" + guide.blocks("edge").get(0);
+    var script =
+        "heddlectl() { \"$0\" ctl \"$@\"; }\n"
+            + guide
+                .blocks("edge")
+                .get(0)
+                .replace("edge.yaml", folder.resolve("edge.yaml").toString());
     Command.run(
         List.of("bash", "-ec", script, lab.program("members")), environment, Duration.ofMinutes(2));
     var rows = Files.readString(FILES.resolve("tenants.yaml")) + guide.blocks("peers").get(0);

@@ -1,0 +1,13 @@
+# A tenant's router with one VM and a provider network, as plain rows.
+- {kind: LogicalSwitch, name: s1}
+- {kind: LogicalSwitch, name: pub}
+- {kind: LogicalSwitchPort, name: p1, logical_switch: s1, addresses: ["02:00:00:00:00:01 10.0.0.1"]}
+- {kind: LogicalSwitchPort, name: pub-phys, logical_switch: pub, type: localnet, addresses: [unknown], options: {network_name: phys}}
+- {kind: LogicalRouter, name: r}
+- {kind: LogicalRouterPort, name: r-s1, logical_router: r, mac: "0e:00:00:00:00:01", networks: [10.0.0.254/24]}
+- {kind: LogicalRouterPort, name: r-pub, logical_router: r, mac: "0e:00:00:00:00:09", networks: [198.51.100.1/24]}
+- {kind: LogicalSwitchPort, name: s1-r, logical_switch: s1, type: router, addresses: [router], options: {router-port: r-s1}}
+- {kind: LogicalSwitchPort, name: pub-r, logical_switch: pub, type: router, addresses: [router], options: {router-port: r-pub}}
+- {kind: GatewayChassis, name: first, router_ports: [r-pub], chassis_name: gw1, priority: 20}
+- {kind: StaticRoute, logical_router: r, ip_prefix: 0.0.0.0/0, nexthop: 198.51.100.254}
+- {kind: Nat, routers: [r], type: snat, external_ip: 198.51.100.1, logical_ip: 10.0.0.0/24}
