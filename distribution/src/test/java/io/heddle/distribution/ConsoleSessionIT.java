@@ -71,7 +71,8 @@ class ConsoleSessionIT {
   void aFailureNamesItsCause() throws Exception {
     var missing = heddle.console("heddle:get", "LogicalSwitch", "nothing");
     assertEquals(1, missing.status());
-    assertTrue(missing.output().startsWith("heddle-console: there is no LogicalSwitch"), missing.output());
+    assertTrue(
+        missing.output().startsWith("heddle-console: there is no LogicalSwitch"), missing.output());
   }
 
   @Test

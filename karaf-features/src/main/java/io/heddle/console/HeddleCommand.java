@@ -82,7 +82,7 @@ public final class HeddleCommand implements Command, Completer {
     // Karaf connects this stream with the session or a pipe, also for threads that begin here.
     var output = new CommandOutput(System.out);
     // It loses the standard error of a single command.
-var errors = new CommandOutput(session.getConsole());
+    var errors = new CommandOutput(session.getConsole());
     var out = new PrintWriter(output, true, StandardCharsets.UTF_8);
     var err = new PrintWriter(errors, true, StandardCharsets.UTF_8);
     boolean terminal = session.getTerminal() != null && Process.Utils.current().isTty(1);
