@@ -143,6 +143,10 @@ final class AddedSettings {
         (setting, value) -> {
           if (!former.contains(setting)) {
             checkFree(row, setting, value, target.owner);
+            if (isSetByOthers(row, setting)) {
+              // If it were recorded, this owner could withdraw it.
+              return;
+            }
           }
           set(changed, setting, Optional.of(value));
           set(changed, "external_ids:" + PREFIX + setting, Optional.of(target.owner));
@@ -152,6 +156,17 @@ final class AddedSettings {
         .allMatch(column -> Configuration.same(column, row.value(), next))) {
       whole.edits().amend(row, next);
     }
+  }
+
+  private static boolean isSetByOthers(Row row, String setting) {
+    if (row.value() instanceof NbGlobal
+        || ExternalIds.of(row.value()).containsKey(PREFIX + setting)) {
+      return false;
+    }
+    var parts = setting.split(":", 2);
+    return row.kind().column(parts[0]).elements(row.value()).stream()
+        .anyMatch(
+            one -> parts[1].equals(one instanceof MapEntry<?, ?> entry ? entry.getKey() : one));
   }
 
   private void checkFree(Row row, String setting, Object value, String owner) {

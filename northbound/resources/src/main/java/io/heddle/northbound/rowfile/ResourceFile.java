@@ -212,7 +212,10 @@ public final class ResourceFile {
     return all;
   }
 
-  /** A row cannot tell "ipsec: false" from a missing field, which leaves the setting as it is. */
+  /**
+   * A row cannot tell "ipsec: false" from a missing field, which leaves the setting of others as it
+   * is.
+   */
   private static Resource withIpsec(Resource row, List<FileValue> values) {
     boolean given =
         row.getRow().getRow().is(NbGlobal.class)
