@@ -75,7 +75,7 @@ public final class HeddleCommand implements Command, Completer {
     var words = new ArrayList<>(List.of(SCOPE + ":" + name));
     arguments.forEach(argument -> words.add(String.valueOf(argument)));
     var lacking = obstacles.get();
-    if (!lacking.isEmpty() && !words.contains("--help")) {
+    if (!lacking.isEmpty() && needsStore(words)) {
       var message = "Heddle does not work:\n  " + String.join("\n  ", lacking);
       throw new CommandException(message, message);
     }
@@ -99,6 +99,11 @@ public final class HeddleCommand implements Command, Completer {
       command.cancel(true);
     }
     return null;
+  }
+
+  private boolean needsStore(List<String> words) {
+    return !List.of("token", "certificates", "report").contains(name)
+        && words.stream().noneMatch(word -> word.matches("--help|--until-ready(=.*)?"));
   }
 
   /** Returns whether the command succeeded. Karaf ends no command whose reader has left. */

@@ -82,6 +82,10 @@ final class OwnMember implements Connector {
   public HeddleClient connect(CommandLine command) {
     var stale = new StaleReads(command.getErr());
     var client = open(stale);
+    if (command.getCommandName().endsWith("export")) {
+      // Applied later, a file of outdated rows would undo changes.
+      return client;
+    }
     try {
       stale.unlessMajority(client.cluster().members());
       return client;
