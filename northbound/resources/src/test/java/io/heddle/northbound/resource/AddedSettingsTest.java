@@ -69,6 +69,25 @@ class AddedSettingsTest {
   }
 
   @Test
+  void aRepeatedSettingOfTheResourceStays() {
+    cluster.declare(SHOP);
+    var before = cluster.portable(row -> true);
+    cluster.declare(
+        SHOP
+            + "- {kind: LogicalSwitchPort, name: db, external_ids: {\"neutron:port_name\": db}}\n");
+    cluster.declare(SHOP);
+    assertEquals(before, cluster.portable(row -> true));
+    assertEquals(
+        0,
+        cluster
+            .plan(
+                SHOP
+                    + "- {kind: LogicalSwitchPort, name: db, external_ids: {\"neutron:port_name\": db}}\n")
+            .differences()
+            .size());
+  }
+
+  @Test
   void eachSettingHasOneOwner() {
     cluster.declare(SHOP + ADDED);
     var other = "- owner: data\n- {kind: ";
