@@ -135,6 +135,7 @@ class NetworkHowTosIT {
         page("add-a-guard.md"),
         page("allow-domain-names.md"),
         page("declare-networks.md"),
+        page("plan-and-roll-back.md"),
         dynamicTest("the controller's steps for BGP, EVPN and IPsec", this::withoutPeers));
   }
 

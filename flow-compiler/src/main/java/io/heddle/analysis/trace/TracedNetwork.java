@@ -273,6 +273,7 @@ public final class TracedNetwork {
             .map(part -> read(part, parts))
             .flatMap(part -> part instanceof Optional<?> maybe ? maybe.stream() : Stream.of(part))
             .map(this::describe)
+            .filter(part -> !part.isEmpty())
             .collect(Collectors.joining("/"))
         : String.valueOf(subject);
   }

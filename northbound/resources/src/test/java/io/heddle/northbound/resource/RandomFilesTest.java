@@ -132,7 +132,11 @@ public class RandomFilesTest {
     var refusal =
         assertThrows(
             CommandFailure.class,
-            () -> ResourceCommit.of(file.rest(), cluster.rows(), UUID::randomUUID));
+            () ->
+                ResourceCommit.of(
+                    file.rest(),
+                    cluster.rows(),
+                    () -> new UUID(random.nextLong(), random.nextLong())));
     assertEquals(1, file.faults().size(), file.faults()::toString);
     assertEquals(List.of(file.rest().getMistake()), refusal.lines(), text);
   }

@@ -23,8 +23,11 @@ final class ConsoleForms {
       case "heddle:trace" -> {
         // A packet may take the place of the destination.
         for (int i = 1; i < words.size(); i++) {
-          if (words.get(i).matches("(?s)\\s*eth\\s.*") && !words.get(i - 1).equals("--packet")) {
-            words.set(i, "--packet=" + words.get(i));
+          // Its quotes for the console's shell remain if the command names a file, and so runs
+          // outside it.
+          var word = words.get(i).replaceFirst("(?s)^'(.*)'$", "$1");
+          if (word.matches("(?s)\\s*eth\\s.*")) {
+            words.set(i, words.get(i - 1).equals("--packet") ? word : "--packet=" + word);
           }
         }
       }

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.it.lab.Command;
 import io.heddle.it.lab.Vm;
-import io.heddle.model.ManualPages;
 import io.heddle.northbound.client.Heddlectl;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -27,12 +26,12 @@ import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The how-to plan-and-roll-back.md works as it is printed. A YAML block is the file that its first
- * line names. In a console block, each command is followed by an excerpt of its output, with "…"
- * for any text. Revisions, times and numbers of flows may differ.
+ * Plans, guards and rollbacks work for rows and for ovn-nbctl, as changes-of-rows.md shows. A YAML
+ * block is the file that its first line names. In a console block, each command is followed by an
+ * excerpt of its output, with "…" for any text. Revisions, times and numbers of flows may differ.
  */
 @Timeout(300)
-class ChangesPageIT extends LabTest {
+class ChangesOfRowsIT extends LabTest {
   private static final Pattern BLOCK = Pattern.compile("(?ms)^```(yaml|console)\\n(.*?)^```");
   private static final Pattern COMMAND =
       Pattern.compile("(?ms)^(\\w*)\\$ ([^\\n]*)\\n(.*?)(?=^\\w*\\$ |\\z)");
@@ -47,7 +46,7 @@ class ChangesPageIT extends LabTest {
 
   @Test
   void planGuardAndRollback() throws IOException {
-    var example = Files.readString(ManualPages.named("plan-and-roll-back.md"));
+    var example = Files.readString(Path.of("src/test/resources/changes-of-rows.md"));
     var checks = new ArrayList<Executable>();
     for (var block : BLOCK.matcher(example).results().toList()) {
       var text = block.group(2);
