@@ -6,6 +6,7 @@ import static io.heddle.framework.flow.Action.move;
 import static io.heddle.framework.flow.Action.set;
 
 import io.heddle.engine.Domain;
+import io.heddle.engine.Query;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.feature.fabric.NextHopMacs;
@@ -32,6 +33,7 @@ import io.heddle.framework.plan.Feature;
 import io.heddle.framework.plan.Feature.Rule;
 import io.heddle.framework.plan.Layer;
 import io.heddle.framework.topology.Addressing;
+import io.heddle.framework.topology.BoundPorts;
 import io.heddle.framework.topology.ConnectedDatapaths;
 import io.heddle.framework.topology.Presence;
 import io.heddle.framework.topology.Remotes;
@@ -59,8 +61,9 @@ public final class GatewayPorts implements Feature {
   private static final int IN_SWITCH = 10;
 
   // Priorities of the flows for frames that enter a router on a gateway with a physical network.
-  private static final int FROM_OWN_LINK = 33;
-  private static final int FROM_OTHER_LINKS = 32;
+  private static final int FROM_OWN_LINK = 34;
+  private static final int FROM_OTHER_LINKS = 33;
+  private static final int FROM_OWN_ROUTERS = 32;
   private static final int FROM_OWN_PORTS = 31;
 
   /** Only gateways pass frames on that came by a tunnel. */
@@ -183,6 +186,38 @@ public final class GatewayPorts implements Feature {
         out.flow(layer, SharedPorts.claimed(exit, uplink, network));
       }
     }
+    if (list.isChoice() && network.ask(new HostsVms(list))) {
+      out.flow(layer, hairpin(exit, network));
+    }
+  }
+
+  /** Whether one of these gateways has VMs of its own. Others need no flows for their frames. */
+  private record HostsVms(GatewayList list) implements Query<Boolean> {
+    @Override
+    public Boolean answer(Reads network) {
+      return list.chassis(network).stream()
+          .anyMatch(gateway -> !network.related(BoundPorts.SWITCHES_OF, gateway).isEmpty());
+    }
+  }
+
+  /**
+   * A frame that has left a router here enters the routers with the same gateways here too, even if
+   * this gateway is cut off. In the physical network it would move the router's MAC address.
+   */
+  private static Flow hairpin(Exit exit, Reads network) {
+    var frames =
+        fromHere(exit.list().packets(network))
+            .and(Field.INPORT, exit.at().key())
+            .and(Field.ETH_SRC, exit.port().mac());
+    return Flow.of(Table.GATEWAY_ENTRANCE, FROM_OWN_ROUTERS, frames).then(Stage.EGRESS);
+  }
+
+  /**
+   * Leaves out packets that a router has got by tunnel: hosts use a new gateway before its sessions
+   * are up. The flag also excludes localports.
+   */
+  private static Match fromHere(Match frames) {
+    return frames.and(Field.TUNNEL_ID, 0).and(Flag.FROM_TUNNEL, false);
   }
 
   private static Flow chosen(Match leaving, int gateway) {
@@ -226,21 +261,20 @@ public final class GatewayPorts implements Feature {
     if (!Remotes.among(gateways, network)) {
       network
           .ask(new GatewayPeers.SeatsOf(list))
-          .forEach(seat -> emitEntrance(seat, gateways, network, out));
+          .forEach(seat -> emitEntrance(seat, list, network, out));
     }
   }
 
   /** Separates the frames that enter routers on a gateway by their origin. */
-  private static void emitEntrance(
-      Seat seat, List<UUID> gateways, Reads network, Emission.Sink out) {
+  private static void emitEntrance(Seat seat, GatewayList list, Reads network, Emission.Sink out) {
+    var gateways = list.chassis(network);
     int own = gateways.indexOf(seat.chassis());
     var layer = seat.layer();
-    var local = passOn(own, gateways, network);
-    local.addAll(ReplacedGateways.elsewhereIfReplaced(seat, network));
-    // Not for packets that a router has got by tunnel: hosts use a new gateway before its sessions
-    // are up. The flag also excludes localports.
-    var fromHere = seat.packets().and(Field.TUNNEL_ID, 0).and(Flag.FROM_TUNNEL, false);
-    out.flow(layer, entering(FROM_OWN_PORTS, fromHere, local));
+    if (network.ask(new HostsVms(list))) {
+      var local = passOn(own, gateways, network);
+      local.addAll(ReplacedGateways.elsewhereIfReplaced(seat, network));
+      out.flow(layer, entering(FROM_OWN_PORTS, fromHere(seat.packets()), local));
+    }
     // An earlier gateway that works in the physical network has got these frames there.
     var lent = passOn(own, gateways, network);
     lent.addAll(ReplacedGateways.elsewhereIfOverLink(seat.sessions(seat.earlier(), network), seat));

@@ -105,7 +105,8 @@ public sealed interface TransmissionTables permits Table {
   /** Chooses the gateway on which a frame enters a router. */
   Table GATEWAY_ENTRANCE =
       Table.at(Stage.GATEWAY_ENTRANCES, 0)
-          .matching(Field.GATEWAY_LIST, FLAGS, Field.IN_PORT, INPORT, Field.TUNNEL_ID)
+          .matching(
+              Field.GATEWAY_LIST, FLAGS, Field.IN_PORT, INPORT, Field.TUNNEL_ID, Field.ETH_SRC)
           .dropping(DropCause.PORT_DOWN);
 
   /** Sends frames out of a link's port, into the switch at its other end. */
