@@ -1,6 +1,9 @@
 package io.heddle.northbound.client;
 
 import com.google.protobuf.UnsafeByteOperations;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.heddle.client.HeddleClient;
 import io.heddle.northbound.client.argument.BackupOptions;
 import io.heddle.northbound.client.argument.JoinedCluster;
 import io.heddle.northbound.client.argument.Subcommand;
@@ -24,9 +27,24 @@ final class BackupCommand extends Subcommand {
     try (var client = connect()) {
       options.write(
           JoinedCluster.folderFor(connector().server()),
-          () -> UnsafeByteOperations.unsafeWrap(client.cluster().backup(staleOk)),
+          () -> UnsafeByteOperations.unsafeWrap(fetch(client)),
           out());
     }
     return 0;
+  }
+
+  private byte[] fetch(HeddleClient client) {
+    try {
+      return client.cluster().backup(staleOk);
+    } catch (StatusRuntimeException e) {
+      // A failure of the connection has a cause; the refusal of a member has none.
+      if (staleOk || e.getStatus().getCode() != Status.Code.UNAVAILABLE || e.getCause() != null) {
+        throw e;
+      }
+      var remedy = "; to save this member's own rows, give --stale-ok";
+      throw e.getStatus()
+          .withDescription(e.getStatus().getDescription() + remedy)
+          .asRuntimeException(e.getTrailers());
+    }
   }
 }
