@@ -141,7 +141,10 @@ class NetworkHowTosIT {
 
   /** Other tests give these pages their routers and kernels, and send packets. */
   private void withoutPeers() throws Exception {
-    run("controller", "heddlectl port remove vm9; heddlectl network remove red");
+    // No guard can decide what a fabric sends by EVPN.
+    run(
+        "controller",
+        "heddlectl port remove vm9; heddlectl network remove red; heddlectl guard remove no-sql");
     run(
         "controller",
         "heddlectl apply " + Path.of("../docs/examples/bgp/tenant.yaml").toAbsolutePath());
