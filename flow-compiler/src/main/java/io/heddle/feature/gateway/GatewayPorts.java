@@ -63,7 +63,7 @@ public final class GatewayPorts implements Feature {
   // Priorities of the flows for frames that enter a router on a gateway with a physical network.
   private static final int FROM_OWN_LINK = 34;
   private static final int FROM_OTHER_LINKS = 33;
-  private static final int FROM_OWN_ROUTERS = 32;
+  private static final int HAIRPINS = 32;
   private static final int FROM_OWN_PORTS = 31;
 
   /** Only gateways pass frames on that came by a tunnel. */
@@ -187,7 +187,8 @@ public final class GatewayPorts implements Feature {
       }
     }
     if (list.isChoice() && network.ask(new HostsVms(list))) {
-      out.flow(layer, hairpin(exit, network));
+      list.chassis(network)
+          .forEach(gateway -> out.flow(new Layer.Host(gateway), hairpin(exit, gateway, network)));
     }
   }
 
@@ -201,15 +202,16 @@ public final class GatewayPorts implements Feature {
   }
 
   /**
-   * A frame that has left a router here enters the routers with the same gateways here too, even if
-   * this gateway is cut off. In the physical network it would move the router's MAC address.
+   * A frame that has left a router on its active gateway returns into that router there, even if
+   * the gateway is cut off. In the physical network it would move the router's MAC address.
    */
-  private static Flow hairpin(Exit exit, Reads network) {
+  private static Flow hairpin(Exit exit, UUID gateway, Reads network) {
     var frames =
         fromHere(exit.list().packets(network))
             .and(Field.INPORT, exit.at().key())
-            .and(Field.ETH_SRC, exit.port().mac());
-    return Flow.of(Table.GATEWAY_ENTRANCE, FROM_OWN_ROUTERS, frames).then(Stage.EGRESS);
+            .and(Field.OUTPORT, exit.at().key())
+            .and(Field.CHASSIS, network.ask(new ChassisKey(gateway)));
+    return Flow.of(Table.GATEWAY_ENTRANCE, HAIRPINS, frames).then(Stage.EGRESS);
   }
 
   /**

@@ -106,7 +106,13 @@ public sealed interface TransmissionTables permits Table {
   Table GATEWAY_ENTRANCE =
       Table.at(Stage.GATEWAY_ENTRANCES, 0)
           .matching(
-              Field.GATEWAY_LIST, FLAGS, Field.IN_PORT, INPORT, Field.TUNNEL_ID, Field.ETH_SRC)
+              Field.GATEWAY_LIST,
+              FLAGS,
+              Field.IN_PORT,
+              INPORT,
+              Field.OUTPORT,
+              Field.CHASSIS,
+              Field.TUNNEL_ID)
           .dropping(DropCause.PORT_DOWN);
 
   /** Sends frames out of a link's port, into the switch at its other end. */
