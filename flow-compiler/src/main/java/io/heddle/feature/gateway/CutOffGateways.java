@@ -84,6 +84,16 @@ final class CutOffGateways {
     }
   }
 
+  /** The ports of the sessions over physical networks in which other gateways have answered. */
+  static List<Integer> heardLinks(UUID gateway, Reads network) {
+    return network.ask(new Remotes.Any())
+        ? List.of()
+        : network.ask(new LinkSessions.Reported(gateway)).stream()
+            .filter(GatewayLink::heard)
+            .map(link -> WatchPort.linkSession(link.number()))
+            .toList();
+  }
+
   /**
    * Sets the field to {@link Action.FirstLive#NONE} if neither another gateway nor a witness
    * answers by tunnel. This gateway is then probably cut off.

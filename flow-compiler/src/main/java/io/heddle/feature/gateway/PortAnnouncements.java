@@ -165,6 +165,9 @@ public final class PortAnnouncements implements Feature {
     if (network.ask(new CutOffGateways.Yields(gateway))) {
       actions.add(ReplacedGateways.WAIT_IF_CUT_OFF);
       out.flow(new Layer.Host(gateway), ReplacedGateways.cutOff());
+    } else if (!CutOffGateways.heardLinks(gateway, network).isEmpty()) {
+      actions.add(ReplacedGateways.waitIfAnotherAnswers(gateway, network));
+      out.flow(new Layer.Host(gateway), ReplacedGateways.cutOff());
     }
     sizes.keySet().stream()
         .sorted()

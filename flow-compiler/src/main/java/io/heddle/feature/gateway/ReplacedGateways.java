@@ -30,6 +30,7 @@ import io.heddle.framework.topology.Uplinks;
 import io.heddle.model.net.WatchPort;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 
 /**
  * The steps by which a gateway returns without losing packets. When it receives the announcements
@@ -133,6 +134,21 @@ public final class ReplacedGateways implements Feature {
         resubmit(Stage.REPLACED),
         new Action.Move(Field.GATEWAY_STATE, SILENT, Field.CHASSIS, WAITS, 1),
         Action.move(Field.GATEWAY_LIST, Field.OUTPORT));
+  }
+
+  /**
+   * Like {@link #WAIT_IF_CUT_OFF}, but only while another gateway answers in a physical network.
+   * Its announcements may never arrive, because they are unknown unicast.
+   */
+  static Action waitIfAnotherAnswers(UUID gateway, Reads network) {
+    var ports = new ArrayList<>(CutOffGateways.heardLinks(gateway, network));
+    ports.add(WatchPort.session(network.ask(new ChassisKey(gateway))));
+    return Action.clone(
+        resubmit(Stage.RETURNED),
+        new FirstLive(ports, Field.GATEWAY_STATE),
+        // Without an answer, the field no longer says that the gateway is cut off.
+        new Action.Move(Field.GATEWAY_STATE, OVER_LINK, Field.CHASSIS, 0, 1),
+        resubmit(Stage.RETURN));
   }
 
   /** The flow for {@link #WAIT_IF_CUT_OFF}. */

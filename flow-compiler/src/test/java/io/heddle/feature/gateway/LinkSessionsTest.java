@@ -1,6 +1,7 @@
 package io.heddle.feature.gateway;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 
 import io.heddle.analysis.trace.LearnedState;
 import io.heddle.analysis.trace.Trace;
@@ -243,6 +244,16 @@ class LinkSessionsTest {
       var after = Tracer.trace(scene.fabric(), waiting, gw2, sent.getKey(), sent.getValue());
       assertEquals(List.of(), after.deliveries());
     }
+  }
+
+  @Test
+  void aCutOffGatewayWaitsWhileAnotherAnswersInTheNetwork() {
+    report(true, true);
+    assertEquals(LearnedState.NOTHING, tick("gw1").learned());
+    scene.perform("fail gw1 tunnels");
+    assertNotEquals(LearnedState.NOTHING, tick("gw1").learned());
+    scene.perform("fail gw2 switch");
+    assertEquals(LearnedState.NOTHING, tick("gw1").learned(), "it still serves its own VMs");
   }
 
   @Test
