@@ -42,6 +42,7 @@ final class OwnedChassis {
   private final Progress progress;
   private final Problems problems;
   private final Duration absenceLimit;
+  private final Duration firstContact;
   private final Set<UUID> driven = new HashSet<>();
 
   /** Chassis without a controlled switch, and since when. */
@@ -64,8 +65,11 @@ final class OwnedChassis {
 
   /**
    * @param absenceLimit how long to wait for a missing switch
+   * @param encrypted whether switches use TLS. They then pause for most of that limit between two
+   *     attempts, and the handshakes of a member that has just started are slow
    */
-  OwnedChassis(Progress progress, Problems problems, Duration absenceLimit) {
+  OwnedChassis(Progress progress, Problems problems, Duration absenceLimit, boolean encrypted) {
+    this.firstContact = encrypted ? absenceLimit : Duration.ZERO;
     this.progress = progress;
     this.problems = problems;
     this.absenceLimit = absenceLimit;
@@ -115,7 +119,9 @@ final class OwnedChassis {
    */
   private long lastSeen(UUID chassis, long now) {
     long start = begun.orElse(now);
-    return seen.getOrDefault(chassis, Math.min(now, start + STARTING * absenceLimit.toNanos()));
+    return seen.getOrDefault(
+        chassis,
+        Math.clamp(now, start + firstContact.toNanos(), start + STARTING * absenceLimit.toNanos()));
   }
 
   private boolean isGone(long since, long now) {

@@ -94,7 +94,7 @@ final class Switchboard {
             scheduler);
     this.shared = new SessionResources(plans, packets, settings, scheduler);
     this.waiting = new WaitingConnections(settings.waitingConnections());
-    this.own = new OwnedChassis(progress, problems, settings.absence());
+    this.own = new OwnedChassis(progress, problems, settings.absence(), settings.tls().isPresent());
     this.connectionProblems = new ConnectionProblems(problems, scheduler);
     this.executor = executor;
     this.alarm = shared.alarm(() -> executor.execute(this::check));

@@ -35,7 +35,8 @@ class OwnedChassisTest {
   private final MemoryStore store = new MemoryStore();
   private final Progress progress = new Progress();
   private final Problems problems = new Problems();
-  private final OwnedChassis own = new OwnedChassis(progress, problems, PATIENCE);
+  private final OwnedChassis own =
+      new OwnedChassis(progress, problems, PATIENCE, /* encrypted= */ false);
   private UUID hv1;
   private UUID hv2;
 
@@ -102,6 +103,18 @@ class OwnedChassisTest {
     assertFalse(installed().isDone());
     own.installed(hv2, 10);
     assertTrue(installed().isDone());
+  }
+
+  @Test
+  void givesSwitchesWithTlsASecondAttemptAfterTheStart() {
+    var encrypted = new OwnedChassis(progress, problems, PATIENCE, /* encrypted= */ true);
+    var installed = installed();
+    encrypted.divided(network(), ALL, Set.of(), at(100));
+    encrypted.tick(network(), ALL, Set.of(), at(119.9));
+    assertFalse(installed.isDone());
+    assertEquals(List.of(), problems.list());
+    encrypted.tick(network(), ALL, Set.of(), at(120));
+    assertTrue(installed.isDone());
   }
 
   @Test
