@@ -52,9 +52,9 @@ class CommandBench {
       plan row.yaml
       apply row.yaml
       delete LogicalSwitch plain
+      diff $(awk "NR == 1 {print int(\\$2)}" output)
       history
       rollback latest --dry-run
-      diff 2
       declare cloud.yaml
       resources
       wait latest --for compiled
@@ -140,7 +140,7 @@ class CommandBench {
   }
 
   private Times time(String command) throws Exception {
-    // A plan with changes has the exit status 7.
+    // A plan with changes has the exit status 7, and a trace between ports without a host 1.
     var script =
         "TIMEFORMAT='%%R %%U %%S'; { time %s >output 2>&1; } 2>&1; echo $?".formatted(command);
     var words =
@@ -152,7 +152,7 @@ class CommandBench {
             .split("\\s+", -1);
     assertEquals(
         "0",
-        words[3].replace("7", "0"),
+        words[3].replace(command.contains(" trace ") ? "1" : "7", "0"),
         command + "\n" + Files.readString(folder.resolve("output")));
     return new Times(
         Double.parseDouble(words[0]), Double.parseDouble(words[1]) + Double.parseDouble(words[2]));
