@@ -40,6 +40,9 @@ final class FakeApiServer implements AutoCloseable {
   /** HTTP status codes for all requests about a kind. */
   final Map<ObjectKind, Integer> refused = new ConcurrentHashMap<>();
 
+  /** The header Authorization of the last request. */
+  volatile String authorization = "";
+
   /** Whether lists of pods fail after their first page. */
   volatile boolean halfLists;
 
@@ -149,6 +152,7 @@ final class FakeApiServer implements AutoCloseable {
 
   private void handle(HttpExchange exchange) throws IOException {
     try (exchange) {
+      authorization = Objects.toString(exchange.getRequestHeaders().getFirst("Authorization"), "");
       var path = exchange.getRequestURI().getPath();
       var query =
           Splitter.on('&')

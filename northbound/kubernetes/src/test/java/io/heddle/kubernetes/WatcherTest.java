@@ -64,6 +64,10 @@ class WatcherTest {
   }
 
   private Watcher start() throws IOException {
+    return start("token: t");
+  }
+
+  private Watcher start(String credentials) throws IOException {
     var config =
         Files.writeString(
             folder.resolve("config"),
@@ -73,9 +77,9 @@ class WatcherTest {
             current-context: c
             contexts: [{name: c, context: {cluster: c, user: u}}]
             clusters: [{name: c, cluster: {server: "%s"}}]
-            users: [{name: u, user: {token: t}}]
+            users: [{name: u, user: {%s}}]
             """
-                .formatted(server.url()));
+                .formatted(server.url(), credentials));
     var membership =
         new Membership() {
           @Override
@@ -123,6 +127,18 @@ class WatcherTest {
     return problems.list().stream()
         .map(Problem::message)
         .anyMatch(message -> message.contains(text));
+  }
+
+  @Test
+  void aTokenFileIsReadAgainWhenItRotates() throws IOException {
+    var token = Files.writeString(folder.resolve("token"), "first\n");
+    try (var unused = start("tokenFile: token")) {
+      becomes(List.of("a", "b", "c"), this::pods);
+      assertEquals("Bearer first", server.authorization);
+      Files.writeString(token, "second\n");
+      server.deleteUnseen(pod("shop/c", "n2", ""));
+      becomes("Bearer second", () -> server.authorization);
+    }
   }
 
   @Test

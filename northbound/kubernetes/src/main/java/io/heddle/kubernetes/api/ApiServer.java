@@ -97,6 +97,10 @@ public final class ApiServer implements ClusterObjects {
             .kubeconfig()
             .map(file -> Config.fromKubeconfig(file.toFile()))
             .orElseGet(() -> Config.autoConfigure(null));
+    location
+        .kubeconfig()
+        .flatMap(file -> TokenFile.of(file, config))
+        .ifPresent(config::setOauthTokenProvider);
     location.url().ifPresent(url -> config.setMasterUrl(url.endsWith("/") ? url : url + "/"));
     config.setUserAgent("heddle");
     config.setOnlyHttpWatches(true);
