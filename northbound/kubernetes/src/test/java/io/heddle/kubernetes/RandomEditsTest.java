@@ -36,7 +36,8 @@ class RandomEditsTest {
   @Seeds(
       value = 8,
       kept = {
-        65, 128, 160, 5031, 7001, 700086, 700105, 710096, 710802, 720466, 154621847, 154621864
+        65, 128, 160, 5031, 7001, 700086, 700105, 710096, 710802, 720466, 940041, 154621847,
+        154621864
       })
   void runningPodsKeepTheirNetworks(long seed) {
     edits = new RandomEdits(seed, api, pods);

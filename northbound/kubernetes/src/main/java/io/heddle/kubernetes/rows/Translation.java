@@ -191,6 +191,7 @@ public final class Translation {
     }
     inputs.setCluster(cluster.forTenants(nodes));
     var regrouped = setNamespaces(tenants.assign());
+    var doubtful = new LinkedHashSet<>(regrouped);
     policies.followDns(objects);
     // Before the pods: a new selector is compared with each pod of its namespaces, but a new pod
     // finds its selectors in an index.
@@ -201,11 +202,11 @@ public final class Translation {
     }
     each(byKind, ClusterObject.class, ObjectKind.MULTI_POLICY, tenantPolicies::set);
     each(byKind, Pod.class, ObjectKind.POD, (id, pod) -> setPod(id, pod, regrouped, snapshot));
-    // Only its node shows which addresses a running pod without a port has.
+    // Only its node and its namespace show which addresses a running pod without a port has.
     for (var node : byKind.get(ObjectKind.NODE)) {
-      List.copyOf(Sets.intersection(inventory.podsOn(node.getKey().name()), outdated))
-          .forEach(id -> setPod(id, inventory.pod(id), regrouped, snapshot));
+      doubtful.addAll(Sets.intersection(inventory.podsOn(node.getKey().name()), outdated));
     }
+    doubtful.forEach(id -> setPod(id, inventory.pod(id), regrouped, snapshot));
     if (topics.dhcp().update(policies.dnsServers(), snapshot)) {
       outdated.addAll(pods.machines());
     }
