@@ -2,7 +2,7 @@
 
 import unittest
 
-from cluster import EMULATED, HERE, await_rollout, run, system_pod
+from cluster import EMULATED, HERE, SYSTEM, await_rollout, get, run, until
 from egress import FIXED, egress, seen_as
 from pools import LAN, balancer, from_outside, resource
 from traffic import KINDS, N1, N2, OUT, Case, direct, expect, lossless
@@ -11,7 +11,7 @@ from workloads import own_pod, pods, service
 
 
 def images():
-    running = (system_pod(component, "n2") for component in ("node", "openvswitch"))
+    running = get(f"{SYSTEM}/pods?fieldSelector=spec.nodeName=n2")["items"]
     return {container["image"] for pod in running for container in pod["spec"]["containers"]}
 
 
@@ -46,5 +46,6 @@ class Upgrade(unittest.TestCase):
         with affinity_stays(self), lossless(cases):
             run(HERE / "helm", "upgrade", "--reset-values")
             await_rollout()
-            self.assertNotIn("heddle:former", images())
+            # A rollout is complete while the pod that Open vSwitch takes over from still ends.
+            until("the former pods to end", lambda: "heddle:former" not in images())
             expect(direct(own_pod(self, "upgraded", "n2").await_running(), a1))
