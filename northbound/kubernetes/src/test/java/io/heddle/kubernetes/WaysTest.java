@@ -165,6 +165,8 @@ class WaysTest {
           cidr: 0.0.0.0/0, except: [10.244.0.0/16]                  | true  | false
           cidr: 0.0.0.0/0, except: [10.244.0.0/16, 10.96.0.0/16]    | true  | false
           cidr: '::/0', except: ['fd00::/32']                       | true  | false
+          cidr: 0.0.0.0/0, except: [10.0.0.0/8]                     | false | false
+          cidr: '::/0', except: ['fd00::/8']                        | false | false
           cidr: 0.0.0.0/0, except: [203.0.113.0/24]                 | false | true
           cidr: 0.0.0.0/0, except: [10.244.0.0/16, 203.0.113.0/24]  | false | false
           cidr: 10.244.1.4/32                                       | true  | false

@@ -21,6 +21,11 @@ public enum HiddenClients {
   MISTAKEN,
   NONE;
 
+  /** A wider IPv4 network, such as 10.0.0.0/8, is taken for that of a whole company. */
+  private static final int WIDEST_IPV4 = 13;
+
+  private static final int WIDEST_IPV6 = 32;
+
   /**
    * @param inner the cluster's own networks, except for the podCIDRs
    */
@@ -50,7 +55,9 @@ public enum HiddenClients {
    * network that contains a node's address has other machines too.
    */
   private static boolean isOfCluster(Prefix network, NodeRows nodes, List<Prefix> inner) {
-    return Stream.concat(nodes.podNetworks(), inner.stream()).anyMatch(network::overlaps)
+    boolean narrow = network.length() >= (network.isIpv6() ? WIDEST_IPV6 : WIDEST_IPV4);
+    return Stream.concat(nodes.podNetworks(), inner.stream())
+            .anyMatch(own -> own.overlaps(network) && (narrow || own.length() <= network.length()))
         && nodes.all().stream()
             .flatMap(node -> node.addresses().stream())
             .noneMatch(network::contains);
