@@ -59,7 +59,8 @@ class ClientProgramsTest extends EnrolmentFixture {
   void javaGetsTheClientFromACloneAndAnEmptyRepository() throws Exception {
     Needs.programs("git", "mvn");
     succeed(block("sh", 0));
-    assertFalse(Files.exists(top.resolve("repository/org/apache/karaf")));
+    // Maven fetches the plugin of Karaf to read the POM of the distribution, but builds no bundle.
+    assertFalse(Files.exists(top.resolve("repository/io/heddle/karaf-features")));
     Files.writeString(top.resolve("pom.xml"), block("xml", 0));
     var sources = Files.createDirectories(top.resolve("src/main/java"));
     Files.writeString(sources.resolve("WatchPorts.java"), block("java", 0));
