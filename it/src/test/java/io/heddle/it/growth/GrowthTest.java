@@ -97,10 +97,12 @@ class GrowthTest {
     BiConsumer<String, Map<?, Long>> least =
         (name, parts) ->
             parts.forEach((part, cost) -> costs.merge(name + " " + part, cost, Math::min));
+    var rows = inputs.rows().of(first, second);
+    // Any thread may have to grow a table of the JVM, which all tests share. That happens once.
+    least.accept("load", new GrownNetwork().become(rows));
     var network = new GrownNetwork();
     long memory = network.memory();
     long flows = network.flows();
-    var rows = inputs.rows().of(first, second);
     least.accept("load", network.become(rows));
     assertEquals(List.of(), network.problems());
     costs.put("memory", network.memory() - memory);
