@@ -30,9 +30,8 @@ read_identity() {
 
 is_host_folder() { [ "$type" = host ] && [ "$(pwd -P)" = "$(readlink -f "$host_folder")" ]; }
 
-# Whether no other user can change the folder's CA or program, or replace a directory above them.
+# belongs_to_root [FILE]: whether no other user can change it or the folder's CA or program, or replace a directory above them.
 belongs_to_root() {
-  set --
   for path in ca.pem heddle-join; do [ ! -e $path ] || set -- "$@" $path; done
   path=$(pwd -P)
   while [ -n "$path" ]; do

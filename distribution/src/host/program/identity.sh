@@ -49,6 +49,17 @@ no_member() {
   fail "no member has $1"
 }
 
+# The file "reload" has commands for a program that reads its certificates only once. They run when the CAs change, and
+# otherwise monthly, long before the loaded certificate expires. "reloaded" has the CAs of their last success.
+reload_program() {
+  [ -e reload ] || return 0
+  ! has_text reloaded "$authorities" || [ -n "$(find reloaded -mtime +29)" ] || return 0
+  ! is_root || belongs_to_root reload || fail "another user can change $folder/reload, so root does not run it; make root the only writer"
+  sh ./reload </dev/null 9<&- || fail "$folder/reload has failed; correct it, and renew again"
+  put reloaded "$authorities"
+  touch -c -h reloaded
+}
+
 renew() {
   shift
   parse_options ' --folder ' "$@"
@@ -60,6 +71,8 @@ renew() {
     if certify_own "$server"; then
       publish $key
       follow_root_ca "$server"
+      # The report lets the next step of a CA rotation begin, so the program must have this step first.
+      reload_program
       if [ -z "$(values stamp)" ] || tell "$server" report "$(values stamp)"; then
         echo "The certificate of $name is renewed."
         return

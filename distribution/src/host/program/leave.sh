@@ -58,6 +58,6 @@ leave() {
   rm -rf joining joining.pem .joining.new .joining.pem.new .key.pem.new .ca.pem.new .certificate.pem.new .cluster.new .heddle-join.new
   rm -f key.pem
   sync .
-  rm -f certificate.pem ca.pem heddle-join cluster
+  rm -f certificate.pem ca.pem reloaded .reloaded.new heddle-join cluster
   echo "The $type $name has left."
 }

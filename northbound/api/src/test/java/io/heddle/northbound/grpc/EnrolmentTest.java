@@ -204,6 +204,70 @@ class EnrolmentTest extends EnrolmentFixture {
     join(invite("client", "late", "read").getCommand(), "late", "has joined");
   }
 
+  /** Incus 7.0 reads its files at its start, and trusts only the first certificate of ca.pem. */
+  @Test
+  @Thorough
+  void aClientThatKeepsOnlyTheFirstAuthorityConnectsDuringAReplacement() throws Exception {
+    join(invite("client", "incus", "write").getCommand(), "incus", "has joined");
+    join(invite("client", "slow", "read").getCommand(), "slow", "has joined");
+    Files.writeString(
+        top.resolve("incus/reload"),
+        "mkdir -p ../daemon && cp certificate.pem key.pem ../daemon && openssl x509 -in ca.pem >../daemon/ca.pem");
+    shell("cd incus && sh reload && cp -r ../cluster ../stolen", "");
+    enrolment.replacement().begin(Origin.getDefaultInstance()).join();
+    for (int step = 1; step <= 3; step++) {
+      var waiting = step + " [incus, slow]";
+      eventually(waiting, () -> replacement().equals(waiting));
+      call("daemon", "ListProblems", "=200");
+      shell("incus/heddle-join renew", "is renewed");
+      call("daemon", "ListProblems", "=200");
+      shell("cat cluster/certificate.pem >>presented.pem && slow/heddle-join renew", "is renewed");
+    }
+    eventually("the end", () -> replacement().equals("0 []"));
+    call("daemon", "ListProblems", "=200");
+    shell(
+        "openssl verify -CAfile daemon/ca.pem -untrusted presented.pem stolen/certificate.pem",
+        "verification failed");
+    shell("echo $(grep -c BEGIN cluster/certificate.pem) certificate", "1 certificate");
+  }
+
+  @Test
+  @Thorough
+  void aMemberThatJoinsDuringAReplacementIsTrustedByTheOldAuthority() throws Exception {
+    join(invite("client", "app", "read").getCommand(), "app", "has joined");
+    enrolment.replacement().begin(Origin.getDefaultInstance()).join();
+    eventually("step 1", () -> replacement().equals("1 [app]"));
+    shell("app/heddle-join renew", "is renewed");
+    eventually("step 2", () -> replacement().equals("2 [app]"));
+    var other = new ClusterFolder(Files.createDirectory(top.resolve("m2")));
+    var members = MemberJoin.fetch(JoinToken.parse(invite("member", "m2", "").getToken()), other);
+    members.put("m2", "192.0.2.2:6646");
+    other.configure("m2", members, Instant.now());
+    shell(
+        "openssl x509 -in app/ca.pem >first.pem && openssl verify -CAfile first.pem -untrusted m2/certificate.pem m2/certificate.pem",
+        ": OK");
+    assertFalse(other.renew(Instant.now()));
+    call("m2", "ListProblems", "=200");
+  }
+
+  @Test
+  @Thorough
+  void aProgramIsReloadedMonthlyAndItsFailureHoldsAReplacement() throws Exception {
+    join(invite("client", "app", "read").getCommand(), "app", "has joined");
+    var renew = "app/heddle-join renew && echo $(wc -l <runs) runs";
+    shell("echo 'echo >>../runs' >app/reload && " + renew, "1 runs");
+    shell("touch -d '29 days ago' app/reloaded && " + renew, "1 runs");
+    shell("touch -d '31 days ago' app/reloaded && " + renew, "2 runs");
+    shell(renew, "2 runs");
+
+    enrolment.replacement().begin(Origin.getDefaultInstance()).join();
+    eventually("step 1", () -> replacement().equals("1 [app]"));
+    shell("echo 'exit 1' >app/reload && " + renew, "reload has failed");
+    assertEquals("1 [app]", replacement());
+    shell("echo 'echo >>../runs' >app/reload && " + renew, "3 runs");
+    eventually("step 2", () -> replacement().equals("2 [app]"));
+  }
+
   @Test
   void onlyTheKnownKeyOfAMemberGetsTheAuthoritysKeys() throws Exception {
     join(invite("client", "app", "admin").getCommand(), "app", "has joined");

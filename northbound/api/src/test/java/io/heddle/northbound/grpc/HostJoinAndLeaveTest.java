@@ -60,6 +60,15 @@ class HostJoinAndLeaveTest extends EnrolmentFixture {
   }
 
   @Test
+  void rootRunsNoReloadScriptThatAnotherUserCanChange() throws Exception {
+    host.prints(joining("h1"), "has joined");
+    host.succeeds("echo 'touch /run/reloaded' >$folder/reload && chown nobody $folder/reload");
+    host.fails("heddle-join renew", "another user can change");
+    host.succeeds("test ! -e /run/reloaded && chown root $folder/reload");
+    host.succeeds("heddle-join renew && test -e /run/reloaded");
+  }
+
+  @Test
   void aHostKeepsItsNameWhileItsKeyIsValid() throws Exception {
     host.fails(unanswered(joining("h1")), "repeat this command");
     host.fails(joining("h1.example.net"), "has joined as h1;");

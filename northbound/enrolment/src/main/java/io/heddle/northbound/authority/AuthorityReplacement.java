@@ -28,6 +28,9 @@ import java.util.concurrent.CompletionException;
 /**
  * Replaces the cluster's authority in the steps of an {@link AuthorityChange}. A step begins when
  * all machines have reported the last one, so each accepts all others at any time.
+ *
+ * <p>Some clients, such as Incus 7.0, trust only the first authority of their file. That is the old
+ * one until they renew in step 2, so members present a cross certificate during that step.
  */
 public final class AuthorityReplacement {
   static final UUID ROW =
@@ -75,10 +78,7 @@ public final class AuthorityReplacement {
     if (trusted.size() == 2) {
       var other = TrustedAuthorities.decode(trusted.get(1));
       if (Enrolled.firstAuthority(other).equals(Enrolled.firstAuthority(signer.certificate()))) {
-        if (other
-            .getNotAfter()
-            .toInstant()
-            .isBefore(signer.certificate().getNotAfter().toInstant())) {
+        if (CertificateAuthority.precedes(other, signer.certificate())) {
           return change(trusted.get(1), trusted.get(0), 2);
         } else if (key(trusted.get(1)).isPresent()) {
           return change(trusted.get(0), trusted.get(1), 1);
@@ -87,7 +87,10 @@ public final class AuthorityReplacement {
     }
     var next = signer.successor();
     addKey(next.privateKey());
-    return change(trusted.get(0), TrustedAuthorities.encode(next.certificate()), 1);
+    return change(
+        TrustedAuthorities.encode(signer.asPredecessor()),
+        TrustedAuthorities.encode(next.certificate()),
+        1);
   }
 
   private static AuthorityChange change(String old, String next, int step) {

@@ -135,15 +135,71 @@ public final class CertificateAuthority {
     var pair = pair();
     var subject = new X500Principal(name);
 
-    var builder = builder(subject, pair, subject, life);
-    builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(0));
+    var builder = forAuthority(builder(subject, pair, subject, life), pair.getPublic(), 0);
+    return new CertificateAuthority(folder, signed(builder, pair.getPrivate()), pair.getPrivate());
+  }
+
+  /**
+   * Returns this authority's certificate with room for one authority below it. Clients that trust
+   * this certificate accept a {@link #crossCertificate}.
+   */
+  X509Certificate asPredecessor() throws IOException, GeneralSecurityException {
+    return certifyAuthority(certificate, certificate, 1, key);
+  }
+
+  /**
+   * Returns this authority's certificate as signed by its predecessor, while the folder trusts
+   * both. The reverse must never exist: a thief of the old key could use it after the replacement.
+   */
+  Optional<X509Certificate> crossCertificate() throws IOException, GeneralSecurityException {
+    var keys = Files.readString(keyFile(folder, NAME));
+    for (var other : Pem.certificates(Files.readString(file(folder, NAME)))) {
+      if (precedes(other, certificate)) {
+        var found = keyOf(other, keys);
+        if (found.isPresent()) {
+          return Optional.of(
+              certifyAuthority(other, certificate, 0, Pem.key(found.get(), other.getPublicKey())));
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Returns whether both authorities belong to one cluster, and the first is the older one. */
+  static boolean precedes(X509Certificate one, X509Certificate other) {
+    return Enrolled.firstAuthority(one).equals(Enrolled.firstAuthority(other))
+        && one.getNotAfter().toInstant().isBefore(other.getNotAfter().toInstant());
+  }
+
+  private static X509Certificate certifyAuthority(
+      X509Certificate issuer, X509Certificate subject, int pathLength, PrivateKey key)
+      throws IOException, GeneralSecurityException {
+    var builder =
+        new JcaX509v3CertificateBuilder(
+            issuer,
+            number(),
+            subject.getNotBefore(),
+            subject.getNotAfter(),
+            subject.getSubjectX500Principal(),
+            subject.getPublicKey());
+    builder.addExtension(
+        Extension.authorityKeyIdentifier,
+        false,
+        new JcaX509ExtensionUtils().createAuthorityKeyIdentifier(issuer.getPublicKey()));
+    return signed(forAuthority(builder, subject.getPublicKey(), pathLength), key);
+  }
+
+  private static JcaX509v3CertificateBuilder forAuthority(
+      JcaX509v3CertificateBuilder builder, PublicKey holder, int pathLength)
+      throws IOException, GeneralSecurityException {
+    builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(pathLength));
     builder.addExtension(
         Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign | KeyUsage.cRLSign));
     builder.addExtension(
         Extension.subjectKeyIdentifier,
         false,
-        new JcaX509ExtensionUtils().createSubjectKeyIdentifier(pair.getPublic()));
-    return new CertificateAuthority(folder, signed(builder, pair.getPrivate()), pair.getPrivate());
+        new JcaX509ExtensionUtils().createSubjectKeyIdentifier(holder));
+    return builder;
   }
 
   static CertificateAuthority read(Path folder) throws IOException {

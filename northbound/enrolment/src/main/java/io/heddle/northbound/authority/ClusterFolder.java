@@ -80,6 +80,11 @@ public record ClusterFolder(Path path) {
     PrivateFile.write(path.resolve("ca-key.pem"), key);
   }
 
+  /** Returns the keys in PEM. There are several while the authority is replaced. */
+  String authorityKeys() throws IOException {
+    return Files.readString(path.resolve("ca-key.pem"));
+  }
+
   /** Returns the files {@link #BACKED_UP}, by name. */
   public Map<String, String> backUp() throws IOException {
     var files = new TreeMap<String, String>();
@@ -199,6 +204,7 @@ public record ClusterFolder(Path path) {
 
     var due = now.plus(EnrolmentLimits.CERTIFICATE).minus(RENEWAL);
     if (Pem.certificates(Files.readString(tls().certificate().file())).stream()
+            .limit(1)
             .anyMatch(certificate -> certificate.getNotAfter().toInstant().isAfter(due))
         && isCertifiedByAuthority()) {
       return false;
@@ -220,14 +226,15 @@ public record ClusterFolder(Path path) {
     }
   }
 
+  /** Whether the member's certificates fit the present step of an {@link AuthorityReplacement}. */
   boolean isCertifiedByAuthority() throws IOException, GeneralSecurityException {
-    var authorities = Pem.certificates(Files.readString(tls().authorities().file()));
-    return !authorities.isEmpty()
-        && Pem.certificates(Files.readString(tls().certificate().file())).stream()
-            .anyMatch(
-                own ->
-                    own.getIssuerX500Principal()
-                        .equals(authorities.get(0).getSubjectX500Principal()));
+    var authority = authority();
+    var chain = Pem.certificates(Files.readString(tls().certificate().file()));
+    return chain.size() == (authority.crossCertificate().isPresent() ? 2 : 1)
+        && chain
+            .getFirst()
+            .getIssuerX500Principal()
+            .equals(authority.certificate().getSubjectX500Principal());
   }
 
   private List<String> furtherNames() throws IOException {
@@ -237,15 +244,19 @@ public record ClusterFolder(Path path) {
 
   private void certify(String member, String address, List<String> further, Instant now)
       throws IOException, GeneralSecurityException {
-    PrivateFile.write(
-        tls().certificate().file(),
-        authority()
-            .enrol(
-                Enrolled.Type.MEMBER,
-                member,
-                Stream.concat(Stream.of(address), further.stream()).toList(),
-                key(),
-                now.plus(EnrolmentLimits.CERTIFICATE)));
+    var authority = authority();
+    var chain =
+        authority.enrol(
+            Enrolled.Type.MEMBER,
+            member,
+            Stream.concat(Stream.of(address), further.stream()).toList(),
+            key(),
+            now.plus(EnrolmentLimits.CERTIFICATE));
+    var cross = authority.crossCertificate();
+    if (cross.isPresent()) {
+      chain += CertificateAuthority.pem("CERTIFICATE", cross.get().getEncoded());
+    }
+    PrivateFile.write(tls().certificate().file(), chain);
   }
 
   /** Makes this member the only one, and keeps the identities for an empty store. */

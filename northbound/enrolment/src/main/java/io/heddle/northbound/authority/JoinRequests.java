@@ -133,7 +133,7 @@ public final class JoinRequests implements HttpService {
         + "\n"
         + Files.readString(folder.tls().authorities().file())
         + "\n"
-        + folder.authority().privateKey();
+        + folder.authorityKeys();
   }
 
   private String addresses() throws IOException {

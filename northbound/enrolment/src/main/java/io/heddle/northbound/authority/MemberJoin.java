@@ -50,7 +50,7 @@ public final class MemberJoin {
     }
     var reply = reply(request);
     int certificates = reply.indexOf('\n') + 1;
-    int privateKey = reply.lastIndexOf("-----BEGIN");
+    int privateKey = reply.indexOf("-----BEGIN PRIVATE KEY");
     folder.copyAuthority(reply.substring(certificates, privateKey), reply.substring(privateKey));
     return ClusterFolder.members(reply.substring("members ".length(), certificates));
   }
