@@ -18,7 +18,7 @@ from generator import Generator
 from policies import CLUSTER_POLICIES, FIRST_SEED, define_cluster_policies, namespaced, remove_policies
 from pools import LAN, ingress, resource
 from services import NODES, routed, setUpModule  # noqa: F401, because unittest calls it
-from traffic import DROPPED, KINDS, N1, N2, OUT, Case, direct, expect
+from traffic import DROPPED, KINDS, N1, N2, OUT, REFUSED, Case, Peer, direct, expect
 from workloads import own_pod, pods, service
 
 HOST_PORT, PORT = 9100, 8080
@@ -36,6 +36,7 @@ class Way:
     entry: str = ""  # the node at which outside clients arrive, if they can use the way. "?" is any node
     of_node: bool = False  # whether the address is that node's, so that other nodes are outside clients too
     local: bool = False  # whether outside clients keep their address, and reach only pods of that node
+    relayed: bool = False  # whether it is a service whose endpoint is another way. Kubernetes need not serve these
 
 
 class Aimed(Generator):
@@ -80,6 +81,8 @@ class Ways(unittest.TestCase):
                 on(node.name, f"ip address replace {address} dev lo")
                 self.addCleanup(on, node.name, f"ip address delete {ip_network(address)} dev lo")
         self.ways = {server.name: list(self.ways_to(server)) for server in self.servers}
+        for name, ways in self.ways.items():
+            ways += [self.relay(f"{name}-relay-{number}", way) for number, way in enumerate(ways) if way.name != "pod"]
         self.pods = [pod.await_running() for pod in (*pods("b1 b2"), *self.servers)]
         self.machines = [in_host.await_running(), N1, N2, OUT]
         self.addCleanup(expect, direct(*pods("b1 b2")) + direct(*pods("b2 b1")))
@@ -104,6 +107,10 @@ class Ways(unittest.TestCase):
             )
             for node in NODES:
                 yield Way(f"node port, {policy}", node.addresses, target.node_ports, node.name, True, local)
+
+    def relay(self, name, way):
+        target = service(self, name, servers=[Peer(name, way.addresses, "out")], port=way.ports["tcp"])
+        return Way(f"endpoint at {way.name}", target.addresses, both(80), relayed=True)
 
     def test_random_policies(self):
         rounds, traps, verdicts = 0, set(), Counter()
@@ -163,7 +170,7 @@ class Ways(unittest.TestCase):
                 return allows(self.policies, self.cluster_policies, connection)
 
             for way in self.ways[server.name]:
-                if client is server or (client is OUT and not way.entry):
+                if client is server or (client is OUT and not way.entry) or (way.relayed and client not in self.pods):
                     continue
                 if "unlisted" in way.name and client not in self.pods and client.node not in (way.entry, "out"):
                     continue  # Nodes have no route to these addresses.
@@ -171,7 +178,8 @@ class Ways(unittest.TestCase):
                 may, must, seen_as = judge(client, server, way, family, admits)
                 outcomes = ({server.name} if may else set()) | (set() if must else {DROPPED})
                 target = protocol, way.addresses[family], way.ports[protocol]
-                yield Case(client, *target, outcomes, seen_as, may != must, note=f"({way.name}, {server.name})")
+                outcomes |= {DROPPED, REFUSED} if way.relayed else set()
+                yield Case(client, *target, outcomes, seen_as, len(outcomes) > 1, note=f"({way.name}, {server.name})")
 
     # Each of these returns whether the client may connect, whether it must, and the address that the server must see.
 

@@ -205,6 +205,70 @@ class WaysTest {
     traced.assertRestartChangesNothing();
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "198.51.100.1, 30080",
+    "198.51.100.2, 30080",
+    "203.0.113.2, 30080",
+    "10.244.2.2, 30080",
+    "198.51.100.2, 4317",
+    "203.0.113.2, 4317",
+    "192.0.2.7, 80",
+    "192.0.2.80, 80",
+    "10.96.1.1, 80"
+  })
+  void noEndpointLeadsAPodThroughANodeToAnotherPod(String address, int port) {
+    var server = pod("shop/w", "n2", "", "{containerPort: 8080, hostPort: 4317}");
+    var web =
+        service(
+            "shop/web",
+            NODE_PORT
+                + ", externalIPs: [192.0.2.7]}, status: {loadBalancer: {ingress: [{ip: 192.0.2.80}]}");
+    cluster.apply(twoNodes() + pod("shop/c", "n1", "") + relay(address, port));
+    var question = "shop/c 10.96.1.9 tcp 80";
+    assertTrue(traced.trace(question).works());
+
+    cluster.apply(server + web + slice("shop/web", "{addresses: [10.244.2.5], nodeName: n2}"));
+    report(2, "203.0.113.2");
+    traced.assertFails(question, "no back end");
+    cluster.assertFault("the endpoint %s:%d gets no connections".formatted(address, port));
+    traced.assertRestartChangesNothing();
+
+    cluster.delete(server + web);
+    assertTrue(traced.trace(question).works());
+    assertEquals(List.of(), cluster.faults());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "198.51.100.1, 4317",
+    "203.0.113.9, 4318",
+    "203.0.113.9, 30080",
+    "198.51.100.2, 8080"
+  })
+  void otherEndpointsOutsideThePodNetworkStay(String address, int port) {
+    var ports =
+        "{containerPort: 80, hostPort: 4317}, {containerPort: 80, hostPort: 4318, hostIP: 203.0.113.9}";
+    startWeb(NODE_PORT);
+    // A program in the node's network, whose service has the node's address.
+    cluster.apply(
+        service(
+                "shop/host",
+                "clusterIPs: [10.96.1.8], ports: [{port: 8080}], externalIPs: [198.51.100.2]")
+            + slice("shop/host", "{addresses: [198.51.100.2], nodeName: n2}"));
+    cluster.apply(pod("shop/h", "n2", "", ports) + relay(address, port));
+
+    assertTrue(traced.trace("shop/c 10.96.1.9 tcp 80").works());
+    assertEquals(List.of(), cluster.faults());
+  }
+
+  /** Returns a service without a selector, at 10.96.1.9. */
+  private static String relay(String address, int port) {
+    return service("shop/relay", "clusterIPs: [10.96.1.9], ports: [{port: 80}]")
+        + slice("shop/relay", "{addresses: [%s], nodeName: n2}".formatted(address))
+            .replace("port: 8080", "port: " + port);
+  }
+
   @Test
   void sourceRangesChooseAmongPods() {
     startWeb(

@@ -111,6 +111,7 @@ final class PodRows {
     var hostPorts =
         pod.filter(any -> !topics.settings().secondary())
             .flatMap(one -> hostPorts(id, one, connect(id, one, snapshot, part), part));
+    topics.detours().setPod(id, hostPorts);
     topics.notes().replace(id, hostPorts.map(HostPorts::notes).orElse(List.of()));
     attachments.replace(id, hostPorts.map(HostPorts::attachments).orElse(List.of()));
     further.build(id, pod, snapshot, part);

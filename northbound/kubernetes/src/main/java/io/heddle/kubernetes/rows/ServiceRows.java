@@ -6,6 +6,7 @@ import io.heddle.kubernetes.object.EndpointSlice;
 import io.heddle.kubernetes.object.ObjectId;
 import io.heddle.kubernetes.object.ObjectKind;
 import io.heddle.kubernetes.object.Service;
+import io.heddle.kubernetes.service.Detours;
 import io.heddle.kubernetes.service.ServiceBalancers;
 import io.heddle.kubernetes.service.Site;
 import io.heddle.kubernetes.store.DesiredRows;
@@ -14,6 +15,7 @@ import io.heddle.kubernetes.tenant.TenantEgress;
 import io.heddle.model.schema.FormatVersion;
 import io.heddle.model.state.Snapshot;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -35,6 +37,7 @@ final class ServiceRows {
   private final TenantServices ofTenants;
   private final PoolRows pools;
   private final ExternalIpClaims claims;
+  private final Detours detours;
   private final Map<ObjectId, Service> services = new HashMap<>();
   private final Map<ObjectId, ObjectId> serviceOfSlice = new HashMap<>();
 
@@ -63,6 +66,7 @@ final class ServiceRows {
     this.announced = announced;
     this.pools = pools;
     this.claims = claims;
+    this.detours = topics.detours();
   }
 
   void setService(ObjectId id, Optional<Service> service) {
@@ -121,23 +125,32 @@ final class ServiceRows {
       podNetwork = Site.podNetwork(podNetwork.nodes(), podNetwork.settings(), true);
       outdated.addAll(services.keySet());
     }
+    outdated.forEach(
+        id -> detours.setService(id, Optional.ofNullable(services.get(id)), slicesOf(id)));
+    outdated.addAll(detours.takeOutdated());
     outdated.forEach(this::build);
     outdated.clear();
+  }
+
+  private Collection<EndpointSlice> slicesOf(ObjectId service) {
+    return slices.getOrDefault(service, Collections.emptySortedMap()).values();
   }
 
   private void build(ObjectId id) {
     placed.remove(id);
     ofTenants.forget(id);
     var service = services.get(id);
-    var own = slices.getOrDefault(id, Collections.emptySortedMap()).values();
+
     if (service == null) {
       var part = Part.of(id.toString());
-      attachments.replace(id, ofTenants.headless(id, own, part));
+      attachments.replace(id, ofTenants.headless(id, slicesOf(id), part));
       rows.replace(part);
       variables.replace(id, List.of());
       notes.replace(id, List.of());
       return;
     }
+    var faults = new ArrayList<String>();
+    var own = detours.without(slicesOf(id), faults);
     var tenant = ofTenants.network(id, own);
     var balancers =
         tenant.isPresent()
@@ -146,6 +159,7 @@ final class ServiceRows {
     if (tenant.isEmpty()) {
       ofTenants.share(id, service, own, balancers, podNetwork);
     }
+    balancers.part().faults().addAll(faults);
     balancers.part().faults().addAll(claims.faults(id));
     announced.addAddresses(id, service, own, pools::nextHops, balancers.part());
     var allNotes = new ArrayList<>(balancers.notes());

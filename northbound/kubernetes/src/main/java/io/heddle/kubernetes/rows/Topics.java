@@ -5,6 +5,7 @@ import io.heddle.kubernetes.cluster.ClusterSettings;
 import io.heddle.kubernetes.cluster.Inventory;
 import io.heddle.kubernetes.cluster.NodeRows;
 import io.heddle.kubernetes.cluster.SharedEntries;
+import io.heddle.kubernetes.service.Detours;
 import io.heddle.kubernetes.store.DesiredRows;
 import io.heddle.kubernetes.tenant.TenantLeases;
 import io.heddle.kubernetes.tenant.Tenants;
@@ -21,4 +22,5 @@ record Topics(
     Tenants tenants,
     TenantLeases tenantLeases,
     Claims claims,
-    GuestDhcp dhcp) {}
+    GuestDhcp dhcp,
+    Detours detours) {}

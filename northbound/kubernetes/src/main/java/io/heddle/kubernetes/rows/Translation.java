@@ -26,6 +26,7 @@ import io.heddle.kubernetes.object.Pod;
 import io.heddle.kubernetes.object.Policy;
 import io.heddle.kubernetes.object.Service;
 import io.heddle.kubernetes.object.TenantNetwork;
+import io.heddle.kubernetes.service.Detours;
 import io.heddle.kubernetes.service.HostPorts;
 import io.heddle.kubernetes.store.DesiredRows;
 import io.heddle.kubernetes.store.Fault;
@@ -138,7 +139,8 @@ public final class Translation {
             tenants,
             tenantLeases,
             addressClaims,
-            new GuestDhcp(settings));
+            new GuestDhcp(settings),
+            new Detours(nodes));
     this.external = new ExternalAddresses(rows, nodes, inventory, selections, announced, notes);
     this.refusedEgress = new RefusedEgress(rows, nodes, selections, external.egress(), notes);
     this.claims = new ExternalIpClaims(settings.controllerPorts());
@@ -345,6 +347,7 @@ public final class Translation {
 
   private void hostPortsChanged(String node) {
     outdatedAddresses = true;
+    topics.detours().dependingOnNodes().forEach(services::changed);
     inventory.podsOn(node).stream()
         .filter(pod -> inventory.pod(pod).filter(HostPorts::exist).isPresent())
         .forEach(outdated::add);

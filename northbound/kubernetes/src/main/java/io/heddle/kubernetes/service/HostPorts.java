@@ -98,6 +98,14 @@ public final class HostPorts {
     }
   }
 
+  String node() {
+    return pod.node();
+  }
+
+  List<Notes.Entrance> entrances() {
+    return entrances;
+  }
+
   public List<Entry> notes() {
     return entrances.isEmpty()
         ? List.of()
