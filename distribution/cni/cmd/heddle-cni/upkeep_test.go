@@ -10,6 +10,8 @@ import (
 	"testing"
 	"time"
 
+	"golang.org/x/sys/unix"
+
 	"heddle.io/cni/internal/linux"
 )
 
@@ -30,29 +32,103 @@ func (c *cluster) listenUDP(m *machine, endpoint string) (socket *net.UDPConn) {
 	return socket
 }
 
+// addPodOfAnotherNode makes the machine outside stand in for the node n2, with a pod behind it. A router leads to the address of n3.
+func (c *cluster) addPodOfAnotherNode() *machine {
+	inner := newMachine(c.t)
+	c.sh("ip link set heddle0 mtu 1442")
+	c.outside.sh(c.of(`sysctl -q net.ipv4.ip_forward=1 net.ipv6.conf.all.forwarding=1 net.ipv4.icmp_ratelimit=0 net.ipv6.icmp.ratelimit=0
+		ip link add pod up mtu 1442 type veth peer name eth0 netns %s
+		ip address add 203.0.113.1/24 dev pod; nft 'table ip n2 { chain a { type nat hook postrouting priority 100; iifname pod masquerade; };
+			chain b { type nat hook prerouting priority -100; udp dport 8125 dnat to 203.0.113.5; }; }'`), inner.path())
+	inner.sh("%s", c.of("sysctl -q net.ipv6.conf.eth0.accept_dad=0; ip link set eth0 up; ip address add 203.0.113.5/24 dev eth0; ip route add default via 203.0.113.1"))
+	c.apply("addresses:n2", `["192.0.2.1"]`, "addresses:n3", `["203.0.113.9"]`)
+	return inner
+}
+
+// serveLongAnswers answers each datagram with one that fits the nodes' link, but not a pod.
+func (c *cluster) serveLongAnswers(m *machine, endpoint string) *net.UDPConn {
+	server := c.listenUDP(m, endpoint)
+	go func() {
+		for _, asker, err := server.ReadFrom(make([]byte, 9)); err == nil; _, asker, err = server.ReadFrom(make([]byte, 9)) {
+			_, _ = server.WriteTo(make([]byte, 1450), asker)
+		}
+	}()
+	return server
+}
+
+// answerLength asks from a new port.
+func (c *cluster) answerLength(m *machine, endpoint string, timeout time.Duration) string {
+	connection, err := c.dial(m, "udp", "", endpoint, patience)
+	must(c.t, err)
+	_, _ = connection.Write([]byte("?"))
+	return receivedLength(connection, timeout)
+}
+
+func receivedLength(socket net.Conn, timeout time.Duration) string {
+	_ = socket.SetDeadline(time.Now().Add(timeout))
+	length, _ := socket.Read(make([]byte, 2000))
+	return fmt.Sprint(length)
+}
+
+// forbidFragments sets the options that QUIC needs.
+func (c *cluster) forbidFragments(socket *net.UDPConn) *net.UDPConn {
+	level, option := unix.IPPROTO_IP, unix.IP_MTU_DISCOVER
+	if c.version == ipv6 {
+		level, option = unix.IPPROTO_IPV6, unix.IPV6_MTU_DISCOVER
+	}
+	raw, err := socket.SyscallConn()
+	must(c.t, err)
+	must(c.t, raw.Control(func(fd uintptr) { err = unix.SetsockoptInt(int(fd), level, option, unix.IP_PMTUDISC_DO) }))
+	must(c.t, err)
+	return socket
+}
+
+func TestLongDatagramsOfOtherProgramsStayWhole(t *testing.T) {
+	forBothVersions(t, func(t *testing.T, c *cluster) {
+		inner := c.addPodOfAnotherNode()
+		c.serveLongAnswers(c.machine, "192.0.2.11:53")
+		await(t, "1450", func() string { return c.answerLength(inner, "192.0.2.11:53", 300*time.Millisecond) })
+		c.forbidFragments(c.serveLongAnswers(c.machine, "192.0.2.11:443"))
+		equal(t, "the answer of another server to the node", c.answerLength(c.outside, "192.0.2.11:443", 5*time.Second), "1450")
+
+		// The node learns from one datagram that the server allows no fragments.
+		for range 2 {
+			equal(t, "the answer to the pod", c.answerLength(inner, "192.0.2.11:443", 300*time.Millisecond), "0")
+		}
+		for range 2 {
+			equal(t, "the later answer to the node", c.answerLength(c.outside, "192.0.2.11:443", 5*time.Second), "1450")
+			equal(t, "the later answer to the pod", c.answerLength(inner, "192.0.2.11:443", 300*time.Millisecond), "0")
+		}
+		lacks(t, c.sh("ip route get %s", c.of("192.0.2.1")), "mtu")
+	})
+}
+
+func TestTheNodeRemembersLongDatagramsWhenItsRulesChange(t *testing.T) {
+	forBothVersions(t, func(t *testing.T, c *cluster) {
+		inner := c.addPodOfAnotherNode()
+		c.serveLongAnswers(c.machine, "192.0.2.11:53")
+		await(t, "1450", func() string { return c.answerLength(inner, "192.0.2.11:53", 300*time.Millisecond) })
+		receiver := c.listenUDP(inner, "203.0.113.5:8125")
+		toHostPort := func(timeout time.Duration) string {
+			connection, err := c.dial(c.machine, "udp", "", "192.0.2.1:8125", patience)
+			must(t, err)
+			_, _ = connection.Write(make([]byte, 1450))
+			return receivedLength(receiver, timeout)
+		}
+		await(t, "1450", func() string { return toHostPort(300 * time.Millisecond) })
+
+		c.apply("entry:a", entries("", 30001, "10.96.0.2", 1001, ""), "addresses:n4", `["203.0.113.10"]`)
+		equal(t, "the first answer after the change", c.answerLength(inner, "192.0.2.11:53", 5*time.Second), "1450")
+		equal(t, "the first request after the change", toHostPort(5*time.Second), "1450")
+		has(t, c.sh("nft list ruleset"), c.of("192.0.2.1 . "))
+	})
+}
+
 func TestLongDatagramsLowerNoPathMTUBetweenNodes(t *testing.T) {
 	forBothVersions(t, func(t *testing.T, c *cluster) {
-		// The machine outside stands in for the node n2 with a pod behind it. A router leads to the address of n3.
-		inner := newMachine(t)
-		c.sh("ip link set heddle0 mtu 1442")
-		c.outside.sh(c.of(`sysctl -q net.ipv4.ip_forward=1 net.ipv6.conf.all.forwarding=1; ip link add pod up mtu 1442 type veth peer name eth0 netns %s
-			ip address add 203.0.113.1/24 dev pod; nft 'table ip n2 { chain a { type nat hook postrouting priority 100; iifname pod masquerade; }; }'`), inner.path())
-		inner.sh("%s", c.of("sysctl -q net.ipv6.conf.eth0.accept_dad=0; ip link set eth0 up; ip address add 203.0.113.5/24 dev eth0; ip route add default via 203.0.113.1"))
-		c.apply("addresses:n2", `["192.0.2.1"]`, "addresses:n3", `["203.0.113.9"]`)
-		server := c.listenUDP(c.machine, "192.0.2.11:53")
-		go func() {
-			for _, asker, err := server.ReadFrom(make([]byte, 9)); err == nil; _, asker, err = server.ReadFrom(make([]byte, 9)) {
-				_, _ = server.WriteTo(make([]byte, 1450), asker)
-			}
-		}()
-		await(t, "1450", func() string {
-			connection, err := c.dial(inner, "udp", "", "192.0.2.11:53", patience)
-			must(t, err)
-			must(t, connection.SetDeadline(time.Now().Add(300*time.Millisecond)))
-			_, _ = connection.Write([]byte("?"))
-			length, _ := connection.Read(make([]byte, 2000))
-			return fmt.Sprint(length)
-		})
+		inner := c.addPodOfAnotherNode()
+		server := c.serveLongAnswers(c.machine, "192.0.2.11:53")
+		await(t, "1450", func() string { return c.answerLength(inner, "192.0.2.11:53", 300*time.Millisecond) })
 		route := func(to string) func() string { return func() string { return c.sh("ip route get %s", c.of(to)) } }
 		lacks(t, route("192.0.2.1")(), "mtu")
 		has(t, c.sh("%s", c.of("ip route show table 7201")), c.of("203.0.113.9 via 192.0.2.1"))

@@ -77,17 +77,16 @@ func (f *firewall) inspect(n notes) []string {
 		return []string{err.Error()}
 	}
 	var warnings []string
-	present := map[string]bool{}
+	present := map[[2]string]bool{}
 	for _, object := range listing.Nftables {
 		chain := object.Chain
-		if chain.Table == "heddle" {
-			present[chain.Family] = true
-		} else if chain.Hook == "forward" && chain.Policy == "drop" && chain.Family != "bridge" {
+		present[[2]string{chain.Family, chain.Table}] = true
+		if chain.Hook == "forward" && chain.Policy == "drop" && chain.Family != "bridge" {
 			warnings = append(warnings, allowForwarding(chain.Family, chain.Table, chain.Name))
 		}
 	}
 	for _, own := range n.networks {
-		if !present[family(own.Gateway)] {
+		if ip := family(own.Gateway); !present[[2]string{ip, "heddle"}] || !present[[2]string{ip, pathsTable}] {
 			f.script, f.entries = "", nil
 		}
 	}

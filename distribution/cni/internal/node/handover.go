@@ -9,8 +9,6 @@ import (
 	"slices"
 	"strings"
 
-	"golang.org/x/sys/unix"
-
 	"heddle.io/cni/internal/floating"
 	"heddle.io/cni/internal/linux"
 	"heddle.io/cni/internal/podport"
@@ -47,7 +45,7 @@ func (h *handover) apply(n notes, silent []netip.Addr) (warnings []string) {
 	switch {
 	case err != nil || h.applied && script == h.script:
 	case script == "":
-		err = removeHandover()
+		err = removeTables(handoverTable)
 	default:
 		_, err = nft(script, "-f", "-")
 	}
@@ -55,10 +53,6 @@ func (h *handover) apply(n notes, silent []netip.Addr) (warnings []string) {
 		return []string{"connections end when the address of a pool moves, because this node cannot pass them on: " + err.Error()}
 	}
 	return nil
-}
-
-func removeHandover() error {
-	return first(deleteTable(unix.NFPROTO_IPV4, handoverTable), deleteTable(unix.NFPROTO_IPV6, handoverTable))
 }
 
 func handoverRules(n notes, silent []netip.Addr) (string, error) {

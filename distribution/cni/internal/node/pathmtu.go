@@ -2,15 +2,21 @@ package node
 
 // A node's long datagram may not fit the interface of the pod that another node forwards it to. Linux has one path MTU for each
 // destination, so the ICMP error would lower the MTU of the tunnel between both nodes, and all their pods would lose full-size
-// packets. A node therefore hides these errors from Linux, and obeys them itself for UDP alone: for ten minutes, it marks such
-// datagrams, and a routing table with a lower MTU has them fragmented. TCP has a segment size that fits.
+// packets. A node therefore hides these errors from Linux, and obeys them itself for UDP alone: for ten minutes, it marks the
+// datagrams to that node with the same source port or destination port, and a routing table with a lower MTU has them fragmented.
+// One port is a server's, so the next client gains too. TCP has a segment size that fits.
+//
+// Rules cannot see whether a socket allows fragments. If it does not, Linux drops the marked datagram and sends an error to
+// itself. That exempts the source port, whose datagrams may also be for programs of the other node.
 
 import (
 	"errors"
 	"fmt"
+	"io"
 	"net/netip"
 	"slices"
 	"strings"
+	"text/template"
 
 	"github.com/vishvananda/netlink"
 	"golang.org/x/sys/unix"
@@ -29,25 +35,57 @@ const (
 	narrowMark uint32 = 0x48000800
 )
 
+// pathsTable is never replaced, because its sets have what the node has learned.
+const pathsTable = "heddle_paths"
+
+// pathMTUSets also removes the former rules.
+const pathMTUSets = `table %[1]s ` + pathsTable + ` {
+	set narrow_senders { typeof %[1]s daddr . @th,224,16; flags dynamic, timeout; timeout 10m; }
+	set narrow_receivers { typeof %[1]s daddr . @th,224,16; flags dynamic, timeout; timeout 10m; }
+	set whole_senders { typeof @th,224,16; flags dynamic, timeout; timeout 10m; }
+	chain error_about_node { }
+	chain hide_errors { type filter hook input priority -20; }
+	chain long_datagram { }
+	chain mark_long_datagrams { type route hook output priority -70; }
+}
+flush table %[1]s ` + pathsTable + `
+`
+
 // pathMTURules lets the errors of the underlay's routers pass.
-const pathMTURules = `table %[1]s heddle {
-	set node_addresses { type %[2]s; elements = { %[3]s }; }
-	set narrow_nodes { type %[2]s; flags dynamic, timeout; timeout 10m; }
+var pathMTURules = template.Must(template.New("paths").Parse(`table {{.IP}} ` + pathsTable + ` {
 	chain error_about_node {
-		iifname "%[4]s" drop
-		%[1]s saddr @node_addresses update @narrow_nodes { %[1]s saddr }
-		%[1]s saddr @node_addresses drop
+		iifname "` + podport.NodeInterface + `" drop
+		iifname "lo" {{.QuotedProtocol}} 17 update @whole_senders { {{.QuotedSourcePort}} }
+		iifname "lo" drop
+		{{.IP}} saddr != { {{.Addresses}} } return
+		{{.QuotedProtocol}} 17 update @narrow_senders { {{.IP}} saddr . {{.QuotedSourcePort}} }
+		{{.QuotedProtocol}} 17 update @narrow_receivers { {{.IP}} saddr . {{.QuotedDestinationPort}} }
+		drop
 	}
 	chain hide_errors {
-		type filter hook input priority -20
-		%[5]s { %[6]s } jump error_about_node
+		{{.TooLong}} {{.QuotedDestination}} { {{.Numbers}} } jump error_about_node
+	}
+	chain long_datagram {
+		{{.SourcePort}} @whole_senders return
+		{{.IP}} daddr . {{.SourcePort}} @narrow_senders meta mark set {{.NarrowMark}}
+		{{.IP}} daddr . {{.DestinationPort}} @narrow_receivers meta mark set {{.NarrowMark}}
 	}
 	chain mark_long_datagrams {
-		type route hook output priority -70
-		meta length > %[7]d udp dport != @tunnel_ports %[1]s daddr @narrow_nodes meta mark %[8]d meta mark set %[9]d
+		meta length > {{.MTU}} udp dport != { {{.TunnelPorts}} } meta mark {{.Mark}} jump long_datagram
 	}
 }
-`
+`))
+
+// pathValues holds the values for pathMTURules.
+type pathValues struct {
+	IP, TooLong string
+	// Offsets in a datagram. nft would not compare `udp sport` with the untyped ports that an error quotes.
+	SourcePort, DestinationPort                                                string
+	QuotedProtocol, QuotedDestination, QuotedSourcePort, QuotedDestinationPort string
+	Addresses, Numbers, TunnelPorts                                            string
+	MTU                                                                        int
+	Mark, NarrowMark                                                           uint32
+}
 
 // nodePaths describes the ways to the other nodes.
 type nodePaths struct {
@@ -86,12 +124,17 @@ func (p nodePaths) equal(other nodePaths) bool {
 	return p.mtu == other.mtu && slices.Equal(p.addresses, other.addresses)
 }
 
-// rules returns a part of the table for the IP version of an address.
-func (p nodePaths) rules(like netip.Addr) string {
-	// The offsets are those of the destination in the quoted packet.
-	kind, tooLong := "ipv4_addr", "icmp type destination-unreachable icmp code frag-needed @th,192,32"
+// writeRules writes the table for the IP version of an address.
+func (p nodePaths) writeRules(script io.Writer, like netip.Addr, tunnelPorts []uint16) error {
+	v := pathValues{
+		IP: "ip", TooLong: "icmp type destination-unreachable icmp code frag-needed", SourcePort: "@nh,160,16", DestinationPort: "@nh,176,16",
+		QuotedProtocol: "@th,136,8", QuotedDestination: "@th,192,32", QuotedSourcePort: "@th,224,16", QuotedDestinationPort: "@th,240,16",
+	}
 	if like.Is6() {
-		kind, tooLong = "ipv6_addr", "icmpv6 type packet-too-big @th,256,128"
+		v = pathValues{
+			IP: "ip6", TooLong: "icmpv6 type packet-too-big", SourcePort: "@nh,320,16", DestinationPort: "@nh,336,16",
+			QuotedProtocol: "@th,112,8", QuotedDestination: "@th,256,128", QuotedSourcePort: "@th,384,16", QuotedDestinationPort: "@th,400,16",
+		}
 	}
 	var addresses, numbers []string
 	for _, node := range p.addresses {
@@ -99,11 +142,12 @@ func (p nodePaths) rules(like netip.Addr) string {
 			addresses, numbers = append(addresses, node.String()), append(numbers, fmt.Sprintf("%#x", node.AsSlice()))
 		}
 	}
-	if len(addresses) == 0 || p.mtu == 0 {
-		return ""
+	if _, err := fmt.Fprintf(script, pathMTUSets, v.IP); err != nil || len(addresses) == 0 || p.mtu == 0 {
+		return err
 	}
-	return fmt.Sprintf(pathMTURules, family(like), kind, strings.Join(addresses, ", "), podport.NodeInterface,
-		tooLong, strings.Join(numbers, ", "), p.mtu, p.mark, p.mark|narrowMark)
+	v.Addresses, v.Numbers, v.TunnelPorts = strings.Join(addresses, ", "), strings.Join(numbers, ", "), listed(tunnelPorts)
+	v.MTU, v.Mark, v.NarrowMark = p.mtu, p.mark, p.mark|narrowMark
+	return pathMTURules.Execute(script, v)
 }
 
 // setRoutes makes the table a copy of the present routes to the nodes. Without addresses, it removes the table.

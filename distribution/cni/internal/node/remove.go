@@ -36,8 +36,13 @@ func remove(o options) error {
 		err = removeEncryption()
 	}
 	// The interface may still exist, and only the tables protect the loopback addresses from it.
-	return first(result, err, linux.SetSysctl(loopbackRouting, "0"), deleteTable(unix.NFPROTO_IPV4, "heddle"),
-		deleteTable(unix.NFPROTO_IPV6, "heddle"), removeHandover(), nodePaths{}.setRoutes(), removeForwardRules())
+	return first(result, err, linux.SetSysctl(loopbackRouting, "0"), removeTables("heddle"), removeTables(pathsTable),
+		removeTables(handoverTable), nodePaths{}.setRoutes(), removeForwardRules())
+}
+
+// removeTables removes the table of each IP version.
+func removeTables(name string) error {
+	return first(deleteTable(unix.NFPROTO_IPV4, name), deleteTable(unix.NFPROTO_IPV6, name))
 }
 
 // deleteTable does without nft, which would read the sets of other tables; see rules.

@@ -79,10 +79,9 @@ func rules(n notes, tunnelPorts []uint16) (string, error) {
 		for _, one := range n.closed {
 			t.Closed = append(t.Closed, closure{usable(one.Pods), usable(one.Destinations)})
 		}
-		if err := parsed.Execute(&script, t); err != nil {
+		if err := first(parsed.Execute(&script, t), n.paths.writeRules(&script, own.Gateway, tunnelPorts)); err != nil {
 			return "", err
 		}
-		script.WriteString(n.paths.rules(own.Gateway))
 	}
 	// nft 1.0.6 crashes when it reads a set that nft 1.1.2 or later has written. It reads the sets of all tables,
 	// unless the last command lists one.
@@ -126,6 +125,11 @@ func (t *table) addEntry(e entry) {
 }
 
 var protocolNumbers = map[string]uint8{"tcp": 6, "udp": 17, "sctp": 132}
+
+// listed returns ports as the elements of a set.
+func listed(ports []uint16) string {
+	return strings.ReplaceAll(strings.Trim(fmt.Sprint(ports), "[]"), " ", ", ")
+}
 
 func family(address netip.Addr) string {
 	if address.Is4() {

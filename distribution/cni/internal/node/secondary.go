@@ -5,7 +5,6 @@ package node
 import (
 	"errors"
 	"fmt"
-	"strings"
 	"time"
 
 	"github.com/vishvananda/netlink"
@@ -25,13 +24,9 @@ const secondaryRules = `table %[1]s heddle {
 `
 
 func (d *daemon) applySecondary(db *ovsdb.Client, tunnelPorts []uint16) error {
-	var ports []string
-	for _, port := range tunnelPorts {
-		ports = append(ports, fmt.Sprint(port))
-	}
 	script := deleteTables
 	for _, version := range []string{"ip", "ip6"} {
-		script += fmt.Sprintf(secondaryRules, version, podport.Prefix, strings.Join(ports, ", "))
+		script += fmt.Sprintf(secondaryRules, version, podport.Prefix, listed(tunnelPorts))
 	}
 	if script != d.firewall.script || time.Since(d.inspected) >= inspectionInterval {
 		_, rulesErr := nft(script+"list set ip heddle tunnel_ports\n", "-f", "-") // See rules for the listing.
