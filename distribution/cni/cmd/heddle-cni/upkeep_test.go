@@ -182,6 +182,30 @@ func TestTheConnectionsOfAPodEndWithIt(t *testing.T) {
 	})
 }
 
+func TestTheNodeRecordsTheAddressesOfPodsThatLackThem(t *testing.T) {
+	forBothVersions(t, func(t *testing.T, c *cluster) {
+		const record = "heddle-cni:addresses"
+		c.sh("sysctl -q net.netfilter.nf_conntrack_udp_timeout=300")
+		c.serve(c.outside, client+":53")
+		kill(c.daemon)
+		running, guest, further := c.newSandbox("c1", "web-0", "u1").add(), c.newSandbox("c2", "vm", "u2"), c.newSandbox("c3", "db", "u3").add()
+		guest.begin("ADD", "1.0.0", "").answer(strings.Replace(dualStackNote, `"later":1`, `"guest":true`, 1)).succeeds()
+		c.mark(further.port(), "iface-id", "shop/db/net1", "heddle-cni:interface", "net1")
+		c.unmark(running.port(), record)
+		c.unmark(further.port(), record)
+		c.startDaemon("--controllers", "tcp:192.0.2.11:6640")
+		c.awaitState("ready")
+		for _, other := range []string{guest.port(), further.port()} {
+			lacks(t, c.vsctl("get", "Interface", other, "external_ids"), record)
+		}
+
+		c.expect(c.pods, "udp", pod, client+":53", "53 sees 192.0.2.11")
+		c.unmark(running.port(), "heddle-host:pod")
+		running.begin("DEL", "1.0.0", "").succeeds()
+		equal(t, "the pod's entries", c.tracked(pod)(), "")
+	})
+}
+
 func TestTheConnectionsOfOtherNodesPodsEndWithThem(t *testing.T) {
 	forBothVersions(t, func(t *testing.T, c *cluster) {
 		const remote = "10.244.2.5"

@@ -165,6 +165,9 @@ func (d *daemon) apply(db *ovsdb.Client) (warnings []string, err error) {
 	}
 	if time.Since(d.inspected) >= inspectionInterval {
 		d.inspected, d.findings = time.Now(), d.firewall.inspect(n)
+		if err := podport.RecordMissingAddresses(db); err != nil {
+			d.findings = append(d.findings, "cannot record the addresses of pods: "+err.Error())
+		}
 		stale, err := podport.RemoveStale(db)
 		if err != nil {
 			d.findings = append(d.findings, "cannot remove stale ports: "+err.Error())

@@ -137,7 +137,7 @@ func (a addition) connect(bridge string) (probes string, err error) {
 		return "", err
 	}
 	last, err := a.await(isInstalled)
-	if err == nil && last.Map("external_ids")[noteKey] != row.Map("external_ids")[noteKey] {
+	if err == nil && last.Map("external_ids")[podport.NoteKey] != row.Map("external_ids")[podport.NoteKey] {
 		err = failure(types.ErrTryAgainLater, "the addresses of pod %s changed during its start; kubelet will try again", a.pod["iface-id"])
 	}
 	return probes, err
@@ -146,7 +146,7 @@ func (a addition) connect(bridge string) (probes string, err error) {
 // follow makes the interface claim the port of the pod's VM.
 func (a addition) follow(port string, row ovsdb.Row) (ovsdb.Row, podNote, error) {
 	claim, own := map[string]string{"iface-id": port}, ovsdb.Equal("name", a.pair.outer)
-	first := row.Map("external_ids")[noteKey]
+	first := row.Map("external_ids")[podport.NoteKey]
 	err := a.removeFormer(claim)
 	if err == nil {
 		_, err = a.db.Transact(
@@ -160,7 +160,7 @@ func (a addition) follow(port string, row ovsdb.Row) (ovsdb.Row, podNote, error)
 }
 
 func (a addition) awaitNote(outdated string) (ovsdb.Row, podNote, error) {
-	row, err := a.await(func(row ovsdb.Row) bool { return hasNote(row) && row.Map("external_ids")[noteKey] != outdated })
+	row, err := a.await(func(row ovsdb.Row) bool { return hasNote(row) && row.Map("external_ids")[podport.NoteKey] != outdated })
 	if err != nil {
 		return nil, podNote{}, err
 	}

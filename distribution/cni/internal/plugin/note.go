@@ -9,9 +9,8 @@ import (
 	"slices"
 
 	"heddle.io/cni/internal/ovsdb"
+	"heddle.io/cni/internal/podport"
 )
-
-const noteKey = "heddle-host:pod"
 
 // podNote is the configuration that the controller writes into the external_ids of a pod's interface.
 type podNote struct {
@@ -28,7 +27,7 @@ type podNote struct {
 	mac net.HardwareAddr
 }
 
-func hasNote(row ovsdb.Row) bool { return row.Map("external_ids")[noteKey] != "" }
+func hasNote(row ovsdb.Row) bool { return row.Map("external_ids")[podport.NoteKey] != "" }
 
 func isInstalled(row ovsdb.Row) bool {
 	return hasNote(row) && row.Map("external_ids")["ovn-installed"] == "true"
@@ -36,7 +35,7 @@ func isInstalled(row ovsdb.Row) bool {
 
 func parseNote(row ovsdb.Row) (podNote, error) {
 	var note podNote
-	text := row.Map("external_ids")[noteKey]
+	text := row.Map("external_ids")[podport.NoteKey]
 	err := json.Unmarshal([]byte(text), &note)
 	if err == nil && note.Port != "" {
 		return note, nil
@@ -48,7 +47,7 @@ func parseNote(row ovsdb.Row) (podNote, error) {
 		err = errors.New("an address is missing")
 	}
 	if err != nil {
-		return note, fmt.Errorf("the controller wrote the invalid %s %s: %w; run `heddlectl problems`", noteKey, text, err)
+		return note, fmt.Errorf("the controller wrote the invalid %s %s: %w; run `heddlectl problems`", podport.NoteKey, text, err)
 	}
 	return note, nil
 }

@@ -87,7 +87,7 @@ func (r *request) pod() (map[string]string, error) {
 	}
 	port := arguments["K8S_POD_NAME"]
 	if r.Switch+r.Tenant != "" {
-		if r.containerInterface == "eth0" {
+		if r.containerInterface == podport.FirstInterface {
 			return nil, failure(types.ErrInvalidNetworkConfig, "the network %s cannot be the pod's first interface;"+
 				" name it in k8s.v1.cni.cncf.io/networks instead, or remove multus.default from the VM", r.Network)
 		}

@@ -3,6 +3,7 @@ package podport
 // A NAT entry lasts while a server outside sends. It would pass that stream to the next pod with the address.
 
 import (
+	"encoding/json"
 	"fmt"
 	"net/netip"
 	"strings"
@@ -17,12 +18,41 @@ const addressesKey = "heddle-cni:addresses"
 
 // RecordAddresses notes the addresses whose connections end with a port.
 func RecordAddresses(db *ovsdb.Client, name string, addresses []netip.Prefix) error {
+	_, err := db.Transact(record(name, addresses))
+	return err
+}
+
+func record(name string, addresses []netip.Prefix) ovsdb.Operation {
 	var texts []string
 	for _, address := range addresses {
 		texts = append(texts, address.Addr().String())
 	}
-	record := ovsdb.Map(map[string]string{addressesKey: strings.Join(texts, " ")})
-	_, err := db.Transact(ovsdb.Add("Interface", ovsdb.Equal("name", name), "external_ids", record))
+	return ovsdb.Add("Interface", ovsdb.Equal("name", name), "external_ids", ovsdb.Map(map[string]string{addressesKey: strings.Join(texts, " ")}))
+}
+
+// RecordMissingAddresses does the same for the running pods that lack the record. It leaves out what ADD does: further
+// interfaces, tenant networks and guests.
+func RecordMissingAddresses(db *ovsdb.Client) error {
+	found, err := db.Transact(Select(map[string]string{InterfaceKey: FirstInterface}))
+	if err != nil {
+		return err
+	}
+	var records []ovsdb.Operation
+	for _, row := range found[0] {
+		var note struct {
+			Addresses      []netip.Prefix
+			Topology, Port string
+			Guest          bool
+		}
+		ids := row.Map("external_ids")
+		if ids[addressesKey] == "" && json.Unmarshal([]byte(ids[NoteKey]), &note) == nil &&
+			len(note.Addresses) != 0 && note.Topology+note.Port == "" && !note.Guest {
+			records = append(records, record(row.String("name"), note.Addresses))
+		}
+	}
+	if len(records) != 0 {
+		_, err = db.Transact(records...)
+	}
 	return err
 }
 

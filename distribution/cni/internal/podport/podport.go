@@ -15,6 +15,8 @@ import (
 const (
 	// Prefix begins the name of each pod's interface on the node.
 	Prefix = "hdl-"
+	// FirstInterface is the name that runtimes give to a pod's first interface.
+	FirstInterface = "eth0"
 	// NodeInterface connects the node itself with its pods. The controller creates it.
 	NodeInterface = "heddle0"
 	// EncryptedInterface is the node's WireGuard interface. Clear text is blocked before it is created.
@@ -27,6 +29,7 @@ const (
 	NetworkKey   = "heddle-cni:network"
 	ContainerKey = "heddle-cni:container"
 	InterfaceKey = "heddle-cni:interface"
+	NoteKey      = "heddle-host:pod" // the controller's configuration of the pod
 )
 
 // Name returns the name of an attachment's port and interface on the node. Each sandbox of a pod has another one.
