@@ -44,6 +44,18 @@ func TestAProgramOnTheNodeSeesOutsideClients(t *testing.T) {
 	})
 }
 
+// The author of a pod can write any address into hostIP.
+func TestAHostPortTakesOnlyAddressesOfTheNode(t *testing.T) {
+	forBothVersions(t, func(t *testing.T, c *cluster) {
+		c.serve(c.pods, pod+":80")
+		c.serve(c.outside, client+":443")
+		c.apply("entry:a", entries(client, 443, pod, 80, `,"keepClient":true`), "entry:b", entries("192.0.2.11", 443, pod, 80, `,"keepClient":true`))
+		c.expect(c.pods, both, "10.244.2.5", client+":443", "443 sees 192.0.2.11")
+		c.expect(c.machine, both, "", client+":443", "443 sees 192.0.2.11")
+		c.expect(c.outside, both, client, "192.0.2.11:443", "80 sees "+client)
+	})
+}
+
 func TestOnlyTheSCTPConnectionsOfAChangedEntryEnd(t *testing.T) {
 	forBothVersions(t, func(t *testing.T, c *cluster) {
 		c.sh("sysctl -q net.netfilter.nf_conntrack_checksum=0 net.netfilter.nf_conntrack_sctp_timeout_closed=300")

@@ -57,7 +57,7 @@ func flushSources(before, after notes) error {
 	}
 	err := conntrack.Delete(func(e conntrack.Entry) bool {
 		source := e.Original.Source
-		stale := after.sources[source] == "" && slices.ContainsFunc(after.links, func(link netip.Prefix) bool { return link.Contains(source) })
+		stale := after.sources[source] == "" && contains(after.links, source)
 		// Egress addresses have zones of one direction.
 		return e.Zone == 0 && (stale || sources[source] || egress[source] && e.Original.Zone != 0)
 	})

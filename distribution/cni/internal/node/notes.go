@@ -169,9 +169,11 @@ func (n notes) network(address netip.Addr) (network, bool) {
 
 // hostPorts returns the entries that lead to pods, not to services.
 func (n notes) hostPorts() []entry {
-	return slices.DeleteFunc(slices.Clone(n.entries), func(e entry) bool {
-		return slices.ContainsFunc(n.services, func(services netip.Prefix) bool { return services.Contains(e.To) })
-	})
+	return slices.DeleteFunc(slices.Clone(n.entries), func(e entry) bool { return contains(n.services, e.To) })
+}
+
+func contains(networks []netip.Prefix, address netip.Addr) bool {
+	return slices.ContainsFunc(networks, func(one netip.Prefix) bool { return one.Contains(address) })
 }
 
 func appendNetworks(all []netip.Prefix, text string) ([]netip.Prefix, error) {

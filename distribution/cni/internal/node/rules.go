@@ -98,6 +98,9 @@ func (t *table) addEntry(e entry) {
 	kind, key := "local", fmt.Sprintf("%d . %d", protocol, e.Port)
 	if e.Address.IsValid() {
 		kind, key = "address", fmt.Sprintf("%v . %s", e.Address, key)
+		if contains(t.Pods, e.To) {
+			add("host_ports", "%s", key)
+		}
 	}
 	switch {
 	case e.Program.IsValid():
