@@ -17,11 +17,13 @@ import io.heddle.framework.plan.Decision;
 import io.heddle.framework.plan.Emission;
 import io.heddle.framework.topology.Endpoint;
 import io.heddle.framework.topology.Routing;
+import io.heddle.model.schema.FormatVersion;
 import io.heddle.v1.LoadBalancer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.UUID;
 import java.util.stream.Stream;
 
@@ -68,7 +70,13 @@ final class Backends {
       var limit = EmptyServices.limit(service.balancing(), offer.source(), network);
       Choice.emitReport(service, EmptyServices.report(loadBalancer, limit), loadBalancer, out);
     } else {
-      Choice.emit(service, backends.size(), options, loadBalancer, out);
+      var fixed =
+          backends.size() > 1
+                  && options.selection().isFixed(service.frontend())
+                  && FormatVersion.of(network) >= FormatVersion.VERSION
+              ? OptionalInt.of(Choice.favourite(service.frontend().endpoint(), backends))
+              : OptionalInt.empty();
+      Choice.emit(service, backends.size(), fixed, options, loadBalancer, out);
     }
     if (options.affinity() > 0) {
       Affinity.emit(service, backends, options, loadBalancer, out);

@@ -3,6 +3,7 @@ package io.heddle.feature.balancer;
 import static io.heddle.framework.flow.Action.load;
 import static io.heddle.framework.flow.Action.resubmit;
 
+import com.google.common.hash.Hashing;
 import io.heddle.framework.flow.Action;
 import io.heddle.framework.flow.Bits;
 import io.heddle.framework.flow.DropCause;
@@ -16,8 +17,12 @@ import io.heddle.framework.flow.Stage;
 import io.heddle.framework.plan.Decision;
 import io.heddle.framework.plan.Emission;
 import io.heddle.framework.plan.Layer;
+import io.heddle.framework.topology.Endpoint;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.UUID;
 
 /**
@@ -194,6 +199,20 @@ final class Choice {
             new Action.Move(Field.BACKEND, 0, Field.SERVICE, 0, Action.Select.WIDTH));
   }
 
+  /**
+   * Returns the number of the back end that ranks highest for a service (rendezvous hashing). It is
+   * the same on all hosts, and stays when others are removed.
+   */
+  static int favourite(Endpoint service, List<Endpoint> backends) {
+    Comparator<Endpoint> rank =
+        Comparator.comparingLong(
+            backend ->
+                Hashing.farmHashFingerprint64()
+                    .hashUnencodedChars(service + " " + backend)
+                    .asLong());
+    return backends.indexOf(Collections.max(backends, rank));
+  }
+
   /** Chooses the only back end. */
   private static Action only() {
     return load(Field.SERVICE, 0, Action.Select.WIDTH, 0);
@@ -218,9 +237,16 @@ final class Choice {
   /**
    * Emits the choice for one service, if its options require another one than the shared flow, or
    * if the flow of another service would match its packets.
+   *
+   * @param fixed the number of the back end for all clients that are not bound to another one
    */
   static void emit(
-      Service service, int count, ServiceOptions options, UUID loadBalancer, Emission.Sink out) {
+      Service service,
+      int count,
+      OptionalInt fixed,
+      ServiceOptions options,
+      UUID loadBalancer,
+      Emission.Sink out) {
     int priority = priority(service);
     var begins = service.begins(number(count, options));
     var balancing = service.balancing();
@@ -243,7 +269,9 @@ final class Choice {
     }
     var next = bound ? balancing.member() : balancing.backend();
     var actions = new ArrayList<Action>();
-    if (hash.isPresent()) {
+    if (fixed.isPresent()) {
+      actions.add(load(Field.SERVICE, 0, Action.Select.WIDTH, fixed.getAsInt()));
+    } else if (hash.isPresent()) {
       actions.addAll(choose(hash.get(), count));
     } else if (count == 1) {
       actions.add(only());

@@ -52,6 +52,11 @@ public record SelectionFields(Set<String> names) {
     return family == Family.IPV4 ? !IPV6.containsAll(names) : !names.isEmpty();
   }
 
+  /** Whether the service's own address and port decide, so that no hash of a packet is needed. */
+  boolean isFixed(Frontend service) {
+    return has("tp_dst") && hash(service).equals(Optional.of(Hash.NW_DST));
+  }
+
   /** The hash that chooses a back end of a service, if not the usual one. */
   public Optional<Hash> hash(Frontend service) {
     var family = Family.of(service.endpoint().ip());
