@@ -5,11 +5,13 @@ import socket
 import subprocess
 import unittest
 
-from cluster import HERE, api, await_rollout, delete, kubectl, on, until
+from cluster import HERE, api, await_rollout, delete, kubectl, on, run, until
 from pools import LAN, await_holder, balancer, from_outside, ingress, resource
-from traffic import FAMILIES, N1, N2, Case, expect, lossless
+from traffic import FAMILIES, KINDS, N1, N2, OUT, PROTOCOLS, Case, expect, lossless
+from ways import reserved
 from workloads import own_pod, pods, service
 
+SOCKET_FAMILIES = (socket.AF_INET, socket.AF_INET6)
 LONG_ANSWERS = """
 import socket
 server = socket.socket(socket.AF_INET6, socket.SOCK_DGRAM)
@@ -60,15 +62,56 @@ class Upkeep(unittest.TestCase):
             await_holder("n1", addresses)
             expect(from_outside(addresses, new.name, local=True))
 
+    def cordon(self, addresses):
+        self.addCleanup(api, "PATCH", "/api/v1/nodes/n2", {"spec": {"unschedulable": None}})
+        kubectl("cordon", "n2")
+        await_holder("n1", addresses)
+
     def test_drained_node_behind_a_pool(self):
+        def udp_sockets():
+            opened = [self.enterContext(socket.socket(family, socket.SOCK_DGRAM)) for family in SOCKET_FAMILIES]
+            for one, address in zip(opened, addresses):
+                one.connect((address, 80))
+                one.settimeout(10)
+            return opened
+
+        def seen_as(sockets):
+            return [one.send(b"1") and one.recv(99).decode().split()[1] for one in sockets]
+
         resource(self, "AddressPool", "lan", addresses=LAN)
         addresses = balancer(self, "drained", "a1", "Cluster")
         await_holder("n2", addresses)
-        self.addCleanup(api, "PATCH", "/api/v1/nodes/n2", {"spec": {"unschedulable": None}})
         with streams(from_outside(addresses, "a1")):
-            kubectl("cordon", "n2")
-            await_holder("n1", addresses)
             expect(from_outside(addresses, "a1"))
+            early = udp_sockets()
+            self.assertEqual(reserved("n2", 4), seen_as(early))
+            self.cordon(addresses)
+            expect(from_outside(addresses, "a1"))
+            late = udp_sockets()
+            for _ in range(2):
+                self.assertEqual(reserved("n2", 4) + reserved("n1", 4), seen_as(early + late))
+
+    def test_affinity_follows_the_address_of_a_pool(self):
+        def choices():
+            return [OUT.ask(to, 80, protocol, source=client)["server"] for client, to, protocol in connections]
+
+        resource(self, "AddressPool", "lan", addresses=LAN)
+        target = service(self, "followed", servers=pods("a1 a2"), type="LoadBalancer", sessionAffinity="ClientIP")
+        addresses = until("addresses", lambda: ingress(target))
+        await_holder("n2", addresses)
+        cases = [Case(OUT, p, addresses[f], 80, {"a1", "a2"}, any_of=True) for f, p in KINDS]
+        expect(cases)
+        connections = []
+        for to, prefix in zip(addresses, ("192.0.2.", "2001:db8::")):
+            for client in (f"{prefix}{number}" for number in range(130, 160)):
+                run("ip", "address", "replace", client, "dev", "eth0", "preferred_lft", "0", "nodad")
+                self.addCleanup(run, "ip", "address", "flush", "dev", "eth0", "to", client)
+                connections += [(client, to, protocol) for protocol in PROTOCOLS]
+        before = choices()
+        self.assertEqual({"a1", "a2"}, set(before))
+        self.cordon(addresses)
+        expect(cases)
+        self.assertEqual(before, choices())
 
     def test_affinity_outlasts_open_vswitch(self):
         with affinity_stays(self):

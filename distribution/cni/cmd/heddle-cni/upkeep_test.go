@@ -3,6 +3,7 @@ package main
 // What a node does so that maintenance, long packets and ended pods disturb no other traffic.
 
 import (
+	"errors"
 	"fmt"
 	"net"
 	"net/netip"
@@ -226,16 +227,21 @@ func TestTheConnectionsOfOtherNodesPodsEndWithThem(t *testing.T) {
 	})
 }
 
+// addOtherHolder returns a node in the same link that has the address 192.0.2.50 itself. The pods reply to its pings.
+func (c *cluster) addOtherHolder() *machine {
+	other := newMachine(c.t)
+	c.outside.sh("ip link add port up type veth peer name eth0 netns %s; ip link add lan up type bridge mcast_snooping 0; "+
+		"ip address flush dev eth0 scope global; ip link set eth0 master lan; ip link set port master lan; ip address add %s dev lan",
+		other.path(), c.of("192.0.2.1/24"))
+	other.sh("%s", c.of(`sysctl -q net.ipv6.conf.eth0.accept_dad=0 net.ipv4.conf.all.arp_ignore=1 net.ipv4.conf.all.arp_announce=2; ip link set eth0 up address 02:00:00:00:00:12
+			ip address add 192.0.2.12/24 dev eth0; ip address add 192.0.2.50/32 dev lo`))
+	c.pods.sh("%s", c.of("ip address add 10.244.2.2/32 dev eth0"))
+	return other
+}
+
 func TestTheNewHolderOfAnAddressPassesOnOpenConnections(t *testing.T) {
 	forBothVersions(t, func(t *testing.T, c *cluster) {
-		// The former holder is in the same link, and has the address itself. The pods reply to its pings.
-		former := newMachine(t)
-		c.outside.sh("ip link add port up type veth peer name eth0 netns %s; ip link add lan up type bridge mcast_snooping 0; "+
-			"ip address flush dev eth0 scope global; ip link set eth0 master lan; ip link set port master lan; ip address add %s dev lan",
-			former.path(), c.of("192.0.2.1/24"))
-		former.sh("%s", c.of(`sysctl -q net.ipv6.conf.eth0.accept_dad=0 net.ipv4.conf.all.arp_ignore=1 net.ipv4.conf.all.arp_announce=2; ip link set eth0 up address 02:00:00:00:00:12
-			ip address add 192.0.2.12/24 dev eth0; ip address add 192.0.2.50/32 dev lo`))
-		c.pods.sh("%s", c.of("ip address add 10.244.2.2/32 dev eth0"))
+		former := c.addOtherHolder()
 		c.serve(former, "192.0.2.50:80")
 		c.serve(c.outside, "192.0.2.1:22")
 		c.serve(c.pods, "10.96.0.2:1001")
@@ -264,6 +270,91 @@ func TestTheNewHolderOfAnAddressPassesOnOpenConnections(t *testing.T) {
 		kill(c.daemon)
 		c.run(c.program, c.daemonArguments("--remove")...)
 		equal(t, "the rules", c.sh("nft list ruleset"), "")
+	})
+}
+
+func TestTheNewHolderAsksTheFormerOneAboutDatagrams(t *testing.T) {
+	forBothVersions(t, func(t *testing.T, c *cluster) {
+		const note = `[{"address":"192.0.2.50","nodes":["10.244.1.2"],"layer2":true,"former":[{"node":"10.244.2.2","gateway":"192.0.2.12","serves":%v}]}]`
+		former := c.addOtherHolder()
+		c.sh("sysctl -q net.netfilter.nf_conntrack_udp_timeout_stream=3 net.netfilter.nf_conntrack_checksum=0")
+		c.serve(former, "192.0.2.50:80")
+		c.serve(c.outside, "192.0.2.1:22")
+		c.serve(c.pods, "10.96.0.2:1001")
+		kept, err := c.dial(c.outside, "udp", "192.0.2.1", "192.0.2.50:80", patience)
+		must(t, err)
+		// The former holder knows only that connection, and returns the other datagrams.
+		former.sh(c.of(`nft 'table ip former { chain a { type filter hook prerouting priority 0; meta l4proto 132 counter drop;
+			udp dport 80 udp sport != %d counter %s set 160 dup to 192.0.2.11 drop; }; }'`),
+			kept.LocalAddr().(*net.UDPAddr).Port, map[version]string{ipv4: "ip ttl", ipv6: "ip6 hoplimit"}[c.version])
+		passed := func(rule string) string {
+			return former.sh(`nft -n list ruleset | grep '%s' | grep -o 'packets [0-9]*'`, rule)
+		}
+		keeps := func() {
+			equal(t, "the reply of the former holder", exchange(kept, nil, 5*time.Second), c.of("80 sees 192.0.2.1"))
+		}
+
+		c.apply("entry:a", entries("192.0.2.50", 80, "10.96.0.2", 1001, ""), "floating:a", fmt.Sprintf(note, true))
+		await(t, c.of("192.0.2.50"), c.proxies)
+		keeps()
+		fresh, err := c.dial(c.outside, "udp", "192.0.2.1", "192.0.2.50:80", patience)
+		for range 2 {
+			equal(t, "the reply to a new connection", exchange(fresh, err, 5*time.Second), c.of("1001 sees 10.244.1.4"))
+		}
+		equal(t, "the returned datagrams", passed("udp"), "packets 1")
+
+		// The chunks are an INIT, DATA and a HEARTBEAT (RFC 9260 section 3.2).
+		must(t, linux.Inside(c.outside.namespace, func() error {
+			socket, err := net.Dial("ip:132", c.of("192.0.2.50"))
+			if err != nil {
+				return err
+			}
+			defer socket.Close()
+			for _, chunk := range []byte{1, 0, 4} {
+				_, failed := socket.Write([]byte{9, chunk, 0, 80, 12: chunk, 15: 20, 19: 1, 21: 1, 25: 1, 27: 1, 31: 1})
+				err = errors.Join(err, failed)
+			}
+			return err
+		}))
+		await(t, "packets 2", func() string { return passed("132") })
+		has(t, c.tracked("192.0.2.1")(), "sctp")
+
+		// When the former holder has forgotten all silent connections, new ones spare the detour.
+		await(t, "true", func() string {
+			keeps()
+			before := passed("udp")
+			c.expect(c.outside, "udp", "192.0.2.1", "192.0.2.50:80", "1001 sees 10.244.1.4")
+			return fmt.Sprint(passed("udp") == before)
+		})
+		c.apply("entry:b", entries("192.0.2.50", 81, "10.96.0.2", 1001, ""))
+		keeps()
+		c.apply("floating:a", fmt.Sprintf(note, false))
+		equal(t, "the reply without back ends at the former holder", exchange(kept, nil, 5*time.Second), c.of("1001 sees 10.244.1.4"))
+	})
+}
+
+func TestAFormerHolderReturnsTheDatagramsThatItDoesNotKnow(t *testing.T) {
+	forBothVersions(t, func(t *testing.T, c *cluster) {
+		next := c.addOtherHolder()
+		// The address must answer ARP and neighbour discovery. The client's packets reach this node, as if that one passed them on.
+		next.sh("%s", c.of("ip address del 192.0.2.50/32 dev lo; ip address add 192.0.2.50/24 dev eth0"))
+		c.outside.sh("%s", c.of("ip route add 192.0.2.50/32 via 192.0.2.11"))
+		c.serve(next, "192.0.2.50:80")
+		c.serve(c.outside, "192.0.2.1:22")
+		c.serve(c.pods, "10.96.0.2:1001")
+		c.apply("entry:a", entries("192.0.2.50", 80, "10.96.0.2", 1001, ""))
+		kept, err := c.dial(c.outside, "udp", "192.0.2.1", "192.0.2.50:80", patience)
+		equal(t, "the first reply", exchange(kept, err, 5*time.Second), c.of("1001 sees 10.244.1.4"))
+
+		c.apply("floating:a", `[{"address":"192.0.2.50","nodes":["10.244.2.2","10.244.1.2"],"layer2":true,
+			"former":[{"node":"10.244.1.2","gateway":"192.0.2.11","serves":true}]}]`)
+		equal(t, "the reply after the move", exchange(kept, nil, 5*time.Second), c.of("1001 sees 10.244.1.4"))
+		c.expect(c.outside, "udp", "192.0.2.1", "192.0.2.50:80", "80 sees 192.0.2.1")
+
+		// The new holder dies, and this node takes the address back.
+		c.pods.sh("%s", c.of("ip address del 10.244.2.2/32 dev eth0"))
+		await(t, c.of("192.0.2.50"), c.proxies)
+		c.awaitReply(c.outside, "udp", "192.0.2.1", "192.0.2.50:80", "1001 sees 10.244.1.4")
 	})
 }
 

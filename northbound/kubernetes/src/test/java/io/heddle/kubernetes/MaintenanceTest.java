@@ -15,12 +15,18 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.gson.JsonParser;
 import io.heddle.kubernetes.object.Namespace;
 import io.heddle.kubernetes.object.Pod;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Rolling updates, drained nodes, and Nodes that change under running pods. */
 class MaintenanceTest {
@@ -88,24 +94,100 @@ class MaintenanceTest {
     assertEquals(List.of(note.formatted(2, former(3), former(1))), site.floating("n2"));
   }
 
-  @Test
-  void anAddressLeavesACordonedNodeUnlessThatHasItsAffinity() {
-    var both = pool("lan", "addresses: [192.0.2.50/31], nodeSelector: {matchLabels: {name: n2}}");
-    site.apply(
-        both,
-        balancer("shop/plain", 1, ""),
-        balancer("shop/sticky", 2, "sessionAffinity: ClientIP"));
+  /** Gives n2 the addresses of these services, and cordons it. */
+  private void cordonHolder(String... objects) {
+    site.apply(pool("lan", "addresses: [192.0.2.50/31], nodeSelector: {matchLabels: {name: n2}}"));
+    site.apply(objects);
     site.apply(pool("lan", "addresses: [192.0.2.50/31]"));
     site.apply(readyNode(2, "").replace("spec: {", "spec: {unschedulable: true, "));
-    var drained =
-        List.of(
-            "[{'address':'192.0.2.50','nodes':['10.244.3.2','10.244.1.2','10.244.2.2'],'layer2':true,'former':["
-                + former(2)
-                + "]}]",
-            "[{'address':'192.0.2.51','nodes':['10.244.2.2','10.244.3.2','10.244.1.2'],'layer2':true}]");
-    assertEquals(drained, site.floating("n3"));
+  }
+
+  private static String shared(String name, int number, String spec) {
+    var service = balancer("shop/" + name, number, spec).replace("port: 80", "port: 8" + number);
+    return annotated(service, "k8s.heddle.io/allow-shared-ip", "x");
+  }
+
+  /** Returns the note for 192.0.2.50 with these candidates, after n2 has given it up. */
+  private static String movedTo(String candidates, boolean serves) {
+    return "[{'address':'192.0.2.50','nodes':[%s],'layer2':true,'former':[%s]}]"
+        .formatted(candidates, serves ? former(2).replace("}", ",'serves':true}") : former(2));
+  }
+
+  @Test
+  void anAddressLeavesACordonedNodeWithAllItsServices() {
+    cordonHolder(shared("plain", 1, ""), shared("sticky", 2, "sessionAffinity: ClientIP"));
+    var note = movedTo("'10.244.3.2','10.244.1.2','10.244.2.2'", true);
+    assertEquals(List.of(note, note), site.floating("n3"));
     site.apply(readyNode(2, ""));
-    assertEquals(drained, site.floating("n3"));
+    assertEquals(List.of(note, note), site.floating("n3"));
+    traced.assertRestartChangesNothing();
+  }
+
+  @Test
+  void anAddressStaysWithTheLocalBackEndsOfSessionAffinity() {
+    var local = "externalTrafficPolicy: Local, selector: {app: web}";
+    var ready = new String[] {endpoint(2, ""), endpoint(3, "")};
+    cordonHolder(
+        shared("plain", 1, local),
+        shared("sticky", 2, local + ", sessionAffinity: ClientIP"),
+        slice("shop/plain", ready),
+        slice("shop/sticky", ready));
+    var note = "[{'address':'192.0.2.50','nodes':['10.244.2.2','10.244.3.2'],'layer2':true}]";
+    assertEquals(List.of(note, note), site.floating("n3"));
+
+    site.apply(shared("sticky", 2, local));
+    note = movedTo("'10.244.3.2','10.244.2.2'", true);
+    assertEquals(List.of(note, note), site.floating("n3"));
+    var evicted = new String[] {endpoint(2, DRAINING), endpoint(3, "")};
+    site.apply(slice("shop/plain", evicted), slice("shop/sticky", evicted));
+    note = movedTo("'10.244.3.2'", false);
+    assertEquals(List.of(note, note), site.floating("n3"));
+  }
+
+  /** Returns the back end of each group of hidden clients that arrive at a node. */
+  private List<String> choices(int node, String protocol) {
+    var entry =
+        JsonParser.parseString(notes("n" + node, "entry:").get(0))
+            .getAsJsonArray()
+            .get(0)
+            .getAsJsonObject();
+    var groups =
+        entry.has("affinityPorts")
+            ? entry.getAsJsonArray("affinityPorts").asList()
+            : List.of(entry.get("toPort"));
+    return groups.stream()
+        .map(port -> "k8s.node/n%d 10.96.0.1 %s %s".formatted(node, protocol, port))
+        .map(question -> traced.arrival(question, Optional.of("10.244." + node + ".4")))
+        .map(arrival -> arrival.orElseThrow().replaceFirst(" from .*", ""))
+        .toList();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"tcp", "udp", "sctp"})
+  void allNodesChooseTheSameBackEndForHiddenClients(String protocol) {
+    Consumer<List<Integer>> serve =
+        numbers ->
+            cluster.apply(
+                slice("shop/web", numbers.stream().map(n -> endpoint(n, "")).toArray(String[]::new))
+                    .replace("port: 8080", "port: 8080, protocol: " + protocol));
+    List.of(1, 2, 3).forEach(node -> cluster.apply(pod("shop/w" + node, "n" + node, "")));
+    site.apply(
+        LAN,
+        balancer("shop/web", 1, "sessionAffinity: ClientIP")
+            .replace("port: 80", "port: 80, protocol: " + protocol));
+    serve.accept(List.of(1, 2, 3));
+    var before = choices(1, protocol);
+    assertEquals(protocol.equals("tcp") ? 3 : 1, Set.copyOf(before).size());
+    assertEquals(List.of(before, before), List.of(choices(2, protocol), choices(3, protocol)));
+
+    for (int lost = 1; lost <= 3; lost++) {
+      serve.accept(List.of(lost % 3 + 1, (lost + 1) % 3 + 1));
+      var after = choices(2, protocol);
+      for (int group = 0; group < before.size(); group++) {
+        assertEquals(
+            !before.get(group).equals("shop/w" + lost), before.get(group).equals(after.get(group)));
+      }
+    }
   }
 
   @Test

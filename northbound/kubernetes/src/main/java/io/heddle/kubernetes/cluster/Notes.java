@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -215,11 +216,15 @@ public final class Notes {
     return new Entry(Scope.CLUSTER, HostNotes.PREFIX + "wireguard:" + node, note.toString());
   }
 
+  /**
+   * @param serving the former holders that still have back ends for their UDP and SCTP connections
+   */
   public static Entry floating(
       String node,
       ObjectId object,
       Address address,
       Holding holding,
+      Predicate<FormerHolder> serving,
       boolean layer2,
       Optional<String> egressMac) {
     var one = new JsonObject();
@@ -233,6 +238,9 @@ public final class Notes {
         var element = new JsonObject();
         element.addProperty("node", holder.node.toString());
         element.addProperty("gateway", holder.gateway.toString());
+        if (serving.test(holder)) {
+          element.addProperty("serves", true);
+        }
         former.add(element);
       }
       one.add("former", former);

@@ -181,7 +181,7 @@ final class EgressRows {
     boolean layer2 = share.egress.attraction().layer2();
     var own = new ArrayList<SharedEntries.Entry>();
     for (var address : share.addresses) {
-      own.addAll(holders.notes(id, address, candidates, layer2, Optional.of(mac)));
+      own.addAll(holders.notes(id, address, candidates, Set.of(), layer2, Optional.of(mac)));
       holder
           .filter(node -> !layer2)
           .ifPresent(node -> announced.addEgress(id, address, node, part));

@@ -26,6 +26,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -116,7 +117,7 @@ final class Holders {
   }
 
   /**
-   * The same for the address of a pool, whose former holders keep serving their TCP connections.
+   * The same for the address of a pool, whose former holders keep serving their connections.
    *
    * @param drains whether the address leaves a cordoned node, so that its connections can end there
    */
@@ -180,17 +181,23 @@ final class Holders {
     return !silent.containsKey(node);
   }
 
-  /** Returns the notes for the candidates and former holders of an address. */
+  /**
+   * Returns the notes for the candidates and former holders of an address.
+   *
+   * @param serving the nodes with back ends for new connections
+   */
   List<SharedEntries.Entry> notes(
       ObjectId owner,
       Address address,
       List<String> candidates,
+      Set<String> serving,
       boolean layer2,
       Optional<String> egressMac) {
     var former = egressMac.isPresent() ? List.<FormerHolder>of() : chosen.get(address).former();
     var holding = new Holding(candidates.stream().map(this::address).toList(), former);
+    Predicate<FormerHolder> serves = holder -> serving.contains(names.get(holder.node()));
     return receivers(candidates.stream(), holding)
-        .map(node -> Notes.floating(node, owner, address, holding, layer2, egressMac))
+        .map(node -> Notes.floating(node, owner, address, holding, serves, layer2, egressMac))
         .toList();
   }
 
@@ -203,7 +210,9 @@ final class Holders {
                 gateway(node, address).map(ip -> AnnouncedRows.rank(ip, address)).orElse(0L));
     var holding = new Holding(List.of(), former(draining.sorted(likely), address));
     return receivers(holding.former().isEmpty() ? Stream.empty() : nextHops, holding)
-        .map(node -> Notes.floating(node, owner, address, holding, false, Optional.empty()))
+        .map(
+            node ->
+                Notes.floating(node, owner, address, holding, _ -> false, false, Optional.empty()))
         .toList();
   }
 

@@ -55,6 +55,12 @@ final class PoolRows {
   private Map<ObjectId, Share> shares = Map.of();
   private Set<Grant> grants = Set.of();
 
+  /**
+   * The addresses that stay on a cordoned node while it has their back ends. With the policy Local,
+   * another node would give the clients of session affinity other ones.
+   */
+  private Set<Address> pinned = Set.of();
+
   PoolRows(
       DesiredRows rows,
       NodeRows nodes,
@@ -146,7 +152,19 @@ final class PoolRows {
             .flatMap(one -> one.addresses().stream())
             .collect(Collectors.toSet());
     objects.forEach((id, pool) -> count(id, pool, assigned, Sets.union(assigned, reserved)));
-    return shares.keySet().stream().filter(id -> !shares.get(id).equals(before.get(id))).toList();
+    var now =
+        shares.values().stream()
+            .filter(one -> one.service().externalLocal() && one.service().affinitySeconds() > 0)
+            .flatMap(one -> one.addresses().stream())
+            .collect(Collectors.toSet());
+    var changed = Sets.symmetricDifference(pinned, now);
+    pinned = now;
+    return shares.keySet().stream()
+        .filter(
+            id ->
+                !shares.get(id).equals(before.get(id))
+                    || shares.get(id).addresses().stream().anyMatch(changed::contains))
+        .toList();
   }
 
   /** The fields of the status are MetalLB's. */
@@ -194,8 +212,9 @@ final class PoolRows {
       var serving = service.externalLocal() ? serving(slices, address, eligible, part) : eligible;
       var place = "by BGP";
       if (pool.spec().attraction().layer2()) {
-        var candidates = holders.handOver(serving.stream(), address, drains(service));
-        notes.addAll(holders.notes(id, address, candidates, true, Optional.empty()));
+        var candidates = holders.handOver(serving.stream(), address, !pinned.contains(address));
+        var withBackends = service.externalLocal() ? serving : nodes.names();
+        notes.addAll(holders.notes(id, address, candidates, withBackends, true, Optional.empty()));
         place = "at " + holders.holder(candidates).orElse("no node");
       } else if (service.externalLocal()) {
         var draining =
@@ -212,14 +231,6 @@ final class PoolRows {
       part.rows().replaceAll((uuid, row) -> described(row, String.join(", ", places)));
     }
     return notes;
-  }
-
-  /**
-   * Each node has its own session affinity, and services with one address must agree on its node.
-   */
-  private static boolean drains(Service service) {
-    return service.affinitySeconds() == 0
-        && service.request().flatMap(AddressRequest::sharing).isEmpty();
   }
 
   private static Message described(Message row, String places) {

@@ -30,6 +30,8 @@ final class BalancerRows {
   /** The load balancers of one scope and protocol. */
   enum Kind {
     USUAL("false"),
+    /** The ports of the groups of hidden clients with session affinity. */
+    GROUPS("groups"),
     /** Each host uses only its own back ends. */
     LOCAL("true"),
     /** The same in the switches of nodes, for the external clients of a tenant. */
@@ -169,11 +171,12 @@ final class BalancerRows {
             // Traces prefer them to the service's other addresses.
             .putExternalIds("k8s.heddle.io/cluster-ips", words(service.clusterAddresses()));
     if (service.affinitySeconds() > 0) {
-      // With a hash of ports, each new connection passes ovs-vswitchd, so a learned back end
+      // All nodes begin with the same back end for a group, so its clients can change their node.
+      // With a hash of source ports, each new connection passes ovs-vswitchd, so a learned back end
       // applies at once. After the timeout, the next port leads to any back end.
       balancer
-          .addSelectionFields("ip_src")
-          .addSelectionFields("tp_src")
+          .addAllSelectionFields(
+              key.kind == Kind.GROUPS ? List.of("ip_dst", "tp_dst") : List.of("ip_src", "tp_src"))
           .putOptions(
               "affinity_timeout", "" + Math.min(LONGEST_AFFINITY, service.affinitySeconds()));
     }

@@ -59,7 +59,8 @@ public final class ServiceBalancers {
    * The further ports of the cluster IPs for one port.
    *
    * @param policy for the second traffic policy
-   * @param entrance for the external clients of a tenant, with the policy Local
+   * @param entrance for the external clients of a tenant, with the policy Local; or for all hidden
+   *     clients, if they have session affinity but no other ports for it
    */
   private record Spares(int policy, List<Integer> affinity, int entrance) {}
 
@@ -170,6 +171,12 @@ public final class ServiceBalancers {
     boolean moved = service.internalLocal() || (exposed && site.taken().contains(port));
     int clusterPort = moved ? spares.policy : port.number();
     int localPort = service.internalLocal() ? port.number() : spares.policy;
+    boolean oneGroup =
+        site.current()
+            && exposed
+            && !local
+            && service.affinitySeconds() > 0
+            && spares.affinity.isEmpty();
     var sources = SourceRanges.of(service, clusterIp.isIpv6(), faults);
     var ofNodes =
         local || service.internalLocal() ? backends.local(site::hasRows) : List.<Backend>of();
@@ -182,16 +189,22 @@ public final class ServiceBalancers {
       boolean admitted = sources.admitPods(balanced, port, site, part);
       Stream.concat(external.stream(), admitted ? balanced.stream() : Stream.empty())
           .forEach(address -> vips.add(Backends.text(address, port.number())));
-      spares.affinity.forEach(number -> vips.add(Backends.text(clusterIp, number)));
+
       if (port.nodePort() != 0 && site.current()) {
         var set = "$" + ClusterRows.NODE_PORTS;
         vips.add((clusterIp.isIpv6() ? "[" + set + "]" : set) + ":" + port.nodePort());
       }
       var scopes = backends.byScope(nodes.zones());
+      var groups =
+          (oneGroup ? List.of(spares.entrance) : spares.affinity)
+              .stream().map(number -> Backends.text(clusterIp, number)).toList();
       if (site.isTenant() && !scopes.keySet().equals(Set.of(Scope.CLUSTER))) {
+        vips.addAll(groups);
         rows.addHinted(port, clusterIp.isIpv6(), vips, node -> preferred(node, scopes));
       } else {
+        var kind = site.current() ? Kind.GROUPS : Kind.USUAL;
         scopes.forEach((scope, chosen) -> rows.add(Kind.USUAL, scope, port, vips, chosen));
+        scopes.forEach((scope, chosen) -> rows.add(kind, scope, port, groups, chosen));
       }
       if (local && port.nodePort() != 0) {
         localNodePorts(clusterIp, port, ofNodes, scopes);
@@ -203,7 +216,7 @@ public final class ServiceBalancers {
 
     // A tenant's gateway would hide the client, so nodes lead it to the interfaces for probes.
     boolean enters = local && site.isTenant();
-    int toPort = enters ? spares.entrance : local ? localPort : clusterPort;
+    int toPort = enters || oneGroup ? spares.entrance : local ? localPort : clusterPort;
     var reached =
         enters
             ? new Backends(site.atNodes(), port, clusterIp.isIpv6()).local(site::hasRows)
