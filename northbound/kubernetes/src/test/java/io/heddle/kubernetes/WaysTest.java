@@ -166,6 +166,8 @@ class WaysTest {
           cidr: 0.0.0.0/0, except: [10.244.0.0/16, 10.96.0.0/16]    | true  | false
           cidr: '::/0', except: ['fd00::/32']                       | true  | false
           cidr: 0.0.0.0/0, except: [10.0.0.0/8]                     | false | false
+          cidr: 0.0.0.0/0, except: [10.244.0.0/16, 10.96.0.0/15]    | false | false
+          cidr: 0.0.0.0/0, except: [10.244.0.0/16, 100.64.0.0/14]   | false | false
           cidr: '::/0', except: ['fd00::/8']                        | false | false
           cidr: 0.0.0.0/0, except: [203.0.113.0/24]                 | false | true
           cidr: 0.0.0.0/0, except: [10.244.0.0/16, 203.0.113.0/24]  | false | false
@@ -181,6 +183,21 @@ class WaysTest {
     assertEquals(
         pods, traced.trace("shop/c " + (ipv6 ? "fd00:96::11" : "10.96.1.1") + " tcp 80").works());
     assertEquals(List.of(), traced.problems());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "10.244.0.0/16, 10.244.0.0/16, true",
+    "10.244.0.0/16, 10.244.0.0/15, false",
+    "10.224.0.0/11, 10.224.0.0/11, true"
+  })
+  void aKnownPodNetworkDecidesWhichExceptionsAreOfTheCluster(
+      String pods, String exception, boolean hidden) {
+    cluster.configure("pod.networks", pods);
+    startWeb(NODE_PORT);
+    admit("block", "{ipBlock: {cidr: 0.0.0.0/0, except: [" + exception + "]}}");
+
+    assertEquals(hidden, admitsHiddenClients(1, false));
   }
 
   @Test

@@ -1,11 +1,11 @@
 package io.heddle.kubernetes.cluster;
 
+import com.google.common.collect.Streams;
 import io.heddle.kubernetes.object.Node;
 import io.heddle.kubernetes.object.Policy.Block;
 import io.heddle.model.net.Address;
 import io.heddle.model.net.Prefix;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * The meaning of an ipBlock for the external clients that nodes hide behind an address of their pod
@@ -28,10 +28,12 @@ public enum HiddenClients {
 
   /**
    * @param inner the cluster's own networks, except for the podCIDRs
+   * @param whole the networks from which nodes get their podCIDRs, as far as they are known
    */
-  public static HiddenClients of(Block block, NodeRows nodes, List<Prefix> inner) {
+  public static HiddenClients of(
+      Block block, NodeRows nodes, List<Prefix> inner, List<Prefix> whole) {
     if (block.network().length() == 0
-        && block.except().stream().allMatch(hole -> isOfCluster(hole, nodes, inner))) {
+        && block.except().stream().allMatch(hole -> isOfCluster(hole, nodes, inner, whole))) {
       return ALL;
     }
     if (nodes.all().stream().flatMap(NodeRows::clientSources).noneMatch(ip -> has(block, ip))) {
@@ -50,17 +52,24 @@ public enum HiddenClients {
     return this == ALL || this == NAMED;
   }
 
-  /**
-   * Kubernetes does not publish the whole pod network, but only the parts that nodes have. A
-   * network that contains a node's address has other machines too.
-   */
-  private static boolean isOfCluster(Prefix network, NodeRows nodes, List<Prefix> inner) {
-    boolean narrow = network.length() >= (network.isIpv6() ? WIDEST_IPV6 : WIDEST_IPV4);
-    return Stream.concat(nodes.podNetworks(), inner.stream())
-            .anyMatch(own -> own.overlaps(network) && (narrow || own.length() <= network.length()))
+  /** A network that contains a node's address has other machines too. */
+  private static boolean isOfCluster(
+      Prefix network, NodeRows nodes, List<Prefix> inner, List<Prefix> whole) {
+    var known = Streams.concat(nodes.podNetworks(), inner.stream(), whole.stream());
+    boolean unknown = whole.stream().noneMatch(one -> one.isIpv6() == network.isIpv6());
+    return (known.anyMatch(own -> own.contains(network))
+            || (unknown && mayBePodNetwork(network, nodes)))
         && nodes.all().stream()
             .flatMap(node -> node.addresses().stream())
             .noneMatch(network::contains);
+  }
+
+  /** Kubernetes does not publish the whole pod network, but only the parts that nodes have. */
+  private static boolean mayBePodNetwork(Prefix network, NodeRows nodes) {
+    return network.length() >= (network.isIpv6() ? WIDEST_IPV6 : WIDEST_IPV4)
+        && nodes.names().stream()
+            .flatMap(name -> nodes.allNetworks(name).stream())
+            .anyMatch(network::overlaps);
   }
 
   private static boolean has(Block block, Address ip) {

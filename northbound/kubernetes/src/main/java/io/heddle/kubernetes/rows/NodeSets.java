@@ -30,6 +30,7 @@ import java.util.stream.Stream;
 final class NodeSets {
   private final DesiredRows rows;
   private final NodeRows nodes;
+  private final List<Prefix> podNetworks;
   private final SetMultimap<Peer, ObjectId> policies = HashMultimap.create();
   private final Set<Peer> outdated = new HashSet<>();
 
@@ -38,7 +39,12 @@ final class NodeSets {
   private List<Prefix> innerNetworks = List.of();
   private final Consumer<ObjectId> outdatedPolicies;
 
-  NodeSets(DesiredRows rows, NodeRows nodes, Consumer<ObjectId> outdatedPolicies) {
+  NodeSets(
+      DesiredRows rows,
+      NodeRows nodes,
+      List<Prefix> podNetworks,
+      Consumer<ObjectId> outdatedPolicies) {
+    this.podNetworks = podNetworks;
     this.outdatedPolicies = outdatedPolicies;
     this.rows = rows;
     this.nodes = nodes;
@@ -67,7 +73,8 @@ final class NodeSets {
 
   /** The policy must also {@link #use} the block. */
   HiddenClients hiddenClients(Policy.Block block) {
-    return hidden.computeIfAbsent(block, _ -> HiddenClients.of(block, nodes, innerNetworks));
+    return hidden.computeIfAbsent(
+        block, _ -> HiddenClients.of(block, nodes, innerNetworks, podNetworks));
   }
 
   /** Sets the cluster's own networks, except for the podCIDRs. */

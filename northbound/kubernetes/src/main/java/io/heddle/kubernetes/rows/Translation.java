@@ -108,7 +108,7 @@ public final class Translation {
     this.settings = settings;
     this.rows = rows;
     this.selections = new Selections(rows, inventory, outdated::add);
-    this.nodeSets = new NodeSets(rows, nodes, outdated::add);
+    this.nodeSets = new NodeSets(rows, nodes, settings.podNetworks(), outdated::add);
     this.keys = new NodeKeys(rows, nodes, notes);
     this.leases = new Leases(rows, inventory);
     this.fixedNetworks = new FixedNetworks(rows, nodes, notes);
