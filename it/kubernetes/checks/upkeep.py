@@ -25,13 +25,15 @@ while (request := server.recvfrom(99))[0] != b"end":
 @contextlib.contextmanager
 def affinity_stays(test):
     """Without their session affinity, these clients would all keep their back ends once in 65,536 times."""
-    targets = [service(test, f"sticky-{n}", servers=pods("a1 a2"), sessionAffinity="ClientIP") for n in range(4)]
-    pairs = [(client, address) for client in (*pods("b2"), N2) for target in targets for address in target.addresses]
-    cases = [Case(client, "tcp", address, 80, {"a1", "a2"}, any_of=True) for client, address in pairs]
+    spec = dict(servers=pods("a1 a2"), sessionAffinity="ClientIP", type="NodePort")
+    targets = [service(test, f"sticky-{n}", **spec) for n in range(4)]
+    ways = [(client, address, 80) for client in (*pods("b2"), N2) for target in targets for address in target.addresses]
+    ways += [(OUT, address, target.node_ports["tcp"]) for target in targets for address in N2.addresses]
+    cases = [Case(client, "tcp", address, port, {"a1", "a2"}, any_of=True) for client, address, port in ways]
 
     def choices():
         expect(cases)
-        return [client.ask(address, 80)["server"] for client, address in pairs]
+        return [client.ask(address, port)["server"] for client, address, port in ways]
 
     before = choices()
     test.assertEqual({"a1", "a2"}, set(before))
