@@ -78,6 +78,7 @@ nav:
           - how-to/change-tunnels.md
           - how-to/host-interface.md
           - how-to/find-drops.md
+          - how-to/find-top-talkers.md
       - Operate controllers:
           - how-to/ansible.md
           - how-to/invite-client.md
@@ -121,6 +122,7 @@ nav:
           - packet-cost.md
           - changes.md
           - connections.md
+          - counters.md
           - web.md
       - Kubernetes:
           - kubernetes.md

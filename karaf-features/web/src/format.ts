@@ -81,3 +81,9 @@ export function cut(text: string, room: number, tail = 0): string {
   if (fitting(letters, room).length === letters.length) return text;
   return [...fitting(letters, room - tail - 1), "…", ...fitting(letters.toReversed(), tail).reverse()].join("");
 }
+
+/** Such as "1.5 MB", with decimal prefixes. */
+export function metric(value: number, unit: string): string {
+  const step = Math.min(5, Math.floor(Math.log10(Math.max(1, value * 1.0005)) / 3));
+  return `${Number((value / 1000 ** step).toPrecision(3))} ${["", "k", "M", "G", "T", "P"][step]}${unit}`;
+}

@@ -2,6 +2,7 @@ const CIRCLE = "M12 3a9 9 0 1 0 0 18 9 9 0 0 0 0-18z";
 
 const PATHS = {
   overview: "M4 4h7v9H4zM15 4h5v5h-5zM15 13h5v7h-5zM4 17h7v3H4z",
+  bandwidth: "M3 4v16h18M6.5 15l4-6 4 4 5-7",
   connections: "M4 8h15m-4-4 4 4-4 4M20 16H5m4-4-4 4 4 4",
   trace: "M5 4a2 2 0 1 0 0 4 2 2 0 0 0 0-4zM19 16a2 2 0 1 0 0 4 2 2 0 0 0 0-4zM7 6h9a3 3 0 0 1 0 6H8a3 3 0 0 0 0 6h9",
   topology: "M9 3h6v5H9zM3 16h6v5H3zM15 16h6v5h-6zM12 8v4M6 16v-4h12v4",

@@ -6,6 +6,7 @@ import { type Contact, followPulse, once, signIn, useContact } from "./live";
 import { Card, Empty, Heading, impactTone, type ViewProps } from "./parts";
 import { useScrolling } from "./place";
 import { href, type Route, rowHref, select, useRoute } from "./route";
+import { Bandwidth } from "./views/Bandwidth";
 import { Bgp } from "./views/Bgp";
 import { Commits } from "./views/Commits";
 import { Connections } from "./views/Connections";
@@ -24,6 +25,7 @@ import { Traffic } from "./views/Traffic";
 const VIEWS = new Map<string, { view: ComponentType<ViewProps>; entry?: [string, IconName] }>([
   ["", { view: Overview, entry: ["Overview", "overview"] }],
   ["traffic", { view: Traffic, entry: ["Traffic", "balancer"] }],
+  ["bandwidth", { view: Bandwidth, entry: ["Bandwidth", "bandwidth"] }],
   ["connections", { view: Connections, entry: ["Connections", "connections"] }],
   ["trace", { view: Trace, entry: ["Trace", "trace"] }],
   ["topology", { view: Topology, entry: ["Topology", "topology"] }],

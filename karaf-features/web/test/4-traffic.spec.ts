@@ -14,6 +14,17 @@ test("an edge of the map leads to its rule and its trace", async ({ page }) => {
   await expect(page.getByRole("region", { name: "Verdict" })).toContainText("by ACL protect-db");
 });
 
+test("the bandwidth of a port is listed and plotted", async ({ page }) => {
+  await page.goto("/#/bandwidth");
+  const line = page.getByRole("row").filter({ hasText: "laptop" });
+  await expect(line).toContainText(/Port[1-9][\d.]* k?bit\/s/);
+  await expect(line.getByRole("img")).toHaveAccessibleName(/up to (?!8 bit)/);
+  await page.screenshot({ path: "../target/bandwidth.png" });
+  await line.getByRole("link").click();
+  await expect(page.getByRole("region", { name: "Bandwidth" })).toContainText(/Sends.* in [1-9][\d,]* packets/);
+  await page.screenshot({ path: "../target/port.png" });
+});
+
 /** Container i sends a SYN to the same container of the next namespace, and every tenth one also to port 23. */
 const SEND = `
 import socket, struct, time

@@ -6,6 +6,7 @@ import { Icon } from "../icons";
 import { useData } from "../live";
 import { Await, Card, Heading, Hits, PortState, ProblemList, RowLink, Shortened, type ViewProps } from "../parts";
 import { href, type Parameters } from "../route";
+import { RowBandwidth } from "./Bandwidth";
 
 /** The filter for the connections that a row takes part in. */
 function connections({ kind, name, uuid }: NamedRow): Parameters | undefined {
@@ -25,6 +26,8 @@ function connections({ kind, name, uuid }: NamedRow): Parameters | undefined {
       return undefined;
   }
 }
+
+const COUNTED = ["LogicalSwitchPort", "LogicalRouterPort", "Nat", "LoadBalancer"];
 
 const TITLES: Record<string, string> = {
   "Acl.": "ACLs of its switch and groups",
@@ -144,6 +147,7 @@ export function Row({ parameters: { kind, id } }: ViewProps) {
             <Card title="Fields">
               <Fields row={data.row} data={data} />
             </Card>
+            {COUNTED.includes(data.row.kind) && <RowBandwidth row={data.row} />}
             {data.related.map((related) => (
               <Card
                 key={related.kind + related.field}

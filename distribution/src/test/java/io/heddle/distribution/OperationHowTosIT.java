@@ -37,6 +37,7 @@ class OperationHowTosIT {
         "ovs-vsctl del-manager");
 
     site.follow("find-drops.md");
+    site.follow("find-top-talkers.md");
 
     site.follow("change-tunnels.md");
     site.follow("host-interface.md");

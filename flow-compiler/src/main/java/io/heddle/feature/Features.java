@@ -9,6 +9,7 @@ import io.heddle.feature.balancer.RouterServices;
 import io.heddle.feature.balancer.SwitchServices;
 import io.heddle.feature.bfd.WatchedNextHops;
 import io.heddle.feature.bgp.RouteAnnouncements;
+import io.heddle.feature.counter.RouterCounters;
 import io.heddle.feature.delegation.PrefixDelegation;
 import io.heddle.feature.dhcp.Dhcp;
 import io.heddle.feature.dhcp.MachineClients;
@@ -124,6 +125,7 @@ public final class Features {
           new QosRules(),
           new Queues(),
           new Mirrors(),
+          new RouterCounters(),
           new NetworkFunctions(),
           new SwitchServices(),
           new RouterServices(),

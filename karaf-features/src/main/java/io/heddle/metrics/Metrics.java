@@ -32,6 +32,7 @@ public final class Metrics implements AutoCloseable {
             new NetworkMetrics(sources, registry),
             new HostMetrics(sources, registry),
             new BackendMetrics(sources, registry),
+            new TrafficMetrics(sources, registry),
             new MemberMetrics(sources, registry),
             new LoopMetrics(registry),
             new KubernetesMetrics(registry),

@@ -10,6 +10,9 @@ public final class MetricsLimits {
   /** Maximum number of health checks with a value of their own. The failing ones come first. */
   public static final int BACKENDS = 1_000;
 
+  /** Maximum number of rows of each type whose traffic has values: the busiest. */
+  public static final int TRAFFIC = 500;
+
   /** Minimum time between two readings of the switches' counters for access rules. */
   public static final Duration RULES_EVERY = Duration.ofSeconds(15);
 

@@ -4,6 +4,7 @@ import io.heddle.model.activity.LossyTunnels;
 import io.heddle.model.bgp.BgpState;
 import io.heddle.model.cluster.Cluster;
 import io.heddle.model.counter.CounterReader;
+import io.heddle.model.counter.TrafficTotals;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.progress.Progress;
 import io.heddle.model.store.Store;
@@ -20,4 +21,5 @@ public record Sources(
     OvsdbHosts hosts,
     LossyTunnels tunnels,
     CounterReader counters,
+    TrafficTotals traffic,
     BgpState bgp) {}

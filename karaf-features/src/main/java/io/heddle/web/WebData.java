@@ -77,6 +77,9 @@ final class WebData {
       case TRAFFIC ->
           answer.setTraffic(
               TrafficData.of(await(sources.connections()::traffic), store.snapshot(), request));
+      case BANDWIDTH ->
+          answer.setBandwidth(
+              BandwidthData.of(sources.activity().traffic(), store.snapshot(), request));
       case GUARDS -> answer.setGuards(Page.Guards.newBuilder().addAllGuards(await(this::guards)));
       case COMMITS -> answer.setCommits(Page.Commits.newBuilder().addAllCommits(commits(request)));
       case COMMIT -> answer.setCommit(commit(request));

@@ -28,5 +28,8 @@ final class WebLimits {
   /** Connections that are listed for one edge. */
   static final int EDGE_LINES = 20;
 
+  /** Rows whose traffic is shown: the busiest. */
+  static final int BUSIEST = 30;
+
   private WebLimits() {}
 }

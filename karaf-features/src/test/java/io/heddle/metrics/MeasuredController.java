@@ -5,8 +5,13 @@ import io.heddle.framework.flow.Punt;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.activity.LossyTunnels;
 import io.heddle.model.bgp.BgpState;
+import io.heddle.model.counter.Amount;
+import io.heddle.model.counter.Counted;
 import io.heddle.model.counter.CounterReport;
+import io.heddle.model.counter.HostTotals;
 import io.heddle.model.counter.RowCount;
+import io.heddle.model.counter.TrafficTotals;
+import io.heddle.model.counter.Usage;
 import io.heddle.model.net.Prefix;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
@@ -23,7 +28,9 @@ import io.heddle.v1.BgpPaths;
 import io.heddle.v1.BgpSession;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.LogicalSwitch;
+import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.ServiceMonitor;
+import io.heddle.v1.TrafficCount;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,9 +46,12 @@ import java.util.stream.Collectors;
  * problem. Each metric has a value.
  */
 final class MeasuredController implements AutoCloseable {
+  static final UUID PORT = UUID.fromString("00000000-0000-4000-8000-000000000001");
+
   private final Progress progress = new Progress();
   private final Problems problems = new Problems();
   private final LossyTunnels tunnels = new LossyTunnels();
+  private final TrafficTotals traffic = new TrafficTotals(() -> 0);
   private final List<SwitchState> switches = new ArrayList<>();
   private final List<OvsdbHost> hosts = new ArrayList<>();
   final MemoryStore store = new MemoryStore();
@@ -61,6 +71,7 @@ final class MeasuredController implements AutoCloseable {
                       rows.stream()
                           .collect(
                               Collectors.toMap(row -> row, row -> new RowCount(5, 500, 0, 0))))),
+          traffic,
           new OneSession());
   final Metrics metrics = new Metrics(sources, Scheduler.system());
 
@@ -86,6 +97,13 @@ final class MeasuredController implements AutoCloseable {
             Edit.transaction(
                 Edit.put(LogicalSwitch.newBuilder().setName("s1").build()),
                 Edit.put(
+                    PORT,
+                    LogicalSwitchPort.newBuilder()
+                        .setName("7f3a")
+                        .setLogicalSwitch("s1")
+                        .putExternalIds("neutron:port_name", "web")
+                        .build()),
+                Edit.put(
                     Acl.newBuilder()
                         .addSwitches("s1")
                         .setName("no \"telnet\"")
@@ -95,6 +113,10 @@ final class MeasuredController implements AutoCloseable {
                         .build())))
         .join();
     chassis = store.snapshot().rows(Chassis.class).keySet().iterator().next();
+    var usage = new Usage(new Amount(1, 100, 2, 3_000), Amount.NONE);
+    traffic.merge(
+        chassis,
+        new HostTotals(1, Map.of(), Map.of(new Counted(TrafficCount.Type.PORT, PORT), usage)));
     progress.compiled(3);
     progress.ran(2_000_000);
     progress.connected(chassis);

@@ -70,6 +70,9 @@ class MetricsTest {
     assertEquals(1, values.get("heddle_host_broken_tunnels{host=\"hv1\",loses=\"long\"}"));
     assertEquals(
         0, values.get("heddle_backend_up{address=\"10.0.0.1\",check=\"tcp/80\",port=\"web-1\"}"));
+    var port = "name=\"web\",type=\"port\",uuid=\"" + MeasuredController.PORT + "\"}";
+    assertEquals(3_000, values.get("heddle_traffic_bytes_total{direction=\"received\"," + port));
+    assertEquals(1, values.get("heddle_traffic_packets_total{direction=\"sent\"," + port));
     assertEquals(0, values.get("heddle_raft_member_up{member=\"m2\"}"));
     assertEquals(
         5,

@@ -38,6 +38,7 @@ public final class OpenflowParts implements SwitchAnswers, AutoCloseable {
             packetIns,
             boards.progress(),
             boards.problems(),
+            boards.traffic(),
             Ownership.of(membership),
             settings,
             sockets,

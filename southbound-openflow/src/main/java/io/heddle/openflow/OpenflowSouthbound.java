@@ -5,6 +5,7 @@ import io.heddle.framework.punt.PacketInReceiver;
 import io.heddle.model.cluster.Ownership;
 import io.heddle.model.counter.CounterReader;
 import io.heddle.model.counter.CounterReport;
+import io.heddle.model.counter.TrafficTotals;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.progress.ConnectedHosts;
 import io.heddle.model.progress.Progress;
@@ -57,6 +58,7 @@ public final class OpenflowSouthbound implements OpenflowSessions, CounterReader
       PacketInReceiver packetInReceiver,
       Progress progress,
       Problems problems,
+      TrafficTotals traffic,
       Function<Snapshot, Ownership> ownership,
       OpenflowSettings settings,
       SwitchSockets sockets,
@@ -74,6 +76,7 @@ public final class OpenflowSouthbound implements OpenflowSessions, CounterReader
             packetInReceiver,
             progress,
             problems,
+            traffic,
             ownership,
             settings,
             pool.serial(),

@@ -3,6 +3,7 @@ package io.heddle.openflow;
 import io.heddle.framework.plan.Plans;
 import io.heddle.framework.punt.Injection;
 import io.heddle.framework.punt.PacketInReceiver;
+import io.heddle.model.counter.TrafficTotals;
 import io.heddle.openflow.update.LastSession;
 import io.heddle.runtime.Alarm;
 import io.heddle.runtime.JoinQueue;
@@ -22,6 +23,7 @@ final class SessionResources {
 
   private final Plans plans;
   private final PacketDuty.Shared packets;
+  private final TrafficTotals traffic;
   private final OpenflowSettings settings;
   private final Scheduler scheduler;
   private final JoinQueue joins = new JoinQueue();
@@ -29,7 +31,12 @@ final class SessionResources {
   private final Map<UUID, LastSession> lastSessions = new ConcurrentHashMap<>();
 
   SessionResources(
-      Plans plans, PacketDuty.Shared packets, OpenflowSettings settings, Scheduler scheduler) {
+      Plans plans,
+      PacketDuty.Shared packets,
+      TrafficTotals traffic,
+      OpenflowSettings settings,
+      Scheduler scheduler) {
+    this.traffic = traffic;
     this.plans = plans;
     this.packets = packets;
     this.settings = settings;
@@ -50,6 +57,10 @@ final class SessionResources {
 
   PacketDuty.Shared packets() {
     return packets;
+  }
+
+  TrafficTotals traffic() {
+    return traffic;
   }
 
   /** The switches that wait until their flows may be read. */

@@ -9,6 +9,7 @@ import io.heddle.openflow.message.Protocol;
 import io.heddle.openflow.message.Requests;
 import io.heddle.openflow.message.SwitchError;
 import io.heddle.openflow.message.TunnelOption;
+import io.heddle.openflow.traffic.SwitchTraffic;
 import io.heddle.openflow.wire.OpenflowChannel;
 import io.heddle.openflow.wire.OpenflowMessage;
 import io.heddle.runtime.Alarm;
@@ -44,6 +45,7 @@ final class SwitchSession {
   private final FlowInstaller flows;
   private final FlowCounters counters;
   private final MeterDrops meterDrops;
+  private final SwitchTraffic traffic;
   private final ConntrackWatch conntrack;
   private final SwitchProblems switchProblems;
   private Plans.Following following = () -> {};
@@ -53,6 +55,8 @@ final class SwitchSession {
 
   /** Whether the switch has refused the role more than once, and not granted it since. */
   private boolean outranked;
+
+  private boolean ended;
 
   /**
    * @param generation generation ID of this member's role request
@@ -91,6 +95,14 @@ final class SwitchSession {
             settings.meterReadings(),
             board.shared().unsampled()::add,
             board.shared().scheduler().nanos());
+    this.traffic =
+        new SwitchTraffic(
+            chassis,
+            board.shared().traffic(),
+            directory::network,
+            outbox::send,
+            dialogue::nextXid,
+            board.shared().scheduler()::nanos);
     this.conntrack =
         new ConntrackWatch(
             outbox::send,
@@ -106,9 +118,20 @@ final class SwitchSession {
             .plans()
             .follow(
                 chassis,
-                change -> channel.executor().execute(channel.guarded(() -> flows.plan(change))));
+                change -> channel.executor().execute(channel.guarded(() -> planned(change))));
     board.controls(this, channel);
     masterRole.claim();
+  }
+
+  private void planned(Plans.PlanChange change) {
+    if (countsTraffic()) {
+      traffic.before(change, flows.reconciler().plan(), alarm());
+    }
+    flows.plan(change);
+  }
+
+  private boolean countsTraffic() {
+    return !ended && master() && flows.reconciler().plan().isWhole();
   }
 
   /**
@@ -128,6 +151,7 @@ final class SwitchSession {
    * @return last transaction ID used
    */
   int end(boolean disconnected) {
+    ended = true;
     following.close();
     endTurn();
     outranked = false;
@@ -180,6 +204,9 @@ final class SwitchSession {
       overdue();
     }
     countDrops();
+    if (countsTraffic()) {
+      traffic.check(flows.reconciler().plan(), alarm());
+    }
     if (master()) {
       conntrack.check(
           () -> flows.reconciler().zones().owned(), alarm(), board.shared().scheduler().nanos());
@@ -234,7 +261,7 @@ final class SwitchSession {
   private void statistics(OpenflowMessage message) {
     if (meterDrops.received(message, flows.meters())) {
       reportDroppedAnswers();
-    } else {
+    } else if (!traffic.received(message)) {
       counters.received(message);
     }
   }
@@ -278,6 +305,7 @@ final class SwitchSession {
   /** Reports that the switch has the flows of a revision. */
   void installed(long revision) {
     endTurn();
+    traffic.begin(alarm());
     countDrops();
     reportDroppedAnswers();
     board.installed(this, channel, revision);
@@ -307,6 +335,8 @@ final class SwitchSession {
       LOG.debug("{}: {}", directory.name(chassis), error);
     } else if (counters.handles(error)) {
       LOG.warn("{}: its counters cannot be read: {}", directory.name(chassis), error);
+    } else if (traffic.handles(error)) {
+      LOG.debug("{}: its traffic cannot be read: {}", directory.name(chassis), error);
     } else if (meterDrops.handles(error)) {
       LOG.info("{}: its meters cannot be read: {}", directory.name(chassis), error);
     } else if (conntrack.handles(error)) {

@@ -3,6 +3,7 @@ package io.heddle.openflow;
 import io.heddle.framework.plan.Plans;
 import io.heddle.framework.punt.PacketInReceiver;
 import io.heddle.model.cluster.Ownership;
+import io.heddle.model.counter.TrafficTotals;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.progress.ConnectedHosts;
@@ -71,6 +72,7 @@ final class Switchboard {
       PacketInReceiver packetInReceiver,
       Progress progress,
       Problems problems,
+      TrafficTotals traffic,
       Function<Snapshot, Ownership> ownership,
       OpenflowSettings settings,
       Executor executor,
@@ -92,7 +94,7 @@ final class Switchboard {
             puntPool,
             clock,
             scheduler);
-    this.shared = new SessionResources(plans, packets, settings, scheduler);
+    this.shared = new SessionResources(plans, packets, traffic, settings, scheduler);
     this.waiting = new WaitingConnections(settings.waitingConnections());
     this.own = new OwnedChassis(progress, problems, settings.absence(), settings.tls().isPresent());
     this.connectionProblems = new ConnectionProblems(problems, scheduler);

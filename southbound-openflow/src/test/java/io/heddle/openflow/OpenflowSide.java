@@ -10,6 +10,7 @@ import io.heddle.model.FreePort;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.cluster.Ownership;
 import io.heddle.model.counter.CounterReport;
+import io.heddle.model.counter.TrafficTotals;
 import io.heddle.model.host.Admission;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.progress.Progress;
@@ -115,6 +116,7 @@ final class OpenflowSide implements AutoCloseable {
         packetInReceiver,
         progress,
         problems,
+        new TrafficTotals(System::nanoTime),
         ownership,
         with,
         SwitchSockets.tcp(),

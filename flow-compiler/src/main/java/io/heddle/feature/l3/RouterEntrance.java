@@ -12,6 +12,7 @@ import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flag;
 import io.heddle.framework.flow.Register;
 import io.heddle.framework.flow.Stage;
+import io.heddle.framework.pipeline.Counting;
 import io.heddle.framework.topology.Routing;
 import io.heddle.framework.topology.Routing.RouteTable;
 import io.heddle.framework.topology.Routing.RouterPort;
@@ -29,9 +30,10 @@ public final class RouterEntrance {
    */
   public static List<Action> by(RouterPort port, Reads network) {
     var actions = new ArrayList<Action>();
-    Routing.attached(port.name(), network)
-        .ifPresent(from -> actions.addAll(Mirroring.received(from, network)));
+    var attached = Routing.attached(port.name(), network);
+    attached.ifPresent(from -> actions.addAll(Mirroring.received(from, network)));
     actions.addAll(registers(port, network));
+    attached.ifPresent(from -> actions.addAll(Counting.in(from.logicalSwitch(), network)));
     actions.add(resubmit(port.mtu().isPresent() ? Stage.ROUTER_LENGTH : Stage.ROUTER_ADMISSION));
     return List.copyOf(actions);
   }

@@ -16,10 +16,12 @@ import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.Stage;
 import io.heddle.framework.flow.SwitchInTables.FromRouterBands;
 import io.heddle.framework.flow.Table;
+import io.heddle.framework.pipeline.Counting;
 import io.heddle.framework.pipeline.SwitchNeeds;
 import io.heddle.framework.plan.Coverage;
 import io.heddle.framework.plan.Emission;
 import io.heddle.framework.plan.Feature;
+import io.heddle.framework.plan.Feature.Rule;
 import io.heddle.framework.plan.Layer;
 import io.heddle.framework.topology.Addressing.Claim;
 import io.heddle.framework.topology.BoundPorts.WhereaboutsOf;
@@ -207,7 +209,10 @@ public final class Mirrors implements Feature {
     var layer = network.ask(new DomainOf(logicalSwitch));
     var entrance = SwitchNeeds.entrance(logicalSwitch, network);
     var here = Match.of(Field.DATAPATH, network.ask(new DatapathKey(logicalSwitch)));
-    out.flow(layer, Flow.of(Table.FROM_ROUTER, FromRouterBands.OTHERS.top(), here).then(entrance));
+    var counting = Counting.in(logicalSwitch, network);
+    out.flow(
+        layer,
+        Flow.of(Table.FROM_ROUTER, FromRouterBands.OTHERS.top(), here, counting).then(entrance));
     // Of several ports with one MAC address, the oldest gets the packets.
     var macs = new HashSet<Long>();
     for (var port : ports.stream().sorted(Comparator.comparing(Claim::of)).toList()) {
@@ -220,9 +225,10 @@ public final class Mirrors implements Feature {
                 var copy =
                     Action.clone(load(Field.INPORT, port.key()), resubmit(Stage.SENT_COPIES));
                 var from = here.and(Field.ETH_SRC, router.mac());
+                var actions = Stream.concat(Stream.of(copy), counting.stream()).toList();
                 out.flow(
                     layer,
-                    Flow.of(Table.FROM_ROUTER, FromRouterBands.MIRRORED, from, copy)
+                    Flow.of(Table.FROM_ROUTER, FromRouterBands.MIRRORED, from, actions)
                         .then(entrance));
               });
     }

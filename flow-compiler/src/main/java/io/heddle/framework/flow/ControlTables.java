@@ -107,6 +107,12 @@ public sealed interface ControlTables permits Table {
           .matching(FieldSets.COPIED, INPORT, OUTPORT, IN_PORT)
           .dropping(DropCause.NONE);
 
+  /** Counts the traffic of routers' uplinks, floating IPs and services. */
+  Table COUNT =
+      Table.at(Stage.COUNTING, 0)
+          .matching(Field.HEADERS, DATAPATH, INPORT)
+          .dropping(DropCause.NONE);
+
   /** Drops copies that the rules of their mirror exclude, and those of other copies. */
   Table MIRROR_FILTER =
       Table.at(Stage.MIRRORS, 0)

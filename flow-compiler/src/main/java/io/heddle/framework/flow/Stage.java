@@ -138,7 +138,9 @@ public enum Stage {
   /** Finds the interfaces at which a migrating VM has announced itself. */
   ARRIVED(1),
   /** Finds the mirrors of a port for a copy of a packet that a port receives. */
-  RECEIVED_COPIES(2),
+  RECEIVED_COPIES(1),
+  /** Counts copies of the packets between a switch and its routers. */
+  COUNTING(1),
   /** Copies go where their mirror sends them. */
   MIRRORS(3),
 

@@ -48,8 +48,10 @@ public final class SwitchNeeds {
     LIMITED_LEAVING,
     /** The controller reads the DNS queries that enter. */
     NAMES,
-    /** Packets from routers are copied for mirrors. */
+    /** Packets from routers are copied, for mirrors or counters. */
     ROUTER_COPIES,
+    /** Packets from and to routers are counted; see {@link Counting}. */
+    COUNTING,
     /** Packets from routers may be on their way to a gateway that speaks OVN's dialect. */
     REDIRECTED;
 

@@ -8,6 +8,7 @@ import io.vavr.collection.HashMap;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.ObjIntConsumer;
 import java.util.stream.Stream;
@@ -19,11 +20,12 @@ import java.util.stream.Stream;
 public final class Units implements Iterable<Unit> {
   public static final Units NONE = new Units();
 
-  // Only a constructor changes these four.
+  // Only a constructor changes these five.
   private HashMap<UnitKey, Unit> byKey = HashMap.empty();
   private FlowSum sum = FlowSum.ZERO;
   private HashMap<Action, Integer> needs = HashMap.empty();
   private HashMap<Flow, Integer> zoned = HashMap.empty();
+  private HashMap<Unit, Integer> counting = HashMap.empty();
 
   /** Names this version without keeping its units in memory. */
   private final Object version = new Object();
@@ -51,6 +53,7 @@ public final class Units implements Iterable<Unit> {
     sum = before.sum;
     needs = before.needs;
     zoned = before.zoned;
+    counting = before.counting;
     for (var unit : set) {
       changed.add(unit.key());
       byKey = byKey.put(unit.key(), unit);
@@ -84,6 +87,11 @@ public final class Units implements Iterable<Unit> {
   /** The flows that {@linkplain #showsZones show zones}. */
   public Iterable<Flow> zoned() {
     return zoned::keysIterator;
+  }
+
+  /** The units of a {@link CountingSubject}. */
+  public Set<Unit> counting() {
+    return counting.isEmpty() ? Set.of() : counting.keySet().toJavaSet();
   }
 
   /**
@@ -134,6 +142,9 @@ public final class Units implements Iterable<Unit> {
       return;
     }
     sum = sum.plus(FlowSum.of(unit.flows()), sign);
+    if (unit.key().subject() instanceof CountingSubject) {
+      counting = plus(counting, unit, sign);
+    }
     Consumer<Action> count = need -> needs = plus(needs, need, sign);
     for (var flow : unit.flows()) {
       flow.forEachNeed(count);

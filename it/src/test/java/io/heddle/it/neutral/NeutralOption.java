@@ -35,12 +35,14 @@ enum NeutralOption {
       "NbGlobal debug_drop_collector_set",
       "NbGlobal debug_drop_domain_id"),
 
-  LOGGING(
+  LOGS_AND_COUNTERS(
       rows -> {
         rows.each(Acl.class, acl -> !acl.getLog(), "log=true");
         rows.entries(Acl.class, "options", "log-related=true");
+        rows.entries(LogicalSwitch.class, "other_config", "count_routers=true");
       },
-      "Acl log-related"),
+      "Acl log-related",
+      "LogicalSwitch count_routers"),
 
   /** Limits that no test reaches. */
   RATE_LIMITS(

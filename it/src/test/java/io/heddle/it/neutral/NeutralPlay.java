@@ -117,9 +117,10 @@ final class NeutralPlay {
         && scene.snapshot().values(NbGlobal.class).anyMatch(NeutralPlay::isOfOptions)) {
       perform("delete NbGlobal");
     }
-    if (command.matches("(set|delete) Acl .*options.*") && on.containsKey(NeutralOption.LOGGING)) {
+    if (command.matches("(set|delete) Acl .*options.*")
+        && on.containsKey(NeutralOption.LOGS_AND_COUNTERS)) {
       // The command finds its row by the whole map.
-      remove(on.get(NeutralOption.LOGGING));
+      remove(on.get(NeutralOption.LOGS_AND_COUNTERS));
     }
     perform(command);
   }

@@ -19,6 +19,7 @@ import io.heddle.model.MemoryStore;
 import io.heddle.model.bgp.Announcements;
 import io.heddle.model.bgp.EvpnHost;
 import io.heddle.model.cluster.Ownership;
+import io.heddle.model.counter.TrafficTotals;
 import io.heddle.model.net.Address;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.progress.Progress;
@@ -91,6 +92,7 @@ final class RealHosts implements TestScene.Witness, AutoCloseable {
             new Receiver(),
             progress,
             problems,
+            new TrafficTotals(System::nanoTime),
             snapshot -> Ownership.sole("m1", 1),
             OpenflowSettings.defaults().withListen(loopback),
             SwitchSockets.tcp(),

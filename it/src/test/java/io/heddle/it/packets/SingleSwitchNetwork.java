@@ -12,6 +12,7 @@ import io.heddle.framework.packet.Packet;
 import io.heddle.model.MemoryStore;
 import io.heddle.model.bgp.Announcements;
 import io.heddle.model.cluster.Ownership;
+import io.heddle.model.counter.TrafficTotals;
 import io.heddle.model.problem.Problem;
 import io.heddle.model.problem.Problems;
 import io.heddle.model.progress.Progress;
@@ -80,6 +81,7 @@ final class SingleSwitchNetwork implements AutoCloseable {
             Features.replies(store, Scheduler.system()),
             progress,
             problems,
+            new TrafficTotals(System::nanoTime),
             snapshot -> Ownership.sole("m1", 1),
             OpenflowSettings.defaults().withListen(loopback),
             SwitchSockets.tcp(),

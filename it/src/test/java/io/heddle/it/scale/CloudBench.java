@@ -43,10 +43,11 @@ import org.junit.jupiter.api.io.TempDir;
  * tenants; those that another client's {@code load} adds; {@code members}; {@code plain} to do
  * without TLS; the {@code heap} of each, and further options for its {@code java}; {@code
  * repetitions} of each change; the VMs that {@code boot} together; {@code idle} for the seconds of
- * measuring the quiet network, after twice as many of rest; {@code audit} for further quiet
- * seconds, which contain the periodic check of all flows; the number of {@code failovers}; an
- * {@code encapsulation} for the whole network; the {@code phases} that follow the join, separated
- * by commas; and the {@code home} of another distribution.
+ * measuring the quiet network, after twice as many of rest; {@code busy} for VMs whose traffic
+ * counters grow meanwhile; {@code audit} for further quiet seconds, which contain the periodic
+ * check of all flows; the number of {@code failovers}; an {@code encapsulation} for the whole
+ * network; the {@code phases} that follow the join, separated by commas; and the {@code home} of
+ * another distribution.
  */
 class CloudBench {
   private static final int HOSTS = Integer.getInteger("heddle.bench.hosts", 1_000);

@@ -173,6 +173,7 @@ final class StandIn {
             Map.of("ofport", requested.isEmpty() ? nextPort(one) : requested.get(0)));
       }
     }
+    bridge.ports((int) lastPort);
     datapaths.forEach(
         one -> tables.set("Datapath", one.uuid(), Map.of("capabilities", CAPABILITIES)));
     tables.set(

@@ -40,6 +40,9 @@ final class StandInSwitch {
   private static final int PIECE = 60_000;
   private static final int MOST_METERS = 1 << 18;
 
+  /** Whether the counters of all ports grow between any two readings. */
+  private static final boolean BUSY = Boolean.getBoolean("heddle.bench.busy");
+
   private final long datapathId;
   private final StandInFlows flows = new StandInFlows();
   private final StandInVms vms;
@@ -55,6 +58,8 @@ final class StandInSwitch {
   private long readBacks;
   private long meterChanges;
   private long dumps;
+  private int ports;
+  private long portReadings;
   private long masters;
   private long moves;
   private Optional<Integer> lastMasterPort = Optional.empty();
@@ -66,6 +71,11 @@ final class StandInSwitch {
     this.datapathId = datapathId;
     this.vms =
         new StandInVms(thread, (frame, registers) -> punt(Punt.DHCP.name(), frame, registers));
+  }
+
+  /** Sets the highest number of its ports. */
+  void ports(int last) {
+    ports = last;
   }
 
   /** Returns the handlers for a new connection. */
@@ -329,6 +339,16 @@ final class StandInSwitch {
         meters.values().forEach(meter -> room.apply(meter.length).writeBytes(meter));
       } else if (type == Protocol.MULTIPART_METER) {
         meters.keySet().forEach(id -> room.apply(56).writeInt(id).writeShort(56).writeZero(50));
+      } else if (type == Protocol.MULTIPART_PORT) {
+        int wanted = request.getInt(16);
+        long packets = BUSY ? 1_000 * ++portReadings : 0;
+        for (int port = 1; port <= ports; port++) {
+          if (wanted == port || wanted == Protocol.ALL_PORTS) {
+            var counters =
+                room.apply(112).writeInt(port).writeZero(4).writeLong(packets).writeLong(packets);
+            counters.writeLong(500 * packets).writeLong(900 * packets).writeZero(72);
+          }
+        }
       } else {
         summaries.reply(request, flows::forEach, room.apply(0));
       }

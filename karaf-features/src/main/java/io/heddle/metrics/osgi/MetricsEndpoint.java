@@ -82,7 +82,16 @@ public final class MetricsEndpoint implements OwnActivity {
     var tls = listenerTls.door("metrics.tls", config.metrics_tls());
     var sources =
         new Sources(
-            store, progress, problems, cluster, switches, hosts, tunnels, boards.counters(), bgp);
+            store,
+            progress,
+            problems,
+            cluster,
+            switches,
+            hosts,
+            tunnels,
+            boards.counters(),
+            boards.traffic(),
+            bgp);
     this.metrics = new Metrics(sources, Scheduler.system());
     this.report = new MemberReport(sources);
     var listen = new InetSocketAddress(config.metrics_address(), config.metrics_port());

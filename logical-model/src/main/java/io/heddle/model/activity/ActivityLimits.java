@@ -11,6 +11,9 @@ public final class ActivityLimits {
    */
   public static final int PORTS = 100;
 
+  /** Maximum number of rows of each type whose traffic is reported: the busiest. */
+  public static final int TRAFFIC = 100;
+
   /** Time for another member to answer. */
   public static final Duration MEMBER_TIME = Timings.ANSWER;
 

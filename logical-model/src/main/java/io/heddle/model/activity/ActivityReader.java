@@ -1,6 +1,7 @@
 package io.heddle.model.activity;
 
 import io.heddle.model.bgp.BgpState;
+import io.heddle.model.counter.TrafficTotals;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -13,6 +14,11 @@ public interface ActivityReader {
 
   /** Returns the report. Members that do not answer in time are named in it. */
   CompletableFuture<ActivityReport> read();
+
+  /** Returns the traffic of all hosts. */
+  default TrafficTotals traffic() {
+    return new TrafficTotals(() -> 0);
+  }
 
   /** Returns the speaker of this member. */
   default BgpState bgp() {

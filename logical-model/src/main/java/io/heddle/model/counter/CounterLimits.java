@@ -17,5 +17,20 @@ public final class CounterLimits {
   /** Longest time for which a trace watches the counters of the switches. */
   public static final Duration WATCH_TIME = Duration.ofSeconds(60);
 
+  /** Time between two readings of a host's traffic. */
+  public static final Duration TRAFFIC_INTERVAL = Duration.ofSeconds(10);
+
+  /** The same for a migrating VM, whose old interface takes its last counts with it. */
+  public static final Duration MIGRATION_INTERVAL = Duration.ofSeconds(1);
+
+  /** Addresses of one router's floating IPs and services that are counted separately. */
+  public static final int ROUTER_ADDRESSES = 1_000;
+
+  /** The busiest rows of each interval, whose rates are kept for plots. */
+  public static final int PLOTTED_ROWS = 500;
+
+  /** Intervals for which these rates are kept. */
+  public static final int PLOTTED_INTERVALS = 60;
+
   private CounterLimits() {}
 }

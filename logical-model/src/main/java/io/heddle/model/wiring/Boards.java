@@ -8,6 +8,7 @@ import io.heddle.model.analysis.AccessAnalysis;
 import io.heddle.model.analysis.Reachability;
 import io.heddle.model.bgp.Announcements;
 import io.heddle.model.counter.CounterReader;
+import io.heddle.model.counter.TrafficTotals;
 import io.heddle.model.observation.Observations;
 import io.heddle.model.problem.Impact;
 import io.heddle.model.problem.MatchCheck;
@@ -38,6 +39,7 @@ public record Boards(
     Observations observations,
     LossyTunnels tunnels,
     CounterReader counters,
+    TrafficTotals traffic,
     Reachability reachability,
     AccessAnalysis analysis,
     Announcements announcements,
@@ -62,6 +64,7 @@ public record Boards(
         new LossyTunnels(),
         rows ->
             later.switches().map(SwitchAnswers::counters).orElse(CounterReader.NOTHING).read(rows),
+        new TrafficTotals(scheduler::nanos),
         new Reachability(() -> later.compiler().map(CompilerAnswers::reachability)),
         new AccessAnalysis(() -> later.compiler().map(CompilerAnswers::analysis)),
         new Announcements(),

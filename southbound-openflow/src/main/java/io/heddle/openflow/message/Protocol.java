@@ -104,10 +104,12 @@ public final class Protocol {
   public static final int MULTIPART_FLOW = 1;
   public static final int MULTIPART_AGGREGATE = 2;
   public static final int MULTIPART_TABLE = 3;
+  public static final int MULTIPART_PORT = 4;
   public static final int MULTIPART_GROUP_DESCRIPTION = 7;
   public static final int MULTIPART_METER = 9;
   public static final int MULTIPART_METER_CONFIG = 10;
   public static final int MULTIPART_METER_FEATURES = 11;
+  public static final int ALL_PORTS = 0xffff_ffff;
   public static final long ALL_METERS = 0xffff_ffffL;
   public static final int REPLY_MORE = 1;
 

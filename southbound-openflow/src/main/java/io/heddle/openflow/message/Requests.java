@@ -134,6 +134,12 @@ public final class Requests {
     return allMeters(out, Protocol.MULTIPART_METER).toArray();
   }
 
+  /** Requests the counters of a port, or of {@link Protocol#ALL_PORTS}. */
+  public static byte[] portStatistics(int xid, int port) {
+    var out = message(Protocol.MULTIPART_REQUEST, xid, 24);
+    return out.u16(Protocol.MULTIPART_PORT).zeros(6).u32(port).u32(0).toArray();
+  }
+
   private static MessageBuffer allMeters(MessageBuffer out, int type) {
     return out.u16(type).u16(0).u32(0).u32(Protocol.ALL_METERS).u32(0);
   }

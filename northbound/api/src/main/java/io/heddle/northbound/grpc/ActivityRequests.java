@@ -1,5 +1,6 @@
 package io.heddle.northbound.grpc;
 
+import io.heddle.model.activity.ActivityLimits;
 import io.heddle.model.activity.ActivityReader;
 import io.heddle.model.activity.ActivityReport;
 import io.heddle.model.host.RemoteChassis;
@@ -66,6 +67,7 @@ final class ActivityRequests {
             .collect(Collectors.toSet());
     return Activity.newBuilder()
         .addAllMembers(report.members())
+        .addAllTraffic(reader.traffic().busiest(ActivityLimits.TRAFFIC, store.snapshot()))
         .addAllSilentMembers(report.silent())
         .addAllMissingChassis(
             RemoteChassis.others(store.snapshot()).stream()

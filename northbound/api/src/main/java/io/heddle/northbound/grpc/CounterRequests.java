@@ -1,10 +1,14 @@
 package io.heddle.northbound.grpc;
 
+import io.heddle.model.counter.Counted;
 import io.heddle.model.counter.CounterReader;
 import io.heddle.model.counter.CounterReport;
+import io.heddle.model.counter.TrafficTotals;
+import io.heddle.model.counter.Usage;
 import io.heddle.model.host.RemoteChassis;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.store.Store;
+import io.heddle.v1.TrafficCount;
 import io.heddle.v1.api.CountedRow;
 import io.heddle.v1.api.GetRequest;
 import io.heddle.v1.api.ListCountersRequest;
@@ -20,6 +24,7 @@ import java.util.stream.Collectors;
 final class CounterRequests {
   private final Store store;
   private final CounterReader counters;
+  private final TrafficTotals traffic;
   private final ReadRequests reads;
   private final ListRequests lists;
   private final GrpcErrors refusals;
@@ -27,11 +32,13 @@ final class CounterRequests {
   CounterRequests(
       Store store,
       CounterReader counters,
+      TrafficTotals traffic,
       ReadRequests reads,
       ListRequests lists,
       GrpcErrors refusals) {
     this.store = store;
     this.counters = counters;
+    this.traffic = traffic;
     this.reads = reads;
     this.lists = lists;
     this.refusals = refusals;
@@ -39,16 +46,37 @@ final class CounterRequests {
 
   CompletableFuture<ListCountersResponse> list(ListCountersRequest request) {
     var kind = RowFilter.kind("kind", request.getKind(), refusals);
-    if (!CounterReader.KINDS.contains(kind.type())) {
+    var type = Counted.typeOf(kind);
+    if (type.isEmpty() && !CounterReader.KINDS.contains(kind.type())) {
       throw refusals.invalid("kind", "rows of kind " + kind + " have no counters");
     }
     var snapshot = store.snapshot();
     var page = page(snapshot, request);
+    if (type.isPresent()) {
+      return CompletableFuture.completedFuture(traffic(type.get(), snapshot, page));
+    }
     var uuids =
         page.getRowsList().stream()
             .map(row -> UUID.fromString(row.getUuid()))
             .collect(Collectors.toUnmodifiableSet());
     return counters.read(uuids).thenApply(report -> response(snapshot, page, report));
+  }
+
+  private ListCountersResponse traffic(
+      TrafficCount.Type type, Snapshot snapshot, ListResponse page) {
+    var usage = traffic.usage();
+    var response =
+        ListCountersResponse.newBuilder()
+            .setNextPageToken(page.getNextPageToken())
+            .setRevision(page.getRevision());
+    for (var row : page.getRowsList()) {
+      var counted = new Counted(type, UUID.fromString(row.getUuid()));
+      var shown = response.addRowsBuilder().setRow(row);
+      counted
+          .describe(usage.getOrDefault(counted, Usage.NONE), snapshot)
+          .ifPresent(shown::setTraffic);
+    }
+    return response.build();
   }
 
   private ListResponse page(Snapshot snapshot, ListCountersRequest request) {

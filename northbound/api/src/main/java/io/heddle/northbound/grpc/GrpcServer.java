@@ -159,7 +159,7 @@ public final class GrpcServer implements AutoCloseable {
             changes,
             reads,
             lists,
-            new CounterRequests(store, counters, reads, lists, refusals),
+            new CounterRequests(store, counters, activity.traffic(), reads, lists, refusals),
             new TraceRequests(reachability, counters, problems, refusals),
             analysis,
             new ActivityRequests(store, activity, observed, limits, refusals),

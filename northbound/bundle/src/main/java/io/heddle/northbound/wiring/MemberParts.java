@@ -14,6 +14,7 @@ import io.heddle.northbound.collector.ClusterActivity;
 import io.heddle.northbound.collector.ClusterConnections;
 import io.heddle.northbound.collector.ClusterCounters;
 import io.heddle.northbound.collector.ClusterProblems;
+import io.heddle.northbound.collector.ClusterTotals;
 import io.heddle.northbound.collector.ProgressReports;
 import io.heddle.northbound.collector.SilentMembers;
 import io.heddle.northbound.collector.StoreWatch;
@@ -94,7 +95,11 @@ public final class MemberParts implements AutoCloseable {
       speaker =
           parts.add(
               new Speaker(store, membership, boards.announcements(), problems, peers, scheduler));
-      activity = parts.add(new ClusterActivity(own, speaker, membership, messenger, scheduler));
+      parts.add(new ClusterTotals(boards.traffic(), store, membership, messenger, scheduler));
+      activity =
+          parts.add(
+              new ClusterActivity(
+                  own, speaker, boards.traffic(), membership, messenger, scheduler));
       parts.add(new HostDrains(store, membership, progress, activity, problems, scheduler));
       parts.add(new RouteLearner(store, membership, speaker, problems, messenger));
     } catch (RuntimeException fault) {

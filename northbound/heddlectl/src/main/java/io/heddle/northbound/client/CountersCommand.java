@@ -1,7 +1,10 @@
 package io.heddle.northbound.client;
 
 import io.heddle.client.HeddleClient;
+import io.heddle.model.counter.Counted;
 import io.heddle.model.counter.RowCount;
+import io.heddle.model.schema.Schema;
+import io.heddle.model.store.Edit;
 import io.heddle.northbound.client.argument.KindParameter;
 import io.heddle.northbound.client.argument.Subcommand;
 import io.heddle.northbound.client.text.ListedRows;
@@ -14,6 +17,7 @@ import io.heddle.v1.api.CountedRow;
 import io.heddle.v1.api.Filter;
 import io.heddle.v1.api.ListCountersRequest;
 import io.heddle.v1.api.ListCountersResponse;
+import java.util.HashMap;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -37,12 +41,32 @@ final class CountersCommand extends Subcommand {
   @Option(names = "--rule", paramLabel = "NAME", description = "only rules with this name or UUID")
   private String rule = "";
 
+  @Option(
+      names = "--start",
+      paramLabel = "SWITCH",
+      description = "count the traffic of the routers at this switch, for heddlectl top")
+  private String start = "";
+
+  @Option(names = "--stop", paramLabel = "SWITCH", description = "stop that")
+  private String stop = "";
+
   @Option(names = "--json", description = "print as JSON")
   private boolean json;
 
   @Override
   public Integer call() {
+    boolean switches = !(start + stop).isEmpty();
+    if (switches
+        && (json
+            || (!start.isEmpty() && !stop.isEmpty())
+            || !(ofSwitch + ofGroup + rule).isEmpty())) {
+      throw usageError("--start and --stop cannot be combined with other options");
+    }
     try (var client = connect()) {
+      if (switches) {
+        countRouters(client);
+        return 0;
+      }
       var counted = client.northbound().counters(request());
       var view =
           new CountersView(
@@ -50,6 +74,23 @@ final class CountersCommand extends Subcommand {
       out().print(json ? RowJson.pretty(view.json()) + "\n" : view.text());
     }
     return 0;
+  }
+
+  private void countRouters(HeddleClient client) {
+    var kind = Schema.rows().kind(LogicalSwitch.class);
+    var row = RowText.row(client.northbound().get(KindParameter.row(kind, start + stop)));
+    var config = new HashMap<>(row.as(LogicalSwitch.class).getOtherConfigMap());
+    config.compute(Counted.OPTION, (key, value) -> start.isEmpty() ? null : "true");
+    var value = LogicalSwitch.newBuilder().putAllOtherConfig(config).build();
+    var transaction =
+        Edit.transaction(Edit.update(row.uuid(), value, "other_config")).toBuilder()
+            .addPreconditions(Edit.unchanged(kind.type(), row.uuid(), row.version()));
+    client.northbound().commit(transaction.build());
+    out()
+        .println(
+            start.isEmpty()
+                ? "The routers at this switch are no longer counted."
+                : "The routers at this switch are counted. heddlectl top shows their traffic.");
   }
 
   private ListCountersRequest request() {

@@ -17,8 +17,8 @@ import picocli.CommandLine.Option;
 @Command(
     name = "top",
     description = {
-      "Shows which host lags behind, which ports send the most packets to the controller, and how"
-          + " long compiling takes.",
+      "Shows who uses the bandwidth, which host lags behind, which ports send the most packets to"
+          + " the controller, and how long compiling takes.",
       "Refreshes the screen until Ctrl+C. Prints once if the output is no terminal."
     })
 final class TopCommand extends Subcommand {

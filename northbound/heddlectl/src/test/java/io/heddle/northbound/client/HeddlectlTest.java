@@ -18,6 +18,7 @@ import io.heddle.northbound.grpc.TestServer;
 import io.heddle.northbound.recovery.StoreSeed;
 import io.heddle.runtime.Scheduler;
 import io.heddle.v1.Chassis;
+import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -340,6 +341,19 @@ class HeddlectlTest {
     assertTrue(run("lits").err().contains("Did you mean: heddlectl "), "an unknown command");
     assertTrue(ok("help", "apply").out().startsWith("Usage: heddlectl apply "));
     assertTrue(ok("apply", "--help").out().startsWith("Usage: heddlectl apply "));
+  }
+
+  @Test
+  void countersOfRoutersStartAndStopWithoutTouchingOtherOptions() {
+    served.commit(
+        Edit.put(
+            LogicalSwitch.newBuilder().setName("out").putOtherConfig("observe", "true").build()));
+    ok("counters", "--start", "out");
+    assertTrue(ok("get", "LogicalSwitch", "out").out().contains("count_routers"));
+    ok("counters", "--stop", "out");
+    var stopped = ok("get", "LogicalSwitch", "out").out();
+    assertTrue(stopped.contains("observe") && !stopped.contains("count_routers"), stopped);
+    assertEquals(2, run("counters", "--start", "out", "--json").exitCode());
   }
 
   @Test

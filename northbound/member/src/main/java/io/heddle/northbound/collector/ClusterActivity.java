@@ -8,6 +8,7 @@ import io.heddle.model.activity.ActivityReport;
 import io.heddle.model.bgp.BgpState;
 import io.heddle.model.cluster.MemberMessenger;
 import io.heddle.model.cluster.Membership;
+import io.heddle.model.counter.TrafficTotals;
 import io.heddle.runtime.Scheduler;
 import io.heddle.v1.MemberActivity;
 import java.util.Map;
@@ -22,6 +23,7 @@ public final class ClusterActivity implements ActivityReader, AutoCloseable {
 
   private final Supplier<MemberActivity> own;
   private final BgpState bgp;
+  private final TrafficTotals traffic;
   private final Membership membership;
   private final MemberQuestions<MemberActivity> questions;
 
@@ -31,10 +33,12 @@ public final class ClusterActivity implements ActivityReader, AutoCloseable {
   public ClusterActivity(
       Supplier<MemberActivity> own,
       BgpState bgp,
+      TrafficTotals traffic,
       Membership membership,
       MemberMessenger messenger,
       Scheduler scheduler) {
     this.bgp = bgp;
+    this.traffic = traffic;
     this.own = own;
     this.membership = membership;
     this.questions = new MemberQuestions<>("activity", membership, messenger, scheduler);
@@ -55,6 +59,11 @@ public final class ClusterActivity implements ActivityReader, AutoCloseable {
   @Override
   public BgpState bgp() {
     return bgp;
+  }
+
+  @Override
+  public TrafficTotals traffic() {
+    return traffic;
   }
 
   private MemberActivity self() {

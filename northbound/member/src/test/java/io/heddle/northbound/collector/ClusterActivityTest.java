@@ -7,6 +7,7 @@ import io.heddle.model.SettableMembership;
 import io.heddle.model.activity.ActivityReport;
 import io.heddle.model.bgp.BgpState;
 import io.heddle.model.cluster.Membership;
+import io.heddle.model.counter.TrafficTotals;
 import io.heddle.runtime.VirtualTime;
 import io.heddle.v1.MemberActivity;
 import java.util.List;
@@ -25,6 +26,7 @@ class ClusterActivityTest {
     return new ClusterActivity(
         () -> activity(name).toBuilder().clearMember().build(),
         BgpState.NONE,
+        new TrafficTotals(() -> 0),
         new SettableMembership(view),
         messages.of(name),
         time.process());

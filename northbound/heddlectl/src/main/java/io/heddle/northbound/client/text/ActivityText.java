@@ -46,7 +46,7 @@ public record ActivityText(Activity activity, Optional<Before> before, int most)
 
   public String text() {
     var text = new StringBuilder(members());
-    text.append(hosts()).append(ports());
+    text.append(hosts()).append(TrafficText.of(activity.getTrafficList(), most)).append(ports());
     if (activity.getSilentMembersCount() > 0) {
       text.append("\nIncomplete: no answer from member ")
           .append(RowText.safe(String.join(", ", activity.getSilentMembersList())))
