@@ -78,6 +78,7 @@ nav:
           - how-to/change-tunnels.md
           - how-to/host-interface.md
           - how-to/find-drops.md
+          - how-to/find-lost-packets.md
           - how-to/find-top-talkers.md
       - Operate controllers:
           - how-to/ansible.md
@@ -123,6 +124,7 @@ nav:
           - changes.md
           - connections.md
           - counters.md
+          - captures.md
           - web.md
       - Kubernetes:
           - kubernetes.md

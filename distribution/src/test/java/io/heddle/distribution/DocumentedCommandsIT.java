@@ -151,8 +151,9 @@ class DocumentedCommandsIT {
 
   private static Instance.Answer answer(String line) throws Exception {
     boolean endless =
-        line.matches("(heddlectl (watch|top|observe|log|web)|heddle-console \"?log:tail)\\b.*")
-            && !line.matches(".*--(once|start|stop|revisions).*");
+        line.matches(
+                "(heddlectl (watch|top|observe|capture|log|web)|heddle-console \"?log:tail)\\b.*")
+            && !line.matches(".*--(once|start|stop|revisions|seconds).*");
     var answer = shell.run(endless ? "until_output " + line : line);
     assertFalse(CRASH.matcher(answer.output()).find(), line + "\n" + answer.output());
     return answer;

@@ -36,6 +36,7 @@ class OperationHowTosIT {
         "ovs-vsctl del-manager",
         "ovs-vsctl del-manager");
 
+    site.follow("find-lost-packets.md");
     site.follow("find-drops.md");
     site.follow("find-top-talkers.md");
 

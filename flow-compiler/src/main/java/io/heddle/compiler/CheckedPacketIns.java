@@ -1,6 +1,8 @@
 package io.heddle.compiler;
 
+import io.heddle.analysis.capture.Captures;
 import io.heddle.framework.flow.Punt;
+import io.heddle.framework.punt.CopiedPacket;
 import io.heddle.framework.punt.Injection;
 import io.heddle.framework.punt.Injector;
 import io.heddle.framework.punt.PacketInReceiver;
@@ -11,8 +13,13 @@ import java.util.UUID;
 /**
  * Drops packet-ins about networks in which their chassis takes no part; see {@link PacketOrigins}.
  */
-public record CheckedPacketIns(CompileLoop compiler, PacketInReceiver handlers)
+public record CheckedPacketIns(CompileLoop compiler, PacketInReceiver handlers, Captures captures)
     implements PacketInReceiver {
+  @Override
+  public void copied(UUID chassis, CopiedPacket copy) {
+    captures.copied(chassis, copy);
+  }
+
   @Override
   public void punted(UUID chassis, PuntedPacket packet, Injector back) {
     if (compiler.accepts(chassis, packet)) {

@@ -1,32 +1,61 @@
 package io.heddle.compiler;
 
+import io.heddle.analysis.capture.CompiledFlows;
 import io.heddle.analysis.explain.Explainer;
 import io.heddle.analysis.explain.Explanation;
 import io.heddle.analysis.explain.LiveCheck;
 import io.heddle.analysis.explain.Question;
 import io.heddle.analysis.explain.UnboundPorts;
 import io.heddle.analysis.trace.TraceText;
+import io.heddle.analysis.trace.TracedNetwork;
 import io.heddle.framework.packet.Packet;
 import io.heddle.model.analysis.Forecast;
+import io.heddle.model.analysis.PacketCaptures;
 import io.heddle.model.analysis.Reachability;
 import io.heddle.model.analysis.Reachability.Answer;
 import io.heddle.model.analysis.Reachability.Watch;
 import io.heddle.model.counter.LivePath;
 import io.heddle.model.net.Address;
+import io.heddle.model.state.Snapshot;
 import io.heddle.v1.BgpPeer;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Transaction;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 
 /** Answers with the newest compiled flows whether a port reaches another one. */
 public final class Reach implements Reachability.Source {
   private final CompileLoop compiler;
 
+  private final Optional<PacketCaptures> captures;
+
+  /** Answers without captures. */
   public Reach(CompileLoop compiler) {
+    this(compiler, Optional.empty());
+  }
+
+  public Reach(CompileLoop compiler, Optional<PacketCaptures> captures) {
     this.compiler = compiler;
+    this.captures = captures;
+  }
+
+  /** The newest flows, for captures. */
+  public static CompiledFlows flows(CompileLoop compiler) {
+    return new CompiledFlows() {
+      @Override
+      public <T> CompletableFuture<T> read(BiFunction<Snapshot, TracedNetwork, T> reading) {
+        return compiler.read(
+            network -> reading.apply(network.snapshot(), AssumedHosts.none(network).fabric()));
+      }
+    };
+  }
+
+  @Override
+  public Optional<PacketCaptures> captures() {
+    return captures;
   }
 
   /**

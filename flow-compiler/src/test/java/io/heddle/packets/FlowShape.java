@@ -376,6 +376,11 @@ record FlowShape(
       return steps;
     }
 
+    @Override
+    public List<Step> copy(Action.Copy copy) {
+      return reads(Set.of(Field.DATAPATH, Field.INPORT, Field.OUTPORT));
+    }
+
     /**
      * The packet that continues after connection tracking is a copy, which does not affect this
      * flow.

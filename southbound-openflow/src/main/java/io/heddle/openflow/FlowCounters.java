@@ -6,6 +6,7 @@ import io.heddle.framework.plan.Unit;
 import io.heddle.model.counter.CounterLimits;
 import io.heddle.model.counter.RowCount;
 import io.heddle.model.counter.SingleFlow;
+import io.heddle.openflow.message.MeterCount;
 import io.heddle.openflow.message.Multipart;
 import io.heddle.openflow.message.Protocol;
 import io.heddle.openflow.message.Requests;
@@ -15,6 +16,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
@@ -56,6 +58,9 @@ final class FlowCounters {
 
     final Map<UUID, RowCount> counts = new HashMap<>();
 
+    /** What stands for the wanted meters, by their IDs. */
+    final Map<Integer, UUID> meters = new HashMap<>();
+
     /** Whether to ask for each flow, however many there are. */
     final boolean singly;
 
@@ -89,7 +94,7 @@ final class FlowCounters {
   }
 
   /**
-   * Reads the counts of rows and of {@link SingleFlow}s.
+   * Reads the counts of rows and of {@link SingleFlow}s, or else those of meters.
    *
    * @param plan the switch's flows
    * @param result completed with the counts; if it is completed by others first, the reading ends
@@ -101,7 +106,8 @@ final class FlowCounters {
       CompletableFuture<Map<UUID, RowCount>> result) {
     var flows = new HashMap<Long, Planned>();
     var single = SingleFlow.cookies(chassis, rows);
-    for (var unit : plan) {
+    boolean meters = !single.isEmpty() && single.stream().allMatch(SingleFlow::isMeter);
+    for (var unit : meters ? List.<Unit>of() : plan) {
       if (!unit.decisions().equals(Decisions.NONE)) {
         add(unit, rows, flows);
       }
@@ -110,6 +116,9 @@ final class FlowCounters {
       }
     }
     var reading = new Reading(flows, !single.isEmpty(), result);
+    if (meters) {
+      single.forEach(id -> reading.meters.put(id.intValue(), SingleFlow.of(chassis, id)));
+    }
     if (rows.contains(SingleFlow.state(chassis))) {
       reading.counts.put(SingleFlow.state(chassis), SingleFlow.count(true));
     }
@@ -160,7 +169,11 @@ final class FlowCounters {
   }
 
   private void ask(Reading reading) {
-    if (reading.singly || reading.flows.size() <= CounterLimits.SINGLE_FLOWS) {
+    if (!reading.meters.isEmpty()) {
+      int xid = xids.getAsInt();
+      outbox.send(Requests.meterStatistics(xid));
+      reading.awaited.add(xid);
+    } else if (reading.singly || reading.flows.size() <= CounterLimits.SINGLE_FLOWS) {
       reading.flows.forEach(
           (cookie, flow) -> reading.awaited.add(ask(flow.table(), cookie, WHOLE, flow.match())));
     } else {
@@ -194,10 +207,13 @@ final class FlowCounters {
     int type = reply.getShort();
     int flags = reply.getShort();
     reply.getInt();
-    if (type != Protocol.MULTIPART_FLOW) {
-      throw new IllegalArgumentException("a reply of type " + type + " to a request for counters");
+    switch (type) {
+      case Protocol.MULTIPART_FLOW -> count(reply.slice());
+      case Protocol.MULTIPART_METER -> MeterCount.all(reply.slice()).forEach(this::count);
+      default ->
+          throw new IllegalArgumentException(
+              "a reply of type " + type + " to a request for counters");
     }
-    count(reply.slice());
     if ((flags & Protocol.REPLY_MORE) == 0) {
       current.awaited.remove(message.xid());
       if (current.awaited.isEmpty()) {
@@ -223,6 +239,13 @@ final class FlowCounters {
             RowCount::plus);
       }
       flows.position(at + length);
+    }
+  }
+
+  private void count(MeterCount meter) {
+    var wanted = current.meters.get(meter.id());
+    if (wanted != null) {
+      current.counts.put(wanted, new RowCount(known(meter.packets()), known(meter.bytes()), 0, 0));
     }
   }
 

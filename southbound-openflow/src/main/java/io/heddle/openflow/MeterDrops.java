@@ -1,6 +1,7 @@
 package io.heddle.openflow;
 
 import io.heddle.framework.flow.Meter;
+import io.heddle.openflow.message.MeterCount;
 import io.heddle.openflow.message.Protocol;
 import io.heddle.openflow.message.Requests;
 import io.heddle.openflow.message.SwitchError;
@@ -25,13 +26,6 @@ import java.util.function.LongConsumer;
  * for connections.
  */
 final class MeterDrops {
-  /** Size of a meter's statistics before its bands, and of a band, in bytes. */
-  private static final int STATS = 40;
-
-  private static final int BAND = 16;
-  private static final int LENGTH_AT = 4;
-  private static final int PACKETS_AT = 16;
-
   /** Value of a counter that the switch does not have. */
   private static final long UNKNOWN = -1;
 
@@ -121,23 +115,11 @@ final class MeterDrops {
   }
 
   private void read(ByteBuffer statistics) {
-    while (statistics.hasRemaining()) {
-      int at = statistics.position();
-      int there = statistics.remaining();
-      int length = there < STATS ? there : statistics.getShort(at + LENGTH_AT) & 0xffff;
-      if (length < STATS || length > there) {
-        throw new IllegalArgumentException(
-            "a meter of %d bytes, but only %d are left".formatted(length, there));
+    for (var meter : MeterCount.all(statistics)) {
+      if (meter.dropped() != 0) {
+        reading.merge(meter.id(), meter.dropped(), Long::sum);
       }
-
-      for (int band = at + STATS; band + BAND <= at + length; band += BAND) {
-        long dropped = statistics.getLong(band);
-        if (dropped != UNKNOWN && dropped != 0) {
-          reading.merge(statistics.getInt(at), dropped, Long::sum);
-        }
-      }
-      countSearches(statistics.getInt(at), statistics.getLong(at + PACKETS_AT));
-      statistics.position(at + length);
+      countSearches(meter.id(), meter.packets());
     }
   }
 

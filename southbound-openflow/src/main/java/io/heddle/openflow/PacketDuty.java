@@ -208,7 +208,12 @@ final class PacketDuty {
       if (in.probe().isPresent()) {
         return !isMaster();
       }
-      in.receipt().ifPresentOrElse(this::confirm, () -> take(in.punted()));
+      var copied = in.copied();
+      if (copied.isEmpty()) {
+        in.receipt().ifPresentOrElse(this::confirm, () -> take(in.punted()));
+      } else if (isMaster()) {
+        shared.receiver().copied(chassis, copied.get());
+      }
       return true;
     }
     boolean granted = message.type() == Protocol.ROLE_REPLY && message.xid() == XID;

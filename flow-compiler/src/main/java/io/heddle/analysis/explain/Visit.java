@@ -60,7 +60,7 @@ record Visit(boolean reply, TracedNetwork.Host host, Optional<Tunnelled> tunnel,
   }
 
   /** The hosts from the first one to the one where the packet arrived or was lost. */
-  private static List<Hop> way(Trace trace) {
+  static List<Hop> way(Trace trace) {
     var hops = trace.hops();
     var end =
         trace.arrivals().stream()

@@ -302,6 +302,12 @@ final class PipelineRun implements Action.Visitor<Boolean> {
   }
 
   @Override
+  public Boolean copy(Action.Copy copy) {
+    steps.add(new Trace.Captured(copy.capture(), state.registers()));
+    return true;
+  }
+
+  @Override
   public Boolean ct(Action.Ct ct) {
     var before = learned;
     var found = track(ct);

@@ -151,6 +151,13 @@ public record Trace(List<Hop> hops, LearnedState learned) {
   public record Punted(Action.Punt why, Packet packet, Map<Field, Bits> registers)
       implements Step {}
 
+  /**
+   * A capture got a copy.
+   *
+   * @param registers registers that were not 0 at this point
+   */
+  public record Captured(UUID capture, Map<Field, Bits> registers) implements Step {}
+
   /** The TTL had expired, so the flow ended. */
   public record Expired() implements Step {}
 

@@ -185,6 +185,8 @@ public final class TraceText {
             "no output to port " + suppressed.ofport() + ": it arrived from that port");
       } else if (step instanceof Punted punted) {
         line(indent + INDENT, "to controller " + punted.why().note());
+      } else if (step instanceof Trace.Captured) {
+        line(indent + INDENT, "to a capture");
       } else if (step instanceof Expired) {
         line(indent + INDENT, "dec_ttl: its TTL has expired");
       } else if (step instanceof Lost lost) {

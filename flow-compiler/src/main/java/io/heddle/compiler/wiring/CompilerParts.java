@@ -1,5 +1,6 @@
 package io.heddle.compiler.wiring;
 
+import io.heddle.analysis.capture.Captures;
 import io.heddle.analysis.reach.Analyzer;
 import io.heddle.analysis.reach.GuardWatch;
 import io.heddle.compiler.CheckedPacketIns;
@@ -25,6 +26,7 @@ import io.heddle.model.wiring.Boards;
 import io.heddle.model.wiring.LaterParts.CompilerAnswers;
 import io.heddle.runtime.Assembly;
 import io.heddle.runtime.Scheduler;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** The compiler of a member, its analysis of all packets and its packet-in handlers. */
@@ -67,7 +69,10 @@ public final class CompilerParts implements CompilerAnswers, AutoCloseable {
                   boards.announcements(),
                   scheduler,
                   heap));
-      reach = new Reach(loop);
+      var captures =
+          parts.add(
+              new Captures(store, membership, messenger, progress, Reach.flows(loop), scheduler));
+      reach = new Reach(loop, Optional.of(captures));
       analyzer = parts.add(new Analyzer(scheduler));
       parts.add(new GuardWatch(store, analyzer, problems));
       var handlers =
@@ -85,7 +90,7 @@ public final class CompilerParts implements CompilerAnswers, AutoCloseable {
       parts.add(new PortStatus(store, progress, ownership, handlers.trials()::first, scheduler));
       parts.add(
           new EncapsulationChange(store, progress, ownership, handlers.trials()::start, scheduler));
-      packetIns = new CheckedPacketIns(loop, handlers);
+      packetIns = new CheckedPacketIns(loop, handlers, captures);
     } catch (RuntimeException fault) {
       parts.close();
       throw fault;

@@ -2,6 +2,7 @@ package io.heddle.feature.fabric;
 
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
+import io.heddle.feature.mirror.CaptureFlows;
 import io.heddle.framework.flow.Action;
 import io.heddle.framework.flow.ArrivalTables.PhysicalInBands;
 import io.heddle.framework.flow.Family;
@@ -72,7 +73,8 @@ public final class SharedTunnels implements Feature {
     for (var protocol : used) {
       for (var address : addresses) {
         var layer = layer(protocol, address);
-        TunnelPeers.emit(chassis, layer, received(protocol, address, key), network, out);
+        var received = CaptureFlows.received(received(protocol, address, key), chassis, network);
+        TunnelPeers.emit(chassis, layer, received, network, out);
       }
     }
     var ways = network.ask(new Underlay.WaysTo(chassis));
@@ -82,8 +84,8 @@ public final class SharedTunnels implements Feature {
       var priority = band.top().plus(-i);
       var there = Match.of(Field.CHASSIS, key);
       var layer = new Layer.Addressed(way.layer(), Family.of(addresses.get(0)));
-      TunnelPeers.emit(
-          chassis, layer, sent(way.protocol(), addresses.get(0), there, priority), network, out);
+      var sent = sent(way.protocol(), addresses.get(0), there, priority);
+      TunnelPeers.emit(chassis, layer, CaptureFlows.sent(sent, chassis, network), network, out);
     }
     if (!protocols.isEmpty()) {
       emitTrials(chassis, key, addresses.get(0), network, out);

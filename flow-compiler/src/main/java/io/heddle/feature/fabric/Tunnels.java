@@ -4,6 +4,7 @@ import static io.heddle.framework.flow.Action.output;
 
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
+import io.heddle.feature.mirror.CaptureFlows;
 import io.heddle.framework.flow.Action;
 import io.heddle.framework.flow.AddressActions;
 import io.heddle.framework.flow.ArrivalTables.PhysicalInBands;
@@ -71,12 +72,14 @@ public final class Tunnels implements Feature {
         continue;
       }
       var band = way.type() == TunnelType.GENEVE ? TunnelOutBands.GENEVE : TunnelOutBands.VXLAN;
+      var sent = sent(way, Match.of(Field.CHASSIS, key), band);
       TunnelPeers.emit(
-          chassis, way.layer(), sent(way, Match.of(Field.CHASSIS, key), band), network, out);
+          chassis, way.layer(), CaptureFlows.sent(sent, chassis, network), network, out);
       // SharedTunnels has the flows that receive by a port for all chassis.
       if (way.address().isEmpty()) {
-        TunnelPeers.emit(
-            chassis, way.layer(), received(way.type(), key, way.ofport()), network, out);
+        var received =
+            CaptureFlows.received(received(way.type(), key, way.ofport()), chassis, network);
+        TunnelPeers.emit(chassis, way.layer(), received, network, out);
       }
     }
   }

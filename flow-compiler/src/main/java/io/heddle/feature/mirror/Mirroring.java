@@ -20,6 +20,7 @@ import io.heddle.framework.topology.Topology.Behind;
 import io.heddle.framework.topology.Topology.Port;
 import io.heddle.framework.topology.Topology.PortOf;
 import io.heddle.framework.topology.Uplinks;
+import io.heddle.v1.Capture;
 import io.heddle.v1.Mirror;
 import java.util.Collection;
 import java.util.List;
@@ -41,7 +42,7 @@ public final class Mirroring {
   /**
    * The columns of a mirror that matter to its ports.
    *
-   * @param key its mirror_key
+   * @param key its mirror_key, or the capture_key of a capture
    * @param sink the name of the logical port that gets the copies, if it is one
    */
   public record Use(int key, boolean sent, boolean received, Optional<String> sink) {
@@ -54,7 +55,12 @@ public final class Mirroring {
   public record UseOf(UUID mirror) implements Query<Use> {
     @Override
     public Use answer(Reads network) {
-      var row = network.get(Mirror.class, mirror).orElseThrow();
+      var found = network.get(Mirror.class, mirror);
+      if (found.isEmpty()) {
+        int key = network.get(Capture.class, mirror).orElseThrow().getCaptureKey();
+        return new Use(key, true, true, Optional.empty());
+      }
+      var row = found.get();
       var filter = row.getFilter();
       return new Use(
           row.getMirrorKey(),
@@ -153,7 +159,13 @@ public final class Mirroring {
               ofRouters(uuid, network).isEmpty() ? Set.of() : Set.of(Need.ROUTER_COPIES));
 
   static final List<Relation<?, ?>> RELATIONS =
-      List.of(MIRRORED_PORTS, MIRRORED_ROUTERS, SWITCHES_OF_MIRROR, CHASSIS_OF_MIRROR, NEEDS);
+      List.of(
+          MIRRORED_PORTS,
+          MIRRORED_ROUTERS,
+          SWITCHES_OF_MIRROR,
+          CHASSIS_OF_MIRROR,
+          NEEDS,
+          CaptureFlows.OF_CHASSIS);
 
   private static Relation<UUID, UUID> ofPorts(
       String name, Function<Port, Collection<Pair<UUID, UUID>>> pairs) {

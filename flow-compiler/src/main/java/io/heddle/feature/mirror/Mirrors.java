@@ -32,9 +32,11 @@ import io.heddle.framework.topology.Topology.DatapathKey;
 import io.heddle.framework.topology.Topology.Port;
 import io.heddle.framework.topology.Topology.PortOf;
 import io.heddle.framework.topology.Underlay;
+import io.heddle.model.analysis.CaptureLimits;
 import io.heddle.model.net.TunnelProtocol;
 import io.heddle.model.net.TunnelType;
 import io.heddle.model.problem.Impact;
+import io.heddle.v1.Capture;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Mirror;
 import io.heddle.v1.MirrorPort;
@@ -96,6 +98,7 @@ public final class Mirrors implements Feature {
         Rule.forEach(Domain.keys(Mirroring.MIRRORED_ROUTERS), Mirrors::emitRouted),
         Rule.forEach(Domain.keys(Mirroring.SWITCHES_OF_MIRROR), MirrorRules::emit),
         Rule.forEach(Domain.rows(MirrorRule.class), MirrorRules::report),
+        Rule.forEach(Domain.rows(Capture.class), CaptureFlows::emit),
         Rule.forEach(Domain.rows(MirrorPort.class), Sinks::emitInterface),
         Rule.forEach(Domain.rows(Mirror.class), Sinks::emitPort),
         Rule.forEach(Domain.rows(Mirror.class), Sinks::report),
@@ -143,9 +146,13 @@ public final class Mirrors implements Feature {
     }
   }
 
+  private static long withoutCapture(List<Integer> keys) {
+    return keys.stream().filter(key -> key > CaptureLimits.CAPTURES).count();
+  }
+
   private static List<Action> copies(List<Integer> mirrors) {
     return mirrors.stream()
-        .limit(MirrorLimits.PER_PORT)
+        .limit(MirrorLimits.PER_PORT + mirrors.size() - withoutCapture(mirrors))
         .map(key -> Action.clone(load(Field.MIRROR, key), resubmit(Stage.MIRRORS)))
         .toList();
   }
@@ -249,9 +256,10 @@ public final class Mirrors implements Feature {
                 + " does not copy its packets, because it is the sink; remove it there");
       }
     }
-    int most =
+    long most =
         Math.max(
-            Mirroring.senders(port, network).size(), Mirroring.receivers(port, network).size());
+            withoutCapture(Mirroring.senders(port, network)),
+            withoutCapture(Mirroring.receivers(port, network)));
     if (most > MirrorLimits.PER_PORT) {
       faults.add(
           "it has " + most + " mirrors, of which " + MirrorLimits.PER_PORT + " work; remove some");

@@ -2,6 +2,9 @@ package io.heddle.framework.flow;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** An action of a flow. Actions are applied to the packet in order. */
 public sealed interface Action extends GroupActions, PacketActions, StatefulActions
@@ -19,6 +22,7 @@ public sealed interface Action extends GroupActions, PacketActions, StatefulActi
         PacketActions.Vlan,
         PacketActions.CheckLarger,
         Action.Punt,
+        Action.Copy,
         StatefulActions.Ct,
         StatefulActions.CtClear,
         Action.Conjunction,
@@ -64,6 +68,8 @@ public sealed interface Action extends GroupActions, PacketActions, StatefulActi
     R checkLarger(CheckLarger check);
 
     R punt(Punt punt);
+
+    R copy(Copy copy);
 
     R ct(Ct ct);
 
@@ -190,6 +196,42 @@ public sealed interface Action extends GroupActions, PacketActions, StatefulActi
     @Override
     public String toString() {
       return "punt(" + note() + ",meter=" + meterId() + ")";
+    }
+  }
+
+  /**
+   * Sends a copy of the packet to a capture, unless the meter's limit is exceeded. Copies have
+   * their own queue in the switch, so they displace no {@link Punt}.
+   *
+   * @param payload whether the capture keeps more than the headers
+   */
+  record Copy(UUID capture, boolean payload, Limit limit) implements Action {
+    private static final Pattern NOTE =
+        Pattern.compile("COPY (\\p{XDigit}{8}(?:-\\p{XDigit}{4}){3}-\\p{XDigit}{12}) (true|false)");
+
+    @Override
+    public <R> R accept(Visitor<R> visitor) {
+      return visitor.copy(this);
+    }
+
+    /** The text in the packet-in. */
+    public String note() {
+      return "COPY " + capture + " " + payload;
+    }
+
+    /** Parses a note, which does not contain the limit; empty if it is not that of a copy. */
+    public static Optional<Copy> read(String note) {
+      var unknown = new Limit(0, Limit.Unit.KILOBITS, 0, 0);
+      return Optional.of(NOTE.matcher(note))
+          .filter(Matcher::matches)
+          .map(
+              m ->
+                  new Copy(UUID.fromString(m.group(1)), Boolean.parseBoolean(m.group(2)), unknown));
+    }
+
+    @Override
+    public String toString() {
+      return "copy(" + note() + ",meter=" + limit.id() + ")";
     }
   }
 

@@ -152,6 +152,12 @@ record ActionCheck(Flow flow) implements Action.Visitor<Void> {
   }
 
   @Override
+  public Void copy(Action.Copy copy) {
+    require(flow.actions().size() == 1, flow, "does more than copy packets for a capture");
+    return null;
+  }
+
+  @Override
   public Void ct(Action.Ct ct) {
     require(
         Prerequisites.met(Field.IP_PROTO, flow.match()), flow, "tracks packets that may not be IP");

@@ -241,6 +241,7 @@ public final class Flow {
       if (action instanceof Action.Clone clone) {
         forEachNeed(clone.actions(), each);
       } else if (action instanceof Action.Punt
+          || action instanceof Action.Copy
           || action instanceof Action.Police
           || action instanceof Action.ZoneOwner
           || action instanceof Action.BackendUse

@@ -136,6 +136,15 @@ public enum Meter {
     return ofAnnouncements() + 1 + number;
   }
 
+  /**
+   * The ID of the meter that limits the copies for a capture.
+   *
+   * @param key the row's capture_key
+   */
+  public static int ofCapture(int key) {
+    return ofSamples(Long.SIZE) + key;
+  }
+
   /** Whether the meter with this ID limits samples. */
   public static boolean limitsSamples(int id) {
     return id >= ofSamples(0) && id < ofSamples(Long.SIZE);

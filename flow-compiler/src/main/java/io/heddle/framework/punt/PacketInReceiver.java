@@ -18,6 +18,9 @@ public interface PacketInReceiver {
    */
   void punted(UUID chassis, PuntedPacket packet, Injector back);
 
+  /** Receives a copy for a capture, on the network thread. */
+  default void copied(UUID chassis, CopiedPacket copy) {}
+
   /**
    * The switch of a chassis is connected, and can receive packets that are no replies.
    *

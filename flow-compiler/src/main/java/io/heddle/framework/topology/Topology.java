@@ -203,10 +203,16 @@ public final class Topology {
           : Lookup.PORT;
     }
 
+    /** A capture is a mirror whose sink is the controller. */
     private static List<UUID> mirrors(LogicalSwitchPort row) {
-      return row.getMirrorRulesCount() == 0
+      return row.getMirrorRulesCount() == 0 && !row.hasCapture()
           ? List.of()
-          : row.getMirrorRulesList().stream().distinct().map(UUID::fromString).sorted().toList();
+          : Stream.concat(row.getMirrorRulesList().stream(), Stream.of(row.getCapture()))
+              .filter(uuid -> !uuid.isEmpty())
+              .distinct()
+              .map(UUID::fromString)
+              .sorted()
+              .toList();
     }
 
     private static Behind behind(String type) {

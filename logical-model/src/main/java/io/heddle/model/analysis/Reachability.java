@@ -123,6 +123,11 @@ public final class Reachability {
           new IllegalStateException("packets cannot be traced here"));
     }
 
+    /** Captures real packets, if there are switches. */
+    default Optional<PacketCaptures> captures() {
+      return Optional.empty();
+    }
+
     /**
      * Applies a transaction to the newest compiled revision, without committing it.
      *
@@ -161,6 +166,11 @@ public final class Reachability {
   /** Tells what a transaction would do; see {@link Source}. */
   public CompletableFuture<Forecast> forecast(Transaction transaction, long revision) {
     return source.get().orElse(ABSENT).forecast(transaction, revision);
+  }
+
+  /** Captures real packets; empty while no compiler runs. */
+  public Optional<PacketCaptures> captures() {
+    return source.get().flatMap(Source::captures);
   }
 
   /** Returns the steps as lines of text, with a line before those of the reply. */

@@ -30,6 +30,16 @@ public final class SingleFlow {
     return new UUID(chassis.getMostSignificantBits(), cookie);
   }
 
+  /** Stands for all packets that have reached a meter. */
+  public static UUID meter(UUID chassis, int id) {
+    return of(chassis, id);
+  }
+
+  /** Whether one of the {@link #cookies} is the ID of a meter. Hashes are not that small. */
+  public static boolean isMeter(long cookie) {
+    return cookie == (int) cookie && cookie > 0;
+  }
+
   /** Returns the cookies of the flows of a chassis that are among these UUIDs. */
   public static Set<Long> cookies(UUID chassis, Set<UUID> asked) {
     if (!asked.contains(of(chassis, STATE))) {

@@ -31,7 +31,7 @@ public final class DerivedIndexes {
   public static final String TYPE_IN_SWITCH = "type in switch";
 
   /** The index of switch ports of type "router", by this option. */
-  static final String ROUTER_PORT = "router-port";
+  public static final String ROUTER_PORT = "router-port";
 
   /** The index of the ports of switches and routers, by "OWNER,TUNNEL_KEY". */
   public static final String PORT_KEY = "port key";

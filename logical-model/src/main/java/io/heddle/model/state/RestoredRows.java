@@ -11,6 +11,7 @@ import io.heddle.model.schema.RowIdentity;
 import io.heddle.model.schema.Schema;
 import io.heddle.v1.Chassis;
 import io.heddle.v1.LogicalSwitch;
+import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.SbConnection;
 import io.heddle.v1.SbGlobal;
 import io.heddle.v1.SbSsl;
@@ -100,7 +101,11 @@ final class RestoredRows {
     present.ifPresent(row -> staying.add(place(row)));
     if (newCluster || old.kind().observed()) {
       returning.add(place(old));
-      add(old);
+      // A capture has ended with the cluster that ran it.
+      add(
+          old.value() instanceof LogicalSwitchPort port && port.hasCapture()
+              ? with(old, port.toBuilder().clearCapture().build())
+              : old);
     } else {
       var value =
           present.map(row -> FactFields.kept(old, row)).orElseGet(() -> FactFields.cleared(old));

@@ -5,6 +5,7 @@ import io.heddle.model.state.Change;
 import io.heddle.model.state.TransactionResult;
 import io.heddle.v1.AuditRecord;
 import io.heddle.v1.AuthorityChange;
+import io.heddle.v1.Capture;
 import io.heddle.v1.ChassisPrivate;
 import io.heddle.v1.Identity;
 import io.heddle.v1.KindChanges;
@@ -63,13 +64,18 @@ public final class AuditLog {
   }
 
   /**
-   * Only Heddle writes identities, so their transactions are observations also if a client has
-   * asked for them.
+   * Only Heddle writes identities and captures, so their transactions are observations also if a
+   * client has asked for them.
    */
   private static String access(TransactionResult applied) {
     if (applied.changes().stream()
         .anyMatch(change -> change.kind().type() == AuthorityChange.class)) {
       return "began to replace the authority";
+    }
+    for (var change : applied.changes()) {
+      if (change.after().map(row -> row.value()).orElse(null) instanceof Capture capture) {
+        return "captured " + capture.getDescription();
+      }
     }
     return applied.changes().stream()
         .filter(change -> change.kind().type() == Identity.class)

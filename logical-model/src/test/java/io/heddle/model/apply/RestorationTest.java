@@ -15,10 +15,12 @@ import io.heddle.model.schema.Schema;
 import io.heddle.model.state.Snapshot;
 import io.heddle.model.state.SnapshotFile;
 import io.heddle.model.store.Edit;
+import io.heddle.v1.Capture;
 import io.heddle.v1.ClusterVersion;
 import io.heddle.v1.Controller;
 import io.heddle.v1.Division;
 import io.heddle.v1.LogicalSwitch;
+import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Origin;
 import io.heddle.v1.Transaction;
 import java.io.ByteArrayInputStream;
@@ -27,6 +29,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -79,6 +82,25 @@ class RestorationTest {
     assertEquals(lost + 1, restore(backup, file));
     assertEquals(1_800_000_000_000_000L, restore(running, file));
     assertEquals(1_800_000_000_000_001L, restore(running, file));
+  }
+
+  @Test
+  void aNewClusterDoesNotInheritACapture() throws IOException {
+    run(backup, FormatVersion.VERSION, Map.of());
+    run(running, FormatVersion.VERSION, Map.of());
+    var port = new UUID(1, 1);
+    var capture = new UUID(2, 2);
+    var row = LogicalSwitchPort.newBuilder().setName("vm").setLogicalSwitch("blue");
+    backup.commit(Edit.put(TestRows.sw("blue")), Edit.put(port, row.build()));
+    backup.observe(
+        Edit.put(capture, Capture.newBuilder().setCaptureKey(1).build()),
+        Edit.update(port, row.setCapture(capture.toString()).build(), "capture"));
+
+    restore(running, file(backup.snapshot));
+
+    assertEquals(Set.of(), values(running.snapshot, Capture.class));
+    assertEquals(
+        "", running.snapshot.get(LogicalSwitchPort.class, port).orElseThrow().getCapture());
   }
 
   private static Set<Message> values(Snapshot snapshot, Class<? extends Message> type) {

@@ -4,6 +4,7 @@ import com.google.common.collect.Lists;
 import io.heddle.model.schema.ModelLimits;
 import io.heddle.runtime.Timings;
 import io.heddle.v1.BgpPaths;
+import io.heddle.v1.CaptureRequest;
 import io.heddle.v1.ConnectionQuery;
 import io.heddle.v1.ConnectionReport;
 import io.heddle.v1.Difference;
@@ -162,6 +163,11 @@ public final class NorthboundClient {
       problems.addAll(ask(Timings.CALL, api -> api.listProblems(request)).getProblemsList());
     }
     return List.copyOf(problems);
+  }
+
+  /** Starts a capture of real packets, and returns when the hosts copy them. */
+  public RunningCapture capture(CaptureRequest request) {
+    return servers.ask(channel -> new RunningCapture(channel, request));
   }
 
   /** Asks whether a port reaches another one. */

@@ -230,6 +230,15 @@ final class ActionBytes implements Action.Visitor<MessageBuffer> {
     return end(start);
   }
 
+  /** The reason "no match" has its own queue under the switch's limit on packet-ins. */
+  @Override
+  public MessageBuffer copy(Action.Copy copy) {
+    int start = controller(copy.note());
+    out.u16(Protocol.NX_CONTROLLER_REASON).u16(5).u8(Protocol.REASON_NO_MATCH).zeros(3);
+    out.u16(Protocol.NX_CONTROLLER_METER).u16(8).u32(copy.limit().id());
+    return end(start);
+  }
+
   /** Sends the packet to the controllers with a note that no flow has. */
   void toController(String note) {
     end(controller(note));

@@ -1,10 +1,12 @@
 package io.heddle.openflow.message;
 
+import com.google.protobuf.ByteString;
 import io.heddle.framework.flow.Action;
 import io.heddle.framework.flow.Bits;
 import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Register;
 import io.heddle.framework.packet.Packet;
+import io.heddle.framework.punt.CopiedPacket;
 import io.heddle.framework.punt.PuntedPacket;
 import io.heddle.openflow.wire.OpenflowMessage;
 import java.nio.ByteBuffer;
@@ -89,6 +91,20 @@ public final class PacketIn {
             packet
                 .filter(PacketIn::fits)
                 .map(p -> new PuntedPacket(punt, Packet.of(p), registers)));
+  }
+
+  /** Present if this is a copy for a capture. It may be longer than other packets. */
+  public Optional<CopiedPacket> copied() {
+    return why.isPresent()
+        ? Optional.empty()
+        : Action.Copy.read(note)
+            .flatMap(
+                copy ->
+                    packet
+                        .filter(frame -> frame.length >= Packet.SHORTEST)
+                        .map(
+                            frame ->
+                                new CopiedPacket(copy, ByteString.copyFrom(frame), registers)));
   }
 
   /** Present if a member has sent this packet, and no flow. */

@@ -87,6 +87,9 @@ public final class Protocol {
   // Bit of ofp_packet_in_reason (section 7.4.1) for packets that an action sends.
   public static final int PACKETS_OF_ACTIONS = 1 << 1;
 
+  // The reason that the copies for captures give.
+  public static final int REASON_NO_MATCH = 0;
+
   // ofp_meter_mod, section 7.3.4.5.
   /** Open vSwitch's own command. */
   public static final int GROUP_ADD_OR_MODIFY = 0x8000;
@@ -169,6 +172,7 @@ public final class Protocol {
   public static final int NX_RESUBMIT_TABLE = 14;
   public static final int NX_LEARN2 = 45;
   public static final int NX_CONTROLLER2 = 37;
+  public static final int NX_CONTROLLER_REASON = 2;
   public static final int NX_CONTROLLER_USERDATA = 3;
   public static final int NX_CONTROLLER_METER = 5;
   public static final int NX_CLONE = 42;

@@ -36,6 +36,8 @@ public final class Meters {
     void add(Action need) {
       if (need instanceof Action.Police police) {
         add(police.limit());
+      } else if (need instanceof Action.Copy copy) {
+        add(copy.limit());
       } else if (need instanceof Action.Punt punt) {
         add(punt.limit());
         if (Meter.defined(punt.meterId())) {
@@ -132,8 +134,9 @@ public final class Meters {
    * cannot have it.
    */
   boolean serve(Flow flow) {
-    return flow.punt().map(Action.Punt::limit).filter(this::missing).isEmpty()
-        && flow.police().filter(this::missing).isEmpty();
+    var needed = new Needed();
+    flow.forEachNeed(needed::add);
+    return serveAll(needed);
   }
 
   boolean serveAll(Needed needed) {

@@ -349,6 +349,13 @@ record ReadFlow(Flow.Key key, long cookie, List<Action> actions, Optional<Table>
     var text = new byte[length - 4];
     note.get(text);
     padding(note, 7);
+    var copy = Action.Copy.read(new String(text, StandardCharsets.US_ASCII));
+    if (copy.isPresent()) {
+      expect("reason", in, 2, Protocol.NX_CONTROLLER_REASON, 2, 5, 4, 0);
+      expect("meter", in, 2, Protocol.NX_CONTROLLER_METER, 2, 8);
+      return new Action.Copy(
+          copy.get().capture(), copy.get().payload(), copy.get().limit().withId(in.getInt()));
+    }
     var punt = Action.Punt.read(new String(text, StandardCharsets.US_ASCII)).orElseThrow();
     expect("meter", in, 2, Protocol.NX_CONTROLLER_METER, 2, 8);
     int meter = in.getInt();

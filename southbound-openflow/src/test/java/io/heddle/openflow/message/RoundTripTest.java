@@ -34,6 +34,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
@@ -223,7 +224,13 @@ class RoundTripTest {
                     Stream.generate(this::spec).limit(random.nextInt(6)).toList(),
                     random.nextLong() & 0xffff_ffff_ffffL);
             case 5 -> Action.decTtl();
-            case 6 -> Action.punt(any(Punt.values()), random.nextInt(Meter.SHARES));
+            case 6 ->
+                random.nextBoolean()
+                    ? Action.punt(any(Punt.values()), random.nextInt(Meter.SHARES))
+                    : new Action.Copy(
+                        new UUID(random.nextLong(), random.nextLong()),
+                        random.nextBoolean(),
+                        new Limit(Meter.ofCapture(random.nextInt(16)), Limit.Unit.KILOBITS, 0, 0));
             case 7 ->
                 new Action.Multipath(
                     any(Action.Multipath.Hash.values()), 1 + random.nextInt(0x10000), field);

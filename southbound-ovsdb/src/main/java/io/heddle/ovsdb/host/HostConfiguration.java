@@ -64,6 +64,9 @@ public record HostConfiguration(
 
   static final int PACKETS_AT_ONCE = 1_000;
 
+  /** Packet-ins that may wait for a connection. The default of 100 overflows in one TCP burst. */
+  static final int PACKETS_WAITING = 512;
+
   /**
    * Protocols of a bridge that Heddle creates: 1.3 for Heddle, 1.0 and 1.5 for command-line tools.
    */
@@ -297,6 +300,7 @@ public record HostConfiguration(
     return Reconnection.columns(target)
         .with("controller_rate_limit", (long) PACKETS_PER_SECOND)
         .with("controller_burst_limit", (long) PACKETS_AT_ONCE)
+        .with("controller_queue_size", (long) PACKETS_WAITING)
         .with("external_ids", marks)
         .with("type", SERVICE);
   }
@@ -310,7 +314,8 @@ public record HostConfiguration(
             && controller.externalIds().equals(marks)
             && Reconnection.of(target).isIn(controller.maxBackoff(), controller.inactivityProbe())
             && controller.rateLimit().equals(OptionalInt.of(PACKETS_PER_SECOND))
-            && controller.burstLimit().equals(OptionalInt.of(PACKETS_AT_ONCE));
+            && controller.burstLimit().equals(OptionalInt.of(PACKETS_AT_ONCE))
+            && controller.queueSize().equals(OptionalInt.of(PACKETS_WAITING));
     return right
         ? Optional.empty()
         : Optional.of(new HostEdit.SetController(controller.uuid(), controller(target, marks)));

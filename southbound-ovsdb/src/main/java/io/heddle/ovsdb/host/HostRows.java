@@ -69,6 +69,7 @@ public final class HostRows {
                   "max_backoff",
                   "controller_rate_limit",
                   "controller_burst_limit",
+                  "controller_queue_size",
                   "type",
                   "external_ids"))
           .put("Manager", Set.of("target", "inactivity_probe", "max_backoff", "external_ids"))
@@ -292,6 +293,7 @@ public final class HostRows {
       OptionalInt maxBackoff,
       OptionalInt rateLimit,
       OptionalInt burstLimit,
+      OptionalInt queueSize,
       String type,
       Map<String, String> externalIds) {
     static Controller of(UUID uuid, RowValues row) {
@@ -302,6 +304,7 @@ public final class HostRows {
           number(row, "max_backoff"),
           number(row, "controller_rate_limit"),
           number(row, "controller_burst_limit"),
+          number(row, "controller_queue_size"),
           row.text("type"),
           row.map("external_ids"));
     }

@@ -161,6 +161,7 @@ public final class GrpcServer implements AutoCloseable {
             lists,
             new CounterRequests(store, counters, activity.traffic(), reads, lists, refusals),
             new TraceRequests(reachability, counters, problems, refusals),
+            new CaptureRequests(reachability, counters, refusals),
             analysis,
             new ActivityRequests(store, activity, observed, limits, refusals),
             watchers,

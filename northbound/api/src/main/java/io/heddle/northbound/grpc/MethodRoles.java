@@ -56,6 +56,8 @@ final class MethodRoles {
           names(NorthboundGrpc.getCommitMethod(), ResourcesGrpc.getChangeResourcesMethod()),
           Role.ADMIN,
           names(
+              NorthboundGrpc.getCaptureMethod(),
+              NorthboundGrpc.getStopCaptureMethod(),
               EnrolmentGrpc.getInviteMethod(),
               EnrolmentGrpc.getRevokeMethod(),
               EnrolmentGrpc.getReplaceAuthorityMethod(),

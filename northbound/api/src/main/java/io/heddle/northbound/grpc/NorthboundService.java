@@ -9,10 +9,14 @@ import io.grpc.stub.StreamObserver;
 import io.heddle.model.analysis.AccessAnalysis;
 import io.heddle.model.store.Store;
 import io.heddle.v1.BgpPaths;
+import io.heddle.v1.CaptureEvent;
+import io.heddle.v1.CaptureRequest;
 import io.heddle.v1.ConnectionQuery;
 import io.heddle.v1.ConnectionReport;
 import io.heddle.v1.Difference;
 import io.heddle.v1.Receipt;
+import io.heddle.v1.StopCaptureRequest;
+import io.heddle.v1.StopCaptureResponse;
 import io.heddle.v1.Transaction;
 import io.heddle.v1.Verification;
 import io.heddle.v1.api.Activity;
@@ -54,6 +58,7 @@ final class NorthboundService extends NorthboundGrpc.NorthboundImplBase {
   private final ListRequests lists;
   private final CounterRequests counters;
   private final TraceRequests traces;
+  private final CaptureRequests captures;
   private final AccessAnalysis analysis;
   private final ActivityRequests activity;
   private final Watchers watchers;
@@ -68,6 +73,7 @@ final class NorthboundService extends NorthboundGrpc.NorthboundImplBase {
       ListRequests lists,
       CounterRequests counters,
       TraceRequests traces,
+      CaptureRequests captures,
       AccessAnalysis analysis,
       ActivityRequests activity,
       Watchers watchers,
@@ -80,6 +86,7 @@ final class NorthboundService extends NorthboundGrpc.NorthboundImplBase {
     this.lists = lists;
     this.counters = counters;
     this.traces = traces;
+    this.captures = captures;
     this.analysis = analysis;
     this.activity = activity;
     this.watchers = watchers;
@@ -175,6 +182,17 @@ final class NorthboundService extends NorthboundGrpc.NorthboundImplBase {
   @Override
   public void trace(TraceRequest request, StreamObserver<TraceResponse> client) {
     answerLater(client, () -> traces.trace(request));
+  }
+
+  @Override
+  public void capture(CaptureRequest request, StreamObserver<CaptureEvent> client) {
+    guarded(
+        client, () -> captures.capture(request, Caller.current().origin(), cancellable(client)));
+  }
+
+  @Override
+  public void stopCapture(StopCaptureRequest request, StreamObserver<StopCaptureResponse> client) {
+    answer(client, () -> captures.stop(request));
   }
 
   @Override

@@ -70,6 +70,8 @@ class RolesTest {
           Map.entry("heddle.v1.Northbound/WaitFor", "read"),
           Map.entry("heddle.v1.Northbound/ListCounters", "read"),
           Map.entry("heddle.v1.Northbound/Trace", "read"),
+          Map.entry("heddle.v1.Northbound/Capture", "admin"),
+          Map.entry("heddle.v1.Northbound/StopCapture", "admin"),
           Map.entry("heddle.v1.Northbound/Verify", "read"),
           Map.entry("heddle.v1.Northbound/GetActivity", "read"),
           Map.entry("heddle.v1.Northbound/ListBgpPaths", "read"),

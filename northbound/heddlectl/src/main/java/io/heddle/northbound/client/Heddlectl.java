@@ -31,7 +31,10 @@ import io.heddle.northbound.client.text.RowText;
 import io.heddle.northbound.failure.CommandFailure;
 import io.heddle.northbound.rowfile.UnusableFile;
 import io.heddle.text.UnicodeText;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -111,6 +114,7 @@ public final class Heddlectl implements Connector {
     COMMANDS.put("bgp", BgpCommand.class);
     COMMANDS.put("top", TopCommand.class);
     COMMANDS.put("trace", TraceCommand.class);
+    COMMANDS.put("capture", CaptureCommand.class);
     COMMANDS.put("verify", VerifyCommand.class);
     COMMANDS.put("observe", ObserveCommand.class);
     COMMANDS.put("counters", CountersCommand.class);
@@ -177,6 +181,12 @@ public final class Heddlectl implements Connector {
   @Override
   public boolean isTerminal() {
     return System.console() != null;
+  }
+
+  /** Unlike {@link System#out}, this stream reports that its reader has ended. */
+  @Override
+  public OutputStream bytes(CommandLine command) {
+    return new FileOutputStream(FileDescriptor.out);
   }
 
   @Override

@@ -3,6 +3,7 @@ package io.heddle.northbound.client.argument;
 import io.heddle.client.HeddleClient;
 import io.heddle.northbound.client.change.ChangeCommands;
 import io.heddle.northbound.client.connection.PageRelay;
+import java.io.OutputStream;
 import picocli.CommandLine;
 
 /**
@@ -34,6 +35,11 @@ public interface Connector {
 
   /** Returns such a client for other servers, which are written as for {@code --server}. */
   HeddleClient connect(CommandLine command, String servers);
+
+  /** Returns the standard output for bytes that are no text. */
+  default OutputStream bytes(CommandLine command) {
+    throw new CommandLine.ParameterException(command, "the console prints only text; name a file");
+  }
 
   /** Returns the credentials for the web page. */
   PageRelay.Login login(CommandLine command);
