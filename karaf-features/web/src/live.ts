@@ -10,6 +10,7 @@ type Answers = Required<Answer>;
 
 const PULSE_MS = 300;
 const PULSE_TIMEOUT_MS = 4000;
+const ASK_TIMEOUT_MS = 30000;
 const RETRY_MS = 1000;
 /** Characters by which a name could reverse the text around it (Unicode's UAX #9). */
 const TURNS_TEXT = /[\u061c\u200e\u200f\u202a-\u202e\u2066-\u2069]/g;
@@ -57,6 +58,16 @@ export async function once<Name extends keyof Answers>(
 ): Promise<Answers[Name] | undefined> {
   const response = await get(name + query(parameters), AbortSignal.timeout(PULSE_TIMEOUT_MS)).catch(() => undefined);
   return response?.ok ? parse(await response.text()) : undefined;
+}
+
+/** Asks for something that takes long, and must not be repeated. */
+export async function run<Name extends keyof Answers>(
+  name: Name,
+  parameters: Parameters,
+): Promise<Loaded<Answers[Name]>> {
+  const response = await get(name + query(parameters), AbortSignal.timeout(ASK_TIMEOUT_MS)).catch(() => undefined);
+  if (!response) return { error: "The controller does not answer." };
+  return response.ok ? { data: parse(await response.text()) } : { error: await response.text() };
 }
 
 /** Sends this token from now on, until the tab is closed. */

@@ -72,3 +72,16 @@ test("the map of 1,000 ports has few elements, and names stay text", async ({ pa
   await expect(page.getByRole("table", { name: "Connections" })).toContainText(/onerror.*no-telnet/);
   await expect(page.locator("main img")).toHaveCount(0);
 });
+
+test("the trace counts real packets on its picture, and finds the ACL that drops them", async ({ page }) => {
+  await page.goto("/#/trace?from=web-1&to=db-1&protocol=icmp");
+  await page.getByRole("button", { name: "Count real packets" }).click();
+  const verdict = page.getByRole("region", { name: "Real packets" }).getByRole("status");
+  await expect(verdict).toContainText(/left web-1, and \d+ of them are lost on hv2: .* ACL protect-db/, {
+    timeout: 30000,
+  });
+  await expect(page.getByRole("figure", { name: "Request" })).toContainText(
+    /hv1([1-9]\d*) in, \1 out.*hv2\1 in, 0 out/,
+  );
+  await page.screenshot({ path: "../target/counted.png" });
+});

@@ -1,8 +1,9 @@
+import type { CaptureResult } from "heddle/v1/capture";
 import type { Trace as TraceData } from "heddle/web/page";
 import { useEffect, useMemo, useState } from "preact/hooks";
 import { kindName, sentence } from "../format";
 import { Icon, kindIcon } from "../icons";
-import { useData } from "../live";
+import { type Loaded, run, useData } from "../live";
 import { Await, Card, Empty, Heading, type ViewProps } from "../parts";
 import { changed, href, type Parameters, rowHref } from "../route";
 import { Leg, Steps } from "./TracePath";
@@ -144,8 +145,36 @@ function title({ works, steps, down }: TraceData, { from, to, packet, guard }: P
   return steps.length === 0 ? "No packet was traced" : `${from} does not reach ${to}`;
 }
 
+/** Counts real packets when the user asks for it. */
+function RealPackets(props: {
+  ends: Parameters;
+  counted: Loaded<CaptureResult>;
+  set: (now: Loaded<CaptureResult>) => void;
+}) {
+  const [busy, setBusy] = useState(false);
+  const count = async () => {
+    setBusy(true);
+    props.set({});
+    props.set(await run("capture", props.ends));
+    setBusy(false);
+  };
+  const { data, error } = props.counted;
+  return (
+    <section class="counted" aria-label="Real packets">
+      <button class="button" type="button" disabled={busy} onClick={count}>
+        {busy ? "Counting…" : "Count real packets"}
+      </button>
+      <p class={data?.outcome === "LOST" || error ? "loss" : "muted"} role="status">
+        {data?.verdict ?? error ?? "Watches the hosts for five seconds. Send some packets meanwhile."}
+      </p>
+    </section>
+  );
+}
+
 function Result({ parameters }: ViewProps) {
   const { from = "", to = "", protocol, port, packet, guard, flows } = parameters;
+  const [counted, setCounted] = useState<Loaded<CaptureResult>>({});
+  const points = counted.data?.points;
   return (
     <Await loaded={useData("trace", { from, to, protocol, port, packet })}>
       {(trace) => {
@@ -165,8 +194,19 @@ function Result({ parameters }: ViewProps) {
                     steps={request}
                     arrives={trace.works || reply.length > 0}
                     down={trace.down}
+                    points={points?.filter((point) => !point.reply)}
                   />
-                  {reply.length > 0 && <Leg title="Reply" from={to} to={from} steps={reply} arrives={returns} />}
+                  {reply.length > 0 && (
+                    <Leg
+                      title="Reply"
+                      from={to}
+                      to={from}
+                      steps={reply}
+                      arrives={returns}
+                      points={points?.filter((point) => point.reply)}
+                    />
+                  )}
+                  {!packet && <RealPackets ends={{ from, to, protocol, port }} counted={counted} set={setCounted} />}
                 </Card>
                 <Card
                   title="Steps"
@@ -190,7 +230,10 @@ function Question({ parameters }: ViewProps) {
         <Form parameters={parameters} />
       </Card>
       {parameters.from && (parameters.to || parameters.packet) ? (
-        <Result parameters={parameters} />
+        <Result
+          key={`${parameters.from} ${parameters.to} ${parameters.protocol} ${parameters.port}`}
+          parameters={parameters}
+        />
       ) : (
         <Empty icon="trace" title="Choose two ends.">
           Or pick one of the <a href={href("connections", { verdict: "refused" })}>refused connections</a>.

@@ -1,5 +1,6 @@
 // Draws the way of a packet: one box for each host, with the switches, routers and rules that the packet passes there.
 
+import type { CapturePoint } from "heddle/v1/capture";
 import type { NamedRow } from "heddle/v1/observation";
 import type { Step } from "heddle/web/page";
 import { Fragment } from "preact";
@@ -76,6 +77,24 @@ function visits(from: string, steps: Step[], lost: boolean): Visit[] {
   return all;
 }
 
+/** The real packets at the first and the last point of each visit. A way may visit a host twice. */
+function counts(all: Visit[], points: CapturePoint[]): string[] {
+  const unknown = points.some((point) => point.incomplete);
+  const passes: CapturePoint[][] = [];
+  for (const point of points) {
+    const last = passes.at(-1);
+    if (last?.[0]?.host === point.host) last.push(point);
+    else passes.push([point]);
+  }
+  return all.map((visit) => {
+    const index = passes.findIndex((pass) => pass[0]?.host === visit.host);
+    const pass = index < 0 ? [] : (passes.splice(index, 1)[0] ?? []);
+    if (unknown) return "unknown";
+    const out = pass.findLast((point) => point.leaves);
+    return `${pass[0]?.packets ?? 0} in, ${out?.packets ?? 0} out`;
+  });
+}
+
 function StopBox({ stop: { icon, name, caption, tone, step } }: { stop: Stop }) {
   return (
     <a class={`stop ${tone ?? ""}`} href={step?.row && rowHref(step.row)} title={step?.text ?? name}>
@@ -96,18 +115,22 @@ export function Leg(props: {
   steps: Step[];
   arrives: boolean;
   down?: NamedRow;
+  points?: CapturePoint[] | undefined;
 }) {
+  const all = visits(props.from, props.steps, !props.arrives && !props.down);
+  const counted = props.points && counts(all, props.points);
   return (
     <figure class={props.steps[0]?.reply ? "leg back" : "leg"} aria-label={props.title}>
       <figcaption>{props.title}</figcaption>
       <div class="way">
-        {visits(props.from, props.steps, !props.arrives && !props.down).map((visit, i) => (
+        {all.map((visit, i) => (
           <Fragment key={i}>
             {i > 0 && <span class="tunnel">{sentence(visit.by)}</span>}
             <div class="visit">
               <span class="host">
                 <Icon name="host" />
                 {visit.host}
+                {counted && <b class="count">{counted[i]}</b>}
               </span>
               {visit.stops.map((one, j) => (
                 <StopBox key={j} stop={one} />

@@ -1,21 +1,23 @@
 package io.heddle.web;
 
+import io.heddle.v1.Origin;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 
 /**
  * A request for data.
  *
- * @param audits whether the client may see the names and addresses of other clients
+ * @param administrator who the client is, if it has the role "admin"
  */
-record Request(Map<String, String> parameters, boolean audits) {
+record Request(Map<String, String> parameters, Optional<Origin> administrator) {
   /**
    * @param query of the URL, still encoded; null if it has none
    */
-  static Request of(String query, boolean audits) {
+  static Request of(String query, Optional<Origin> administrator) {
     var parameters = new HashMap<String, String>();
     for (var pair : Objects.requireNonNullElse(query, "").split("&", -1)) {
       var parts = pair.split("=", 2);
@@ -23,7 +25,12 @@ record Request(Map<String, String> parameters, boolean audits) {
         parameters.put(parts[0], URLDecoder.decode(parts[1], StandardCharsets.UTF_8));
       }
     }
-    return new Request(parameters, audits);
+    return new Request(parameters, administrator);
+  }
+
+  /** Whether the client may see the names and addresses of other clients. */
+  boolean audits() {
+    return administrator.isPresent();
   }
 
   /** Empty if the parameter is missing. */

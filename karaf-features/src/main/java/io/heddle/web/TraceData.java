@@ -7,6 +7,9 @@ import io.heddle.model.schema.Row;
 import io.heddle.model.state.Snapshot;
 import io.heddle.northbound.page.Page;
 import io.heddle.v1.Acl;
+import io.heddle.v1.CaptureEvent;
+import io.heddle.v1.CaptureRequest;
+import io.heddle.v1.CaptureResult;
 import io.heddle.v1.LogicalRouterPolicy;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.PortBinding;
@@ -16,6 +19,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
 /** The way of a packet and of its reply. */
@@ -45,6 +49,38 @@ final class TraceData {
         .reachability()
         .ask(words, Optional.empty())
         .thenApply(answer -> between(from, to, answer, snapshot));
+  }
+
+  /** Counts real packets along the way, with the parameters of a trace. */
+  static CompletableFuture<CaptureResult> counted(WebSources sources, Request request) {
+    var snapshot = sources.store().snapshot();
+    var origin =
+        request
+            .administrator()
+            .orElseThrow(
+                () -> new IllegalArgumentException("counting real packets needs the role admin"));
+    var capture =
+        CaptureRequest.newBuilder()
+            .setFrom(end(request.text("from"), snapshot))
+            .setTo(end(request.text("to"), snapshot))
+            .setProtocol(request.text("protocol").strip())
+            .setPort((int) Math.min(request.number("port"), Integer.MAX_VALUE))
+            .setSeconds((int) WebLimits.COUNTING_TIME.toSeconds())
+            .setOnlyResult(true);
+    var last = new AtomicReference<CaptureEvent>();
+    return sources
+        .reachability()
+        .captures()
+        .orElseThrow(() -> new IllegalStateException("the compiler has not started yet"))
+        .run(
+            capture.build(),
+            origin,
+            sources.counters(),
+            event -> {
+              last.set(event);
+              return true;
+            })
+        .thenApply(_ -> last.get().getResult());
   }
 
   /** Spaces around a name are a slip, unless a port has exactly this name. */

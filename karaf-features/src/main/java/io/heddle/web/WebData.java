@@ -73,6 +73,7 @@ final class WebData {
       case TOPOLOGY -> answer.setTopology(TopologyData.of(store.snapshot()));
       case PORTS -> answer.setPorts(PortData.page(store.snapshot(), request));
       case TRACE -> answer.setTrace(await(() -> TraceData.of(sources, request)));
+      case CAPTURE -> answer.setCapture(await(() -> TraceData.counted(sources, request)));
       case CONNECTIONS -> answer.setConnections(await(() -> connections(request)));
       case TRAFFIC ->
           answer.setTraffic(

@@ -10,6 +10,9 @@ final class WebLimits {
   /** How many of these may wait for the compiler or for other members. */
   static final int SLOW_REQUESTS = 6;
 
+  /** How long a trace counts real packets. */
+  static final Duration COUNTING_TIME = Duration.ofSeconds(5);
+
   /** Time for the compiler or other members to answer. */
   static final Duration ANSWER_TIME = Duration.ofSeconds(20);
 

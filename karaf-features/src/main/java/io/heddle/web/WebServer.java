@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Serves the web page and the manual to all clients, and its data to those with the role "read". No
- * request changes anything.
+ * request changes the configuration.
  */
 public final class WebServer implements AutoCloseable {
   public static final int DEFAULT_PORT = 9654;
@@ -124,7 +124,8 @@ public final class WebServer implements AutoCloseable {
       return HttpReply.text(client.isAnonymous() ? 401 : 403, client.refuse("the page", Role.READ))
           .with(Map.of("WWW-Authenticate", "Bearer"));
     }
-    var request = Request.of(call.uri().getRawQuery(), client.hasRole(Role.ADMIN));
+    var administrator = Optional.of(client).filter(one -> one.hasRole(Role.ADMIN));
+    var request = Request.of(call.uri().getRawQuery(), administrator.map(one -> one.origin()));
     var json = ByteString.copyFromUtf8(data.answer(name, request));
     // Most commits change nothing that a view shows.
     var tag = "\"" + Hashing.farmHashFingerprint64().hashBytes(json.asReadOnlyByteBuffer()) + "\"";

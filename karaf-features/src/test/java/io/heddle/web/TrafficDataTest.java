@@ -11,6 +11,7 @@ import io.heddle.v1.NamedRow;
 import io.heddle.v1.ObservedConnection;
 import io.heddle.v1.ObservedConnection.Verdict;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -48,7 +49,7 @@ class TrafficDataTest {
       member.addSums(sum(i, 23, Verdict.DROPPED, "dropped-to-port"));
     }
     var traffic = Traffic.of(List.of(member.build()), List.of(), Snapshot.empty());
-    return TrafficData.of(traffic, Snapshot.empty(), Request.of(query, false));
+    return TrafficData.of(traffic, Snapshot.empty(), Request.of(query, Optional.empty()));
   }
 
   @Test
