@@ -19,6 +19,20 @@ send_pings() { # writes the first two tunnel packets to tunnel.txt, and fails if
   grep -q "^$packets packets transmitted, $packets received, 0% packet loss" "$folder/ping.txt"
 }
 
+watch_pings() { # fails unless a capture follows further pings, and the counters have the first ones
+  "$lab" exec vm1 ping -n -i 0.2 -w "$patience" 10.0.0.2 >/dev/null &
+  local ping=$!
+  bold "More pings, as a capture counts them on both hosts"
+  shown "${commands#"$top/"}/heddlectl" capture blue-1 blue-2 --seconds 1 --quiet | tee "$folder/capture.txt"
+  kill "$ping"
+  bold "The traffic of the ports"
+  wait_for "traffic of blue-1" counted
+  shown "${commands#"$top/"}/heddlectl" top --once | sed -n '1p;/^TRAFFIC/,/^$/p'
+  grep -q 'and all reached blue-2' "$folder/capture.txt"
+}
+
+counted() { "$commands/heddlectl" top --once | grep -q '^blue-1 .* [1-9][0-9.]* k\?B '; }
+
 # No servers run, so an accepted connection ends with the receiver's reset.
 # shellcheck disable=SC2016 # the VM's shell expands it
 readonly client='while sleep 2; do
@@ -38,7 +52,8 @@ connects() { # VM ROUTER_MAC TARGET…: until the lab ends. A target is an addre
 suggestions() {
   cat <<END
   $lab exec vm1 ping 10.0.0.2             pings from a VM
-  $lab exec net tcpdump -n -i u-hv1       shows the packets between the hosts
+  ${commands#"$top/"}/heddlectl capture web-1 db-1  follows real packets; Ctrl-C tells where they are lost
+  ${commands#"$top/"}/heddlectl top                 shows who uses the bandwidth
   $lab help                               how to add hosts and VMs, move VMs and kill daemons
 END
 }
