@@ -15,9 +15,7 @@ import io.heddle.tls.TlsFiles;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.Operation;
 import io.heddle.v1.Receipt;
-import io.heddle.v1.api.Activity;
 import io.heddle.v1.api.ClusterGrpc;
-import io.heddle.v1.api.GetActivityRequest;
 import io.heddle.v1.api.GetMembersRequest;
 import io.heddle.v1.api.GetMembersResponse;
 import io.heddle.v1.api.GetRequest;
@@ -253,15 +251,7 @@ public final class Northbound implements AutoCloseable {
 
   /** The counters of all access rules. */
   public ListCountersResponse counters() {
-    return counters("Acl");
-  }
-
-  ListCountersResponse counters(String kind) {
-    return stub().listCounters(ListCountersRequest.newBuilder().setKind(kind).build());
-  }
-
-  Activity activity() {
-    return stub().getActivity(GetActivityRequest.getDefaultInstance());
+    return stub().listCounters(ListCountersRequest.newBuilder().setKind("Acl").build());
   }
 
   /** The members as this server sees them, whether or not there is a majority. */

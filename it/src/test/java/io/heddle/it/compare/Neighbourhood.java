@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.heddle.framework.flow.Family;
 import io.heddle.framework.flow.Stage;
+import io.heddle.it.neutral.Watching;
 import io.heddle.it.packets.PacketPlayer;
 import io.heddle.openflow.wire.ListenException;
 import io.heddle.packets.Script;
@@ -77,7 +78,19 @@ record Neighbourhood(long seed, boolean lowered, List<Machine> machines, List<Ac
     if (draft.chance(WITH_PLATFORM)) {
       acts = PlatformBystanders.among(acts, seed, draft);
     }
-    return new Neighbourhood(seed, lowered, draft.machines, acts);
+    return new Neighbourhood(seed, lowered, draft.machines, seed % 2 == 0 ? watched(acts) : acts);
+  }
+
+  /** From the middle of the story on, an operator captures and counts all packets. */
+  private static List<Act> watched(List<Act> acts) {
+    Consumer<Run> start =
+        run ->
+            Watching.start(
+                () -> run.hosts.scene().snapshot(),
+                commands -> run.change(commands).forEach(one -> run.faults.add("refused: " + one)));
+    var all = new ArrayList<>(acts);
+    all.add(acts.size() / 2, new Act("An operator watches.", false, List.of(start)));
+    return all;
   }
 
   Verdict judge() {

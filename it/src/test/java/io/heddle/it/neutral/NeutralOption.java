@@ -64,6 +64,7 @@ enum NeutralOption {
 
   MIRRORS(NeutralOption::mirror),
 
+  CAPTURES(Watching::capture),
   /** An MTU that all packets fit. */
   GATEWAY_MTU(
       rows ->

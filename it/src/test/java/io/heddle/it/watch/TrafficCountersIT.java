@@ -1,28 +1,24 @@
-package io.heddle.it;
+package io.heddle.it.watch;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.heddle.it.lab.Host;
-import io.heddle.it.lab.RunningProgram;
 import io.heddle.it.lab.Vm;
+import io.heddle.it.storm.PackagedCluster;
 import io.heddle.model.counter.Amount;
-import io.heddle.northbound.client.Heddlectl;
 import io.heddle.v1.PortBinding;
 import io.heddle.v1.TrafficAmount;
 import io.heddle.v1.TrafficCount;
 import io.heddle.v1.api.CountedRow;
-import java.io.PrintWriter;
-import java.io.StringWriter;
+import io.heddle.v1.api.ListCountersRequest;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -60,74 +56,54 @@ class TrafficCountersIT {
       - {kind: Nat, routers: [r], type: dnat_and_snat, external_ip: 198.51.100.6, logical_ip: 10.0.0.1}
       """;
 
-  private static final String SERVER =
-      """
-      import socket
-      s = socket.socket(type=socket.SOCK_DGRAM); s.bind(("", 7)); print("listening", flush=True)
-      while True:
-          data, client = s.recvfrom(2000)
-          s.sendto(data * 2, client)
-      """;
+  private WatchedCloud cloud;
 
-  /** Prints the number of replies. */
-  private static final String CLIENT =
-      """
-      import socket, sys
-      s = socket.socket(type=socket.SOCK_DGRAM); s.settimeout(20); s.connect((sys.argv[1], 7))
-      for i in range(int(sys.argv[2])):
-          s.send(bytes(100)); s.recv(2000)
-      print(i + 1)
-      """;
-
-  private ThreeControllers cluster;
-  private Vm outside;
   private long exchanged;
 
   @Test
-  @Timeout(600)
+  @Timeout(900)
   void oneTotalFollowsAMigrationADrainAndAChangeOfOwner(@TempDir Path folder) {
-    try (var three = new ThreeControllers(folder)) {
-      cluster = three;
-      three.start(ThreeControllers.NAMES);
-      var hv1 = three.host("hv1", "192.0.2.1");
-      var hv2 = three.host("hv2", "192.0.2.2");
-      var api = three.northbound("m1");
-      api.commit(ROWS);
-      connectOutside(List.of(hv1, hv2));
+    try (var opened = new WatchedCloud(folder, List.of("hv1", "hv2", "hv3"))) {
+      cloud = opened;
+      cloud.start("hv1");
+      var hv2 = cloud.start("hv2");
+      var hv3 = cloud.start("hv3");
+      cloud.awaitHosts();
+      cloud.commit(ROWS);
       var moving = vm(1, hv2);
       var fixed = vm(2, hv2);
-      api.awaitUp("p1", "p2");
-      api.awaitInstalled();
-      try (var one = serve(moving);
-          var two = serve(fixed)) {
+      cloud.awaitUp("p1", "p2");
+      try (var one = WatchedCloud.serve(moving);
+          var two = WatchedCloud.serve(fixed)) {
         fixed.awaitReaches("198.51.100.1", PATIENCE);
-        outside.awaitReaches("198.51.100.1", PATIENCE);
+        cloud.outside.awaitReaches("198.51.100.1", PATIENCE);
         exchange();
 
-        moving.prepareAt(hv1);
-        await(
+        moving.prepareAt(hv3);
+        WatchedCloud.await(
             "both claims",
             () ->
-                api.rows(PortBinding.class).stream()
+                cloud.rows("m1", PortBinding.class).stream()
                         .filter(row -> row.getLogicalPort().equals("p1"))
                         .count()
                     == 2);
-        api.awaitInstalled();
+        cloud.awaitInstalled();
         exchange();
         moving.resume();
-        await(
+        WatchedCloud.await(
             "the arrival",
-            () -> api.rows(PortBinding.class).stream().anyMatch(row -> row.getArrival() > 0));
-        api.awaitInstalled();
+            () ->
+                cloud.rows("m1", PortBinding.class).stream().anyMatch(row -> row.getArrival() > 0));
+        cloud.awaitInstalled();
         hv2.vsctl("del-port", "tap-" + moving.name());
         exchange();
 
-        heddlectl("m2", "drain", "hv1");
+        cloud.heddlectl("m2", "drain hv1");
         exchange();
-        var owner = owner("hv2");
-        var others = ThreeControllers.NAMES.stream().filter(name -> !name.equals(owner)).toList();
+        var owner = cloud.cluster.owner("hv2").orElseThrow();
+        var others = PackagedCluster.NAMES.stream().filter(name -> !name.equals(owner)).toList();
         // The member takes a reading that it has not yet sent with it; the next owner repeats that.
-        three.member(owner).kill();
+        cloud.cluster.end(owner, "KILL");
         exchange();
 
         for (var member : others) {
@@ -138,7 +114,7 @@ class TrafficCountersIT {
           becomes(() -> interfaces(fixed, "eth0"), member, "LogicalSwitchPort", "p2");
           theUplinkHasBothAndLittleMore(member);
         }
-        var top = heddlectl(others.getFirst(), "top");
+        var top = cloud.heddlectl(others.getFirst(), "top");
         assertTrue(top.matches("(?s).*\\n198\\.51\\.100\\.6 +floating IP .*60\\.5 kB.*"), top);
       }
     }
@@ -152,21 +128,8 @@ class TrafficCountersIT {
     }
   }
 
-  private void connectOutside(List<Host> gateways) {
-    outside = cluster.lab.outside("x");
-    outside.run(
-        "sh", "-ec", "ip link add br0 up type bridge; ip address add 198.51.100.254/24 dev br0");
-    for (var gateway : gateways) {
-      cluster.lab.wire(gateway.name(), outside);
-      gateway.vsctl("add-br", "br-ex", "--", "set", "Bridge", "br-ex", "datapath_type=netdev");
-      gateway.vsctl("add-port", "br-ex", "to-x");
-      gateway.vsctl("set", "Open_vSwitch", ".", "external_ids:ovn-bridge-mappings=phys:br-ex");
-      outside.run("ip", "link", "set", "to-" + gateway.name(), "master", "br0");
-    }
-  }
-
   private Vm vm(int n, Host host) {
-    return cluster.lab.vm(
+    return cloud.lab.vm(
         "vm" + n,
         host,
         "p" + n,
@@ -176,37 +139,15 @@ class TrafficCountersIT {
         "10.0.0.254");
   }
 
-  private static RunningProgram serve(Vm vm) {
-    var server = vm.start("/usr/bin/python3", "-c", SERVER);
-    await("the server", () -> server.output().contains("listening"));
-    return server;
-  }
-
   private void exchange() {
     for (var address : List.of(FLOATING, SERVICE)) {
-      var replies = outside.run("/usr/bin/python3", "-c", CLIENT, address, "" + DATAGRAMS);
-      assertEquals("" + DATAGRAMS, replies.strip());
+      WatchedCloud.exchange(cloud.outside, "udp", address, DATAGRAMS, 100);
     }
     exchanged += DATAGRAMS;
-  }
-
-  private String owner(String host) {
-    return cluster.northbound("m1").activity().getMembersList().stream()
-        .filter(
-            member ->
-                member.getHostsList().stream()
-                    .anyMatch(one -> one.getName().equals(host) && !one.getOpenflow().isEmpty()))
-        .findFirst()
-        .orElseThrow()
-        .getMember();
-  }
-
-  private String heddlectl(String member, String... words) {
-    var out = new StringWriter();
-    var all =
-        Stream.concat(Stream.of(words), cluster.options(member).stream()).toArray(String[]::new);
-    assertEquals(0, Heddlectl.run(new PrintWriter(out), new PrintWriter(out), all), out::toString);
-    return out.toString();
+    // A switch credits packets to the flows that it has when it next reads its cached flows.
+    for (var host : List.of("hv1", "hv2", "hv1", "hv2")) {
+      cloud.host(host).appctl("revalidator/wait");
+    }
   }
 
   private static TrafficAmount interfaces(Vm vm, String... devices) {
@@ -228,7 +169,12 @@ class TrafficCountersIT {
   }
 
   private TrafficAmount total(String member, String kind, String name) {
-    return cluster.northbound(member).counters(kind).getRowsList().stream()
+    return cloud
+        .cluster
+        .ask(
+            member, api -> api.listCounters(ListCountersRequest.newBuilder().setKind(kind).build()))
+        .getRowsList()
+        .stream()
         .map(CountedRow::getTraffic)
         .filter(count -> count.getRow().getName().equals(name))
         .map(TrafficCount::getTotal)
@@ -244,9 +190,5 @@ class TrafficCountersIT {
       pair = List.of(expected.get(), total(member, kind, name));
     }
     assertEquals(pair.getFirst(), pair.getLast(), name + " at " + member);
-  }
-
-  private static void await(String what, BooleanSupplier condition) {
-    Northbound.await(what, PATIENCE, condition);
   }
 }
