@@ -19,6 +19,9 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Counters equal those of the VM's interfaces and the datagrams of a machine outside, across a
  * migration, a drain and the death of a member. Members and hosts use TLS.
  */
+@Tag("long")
 class TrafficCountersIT {
   private static final Duration PATIENCE = Duration.ofSeconds(90);
   private static final String FLOATING = "198.51.100.6";
@@ -144,10 +148,6 @@ class TrafficCountersIT {
       WatchedCloud.exchange(cloud.outside, "udp", address, DATAGRAMS, 100);
     }
     exchanged += DATAGRAMS;
-    // A switch credits packets to the flows that it has when it next reads its cached flows.
-    for (var host : List.of("hv1", "hv2", "hv1", "hv2")) {
-      cloud.host(host).appctl("revalidator/wait");
-    }
   }
 
   private static TrafficAmount interfaces(Vm vm, String... devices) {
@@ -189,6 +189,15 @@ class TrafficCountersIT {
       Uninterruptibles.sleepUninterruptibly(Duration.ofSeconds(1));
       pair = List.of(expected.get(), total(member, kind, name));
     }
-    assertEquals(pair.getFirst(), pair.getLast(), name + " at " + member);
+    assertEquals(pair.getFirst(), pair.getLast(), () -> name + " at " + member + countingFlows());
+  }
+
+  /** Shows whether the switches or the members have missed packets. */
+  private String countingFlows() {
+    return Stream.of("hv1", "hv2", "hv3")
+        .map(
+            host ->
+                "\n" + host + ": " + cloud.host(host).ofctl("dump-flows", "br-int", "table=249"))
+        .collect(Collectors.joining());
   }
 }
