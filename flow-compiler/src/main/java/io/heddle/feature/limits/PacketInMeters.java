@@ -1,5 +1,7 @@
 package io.heddle.feature.limits;
 
+import io.heddle.framework.pipeline.Counting;
+import java.util.ArrayList;
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.feature.neighbour.NeighbourMacs;
@@ -57,14 +59,14 @@ public final class PacketInMeters implements Feature {
     var layer = new Layer.Pipeline();
     SEARCHES.forEach(
         reason ->
-            out.flow(layer, metered(ControlBands.SHARED_METERS, reason, Match.ALL, Meter.SHARED)));
+            out.flow(layer, shared(reason, Match.ALL, Meter.SHARED)));
     Arrays.stream(Punt.values())
         .filter(reason -> reason.error() || reason == Punt.NEIGHBOUR_ADVERTISEMENT)
         .forEach(
             reason -> {
               for (long part = 0; part <= ERRORS_SHARED_BY.low(); part++) {
                 var some = Match.ALL.and(Field.DATAPATH, Bits.of(part), ERRORS_SHARED_BY);
-                out.flow(layer, metered(ControlBands.SHARED_METERS, reason, some, (int) part));
+                out.flow(layer, shared(reason, some, (int) part));
               }
             });
   }
@@ -72,10 +74,11 @@ public final class PacketInMeters implements Feature {
   private static void emitSwitch(UUID logicalSwitch, Reads network, Emission.Sink out) {
     var layer = new Layer.Datapath(logicalSwitch);
     int datapath = network.ask(new DatapathKey(logicalSwitch));
+    var here = Match.of(Field.DATAPATH, datapath);
+    var counting = Counting.in(logicalSwitch, network);
+    int share = Meter.share(datapath, 0);
     for (var reason : SEARCHES) {
-      var here = Match.of(Field.DATAPATH, datapath);
-      var flow = metered(ControlBands.SWITCH_METERS, reason, here, Meter.share(datapath, 0));
-      out.flow(layer, flow);
+      out.flow(layer, metered(ControlBands.SWITCH_METERS, reason, here, counting, share));
     }
   }
 
@@ -95,16 +98,22 @@ public final class PacketInMeters implements Feature {
     var layer =
         NeighbourMacs.searching(at, port, network)
             .orElseGet(() -> new Layer.Datapath(at.logicalSwitch()));
+    var here = Match.of(Field.DATAPATH, at.datapath()).and(Field.INPORT, at.key());
+    var counting = Counting.in(at.logicalSwitch(), network);
+    int share = Meter.share(at.datapath(), at.key());
     for (var reason : SEARCHES) {
-      var here = Match.of(Field.DATAPATH, at.datapath()).and(Field.INPORT, at.key());
-      var flow =
-          metered(ControlBands.PORT_METERS, reason, here, Meter.share(at.datapath(), at.key()));
-      out.flow(layer, flow);
+      out.flow(layer, metered(ControlBands.PORT_METERS, reason, here, counting, share));
     }
   }
 
-  private static Flow metered(Priority priority, Punt reason, Match packets, int share) {
-    var match = packets.and(Field.PUNT, reason.number());
-    return Flow.of(Table.CONTROL, priority, match, Action.punt(reason, share));
+  private static Flow shared(Punt reason, Match packets, int share) {
+    return metered(ControlBands.SHARED_METERS, reason, packets, List.of(), share);
+  }
+
+  private static Flow metered(
+      Priority priority, Punt reason, Match packets, List<Action> first, int share) {
+    var actions = new ArrayList<>(first);
+    actions.add(Action.punt(reason, share));
+    return Flow.of(Table.CONTROL, priority, packets.and(Field.PUNT, reason.number()), actions);
   }
 }

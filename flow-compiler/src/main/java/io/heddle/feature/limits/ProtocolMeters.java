@@ -1,5 +1,6 @@
 package io.heddle.feature.limits;
 
+import io.heddle.framework.pipeline.Counting;
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
@@ -121,7 +122,8 @@ public final class ProtocolMeters implements Feature {
                     var from =
                         Match.of(Field.DATAPATH, segment.datapath())
                             .and(Field.ETH_SRC, segment.mac());
-                    out.flow(segment.layer(), limited(from, List.of(), reason, limit.get()));
+                    var counting = Counting.in(segment.logicalSwitch(), network);
+                    out.flow(segment.layer(), limited(from, counting, reason, limit.get()));
                   });
         });
   }

@@ -74,6 +74,13 @@ public final class Links {
         .findFirst();
   }
 
+  /** Whether a mirror or a capture may copy the packets of a link. */
+  static boolean isMirrored(Link link, RowSource snapshot) {
+    return SwitchPorts.leadingTo(link.name(), snapshot)
+        .map(row -> row.as(LogicalSwitchPort.class))
+        .anyMatch(port -> port.getMirrorRulesCount() > 0 || port.hasCapture());
+  }
+
   /** Like {@link #named}, but also finds the remote ports of transit routers. */
   static Optional<Link> withNeighbours(RowSource snapshot, String routerPort) {
     return named(snapshot, routerPort)

@@ -357,7 +357,10 @@ public final class NeighbourDiscovery implements PacketInHandler {
 
   private void forward(Link link, NeighbourAction.Forward forward) {
     var packet = forward.held().packet().packet().with(Field.ETH_DST, Bits.of(forward.mac()));
-    // The switch handles it like all packets from its routers.
+    if (Links.isMirrored(link, store.snapshot())) {
+      switches.inject(forward.held().chassis(), intoSwitch(link, packet, Stage.SENT_COPIES));
+    }
+    // It enters after the step that counts packets from routers, because it has been counted.
     switches.inject(forward.held().chassis(), intoSwitch(link, packet, Stage.FILTER));
   }
 

@@ -57,6 +57,7 @@ class RouterCountersTest {
   @Test
   void eachPacketCountsOnceForItsMostSpecificRow() {
     NETWORK.lines().forEach(scene::perform);
+    // The last three wait for their next hop.
     var ways =
         """
         10 sent      | a eth 0a:0a > 0e:01 ip 10.0.1.10 > 198.51.100.9 udp 4000 > 700
@@ -67,6 +68,9 @@ class RouterCountersTest {
         20 received  | ln at hv2 eth 0c:09 > 0e:1b ip 198.51.100.9 > 198.51.100.11 udp 700 > 4000
         30 received  | x eth 0c:09 > 0e:09 ip 198.51.100.9 > 198.51.100.80 udp 5000 > 80
         30 sent      | a eth 0a:0a > 0e:01 ip 10.0.1.10 > 198.51.100.9 udp 8080 > 5000
+        10 sent      | a eth 0a:0a > 0e:01 ip 10.0.1.10 > 198.51.100.99 udp 4000 > 700
+        20 sent      | a eth 0a:0a > 0e:01 ip6 fd00:1::a > 2001:db8::99 udp 4000 > 700
+        20 sent      | b eth 0a:0b > 0e:01 ip 10.0.1.11 > 198.51.100.99 udp 4000 > 700
         """
             .lines()
             .map(line -> line.split(" *\\| ", -1))

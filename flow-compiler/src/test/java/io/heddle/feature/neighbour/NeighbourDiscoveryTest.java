@@ -1,5 +1,6 @@
 package io.heddle.feature.neighbour;
 
+import io.heddle.v1.Mirror;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -146,6 +147,20 @@ class NeighbourDiscoveryTest {
       "eth 0e:01 > 0c:99 arp request who-has 10.0.0.99 tell 10.0.0.1";
   private static final String QUESTION =
       "eth 0e:01 > broadcast arp request who-has 10.0.0.99 tell 10.0.0.1";
+
+  @Test
+  void mirrorsOfTheLinkGetAPacketThatHasWaited() {
+    var link = store.snapshot().rowByName(LogicalSwitchPort.class, "s1-r1").orElseThrow().uuid();
+    var mirrored = LogicalSwitchPort.newBuilder().addMirrorRules("m").build();
+    var mirror = Mirror.newBuilder().setName("m").setType("lport").setFilter("both").setSink("vm");
+    host.commit(Edit.put(mirror.build()), Edit.update(link, mirrored, "mirror_rules"));
+    want("10.0.0.99");
+    assertEquals(Packet.parse(QUESTION), injection().packet());
+    answer("10.0.0.99", "0c:99");
+    var packet = "eth 0e:01 > 0c:99 ip 10.9.9.9 > 10.0.0.99 icmp echo";
+    assertEquals(text(Table.MIRROR_SENT, packet), next());
+    assertEquals(text(Table.SWITCH_IN_CLASSIFY, packet), next());
+  }
 
   @Test
   void aReplyIsWrittenAndReleasesThePacket() throws Exception {

@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,7 +29,6 @@ import org.junit.jupiter.api.io.TempDir;
  * Counters equal those of the VM's interfaces and the datagrams of a machine outside, across a
  * migration, a drain and the death of a member. Members and hosts use TLS.
  */
-@Tag("long")
 class TrafficCountersIT {
   private static final Duration PATIENCE = Duration.ofSeconds(90);
   private static final String FLOATING = "198.51.100.6";
