@@ -31,7 +31,7 @@ import java.util.stream.Stream;
  * What a request wants to capture.
  *
  * @param row without its member and key
- * @param ports the rows of the switch ports whose packets are copied
+ * @param ports the rows of the captured switch ports
  * @param way empty for a capture at one port
  */
 record Subject(CaptureRequest request, Capture row, List<Row> ports, Optional<Way> way) {

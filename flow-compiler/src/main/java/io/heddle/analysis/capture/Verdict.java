@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 
 /**
  * Says where packets are lost. It claims a loss only on evidence: the packets have entered a tunnel
- * or physical network whose other end is watched, or the flows end them where they were last seen.
+ * or physical network with a watched far end, or the flows end them where they were last seen.
  */
 final class Verdict {
   /** No network is narrower (RFC 791), so smaller packets say nothing about an MTU. */

@@ -5,9 +5,9 @@ import io.heddle.framework.flow.Flow;
 import io.heddle.model.counter.Counted;
 import java.util.List;
 
-/** The subject of a {@link Unit} whose flows exist only to count traffic. */
+/** The subject of a {@link Unit} with flows that only count traffic. */
 public interface CountingSubject {
-  /** The rows whose traffic includes the packets of these flows. */
+  /** The packets of these flows count for these rows. */
   List<Counted> rows();
 
   /** Whether such a flow counts the packets that a router sends. */

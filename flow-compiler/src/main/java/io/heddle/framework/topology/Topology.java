@@ -203,7 +203,7 @@ public final class Topology {
           : Lookup.PORT;
     }
 
-    /** A capture is a mirror whose sink is the controller. */
+    /** A capture is a mirror with the controller as its sink. */
     private static List<UUID> mirrors(LogicalSwitchPort row) {
       return row.getMirrorRulesCount() == 0 && !row.hasCapture()
           ? List.of()

@@ -61,7 +61,9 @@ class CaptureIT {
       - {kind: LogicalSwitchPort, name: wire, logical_switch: public, type: localnet, addresses: [unknown], options: {network_name: phys}}
       - {kind: LogicalSwitchPort, name: vm1, logical_switch: blue, addresses: ["02:00:00:00:00:01 10.0.0.1"]}
       - {kind: LogicalSwitchPort, name: vm2, logical_switch: red, addresses: ["02:00:00:00:00:02 10.0.1.2"]}
-      - {kind: LogicalSwitchPort, name: vm3, logical_switch: red, addresses: ["02:00:00:00:00:03 10.0.1.3"]}
+      - {kind: LogicalSwitchPort, name: vm3, logical_switch: red, addresses: ["02:00:00:00:00:03 10.0.1.3"], dhcpv4_options: 00000000-0000-4000-8000-000000000004}
+      - {kind: DhcpOptions, uuid: 00000000-0000-4000-8000-000000000004, cidr: 10.0.1.0/24,
+         options: {server_id: 10.0.1.254, server_mac: "0e:00:00:00:00:02", lease_time: "3600"}}
       - {kind: Acl, name: out, switches: [blue, red], direction: from-lport, priority: 1000, match: ip, action: allow-related}
       - {kind: GatewayChassis, name: first, router_ports: [r-public], chassis_name: hv2, priority: 20}
       - {kind: Nat, routers: [r], type: snat, external_ip: 198.51.100.1, logical_ip: 10.0.0.0/16}
@@ -264,6 +266,44 @@ class CaptureIT {
     assertTrue(
         output.contains("or more (unknown)") && output.contains("\nunknown: copies from hv"),
         output);
+  }
+
+  @Test
+  void dhcpKeepsItsShareBesideAFloodOfCopies() {
+    var capture = cloud.capture("m2", "vm1 vm2 icmp --payload -q");
+    try (var flood = vm1.start("ping", "-f", "-l", "8", "-s", "1300", "10.0.1.2")) {
+      var vm3 = new Vm(cloud.lab, "vm3");
+      // Each request is sent once.
+      var line = "busybox udhcpc -i eth0 -f -q -n -t 1 -T 30 -s /bin/true";
+      for (int i = 0; i < 20; i++) {
+        var output = vm3.run("sh", "-c", line + " 2>&1");
+        assertEquals(2, output.split("broadcasting ", -1).length - 1, output);
+        assertTrue(output.contains("lease of 10.0.1.3"), output);
+      }
+    }
+    assertTrue(capture.interrupt().contains("\nunknown: copies from hv1"), capture::output);
+  }
+
+  /** The other VM uses the same router, the same tunnel and the same UDP port. */
+  @Test
+  void otherVmsKeepTheirMegaflows() {
+    long without = megaflowsOfManyConnections();
+    assertTrue(without > 3, "" + without);
+    cloud.capture("m1", "vm1 " + OUTSIDE + " udp 7 -q");
+    assertEquals(without, megaflowsOfManyConnections());
+  }
+
+  /** Counts the megaflows that take all of 40 connections but the first, which creates them. */
+  private long megaflowsOfManyConnections() {
+    var hosts = List.of(cloud.host("hv1"), cloud.host("hv2"));
+    for (var host : hosts) {
+      host.appctl("revalidator/purge");
+    }
+    exchange(new Vm(cloud.lab, "vm3"), "udp", OUTSIDE, 40, 100);
+    return hosts.stream()
+        .flatMap(host -> host.appctl("dpctl/dump-flows").lines())
+        .filter(flow -> flow.contains(" packets:39,") && !flow.contains("tnl_pop"))
+        .count();
   }
 
   @Test
