@@ -69,12 +69,13 @@ class KeptFlowsIT extends LabTest {
           first.assertReaches("10.0.0.2");
         });
     // Open vSwitch empties a bridge without a primary controller when its fail mode changes.
-    var before = flows();
     for (int i = 0; i < 2; i++) {
       host.vsctl("set-fail-mode", "br-int", "standalone");
       Northbound.await(
           "the mode", PATIENCE, () -> host.vsctl("get-fail-mode", "br-int").contains("secure"));
-      Northbound.await("the flows", PATIENCE, () -> flows().equals(before));
+      // They come in one bundle, and may be newer than those that the host had before.
+      Northbound.await("the flows", PATIENCE, () -> hasFlow("send_flow_rem") && !hasFlow("NORMAL"));
+      first.awaitReaches("10.0.0.2", PATIENCE);
     }
   }
 
