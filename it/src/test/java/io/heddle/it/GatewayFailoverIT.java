@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.collect.ObjectArrays;
 import io.heddle.it.lab.Host;
 import io.heddle.model.store.Edit;
 import io.heddle.v1.GatewayChassis;
@@ -53,13 +54,35 @@ class GatewayFailoverIT extends TwoGateways {
     }
   }
 
+  /** The router's broadcasts leave by the second gateway, and come back to the first one. */
+  private void repairUplink() {
+    switchPort("master", "phys");
+    inside.tryRun("sh", "-c", "for n in $(seq 20 31); do timeout 0.2 ping 198.51.100.$n; done");
+  }
+
+  /**
+   * The carrier returns before the physical switch forwards, as with STP. The userspace datapath
+   * reads its routes anew when any link changes, and may lose a packet in a tunnel meanwhile.
+   */
+  private void breakUplink() {
+    survives(() -> link("down"));
+    switchPort("nomaster");
+    link("up");
+  }
+
+  private void switchPort(String... words) {
+    wires.run(
+        ObjectArrays.concat(
+            new String[] {"ip", "link", "set", "to-" + gw1.name()}, words, String.class));
+  }
+
   @Test
   void aReturnLosesNoPacket() throws InterruptedException {
     var lost =
         List.of(
             lostWhen(gw1::killVswitchd, gw1::startVswitchd),
             lostWhen(() -> gw1.unplug(Host.Cable.UNDERLAY), () -> gw1.plug(Host.Cable.UNDERLAY)),
-            lostWhen(() -> link("down"), () -> link("up")));
+            lostWhen(this::breakUplink, this::repairUplink));
     assertTrue(lost.stream().allMatch(List::isEmpty), lost.toString());
   }
 

@@ -250,6 +250,7 @@ final class PacketResults {
     return table.learned()
         || table == Table.METERED
         || table == Table.LENDER
+        || table == Table.RETURN
         || table.stage() == Stage.SERVICE_LOOKUP
         || table.stage() == Stage.TUNNEL_SESSIONS;
   }

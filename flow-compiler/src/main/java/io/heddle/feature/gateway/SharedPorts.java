@@ -112,6 +112,7 @@ public final class SharedPorts implements Feature {
     emitSpeaker(seat, network, out);
     DirectAnnouncements.emit(seat, network, out);
     BorrowedUplinks.emit(seat, network, out);
+    ReturnedBroadcasts.emit(seat, network, out);
   }
 
   /** Only the gateway that speaks for a router's port replies from the MAC address of its proxy. */
@@ -191,6 +192,7 @@ public final class SharedPorts implements Feature {
     out.flow(
         layer, replies(LocateBands.GATEWAY_REPLIES, here, GatewayList.OF_SENDER, site, network));
     BorrowedUplinks.emit(site, network, out);
+    ReturnedBroadcasts.emit(site, network, out);
     var own = here.and(Claims.by(network.ask(new ChassisKey(site.chassis()))));
     var announce = ReplacedGateways.announce(uplink.ofport());
     var ofSecondMac = Stream.concat(Stream.of(load(Field.ETH_DST, UNUSED)), announce.stream());

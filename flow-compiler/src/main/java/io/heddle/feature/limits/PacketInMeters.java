@@ -1,7 +1,5 @@
 package io.heddle.feature.limits;
 
-import io.heddle.framework.pipeline.Counting;
-import java.util.ArrayList;
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.feature.neighbour.NeighbourMacs;
@@ -15,6 +13,7 @@ import io.heddle.framework.flow.Meter;
 import io.heddle.framework.flow.Priority;
 import io.heddle.framework.flow.Punt;
 import io.heddle.framework.flow.Table;
+import io.heddle.framework.pipeline.Counting;
 import io.heddle.framework.plan.Coverage;
 import io.heddle.framework.plan.Emission;
 import io.heddle.framework.plan.Feature;
@@ -26,6 +25,7 @@ import io.heddle.framework.topology.Routing.RouterPortOf;
 import io.heddle.framework.topology.Topology.DatapathKey;
 import io.heddle.framework.topology.Topology.Port;
 import io.heddle.v1.LogicalRouterPort;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.UUID;
@@ -57,9 +57,7 @@ public final class PacketInMeters implements Feature {
 
   private static void emitShared(Emission.Sink out) {
     var layer = new Layer.Pipeline();
-    SEARCHES.forEach(
-        reason ->
-            out.flow(layer, shared(reason, Match.ALL, Meter.SHARED)));
+    SEARCHES.forEach(reason -> out.flow(layer, shared(reason, Match.ALL, Meter.SHARED)));
     Arrays.stream(Punt.values())
         .filter(reason -> reason.error() || reason == Punt.NEIGHBOUR_ADVERTISEMENT)
         .forEach(

@@ -1,6 +1,5 @@
 package io.heddle.feature.limits;
 
-import io.heddle.framework.pipeline.Counting;
 import io.heddle.engine.Domain;
 import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
@@ -14,6 +13,7 @@ import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.Meter;
 import io.heddle.framework.flow.Punt;
 import io.heddle.framework.flow.Table;
+import io.heddle.framework.pipeline.Counting;
 import io.heddle.framework.pipeline.MeterRows;
 import io.heddle.framework.pipeline.ProtocolLimit;
 import io.heddle.framework.pipeline.ProtocolLimit.Protocol;

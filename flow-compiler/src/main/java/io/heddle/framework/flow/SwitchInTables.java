@@ -186,10 +186,13 @@ public sealed interface SwitchInTables permits Table {
     Band TAGGED = Band.at(80);
 
     /**
-     * Packets from a VLAN whose replies have to return to a gateway; last, because they are only
+     * Packets from a VLAN whose replies have to return to a gateway; low, because they are only
      * stored.
      */
     Band FROM_GATEWAYS = Band.at(10);
+
+    /** Broadcasts that reach a gateway from its physical network; last, because they only pass. */
+    Band BROADCASTS = Band.at(5);
   }
 
   /** Receives the announcements and claims of the other gateways of a port. */

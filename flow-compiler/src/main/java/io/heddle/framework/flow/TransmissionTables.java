@@ -121,7 +121,9 @@ public sealed interface TransmissionTables permits Table {
 
   /** Learns that a gateway speaks for a router again, or that another one speaks in its place. */
   Table RETURN =
-      Table.at(Stage.RETURN, 0).matching(DATAPATH, ETH_DST, CHASSIS).dropping(DropCause.NONE);
+      Table.at(Stage.RETURN, 0)
+          .matching(DATAPATH, ETH_DST, CHASSIS, Field.GATEWAY_LIST)
+          .dropping(DropCause.NONE);
 
   /**
    * Finds the gateway that speaks for a router again, or replaces one whose tunnels are cut off.

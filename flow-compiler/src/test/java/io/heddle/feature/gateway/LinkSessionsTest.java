@@ -162,7 +162,10 @@ class LinkSessionsTest {
     assertEquals(List.of("gw2"), senders(1));
     assertEquals(BOTH, senders(2));
     var back = "send ln1 at gw1 eth 0e:01 > broadcast arp request who-has 10.0.1.7 tell 10.0.1.1";
-    assertEquals(List.of(), exits(1, back), "the network returns a broadcast of the router");
+    assertEquals(
+        List.of("gw1 ln1: eth 0e:01 > 0e:01 arp request who-has 10.0.1.7 tell 10.0.1.1"),
+        scene.perform(back).stream().filter(line -> line.contains(" ln1: ")).toList(),
+        "a returned broadcast of the router goes no further than the host's own bridge");
     scene.perform("mend gw1");
     assertEquals(FIRST, senders(1));
   }

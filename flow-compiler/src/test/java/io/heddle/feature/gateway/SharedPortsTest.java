@@ -193,6 +193,33 @@ class SharedPortsTest {
     assertEquals(0, replies("gw2", LearnedState.NOTHING), "before its own session is up");
   }
 
+  /** What a gateway sends into the physical network for a broadcast from there. */
+  private List<String> answers(String gateway, String sender) {
+    var chassis = scene.snapshot().index(Chassis.class, "name", gateway).iterator().next();
+    var broadcast =
+        Packet.parse("eth " + sender + " > broadcast arp request who-has 10.0.0.99 tell 10.0.0.1");
+    return Tracer.trace(scene.fabric(), LearnedState.NOTHING, chassis, 1, broadcast)
+        .deliveries()
+        .stream()
+        .map(TestScene::text)
+        .map(text -> text.replaceFirst(" arp .*", ""))
+        .toList();
+  }
+
+  @Test
+  void aBorrowerTellsItsBridgesThatAReturnedBroadcastIsItsOwn() {
+    ports(1);
+    assertEquals(List.of(), answers("gw2", "0e:00"));
+
+    // For gw1 this looks like a session that is not up yet.
+    scene.perform("fail gw2 link");
+    assertEquals(List.of("gw1 ln: eth 0e:00 > 0e:00"), answers("gw1", "0e:00"));
+    assertEquals(List.of(), answers("gw1", "0c:98"));
+
+    scene.perform("fail gw1 tunnels");
+    assertEquals(List.of(), answers("gw1", "0e:00"), "when gw2 may have the router");
+  }
+
   /** Whether the packet of a VM on gw2 leaves there after gw1 has said that it is cut off. */
   private boolean replacesCutOffGateway(LearnedState before) {
     var cutOff =

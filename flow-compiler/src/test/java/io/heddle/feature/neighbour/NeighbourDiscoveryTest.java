@@ -1,6 +1,5 @@
 package io.heddle.feature.neighbour;
 
-import io.heddle.v1.Mirror;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -37,6 +36,7 @@ import io.heddle.v1.LogicalRouterPort;
 import io.heddle.v1.LogicalSwitch;
 import io.heddle.v1.LogicalSwitchPort;
 import io.heddle.v1.MacBinding;
+import io.heddle.v1.Mirror;
 import io.heddle.v1.Nat;
 import io.heddle.v1.NbGlobal;
 import io.heddle.v1.StaticRoute;
