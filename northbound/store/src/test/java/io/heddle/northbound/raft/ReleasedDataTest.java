@@ -39,7 +39,7 @@ class ReleasedDataTest {
   @TempDir Path data;
 
   @ParameterizedTest
-  @ValueSource(ints = {5, 6, 7, 8, 9, 10})
+  @ValueSource(ints = {5, 6, 7, 8, 9, 10, 11})
   void storeOfAReleaseOpensCompletely(int version) throws Exception {
     ReleasedStore.unpack(resource(version + ".zip"), data);
     var replayed = StoppedStore.read(data);
@@ -57,7 +57,8 @@ class ReleasedDataTest {
         "0.3.0-odd",
         "0.4.0-odd",
         "0.4.0-odd-format-8",
-        "0.5.0-odd"
+        "0.5.0-odd",
+        "0.6.0-odd"
       })
   @Thorough
   void eachCommitKeepsTheOutcomeThatItsReleaseGaveIt(String name) throws Exception {
@@ -67,7 +68,7 @@ class ReleasedDataTest {
 
   /** The folders are from {@link ReleasedCluster}. The member that missed commits starts last. */
   @ParameterizedTest
-  @ValueSource(ints = {5, 6, 9, 10})
+  @ValueSource(ints = {5, 6, 9, 10, 11})
   @Thorough
   void aStoppedClusterOpensWithAMajority(int version) throws Exception {
     ReleasedStore.unpack(resource(version + "-cluster.zip"), data);
@@ -75,7 +76,10 @@ class ReleasedDataTest {
     try (var members = new TestCluster(data)) {
       members.open("m1", "m2");
       var raised = members.store("m1").fresh().join();
-      assertEquals(FormatVersion.OLDEST, FormatVersion.of(raised), "m3 may return with 0.5.0");
+      assertEquals(
+          Math.max(version, FormatVersion.OLDEST),
+          FormatVersion.of(raised),
+          "m3 may return with the last release");
       assertKept(replayed, raised);
       assertEquals(version < 8, LenientRows.in(raised));
 
@@ -111,7 +115,8 @@ class ReleasedDataTest {
       raised = store.snapshot();
     }
     assertEquals(FormatVersion.VERSION, FormatVersion.of(raised));
-    assertEquals(replayed.revision() + 1, raised.revision());
+    int raises = FormatVersion.of(replayed) < FormatVersion.VERSION ? 1 : 0;
+    assertEquals(replayed.revision() + raises, raised.revision());
     assertKept(replayed, raised);
     // As after a kill of this release, which has changed the folder.
     Files.write(checkpoint, early);
