@@ -104,7 +104,7 @@ final class FlowInstaller {
   /** Tells the switch which packets to send to its new master. */
   void configure() {
     setupXid = dialogue.nextXid();
-    outbox.send(Requests.configuration(setupXid));
+    outbox.send(Requests.configuration(setupXid, true));
   }
 
   /** Reports the confirmed revision again if the switch has the whole plan. */

@@ -71,7 +71,7 @@ final class SlaveSession {
     boolean granted = message.type() == Protocol.ROLE_REPLY;
     if (message.xid() == awaited && (granted || message.type() == Protocol.ERROR)) {
       slave = granted;
-      outbox.send(Requests.configuration(++xid));
+      outbox.send(Requests.configuration(++xid, false));
       packets.watch();
     }
   }

@@ -373,7 +373,7 @@ final class SwitchSession {
 
   /** Handles a generation ID of the switch that is later than the cluster's. */
   void surpass(long latest) {
-    outbox.send(Requests.configuration(dialogue.nextXid()));
+    outbox.send(Requests.configuration(dialogue.nextXid(), false));
     connection.packets().watch();
     board.surpass(this, channel, latest, () -> channel.later(Duration.ZERO, this::blameMaster));
   }

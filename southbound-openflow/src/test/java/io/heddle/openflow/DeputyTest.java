@@ -8,7 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.heddle.framework.flow.Action;
+import io.heddle.framework.flow.Field;
 import io.heddle.framework.flow.Flow;
+import io.heddle.framework.flow.Limit;
 import io.heddle.framework.flow.Match;
 import io.heddle.framework.flow.Meter;
 import io.heddle.framework.flow.Punt;
@@ -213,6 +215,37 @@ class DeputyTest {
     assertEquals(List.copyOf(members.keySet()), ask());
     eventually("the switch accepts the next answer", () -> accepted() > before);
     assertEquals(flows, host.born().keySet());
+  }
+
+  /** An overloaded switch gets deputies, and copies for them would multiply its load. */
+  @Test
+  void aDeputyGetsNoCopiesForCaptures() {
+    int copies = 90;
+    var limit = new Limit(Meter.ofCapture(1, Limit.Unit.PACKETS), Limit.Unit.PACKETS, 1000, 1000);
+    var copy = new Action.Copy(new UUID(1, 1), false, limit);
+    var punt = new Action.Punt(Punt.DHCP, Meter.share(7, 1));
+    members
+        .get("m1")
+        .install(
+            chassis,
+            unit(
+                "questions",
+                Flow.of(Table.PHYSICAL_IN, 20, Match.of(Field.ETH_TYPE, 0x0800), copy),
+                Flow.of(Table.PHYSICAL_IN, 10, Match.ALL).then(Stage.SERVICES),
+                Flow.of(Table.SWITCH_IN_NEIGHBOURS, 1, Match.ALL, punt),
+                Flow.of(Table.SWITCH_IN_LOOKUP, 1, Match.ALL)));
+    clocks(StoppableTime::resume);
+    members.remove("m1").close();
+    ask();
+    long before = messagesSent();
+    host.flood("p1", "in_port(1),eth(),eth_type(0x0800)", copies);
+    ask();
+    long sent = messagesSent() - before;
+    assertTrue(sent < copies, sent + " messages");
+  }
+
+  private long messagesSent() {
+    return Long.parseLong(host.appctl("coverage/read-counter", "rconn_queued").strip());
   }
 
   /** As after a recovery, when the owner fails before it has written its row. */

@@ -69,16 +69,18 @@ public final class Requests {
   /**
    * Several messages with one ID. The switch sends the packet-ins and notices of deletion that
    * flows ask for, and no other asynchronous messages. Slaves get packet-ins too, so that they
-   * notice a master that does not answer, but no copies for captures. Flows can match the ports of
-   * first fragments.
+   * notice a master that does not answer. Flows can match the ports of first fragments.
+   *
+   * @param copies whether it also sends the copies for captures. Only the master may ask for them:
+   *     the role of a deputy shares the master's mask, and an overloaded switch gets deputies
    */
-  public static byte[] configuration(int xid) {
+  public static byte[] configuration(int xid, boolean copies) {
     var out = message(Protocol.EXPERIMENTER, xid, 20);
     out.u32(Protocol.NICIRA)
         .u32(Protocol.NX_SET_PACKET_IN_FORMAT)
         .u32(Protocol.NX_FORMAT_PACKET_IN2);
     header(out, Protocol.SET_ASYNC, xid, 32)
-        .u32(Protocol.PACKETS_OF_ACTIONS | 1 << Protocol.REASON_NO_MATCH)
+        .u32(Protocol.PACKETS_OF_ACTIONS | (copies ? 1 << Protocol.REASON_NO_MATCH : 0))
         .u32(Protocol.PACKETS_OF_ACTIONS)
         .zeros(8)
         .u32(Protocol.REMOVED_BY_DELETION)
