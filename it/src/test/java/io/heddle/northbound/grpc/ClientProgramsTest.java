@@ -99,7 +99,7 @@ class ClientProgramsTest extends EnrolmentFixture {
   private void succeed(String command) throws Exception {
     var process = shell(command).redirectErrorStream(true).start();
     var output = process.inputReader().readAllAsString();
-    assertEquals(0, process.waitFor(), command + "\n" + output);
+    assertEquals(0, process.waitFor(), output + "\nThe command was: " + command);
   }
 
   private ProcessBuilder shell(String command) {
