@@ -1,5 +1,7 @@
 package io.heddle.analysis.capture;
 
+import io.heddle.framework.flow.Limit;
+import io.heddle.framework.flow.Meter;
 import io.heddle.model.counter.CounterReader;
 import io.heddle.model.counter.CounterReport;
 import io.heddle.model.counter.RowCount;
@@ -14,7 +16,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds out whether all copies of each host have arrived. A host's meter counts them exactly, and
+ * Finds out whether all copies of each host have arrived. A host's meters count them exactly, and
  * before any queue can drop them. The counters of flows would not do: a switch adds packets to
  * these later, and then to the flows that it has by then.
  */
@@ -27,28 +29,34 @@ final class Completeness {
     final IntSummaryStatistics headers = new IntSummaryStatistics();
   }
 
-  private final int meter;
+  private final int key;
   private final Set<UUID> needed;
   private final Map<UUID, Received> received = new HashMap<>();
   private CounterReport before = CounterReport.NONE;
   private CounterReport after = CounterReport.NONE;
 
   /**
+   * @param key the capture_key
    * @param needed the hosts that must have taken part, even without a copy
    */
-  Completeness(int meter, Set<UUID> needed) {
-    this.meter = meter;
+  Completeness(int key, Set<UUID> needed) {
+    this.key = key;
     this.needed = needed;
   }
 
   /** What to ask a {@link CounterReader} for. */
   Set<UUID> question(Set<UUID> chassis) {
     return chassis.stream()
-        .flatMap(one -> Stream.of(SingleFlow.state(one), SingleFlow.meter(one, meter)))
+        .flatMap(one -> Stream.concat(Stream.of(SingleFlow.state(one)), meters(one)))
         .collect(Collectors.toSet());
   }
 
-  /** An earlier capture may have used the meter. */
+  private Stream<UUID> meters(UUID chassis) {
+    return Stream.of(Limit.Unit.values())
+        .map(unit -> SingleFlow.meter(chassis, Meter.ofCapture(key, unit)));
+  }
+
+  /** An earlier capture may have used the meters. */
   void began(CounterReport report) {
     before = report;
   }
@@ -99,20 +107,21 @@ final class Completeness {
     long segments = further(chassis);
     long repeated = host.bytes - counted(chassis, RowCount::bytes);
     return before.chassis().contains(chassis)
-        && after.rows().containsKey(SingleFlow.meter(chassis, meter))
+        && meters(chassis).allMatch(after.rows()::containsKey)
         && segments >= 0
         && repeated >= segments * host.headers.getMin()
         && repeated <= segments * host.headers.getMax();
   }
 
-  /** The copies beyond those that the meter has counted. */
+  /** The copies beyond those that the meters have counted. */
   private long further(UUID chassis) {
     return received.getOrDefault(chassis, new Received()).copies
         - counted(chassis, RowCount::packets);
   }
 
   private long counted(UUID chassis, ToLongFunction<RowCount> unit) {
-    var id = SingleFlow.meter(chassis, meter);
-    return unit.applyAsLong(after.of(id)) - unit.applyAsLong(before.of(id));
+    return meters(chassis)
+        .mapToLong(id -> unit.applyAsLong(after.of(id)) - unit.applyAsLong(before.of(id)))
+        .sum();
   }
 }

@@ -2,7 +2,6 @@ package io.heddle.analysis.capture;
 
 import io.heddle.analysis.capture.Collected.Stage;
 import io.heddle.analysis.explain.Way;
-import io.heddle.framework.flow.Meter;
 import io.heddle.model.analysis.CaptureLimits;
 import io.heddle.model.counter.CounterReader;
 import io.heddle.model.counter.CounterReport;
@@ -76,8 +75,7 @@ final class Session {
     this.client = client;
     this.points = new Points(subject, shared.store().snapshot());
     this.completeness =
-        new Completeness(
-            Meter.ofCapture(row.getCaptureKey()), subject.way().map(Way::hosts).orElse(Set.of()));
+        new Completeness(row.getCaptureKey(), subject.way().map(Way::hosts).orElse(Set.of()));
     this.collected = new Collected(subject, points, completeness, client);
   }
 

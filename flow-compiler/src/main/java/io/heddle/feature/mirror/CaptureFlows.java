@@ -8,6 +8,7 @@ import io.heddle.engine.Reads;
 import io.heddle.engine.Relation;
 import io.heddle.framework.flow.Action;
 import io.heddle.framework.flow.Field;
+import io.heddle.framework.flow.Flag;
 import io.heddle.framework.flow.Flow;
 import io.heddle.framework.flow.Limit;
 import io.heddle.framework.flow.Match;
@@ -78,20 +79,20 @@ public final class CaptureFlows {
   static void emit(UUID uuid, Reads network, Emission.Sink out) {
     var row = network.get(Capture.class, uuid).orElseThrow();
     int key = row.getCaptureKey();
-    var limit =
-        new Limit(
-            Meter.ofCapture(key),
-            Limit.Unit.KILOBITS,
-            CaptureLimits.KILOBITS,
-            CaptureLimits.KILOBITS);
-    var copy = new Action.Copy(uuid, row.getPayload(), limit);
+    var own = Match.of(Field.MIRROR, key);
+    var measure = new Action.CheckLarger(CaptureLimits.SHORT_BYTES, Flag.LONG_COPY);
     var flows = new LinkedHashSet<Flow>();
     for (int datapath : row.getDatapathsList()) {
-      var here = Match.of(Field.DATAPATH, datapath).and(Field.MIRROR, key);
-      CaptureFilter.matches(row)
-          .forEach(
-              match -> flows.add(Flow.of(Table.MIRROR_FILTER, PRIORITY, here.and(match), copy)));
+      for (var match : CaptureFilter.matches(row)) {
+        var selected = own.and(Field.DATAPATH, datapath).and(match);
+        flows.add(Flow.of(Table.MIRROR_FILTER, PRIORITY, selected, measure).then(Table.MIRROR_OUT));
+      }
     }
+    flows.add(Flow.of(Table.MIRROR_FILTER, PRIORITY - 1, own));
+    var shortOnes = copy(uuid, row, Limit.Unit.PACKETS, CaptureLimits.SHORT_COPIES);
+    var longOnes = copy(uuid, row, Limit.Unit.KILOBITS, CaptureLimits.KILOBITS);
+    flows.add(Flow.of(Table.MIRROR_OUT, PRIORITY, own.and(Flag.LONG_COPY, false), shortOnes));
+    flows.add(Flow.of(Table.MIRROR_OUT, PRIORITY, own.and(Flag.LONG_COPY, true), longOnes));
     for (boolean arriving :
         row.getChassisCount() == 0 ? List.<Boolean>of() : List.of(false, true)) {
       var marked = Match.of(Field.INPORT, TunnelCopy.mark(key, arriving));
@@ -104,6 +105,12 @@ public final class CaptureFlows {
               resubmit(Stage.MIRRORS)));
     }
     layers(uuid, row, network).forEach(layer -> flows.forEach(flow -> out.flow(layer, flow)));
+  }
+
+  private static Action copy(UUID uuid, Capture row, Limit.Unit unit, long rate) {
+    int meter = Meter.ofCapture(row.getCaptureKey(), unit);
+    var limit = new Limit(meter, unit, rate, rate * CaptureLimits.BURST.toSeconds());
+    return new Action.Copy(uuid, row.getPayload(), limit);
   }
 
   /** The hosts of its way and those where its VMs are now, or else all that pass its one port. */

@@ -120,8 +120,9 @@ public sealed interface ControlTables permits Table {
           .otherwiseNext()
           .dropping(DropCause.NONE);
 
-  /** Sends copies to the interface, tunnel or port of their mirror. */
-  Table MIRROR_OUT = Table.at(Stage.MIRRORS, 2).matching(MIRROR).dropping(DropCause.NONE);
+  /** Sends copies to the interface, tunnel or port of their mirror, or to their capture. */
+  Table MIRROR_OUT =
+      Table.at(Stage.MIRRORS, 2).matching(MIRROR, Field.FLAGS).dropping(DropCause.NONE);
 
   /** Keeps packets that have passed a meter from hanging ovs-vswitchd. */
   Table METERED =

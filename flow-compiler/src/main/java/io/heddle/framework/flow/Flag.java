@@ -102,6 +102,8 @@ public enum Flag {
       Lifetime.of(Table.TUNNEL_EXEMPT, Table.ROUTER_ERROR)
           .without(Table.TUNNEL_REQUESTS, Table.REPLICATE_BATCH)
           .without(Table.TUNNEL_SESSION, Table.DNS_READER)),
+  /** The frame that a capture copies is a long one. */
+  LONG_COPY(15, Table.MIRROR_FILTER, Table.MIRROR_OUT),
   /** The ICMP packet has passed a meter on a host with the kernel's datapath. */
   METERED(30, Table.PHYSICAL_IN, Table.METERED),
   /** The packet was addressed to a service on this host; set only with ecmp_dp_hash. */

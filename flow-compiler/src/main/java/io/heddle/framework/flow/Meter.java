@@ -137,12 +137,12 @@ public enum Meter {
   }
 
   /**
-   * The ID of the meter that limits the copies for a capture.
+   * The ID of a meter that limits the copies for a capture, which has one for each unit.
    *
    * @param key the row's capture_key
    */
-  public static int ofCapture(int key) {
-    return ofSamples(Long.SIZE) + key;
+  public static int ofCapture(int key, Limit.Unit unit) {
+    return ofSamples(Long.SIZE) + key * Limit.Unit.values().length + unit.ordinal();
   }
 
   /** Whether the meter with this ID limits samples. */

@@ -81,9 +81,9 @@ public record Register(String name, Field field, Bits bits, Lifetime lifetime) {
   /** Tables whose flows may use a field; empty for headers, which all flows may use. */
   private static Optional<Lifetime> lifetime(Field field) {
     return switch (field) {
-      case DATAPATH -> life(Table.PHYSICAL_IN, Table.MIRROR_FILTER, Table.TUNNEL_IN);
-      case INPORT -> life(Table.PHYSICAL_IN, Table.MIRROR_FILTER);
-      case OUTPORT -> life(Table.PHYSICAL_IN, Table.MIRROR_FILTER, Table.LOCATE);
+      case DATAPATH -> life(Table.PHYSICAL_IN, Table.MIRROR_OUT, Table.TUNNEL_IN);
+      case INPORT -> life(Table.PHYSICAL_IN, Table.MIRROR_OUT);
+      case OUTPORT -> life(Table.PHYSICAL_IN, Table.MIRROR_OUT, Table.LOCATE);
       case CHASSIS -> life(Table.PHYSICAL_IN, Table.LIVE_GATEWAY, Table.UPLINK);
       case NEXTHOP_IPV4, NEXTHOP_IPV6 ->
           Optional.of(

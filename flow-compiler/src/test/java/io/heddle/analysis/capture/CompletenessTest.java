@@ -2,6 +2,8 @@ package io.heddle.analysis.capture;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.heddle.framework.flow.Limit;
+import io.heddle.framework.flow.Meter;
 import io.heddle.framework.packet.Packet;
 import io.heddle.model.counter.CounterReport;
 import io.heddle.model.counter.RowCount;
@@ -13,13 +15,22 @@ import org.junit.jupiter.api.Test;
 
 class CompletenessTest {
   private static final UUID HOST = new UUID(1, 1);
-  private static final int METER = 7;
+  private static final int KEY = 7;
 
-  private final Completeness completeness = new Completeness(METER, Set.of(HOST));
+  private final Completeness completeness = new Completeness(KEY, Set.of(HOST));
 
   private static CounterReport meter(long packets, long bytes) {
+    return meters(new RowCount(0, 0, 0, 0), new RowCount(packets, bytes, 0, 0));
+  }
+
+  private static CounterReport meters(RowCount shortOnes, RowCount longOnes) {
     return new CounterReport(
-        Set.of(HOST), Map.of(SingleFlow.meter(HOST, METER), new RowCount(packets, bytes, 0, 0)));
+        Set.of(HOST),
+        Map.of(
+            SingleFlow.meter(HOST, Meter.ofCapture(KEY, Limit.Unit.PACKETS)),
+            shortOnes,
+            SingleFlow.meter(HOST, Meter.ofCapture(KEY, Limit.Unit.KILOBITS)),
+            longOnes));
   }
 
   private void receive(int segments) {
@@ -35,6 +46,16 @@ class CompletenessTest {
     completeness.began(meter(5, 500));
     completeness.ended(meter(6, 500 + 54 + 300));
     receive(2);
+    assertEquals(Set.of(HOST), completeness.lacking());
+    receive(1);
+    assertEquals(Set.of(), completeness.lacking());
+  }
+
+  @Test
+  void theCopiesOfBothMetersMustArrive() {
+    completeness.began(meter(0, 0));
+    completeness.ended(meters(new RowCount(1, 154, 0, 0), new RowCount(1, 154, 0, 0)));
+    receive(1);
     assertEquals(Set.of(HOST), completeness.lacking());
     receive(1);
     assertEquals(Set.of(), completeness.lacking());

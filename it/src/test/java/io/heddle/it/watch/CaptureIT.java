@@ -39,6 +39,8 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The packaged heddlectl captures real packets through three members with TLS. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -268,10 +270,11 @@ class CaptureIT {
         output);
   }
 
-  @Test
-  void dhcpKeepsItsShareBesideAFloodOfCopies() {
+  @ParameterizedTest
+  @ValueSource(strings = {"20", "1300"})
+  void dhcpKeepsItsShareBesideAFloodOfCopies(String bytes) {
     var capture = cloud.capture("m2", "vm1 vm2 icmp --payload -q");
-    try (var flood = vm1.start("ping", "-f", "-l", "8", "-s", "1300", "10.0.1.2")) {
+    try (var flood = vm1.start("ping", "-f", "-l", "8", "-s", bytes, "10.0.1.2")) {
       var vm3 = new Vm(cloud.lab, "vm3");
       // Each request is sent once.
       var line = "busybox udhcpc -i eth0 -f -q -n -t 1 -T 30 -s /bin/true";

@@ -7,8 +7,23 @@ public final class CaptureLimits {
   /** Captures that run at the same time in a cluster. */
   public static final int CAPTURES = 16;
 
-  /** Kilobits of copies that each host sends for a capture, in a second and at once. */
-  public static final int KILOBITS = 16_000;
+  /**
+   * Copies of short frames that each host sends for a capture, in a second. Each costs ovs-vswitchd
+   * as much as a request for DHCP or ARP, and they wait in the same queues.
+   */
+  public static final int SHORT_COPIES = 500;
+
+  /** The longest frame that counts as short, in bytes. */
+  public static final int SHORT_BYTES = 1_000;
+
+  /**
+   * Kilobits of copies of longer frames, in a second. Linux counts a large TCP packet once, and
+   * then sends each segment, so a number of packets would not limit these.
+   */
+  public static final int KILOBITS = 6_000;
+
+  /** After a pause, the copies of so long a time pass at once. */
+  public static final Duration BURST = Duration.ofSeconds(1);
 
   /** The longest capture. */
   public static final Duration TIME = Duration.ofDays(1);

@@ -230,7 +230,11 @@ class RoundTripTest {
                     : new Action.Copy(
                         new UUID(random.nextLong(), random.nextLong()),
                         random.nextBoolean(),
-                        new Limit(Meter.ofCapture(random.nextInt(16)), Limit.Unit.KILOBITS, 0, 0));
+                        new Limit(
+                            Meter.ofCapture(random.nextInt(16), Limit.Unit.KILOBITS),
+                            Limit.Unit.KILOBITS,
+                            0,
+                            0));
             case 7 ->
                 new Action.Multipath(
                     any(Action.Multipath.Hash.values()), 1 + random.nextInt(0x10000), field);
