@@ -1,5 +1,6 @@
 package io.heddle.it.packets;
 
+import com.google.common.collect.Sets;
 import io.heddle.framework.packet.Packet;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -8,6 +9,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * The cached flows of a kernel datapath. Steady traffic stays in the kernel if each upcall leaves a
@@ -32,6 +34,9 @@ final class DatapathCache {
   /** The IDs of the cached flows that the watcher has got. */
   private final Set<String> watched = new HashSet<>();
 
+  /** The IDs of the flows after the last packet. */
+  private Set<String> cached = Set.of();
+
   private Consumer<DatapathFlow> watcher = flow -> {};
   private boolean used;
 
@@ -45,12 +50,17 @@ final class DatapathCache {
     boolean disturbed = packetOuts.getAndSet(false);
     long before = uncached();
     processing.run();
-    if (uncached() > before && !disturbed && !packetOuts.get()) {
+    long flowless = uncached() - before;
+    var lines = DatapathFlow.dump(control, DATAPATH);
+    var ids = lines.stream().map(DatapathCache::id).collect(Collectors.toSet());
+    // After a learn action, the revalidator removes the outdated flows of earlier packets.
+    if (flowless > Sets.difference(cached, ids).size() && !disturbed && !packetOuts.get()) {
       var datapath = control.call("dpctl/show") + control.call("dpctl/dump-flows");
       faults.add("an upcall left no flow: " + packet + "\n" + datapath);
     }
-    for (var line : DatapathFlow.dump(control, DATAPATH)) {
-      if (watched.add(line.substring(0, line.indexOf(',')))) {
+    cached = ids;
+    for (var line : lines) {
+      if (watched.add(id(line))) {
         var flow = DatapathFlow.read(line, control);
         if (flow.slow() && LOOKED_UP.matcher(flow.actions().text()).find()) {
           faults.add("ovs-vswitchd loses the result of conntrack: " + flow);
@@ -58,6 +68,10 @@ final class DatapathCache {
         watcher.accept(flow);
       }
     }
+  }
+
+  private static String id(String flow) {
+    return flow.substring(0, flow.indexOf(','));
   }
 
   /** Reports each new flow from now on. */
@@ -80,6 +94,7 @@ final class DatapathCache {
           .forEach(flow -> faults.add("each packet passes ovs-vswitchd: " + flow));
       control.call("revalidator/purge");
       watched.clear();
+      cached = Set.of();
       used = false;
     }
   }
