@@ -109,7 +109,7 @@ public final class CaptureFlows {
 
   private static Action copy(UUID uuid, Capture row, Limit.Unit unit, long rate) {
     int meter = Meter.ofCapture(row.getCaptureKey(), unit);
-    var limit = new Limit(meter, unit, rate, rate * CaptureLimits.BURST.toSeconds());
+    var limit = new Limit(meter, unit, rate, rate * CaptureLimits.BURST.toMillis() / 1000);
     return new Action.Copy(uuid, row.getPayload(), limit);
   }
 

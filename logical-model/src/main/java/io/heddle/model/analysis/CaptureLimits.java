@@ -20,10 +20,13 @@ public final class CaptureLimits {
    * Kilobits of copies of longer frames, in a second. Linux counts a large TCP packet once, and
    * then sends each segment, so a number of packets would not limit these.
    */
-  public static final int KILOBITS = 6_000;
+  public static final int KILOBITS = 4_000;
 
-  /** After a pause, the copies of so long a time pass at once. */
-  public static final Duration BURST = Duration.ofSeconds(1);
+  /**
+   * After a pause, the copies of so long a time pass at once. They fit into the queues of
+   * ovs-vswitchd.
+   */
+  public static final Duration BURST = Duration.ofMillis(1_500);
 
   /** The longest capture. */
   public static final Duration TIME = Duration.ofDays(1);
