@@ -300,6 +300,8 @@ class CaptureIT {
   private long megaflowsOfManyConnections() {
     var hosts = List.of(cloud.host("hv1"), cloud.host("hv2"));
     for (var host : hosts) {
+      // A connection with the port of an earlier one would not be new.
+      host.appctl("dpctl/flush-conntrack");
       host.appctl("revalidator/purge");
     }
     exchange(new Vm(cloud.lab, "vm3"), "udp", OUTSIDE, 40, 100);

@@ -63,8 +63,10 @@ final class WatchedCloud implements AutoCloseable {
       import os, socket, sys
       protocol, address, port, count, size, patience = sys.argv[1:]
       family, replies = socket.AF_INET6 if ":" in address else socket.AF_INET, 0
+      kept = []  # Linux would use the port of a closed UDP socket again.
       for _ in range(int(count)):
           with socket.socket(family, socket.SOCK_DGRAM if protocol == "udp" else socket.SOCK_STREAM) as s:
+              if protocol == "udp": kept.append(s.dup())
               try:
                   s.settimeout(float(patience)); s.connect((address, int(port))); s.sendall(os.urandom(int(size)))
                   left = int(size)
