@@ -1,6 +1,7 @@
 package io.heddle.it.compare;
 
 import io.heddle.framework.packet.Packet;
+import io.heddle.it.compare.Habit.Connection;
 import io.heddle.it.compare.Neighbourhood.Verdict;
 import io.heddle.it.oracle.Oracle;
 import io.heddle.it.packets.SwitchPool;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 
 /**
  * Plays a platform's {@link Cloud} under Heddle or OVN. Under both, each packet must reach the one
@@ -55,18 +57,23 @@ final class PlatformPlay {
     try (var oracle = new Oracle(switches)) {
       var rows = new TracedHosts(oracle.scene());
       var around = new Surroundings(new OvnHosts(oracle, rows), tenancy.machines(), true);
+      var tooDeep = new ArrayList<Connection>();
       return firstFault(
           tenancy.cloud,
           step -> {
             var faults = new ArrayList<>(rows.change(commands(tenancy, step)));
-            faults.addAll(playUnderOvn(tenancy, step, oracle, around));
+            faults.addAll(playUnderOvn(tenancy, step, oracle, around, tooDeep));
             return faults;
           });
     }
   }
 
+  /**
+   * @param tooDeep the connections that OVN has lost by {@link
+   *     KnownDifferences#RECIRCULATION_LIMIT}, as between two routers of one host
+   */
   private static List<String> playUnderOvn(
-      Tenancy tenancy, int number, Oracle oracle, Surroundings around) {
+      Tenancy tenancy, int number, Oracle oracle, Surroundings around, List<Connection> tooDeep) {
     var step = tenancy.cloud.steps().get(number);
     var faults = new ArrayList<String>();
     if (!step.takeovers().isEmpty() || !step.moves().isEmpty()) {
@@ -80,17 +87,34 @@ final class PlatformPlay {
     if (step.takeovers().isEmpty()
         && step.moves().isEmpty()
         && tenancy.cloud.platform() != Platform.CLOUDSTACK) {
-      tenancy.surviving(number).forEach(open -> faults.addAll(open.resume(around)));
+      for (var open : tenancy.surviving(number)) {
+        if (!tooDeep.contains(open)) {
+          faults.addAll(attempt(open, () -> open.resume(around), oracle, tooDeep));
+        }
+      }
     }
     for (var connection : tenancy.opened(number)) {
-      var failed = connection.begin(around, 0);
+      Supplier<List<String>> begin = () -> connection.begin(around, 0);
+      var failed = attempt(connection, begin, oracle, tooDeep);
       for (int attempt = 1; attempt < ATTEMPTS && !failed.isEmpty(); attempt++) {
         oracle.learn();
-        failed = connection.begin(around, 0);
+        failed = attempt(connection, begin, oracle, tooDeep);
       }
       faults.addAll(failed);
     }
     return faults;
+  }
+
+  private static List<String> attempt(
+      Connection connection, Supplier<List<String>> play, Oracle oracle, List<Connection> tooDeep) {
+    long drops = oracle.recirculationDrops();
+    var faults = play.get();
+    if (faults.isEmpty() || oracle.recirculationDrops() == drops) {
+      return faults;
+    }
+    System.out.println("OVN exceeds the datapath's limit of recirculations: " + faults);
+    tooDeep.add(connection);
+    return List.of();
   }
 
   private static List<String> commands(Tenancy tenancy, int step) {
