@@ -50,6 +50,7 @@ class NbctlPacketsIT {
       Set.of(
           "acl-corners.packets",
           "acl-decisions.packets",
+          "acl-group-flags.packets",
           "acl-log.packets",
           "acl-one-sided-others.packets",
           "acl-pass-ties.packets",
