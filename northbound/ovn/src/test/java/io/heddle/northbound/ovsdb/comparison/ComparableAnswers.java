@@ -92,6 +92,8 @@ final class ComparableAnswers {
         .sorted()
         // It repeats the request and could differ only in spaces and order.
         .filter(name -> !name.equals("syntax"))
+        // A select without "columns" returns these too.
+        .filter(name -> !Comparison.ALLOTTED.contains(name))
         .forEach(name -> normal.add(name, normal(object.get(name))));
     if (normal.has("_version")) {
       normal.addProperty("_version", "some");

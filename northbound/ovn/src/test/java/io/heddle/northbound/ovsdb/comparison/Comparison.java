@@ -53,7 +53,7 @@ public final class Comparison {
   public record Tally(int committed, int refused, int unlucky) {}
 
   /** Columns left out because Heddle fills them, or fills another one depending on them. */
-  private static final List<String> ALLOTTED = List.of("dynamic_addresses", "tag_request", "up");
+  static final List<String> ALLOTTED = List.of("dynamic_addresses", "tag_request", "up");
 
   /** Left out if optional, because Heddle treats an empty text in it as no network. */
   private static final String NETWORKS = "networks";
