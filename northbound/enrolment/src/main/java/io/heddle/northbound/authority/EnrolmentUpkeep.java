@@ -13,6 +13,7 @@ import io.heddle.northbound.access.Role;
 import io.heddle.northbound.authority.DueCommits.Task;
 import io.heddle.runtime.Alarm;
 import io.heddle.runtime.Assembly;
+import io.heddle.runtime.Loop;
 import io.heddle.runtime.Scheduler;
 import io.heddle.tls.Enrolled;
 import io.heddle.tls.Tls;
@@ -57,6 +58,7 @@ public final class EnrolmentUpkeep implements AutoCloseable {
   private final Assembly parts = new Assembly();
   private final Identity own;
   private final DueCommits commits;
+  private final Loop loop;
   private final Alarm alarm;
   private volatile long checked;
   private List<Identity> applied = List.of();
@@ -80,7 +82,7 @@ public final class EnrolmentUpkeep implements AutoCloseable {
     // The first member is used before it has its row.
     access.enrol(peer -> isOwn(peer) ? Optional.of(Role.ADMIN) : identities().role(peer));
     checkPeers();
-    var loop = parts.add(scheduler.loop("heddle-enrolment"));
+    this.loop = parts.add(scheduler.loop("heddle-enrolment"));
     this.alarm = new Alarm(loop, scheduler::nanos, TICK, this::check);
     parts.add(log.store().listen((after, changes) -> committed(after.revision())));
     parts.add(log.membership().subscribe(view -> loop.execute(this::check)));
@@ -121,7 +123,10 @@ public final class EnrolmentUpkeep implements AutoCloseable {
         : identities.refusedHost(peer);
   }
 
-  private void check() {
+  private synchronized void check() {
+    if (loop.isClosed()) {
+      return;
+    }
     alarm.after(QUIET);
     commits.beginCheck();
     var identities = identities();
@@ -285,8 +290,9 @@ public final class EnrolmentUpkeep implements AutoCloseable {
         .toList();
   }
 
+  /** Waits for a running check, so that nothing is written to the folder afterwards. */
   @Override
-  public void close() {
+  public synchronized void close() {
     parts.close();
     problems.replace(SOURCE, List.of());
   }
