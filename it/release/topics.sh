@@ -39,6 +39,7 @@ topics_of_class() { # CLASS → its topics. A class that is not listed is about 
     HistorySoak) echo store ;;
     OvsdbSoak | NbctlPacketsSoak | LargeRestoreIT) echo ovsdb ;;
     ControllerTroubleshootingIT) echo api,cluster ;;
+    ClientProgramsIT) echo api,tls ;;
     *) echo flows,hosts ;;
   esac
 }

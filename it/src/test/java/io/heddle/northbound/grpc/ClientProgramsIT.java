@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Runs the programs of programs.md as an invited client. */
-class ClientProgramsTest extends EnrolmentFixture {
+/** Runs the programs of programs.md as an invited client. Their time limits run in real time. */
+class ClientProgramsIT extends EnrolmentFixture {
   private static final Path JAVA = Path.of(System.getProperty("java.home"));
 
   private Path client;
