@@ -19,7 +19,10 @@ class RelayedOvnIT extends FollowerTestBase {
   @Test
   void theFinishWaitsForARelayThatLags() throws Exception {
     begin(Version.INSTALLED);
-    followAt(relay("outer", relay("inner", ovn.northbound())));
+    // Over TCP, the server's inactivity probe would disconnect the relay while it is stopped.
+    var source = "unix:" + ovn.file("source.sock");
+    ovn.run("ovs-appctl -t " + ovn.file("nb.ctl") + " ovsdb-server/add-remote p" + source);
+    followAt(relay("outer", relay("inner", source)));
 
     ovn.signal("inner", "STOP");
     ovn.run("nb lsp-del vm1 -- ls-add last");
