@@ -47,8 +47,9 @@ class FullTableIT {
    *
    * @param flows those that the gateway gets
    * @param bytes the {@link Work} of all members and hosts
+   * @param bytesPerRoute their work for each route that they have learned since the last port
    */
-  private record Wait(long nanos, long flows, long bytes) {}
+  private record Wait(long nanos, long flows, long bytes, long bytesPerRoute) {}
 
   @Test
   void learningDelaysNoOtherChange() {
@@ -83,8 +84,10 @@ class FullTableIT {
     var late = busy.subList(busy.size() - early.size(), busy.size());
     long alone = late.stream().mapToLong(Wait::bytes).min().orElseThrow();
     assertAtMost(2.0 * median(quiet, Wait::bytes), alone, "bytes of a port");
-    var behind = late.stream().filter(wait -> wait.flows() > ofPort).toList();
-    assertAtMost(1.5 * most(early, Wait::bytes), median(behind, Wait::bytes), "bytes of a batch");
+    assertAtMost(
+        1.5 * median(early, Wait::bytesPerRoute),
+        median(late, Wait::bytesPerRoute),
+        "bytes of a route");
   }
 
   private void start() {
@@ -103,13 +106,15 @@ class FullTableIT {
 
   private Wait addPort() {
     var time = cluster.time();
-    time.runFor(BETWEEN_PORTS);
+    var work = new Work();
+    int known = learned();
+    work.run(() -> time.runFor(BETWEEN_PORTS));
+    long bytesPerRoute = work.take() / Math.max(1, learned() - known);
     var member = cluster.members().get(ports++ % cluster.members().size()).life().orElseThrow();
     var mac = "0a:01:00:00:%02x:%02x".formatted(ports >> 8, ports & 255);
     var port = Edit.transaction(List.of(TestNetwork.port("new" + ports, Tenant.SWITCH, mac)));
     var begun = time.elapsed();
     int flows = gateway.flows();
-    var work = new Work();
     work.run(
         () -> {
           var outcome = member.store().commit(port);
@@ -118,7 +123,8 @@ class FullTableIT {
               assertInstanceOf(Outcome.Committed.class, outcome.join()).receipt().getRevision();
           time.eventually("installed", member.boards.progress().whenInstalled(revision)::isDone);
         });
-    return new Wait(time.elapsed().minus(begun).toNanos(), gateway.flows() - flows, work.take());
+    long nanos = time.elapsed().minus(begun).toNanos();
+    return new Wait(nanos, gateway.flows() - flows, work.take(), bytesPerRoute);
   }
 
   private static long median(List<Wait> waits, ToLongFunction<Wait> count) {
