@@ -257,7 +257,7 @@ final class SwitchPortTable implements RowDerivation {
             .values(PortBinding.class, "chassis", chassis.toString())
             .map(PortBinding::getLogicalPort)
             .collect(Collectors.toSet());
-    return named(names, snapshot);
+    return named(PortClaims.withDependents(names, snapshot), snapshot);
   }
 
   private static Stream<UUID> named(Set<String> ports, Snapshot snapshot) {

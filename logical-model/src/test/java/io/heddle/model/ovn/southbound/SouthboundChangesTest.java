@@ -35,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 
 /** Random changes of rows, and what clients that monitor the database receive for them. */
@@ -63,6 +64,33 @@ class SouthboundChangesTest extends SouthboundDatabase {
       told += changeAtRandom();
     }
     assertTrue(told > ENOUGH, "few changes: " + told);
+  }
+
+  @Test
+  void portsThatFollowAVmAreReportedWhenItsChassisAppears() {
+    var port = LogicalSwitchPort.newBuilder().setLogicalSwitch("sw");
+    observe(
+        LogicalSwitch.newBuilder().setName("sw").build(),
+        Chassis.newBuilder().setName("hv").build(),
+        port.clone().setName("vm").build(),
+        port.clone().setName("container").setParentName("vm").setTagRequest(5).build(),
+        port.clone()
+            .setName("shared")
+            .setType("virtual")
+            .putOptions("virtual-parents", "vm")
+            .setVirtualParent("vm")
+            .build(),
+        PortBinding.newBuilder()
+            .setChassis("hv")
+            .setLogicalPort("vm")
+            .setInterface("tap")
+            .setOfport(1)
+            .build());
+    var encap = Encap.newBuilder().setChassis("hv").setType("geneve").setIp("192.0.2.1").build();
+    var applied = DeltaReplay.apply(snapshot, Edit.observation(Edit.put(encap)));
+
+    // The chassis, its encapsulation and the three ports.
+    assertEquals(5, follow(contents(snapshot), snapshot, applied.snapshot(), applied.changes()));
   }
 
   /** Returns the number of reported changes. */
