@@ -69,7 +69,7 @@ final class ControlledHosts implements Surroundings.Hosts, TestScene.Witness, Au
     controller =
         new PacketInDispatcher(
             handlers,
-            store,
+            new SingleOperations(store),
             new Problems(),
             new LossyTunnels(),
             MemberMessenger.NONE,
