@@ -3,6 +3,7 @@ package io.heddle.it.chaos;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.common.io.MoreFiles;
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
 import io.heddle.compiler.Network;
@@ -24,6 +25,7 @@ import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -102,10 +104,13 @@ final class Chaos implements AutoCloseable {
   /**
    * Causes faults for the given time, and then checks the result.
    *
-   * @param logs folder for the members' output
+   * @param logs folder for the members' output, which replaces that of an earlier run
    * @param longRun whether members are also away for minutes
    */
   static void run(long seed, Duration length, Path logs, boolean longRun) throws Exception {
+    if (Files.exists(logs)) {
+      MoreFiles.deleteRecursively(logs);
+    }
     try (var chaos = new Chaos(seed, logs, longRun)) {
       try {
         chaos.begin();
