@@ -63,6 +63,7 @@ final class RealHosts implements TestScene.Witness, AutoCloseable {
   private final ConnectedSwitches<?> switches;
 
   private final MemoryStore store = new MemoryStore();
+  private final GatheredCommits commits = new GatheredCommits(store);
   private final Progress progress = new Progress();
   private final CompileLoop compiler;
   private final OpenflowSouthbound openflow;
@@ -83,7 +84,7 @@ final class RealHosts implements TestScene.Witness, AutoCloseable {
     var problems = new Problems();
     this.compiler =
         new CompileLoop(
-            store, Features.ALL, progress, problems, new Announcements(), Scheduler.system());
+            commits, Features.ALL, progress, problems, new Announcements(), Scheduler.system());
     var loopback = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     this.openflow =
         new OpenflowSouthbound(
@@ -241,6 +242,10 @@ final class RealHosts implements TestScene.Witness, AutoCloseable {
     }
     settled = scene.snapshot().revision();
     failures = scene.failures();
+    commits.passDuring(() -> install(scene));
+  }
+
+  private void install(TestScene scene) {
     switches.release(scene, gone -> {});
     switches.take(scene, host -> begin(scene, host.chassis()));
     scene.fabric().hosts().forEach(host -> wire(scene, host));
