@@ -41,7 +41,11 @@ final class KernelPool implements TestSwitch.Pool<KernelSwitch>, AutoCloseable {
 
   @Override
   public void give(KernelSwitch unused) {
-    faults.addAll(unused.end());
+    try {
+      faults.addAll(unused.end());
+    } catch (IllegalStateException e) {
+      throw new IllegalStateException(unused.log() + machine.run("dmesg | tail -n 40"), e);
+    }
     taken.remove(unused);
   }
 

@@ -137,7 +137,7 @@ final class KernelSwitch implements TestSwitch {
   }
 
   /** The warnings since the last call. */
-  private String log() {
+  String log() {
     return machine.run(
         "[ ! -s /run/N/log ] || { cat /run/N/log; : >/run/N/log; }".replace("N", "" + number));
   }

@@ -75,6 +75,9 @@ public final class Unixctl implements AutoCloseable {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+    if (!answers.hasNext()) {
+      throw new IllegalStateException(method + ": the daemon has closed the connection");
+    }
     var answer = answers.next().getAsJsonObject();
     if (!answer.get("error").isJsonNull()) {
       throw new IllegalStateException(method + ": " + answer.get("error"));
